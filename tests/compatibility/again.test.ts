@@ -3,7 +3,7 @@ import { cluster } from './support.js';
 
 const on = cluster();
 
-it('plans and does nothing the second time', async () => {
+it('plans no changes on a second apply', async () => {
   await on.life.nothingLeft();
   const containers = await on.life.containers();
   expect(await on.life.apply()).toMatchObject({ changed: 0 });

@@ -5,7 +5,7 @@ import { cluster } from './support.js';
 
 const on = cluster({ raise: false, secure: FULLY_SECURED });
 
-it('goes, and the hosts are as they were', async () => {
+it('destroys the cluster and restores the hosts to their original state', async () => {
   const before = await on.life.traced();
   on.life.write({ secure: FULLY_SECURED });
   await on.life.apply();

@@ -5,7 +5,7 @@ import { cluster } from './support.js';
 
 const on = cluster({ raise: false });
 
-it('is imported as the tutorial’s reader raised it by hand, and taken over as it is', async () => {
+it('imports a cluster built by hand from the tutorial and adopts it unchanged', async () => {
   const { plain } = on.life;
   const [first] = plain.hosts;
   for (const [index, host] of plain.hosts.entries()) {

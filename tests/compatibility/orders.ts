@@ -7,7 +7,7 @@ export type Part = 'gossip' | 'tls' | 'acl';
 /** Tests of one order: after each part the cluster is healthy, has its data, and a new plan has nothing to do. */
 export function securedInOrder(parts: readonly Part[]): void {
   const on = cluster();
-  it(`gets ${parts.join(', then ')}`, async () => {
+  it(`enables ${parts.join(', then ')}`, async () => {
     await on.life.putValue();
     let secure = NOT_SECURED;
     for (const part of parts) {

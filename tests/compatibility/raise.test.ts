@@ -5,7 +5,7 @@ import { cluster } from './support.js';
 
 const on = cluster({ raise: false });
 
-it('is raised: three servers of that version agree on a leader, and take a value', async () => {
+it('deploys three servers of that version, which elect a leader and accept a write', async () => {
   await on.life.apply();
   const { datacenters } = await statusOf(on.life.plain);
   const versions = datacenters.flatMap(({ nodes }) => nodes.map(({ version }) => version));

@@ -15,7 +15,7 @@ async function whole(): Promise<void> {
   await on.life.nothingLeft();
 }
 
-it('comes back from restarts of its engines and of all its hosts, with its data', async () => {
+it('keeps its data after Docker and all hosts restart', async () => {
   await on.life.putValue();
   const containers = await on.life.containers();
   for (const { name } of on.life.plain.hosts) {
@@ -27,7 +27,7 @@ it('comes back from restarts of its engines and of all its hosts, with its data'
   expect(await on.life.containers()).toEqual(containers);
 }, 600_000);
 
-it('is made anew one after the other where an option asks for it, with its data', async () => {
+it('re-creates the servers one at a time when an option requires it, and keeps the data', async () => {
   on.life.write({ secure: FULLY_SECURED, raftMultiplier: 2 });
   await on.life.apply();
   await whole();

@@ -7,7 +7,7 @@ import { cluster } from './support.js';
 
 const on = cluster({ secure: FULLY_SECURED });
 
-it('gets another gossip key everywhere, without a restart', async () => {
+it('rotates the gossip key on every agent without a restart', async () => {
   const before = await on.life.kept();
   const started = () =>
     on.life.everywhere("docker inspect -f '{{.Id}} {{.State.StartedAt}}' $(docker ps -q)");

@@ -4,7 +4,7 @@ import { cluster } from './support.js';
 
 const on = cluster();
 
-it('gets gossip encryption, TLS and ACLs while it lives, with its data kept', async () => {
+it('enables gossip encryption, TLS and ACLs on a running cluster and keeps the data', async () => {
   await on.life.putValue();
   on.life.write({ secure: FULLY_SECURED });
   await on.life.apply();

@@ -6,7 +6,7 @@ import { cluster } from './support.js';
 
 const on = cluster({ raise: false });
 
-it('gets its image from an archive where no registry has it', async () => {
+it('loads the image from an archive when no registry has it', async () => {
   const own = await ownImage(on.life.plain, 'docker03');
   onTestFinished(() => takeImage(own));
   const archive = join(on.life.folder, 'image.tar');

@@ -8,7 +8,7 @@ import { cluster, STOPS } from './support.js';
 
 const on = cluster();
 
-it('is upgraded over all stops by one command while it is written to, and loses nothing', async () => {
+it('upgrades through every intermediate version with one command and loses no concurrent write', async () => {
   let [version, wanted] = ['', ''];
   for (const stop of STOPS) {
     version = imageFamily(stop).version ?? '';

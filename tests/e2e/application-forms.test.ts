@@ -45,7 +45,7 @@ it('reports a refused or unreadable configuration at its field', async ({ app, f
   });
 });
 
-it('takes a pasted service file, and keeps the keys that have no field', async ({
+it('accepts a pasted service file and keeps the keys that have no form field', async ({
   app,
   file,
   page,

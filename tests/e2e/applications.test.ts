@@ -38,14 +38,14 @@ it('plans an application, and asks before the registrar gets the socket', async 
   expect(await plan.applyButton.isDisabled()).toBe(true);
 });
 
-it('applies it', async ({ page, plan, questions }) => {
+it('applies the plan', async ({ page, plan, questions }) => {
   await plan.confirmAll();
   await plan.applyButton.click();
   await questions.passphrase('a vault for the tests', { isNew: true });
   expect(await plan.ended(), (await page.getByTestId('cause').allTextContents()).join()).toBe('done');
 });
 
-it('proves its access from a container', async ({ page, main }) => {
+it('verifies the application’s access from a container', async ({ page, main }) => {
   await main.show('Access');
   await page.getByTestId('check-access').click();
   await expect
@@ -76,7 +76,7 @@ it('creates a management token after confirmation', async ({ app, page }) => {
   await page.keyboard.press('Escape');
 });
 
-it('lists containers with their service or the reason for none', async ({ page, main, services }) => {
+it('lists each container with its service, or the reason it has none', async ({ page, main, services }) => {
   const run = `docker run -d --stop-signal SIGKILL --entrypoint sleep`;
   await onHost(
     `${run} --name web -p 8080:80 -l SERVICE_NAME=web ${CONSUL} 600

@@ -53,7 +53,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     await (await services.open('shell')).getByText('TCP 127.0.0.1:22').waitFor();
   });
 
-  it('has its logs merged and filtered', async ({ page, main }) => {
+  it('shows merged logs and filters them', async ({ page, main }) => {
     await main.show('Logs');
     const lines = page.getByTestId('log-lines');
     for (const node of ['node1', 'node2', 'node3'])
@@ -68,7 +68,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     await page.getByTestId('restart-node2').waitFor();
   });
 
-  it('has its certificates and Prometheus credentials saved', async ({ app, page, main, file }) => {
+  it('saves its certificates and Prometheus credentials', async ({ app, page, main, file }) => {
     await app.answerOpenDialog(file.folder);
     await main.show('Export');
     await click(page, 'Save certificates…');
@@ -123,7 +123,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     await page.getByText('1 older snapshot was deleted.').waitFor();
   });
 
-  it('reports lost quorum, and still gives a stale snapshot', async ({ app, page, main }) => {
+  it('reports lost quorum and can still save a stale snapshot', async ({ app, page, main }) => {
     const backups = new BackupsPage(app);
     const topology = await rangeDocument();
     await rootScript(

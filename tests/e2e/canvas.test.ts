@@ -16,7 +16,7 @@ const names = (draft: Awaited<ReturnType<typeof saved>>) =>
   draft.datacenters.map((dc) => [dc.name, dc.nodes.map((node) => node.name)]);
 
 describe('the palette', () => {
-  it('drops a client into a datacenter, on a host whose address is still to be given', async ({
+  it('drops a client into a datacenter, on a new host without an address', async ({
     app,
     file,
     page,
@@ -34,7 +34,7 @@ describe('the palette', () => {
     expect(draft.datacenters[0]?.nodes[3]?.role).toBe('client');
   });
 
-  it('does the same by keyboard', async ({ app, file, page, canvas }) => {
+  it('adds a client by keyboard', async ({ app, file, page, canvas }) => {
     await page.getByTestId('palette-server').focus();
     await page.keyboard.press('Enter');
     await canvas.node('node4').waitFor();
@@ -74,7 +74,7 @@ describe('cards', () => {
     ]);
   });
 
-  it('give the bootstrap flag to another by dragging it', async ({ app, file, page, canvas }) => {
+  it('pass the bootstrap flag to another card when it is dragged', async ({ app, file, page, canvas }) => {
     await canvas.stands(page.getByTestId('flag-node1'));
     await page.getByTestId('flag-node1').dragTo(canvas.node('node2'), { force: true, steps: 8 });
     await page.getByTestId('flag-node2').waitFor();
@@ -95,13 +95,13 @@ describe('cards', () => {
     expect(names(await saved(app, file))).toEqual([['dc1', ['node1', 'node2', 'node3']]]);
   });
 
-  it('say to a screen reader what they are', async ({ page }) => {
+  it('have labels for screen readers', async ({ page }) => {
     await page.getByRole('group', { name: 'node1, server, bootstrap server, 192.0.2.11' }).waitFor();
   });
 });
 
-describe('the text', () => {
-  it('and the picture are one document', async ({ app, file, page, canvas }) => {
+describe('the text editor', () => {
+  it('edits the same document as the canvas', async ({ app, file, page, canvas }) => {
     await page.getByRole('tab', { name: 'YAML' }).click();
     const editor = page.locator('.cm-editor');
     await editor.locator('.cm-line', { hasText: 'name: node2' }).first().click();

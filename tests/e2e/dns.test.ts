@@ -7,7 +7,7 @@ const it = appOnRange();
 beforeEach(afterEarlierTests);
 
 describe('DNS for containers', () => {
-  it('is switched on in the inspector, which says what it costs', async ({ app, file, page, inspector }) => {
+  it('is enabled in the inspector, which explains the impact', async ({ app, file, page, inspector }) => {
     await inspector.open('dns');
     const containers = page.getByRole('switch', { name: 'DNS for containers' });
     await page
@@ -23,7 +23,7 @@ describe('DNS for containers', () => {
     );
   });
 
-  it('is planned with the file that changes, and a restart that wants a yes', async ({ page, plan }) => {
+  it('is planned with the changed file and a restart that needs confirmation', async ({ page, plan }) => {
     await plan.make();
     await page
       .getByText(/Docker Engine is restarted/)

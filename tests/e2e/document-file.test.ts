@@ -56,7 +56,7 @@ it('reloads an unedited document, but not a file with errors', async ({ page, fi
   expect(await notice(page).count()).toBe(0);
 });
 
-it('asks before Plan and Save if both have changed, and merges', async ({
+it('asks before Plan and Save if the document changed both in the app and on disk, and merges', async ({
   app,
   page,
   file,

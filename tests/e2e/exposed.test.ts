@@ -9,7 +9,11 @@ const it = appOnRange(() => ({
   args: ['--apply'],
 }));
 
-it('is applied by no button, key or argument before that yes', async ({ app, page, plan }) => {
+it('does not apply an exposed API by button or menu until the warning is confirmed', async ({
+  app,
+  page,
+  plan,
+}) => {
   await plan.applyButton.waitFor({ timeout: 60_000 });
   await page.getByText(/without ACLs, they control the cluster/).waitFor();
   expect(await plan.applyButton.isDisabled()).toBe(true);

@@ -23,8 +23,8 @@ const it = appOnRange(async () => {
 });
 beforeEach(afterEarlierTests);
 
-describe('a host without the image and without a way to the registry', () => {
-  it('is named in the plan, which says what this computer can do; where it cannot either, it says why', async ({
+describe('a host without the image or access to the registry', () => {
+  it('is named in the plan, which offers to fetch the image locally and explains a failed fetch', async ({
     page,
     plan,
   }) => {
@@ -34,7 +34,7 @@ describe('a host without the image and without a way to the registry', () => {
     await page.getByText(/cannot fetch .* on this computer/).waitFor({ timeout: 60_000 });
   });
 
-  it('gets the image that this computer’s Docker has', async ({ page, plan }) => {
+  it('gets the image from the local Docker engine', async ({ page, plan }) => {
     await giveImage(topology, 'docker01');
     await page.getByTestId('fetch-image').click();
     await plan.issue('image-unavailable').waitFor({ state: 'detached', timeout: 120_000 });

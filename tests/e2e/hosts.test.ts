@@ -28,9 +28,9 @@ const onUnknownHosts = appOnRange(() => ({ change: withoutHostKeys, stranger: tr
 const ofColleague = appOnRange(() => ({ user: 'pw', stranger: true }), 'test');
 const withPassword = appOnRange(() => ({ change: withPasswords, user: 'pw' }), 'test');
 
-describe('a host key that is not known', () => {
+describe('an unknown host key', () => {
   onUnknownHosts(
-    'is shown, and refused by Escape: nothing is done on that host',
+    'is shown, and Escape rejects it without changing the host',
     async ({ page, main, questions }) => {
       await main.button('Check hosts').click();
       await questions.hostKeys(3, 'refuse');
@@ -40,22 +40,25 @@ describe('a host key that is not known', () => {
     },
   );
 
-  onUnknownHosts('is trusted for good, unless its box is cleared', async ({ page, main, questions }) => {
-    await main.button('Check hosts').click();
-    await page
-      .getByRole('dialog')
-      .getByRole('checkbox', { name: /docker02/ })
-      .uncheck();
-    await questions.hostKeys(3, 'trust');
-    await page.getByTestId('checks').waitFor({ timeout: 60_000 });
-    await main.button('Check hosts').click();
-    await page.getByText('Trust the host key of docker02?').waitFor({ timeout: 30_000 });
-    await questions.hostKeys(1, 'refuse');
-  });
+  onUnknownHosts(
+    'is trusted permanently, unless its checkbox is cleared',
+    async ({ page, main, questions }) => {
+      await main.button('Check hosts').click();
+      await page
+        .getByRole('dialog')
+        .getByRole('checkbox', { name: /docker02/ })
+        .uncheck();
+      await questions.hostKeys(3, 'trust');
+      await page.getByTestId('checks').waitFor({ timeout: 60_000 });
+      await main.button('Check hosts').click();
+      await page.getByText('Trust the host key of docker02?').waitFor({ timeout: 30_000 });
+      await questions.hostKeys(1, 'refuse');
+    },
+  );
 });
 
 describe('a failed connection test', () => {
-  onUnknownHosts('leads to its field, and Escape refuses the key only', async ({ app, page, questions }) => {
+  onUnknownHosts('links to its field, and Escape only rejects the key', async ({ app, page, questions }) => {
     await app.menu('new');
     const [host] = range.hosts;
     await page.locator('input[type="file"]').setInputFiles({
@@ -78,9 +81,9 @@ describe('a failed connection test', () => {
   });
 });
 
-describe('the document of a colleague', () => {
+describe('a colleague’s document', () => {
   ofColleague(
-    'asks one question, which says what goes where, and never again',
+    'asks for consent only once, and lists what is sent to which host',
     async ({ page, main, plan }) => {
       await main.button('Check hosts').click();
       const consents = page.getByTestId('consents');
@@ -103,7 +106,7 @@ describe('the document of a colleague', () => {
 
 describe('a password', () => {
   withPassword(
-    'is asked for, told wrong when it is, and taken when it is right',
+    'is requested, rejected when wrong, and accepted when correct',
     async ({ page, main, questions }) => {
       await main.show('Topology');
       await page.getByTestId('host-docker01').click();
@@ -118,28 +121,25 @@ describe('a password', () => {
   );
 });
 
-describe('a run that is cancelled in the middle', () => {
+describe('a run cancelled midway', () => {
   const begun = async (page: Page, plan: PlanPage): Promise<void> => {
     await plan.make();
     await plan.applyButton.click();
     await page.locator('[data-testid^="step-"][data-state="running"]').first().waitFor({ timeout: 60_000 });
   };
 
-  onKnownHosts.runIf(more.MORE)(
-    'ends at once, says what is where, and goes on later',
-    async ({ page, main, plan }) => {
-      await begun(page, plan);
-      await main.button('Cancel').click();
-      await plan.ended();
-      await plan.make();
-      expect(await plan.apply()).toBe('done');
-      const topology = await rangeDocument();
-      expect(await rootScript(topology, 'docker01', "docker ps --format '{{.Names}}'")).toBe('consul01');
-    },
-  );
+  onKnownHosts.runIf(more.MORE)('stops, and the next apply completes it', async ({ page, main, plan }) => {
+    await begun(page, plan);
+    await main.button('Cancel').click();
+    await plan.ended();
+    await plan.make();
+    expect(await plan.apply()).toBe('done');
+    const topology = await rangeDocument();
+    expect(await rootScript(topology, 'docker01', "docker ps --format '{{.Names}}'")).toBe('consul01');
+  });
 
   onKnownHosts(
-    'by closing the app leaves no lock: it ends when the steps have ended',
+    'by closing the app leaves no lock, because the app waits for running steps',
     async ({ app, page, plan }) => {
       await begun(page, plan);
       await app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());

@@ -31,7 +31,7 @@ describe('the image', () => {
     );
   });
 
-  it('is asked for its digest with the password, and what no host can say is told', async ({
+  it('asks for the registry password when pinned, and reports that no host can resolve the digest', async ({
     app,
     file,
     page,
@@ -47,7 +47,7 @@ describe('the image', () => {
     expect(await app.saved(file.path)).not.toContain('@sha256');
   });
 
-  it('that is pinned is let go again, and undone', async ({ page }) => {
+  it('can be unpinned, with undo', async ({ page }) => {
     const field = fieldsOf(page);
     const image = await field('Image').inputValue();
     const pinned = `${image}@sha256:${'a'.repeat(64)}`;
@@ -59,7 +59,7 @@ describe('the image', () => {
     await expect.poll(() => field('Image').inputValue()).toBe(pinned);
   });
 
-  it('is chosen from what its registry has, with what is known of each version', async ({
+  it('is chosen from the registry’s versions, with details for each', async ({
     app,
     file,
     page,
@@ -100,7 +100,7 @@ describe('the image', () => {
     }
   });
 
-  it('comes from its own registry again when the fields are empty', async ({ app, file, page }) => {
+  it('uses its original registry again when the fields are cleared', async ({ app, file, page }) => {
     const field = fieldsOf(page);
     await field('Registry user').fill('');
     await field('Registry password').waitFor({ state: 'detached' });

@@ -69,12 +69,7 @@ it('opens on a click in a narrow window, and leaves the card in view', async ({ 
   await expect.poll(async () => (await canvas.centreOf(canvas.node('server-3'))).x).toBeLessThan(left - 40);
 });
 
-it('keeps moved cards without saving, and the automatic arrangement too', async ({
-  app,
-  file,
-  page,
-  canvas,
-}) => {
+it('remembers moved cards and the automatic layout without saving', async ({ app, file, page, canvas }) => {
   const place = () => page.locator('[data-id="node:dc1/server-1"]').evaluate((card) => card.style.transform);
   await app.answerOpenDialog(file.path);
   const reopen = async (): Promise<void> => {

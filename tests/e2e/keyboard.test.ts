@@ -169,7 +169,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     await keys.tabTo(part('log-lines'));
   });
 
-  it('has a node restarted from its menu', async () => {
+  it('restarts a node from its menu', async () => {
     await keys.show('Topology');
     await main.healthy();
     const card = page.locator('.react-flow__node', { has: part('node-card-node2') });
@@ -206,7 +206,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     await keys.isOn(overview.button('Show topology'));
   });
 
-  it('has an outage ended by the remedy of its problem', async () => {
+  it('recovers from an outage through the suggested remedy', async () => {
     const topology = await rangeDocument();
     const stop = 'docker stop -t 0 $(docker ps -q)';
     await Promise.all(['docker01', 'docker03'].map((host) => rootScript(topology, host, stop)));
@@ -218,7 +218,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
   });
 
   // The only test with a pointer: on a secured cluster, this plan creates a token.
-  it('takes at most three clicks to the plan of a token', async () => {
+  it('reaches the plan for a token in at most three clicks', async () => {
     expect(await overview.clicksToConnect('orders')).toBeLessThanOrEqual(3);
     expect(await plan.steps.textContent()).toMatch(/token/);
   });

@@ -22,7 +22,7 @@ beforeEach(afterEarlierTests);
 
 /** Each test continues from the state of the previous one. */
 describe('a system with a keyring', () => {
-  it('is recognised as one', async ({ app }) => {
+  it('is detected', async ({ app }) => {
     const backend = await app.electron.evaluate(({ safeStorage }) => [
       safeStorage.isEncryptionAvailable(),
       safeStorage.getSelectedStorageBackend(),
@@ -30,7 +30,7 @@ describe('a system with a keyring', () => {
     expect(backend).toEqual([true, 'gnome_libsecret']);
   });
 
-  it('keeps the key of a cluster without a question, encrypted', async ({ page, plan, inspector }) => {
+  it('stores a cluster’s key encrypted, without prompting', async ({ page, plan, inspector }) => {
     await inspector.open('security');
     await page.getByTestId('secure-parts').click();
     await page.getByLabel('Encrypted gossip').check();
@@ -49,10 +49,7 @@ describe('a system with a keyring', () => {
     for (const key of keys) expect(text).not.toContain(key);
   });
 
-  it('shares it with the command of the desktop packages, unless that is given a vault', async ({
-    app,
-    file,
-  }) => {
+  it('shares the key with the packaged CLI, unless the CLI is given a vault', async ({ app, file }) => {
     await app.menu('save');
     await expect.poll(() => readFileSync(file.path, 'utf8')).toContain('gossip: true');
     // As assets/packaging/raftyard starts the app.
@@ -71,7 +68,7 @@ describe('a system with a keyring', () => {
     });
   });
 
-  it('has it in the next run; without the keyring the app says that it has none, and makes no other', async ({
+  it('keeps the key after a restart; without the keyring, reports it missing and generates no new one', async ({
     app,
     plan,
   }) => {

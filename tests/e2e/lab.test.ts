@@ -34,7 +34,7 @@ afterAll(async () => {
 });
 beforeEach(afterEarlierTests);
 
-it('kills the leader by one button, shows what follows, and puts it right', async () => {
+it('kills the leader with one button, shows the effects, and repairs the cluster', async () => {
   await page.getByTestId('welcome-lab').click();
   await choose('kill-leader');
   await page.getByLabel('They fail until it is back').check();
@@ -74,7 +74,7 @@ it('has a shell on each host, and a new one after exit', async () => {
 });
 
 more.it(
-  'changes the experiment in the middle of another one, and follows the tutorial by hand',
+  'switches experiments midway, and follows the tutorial manually',
   async () => {
     await choose('partition');
     await page.getByTestId('lab-trial').click(LONG);
@@ -105,7 +105,7 @@ more.it(
   400_000,
 );
 
-it('removes its hosts when it is left', async () => {
+it('removes its hosts when the user leaves the lab', async () => {
   expect(hasHosts()).toBe(true);
   await leave();
   expect(hasHosts()).toBe(false);

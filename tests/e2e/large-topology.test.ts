@@ -47,7 +47,7 @@ async function drag(page: Page, from: { x: number; y: number }, to: typeof from)
 }
 
 describe('a thousand nodes', () => {
-  it('open at the servers, with few elements', async ({ page, canvas }) => {
+  it('open with the servers in view and few DOM elements', async ({ page, canvas }) => {
     await expect.poll(() => canvas.zoom(), SOON).toBeCloseTo(0.65, 2);
     expect(await canvas.inSight(['server-1', 'server-2', 'server-3'])).toHaveLength(3);
     expect(await page.locator('.react-flow__node').count()).toBeLessThan(10);
@@ -61,7 +61,7 @@ describe('a thousand nodes', () => {
     await expect.poll(() => colourAt(page, at(1, 2)), SOON).toBe(WHITE);
   });
 
-  it('follow each other by Tab, with their labels', async ({ page, canvas }) => {
+  it('are traversed with Tab and have labels', async ({ page, canvas }) => {
     await found(page, canvas);
     for (const n of [501, 502, 503]) {
       await page.keyboard.press('Tab');
@@ -69,7 +69,7 @@ describe('a thousand nodes', () => {
     }
   });
 
-  it('are selected by a click and by a frame', async ({ page, canvas }) => {
+  it('are selected by a click and by a selection box', async ({ page, canvas }) => {
     const at = await found(page, canvas);
     await page.mouse.click(at(-2, 0).x, at(-2, 0).y);
     await expect.poll(() => canvas.node('client-498').getAttribute('data-selected'), SOON).toBe('true');
@@ -90,7 +90,7 @@ describe('a thousand nodes', () => {
     await expect.poll(() => colourAt(page, at(1, 3.5)), SOON).toBe(NOTHING);
   });
 
-  it('pass the focus on when one is removed, and are painted again beyond the window', async ({
+  it('move the focus when one is removed, and are repainted outside the viewport', async ({
     page,
     canvas,
   }) => {
@@ -111,7 +111,7 @@ describe('a thousand nodes', () => {
     await expect.poll(async () => (await hiddenTile()) === before, SOON).toBe(true);
   });
 
-  it('offer no host that another one runs on', async ({ page, canvas }) => {
+  it('are not offered a host that another node uses', async ({ page, canvas }) => {
     await found(page, canvas);
     await page.getByLabel('Host', { exact: true }).first().click();
     await expect.poll(() => page.getByRole('option').count(), SOON).toBe(1);

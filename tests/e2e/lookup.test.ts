@@ -37,10 +37,7 @@ it.beforeAll(async ({ app }) => {
 });
 
 describe('another datacenter', () => {
-  it('is shown through an agent of this one, with the way that the question went', async ({
-    page,
-    services,
-  }) => {
+  it('is shown through a local agent, with the route of the query', async ({ page, services }) => {
     await services.choose('Datacenter', 'east');
     // Without a selection, any server of dc1 may be queried.
     await services.choose('Agent queried', 'node1');
@@ -55,8 +52,8 @@ describe('another datacenter', () => {
   });
 });
 
-describe('a look-up', () => {
-  it('says who answers, and after the instance was put into maintenance, why it does not', async ({
+describe('a lookup', () => {
+  it('lists the returned instances, and explains why one in maintenance is excluded', async ({
     page,
     services,
   }) => {
@@ -104,7 +101,7 @@ describe('a look-up', () => {
       .waitFor({ timeout: 30_000 });
   });
 
-  it('that takes long says whom it asks, and is cancelled; what was found before stays', async ({
+  it('shows which agent it is waiting for, and keeps the previous result when cancelled', async ({
     page,
     services,
   }) => {
@@ -143,7 +140,7 @@ describe('snapshots', () => {
     await page.getByTestId('snapshot-age').filter({ hasText: 'Stored on this computer' }).waitFor();
   });
 
-  it('are restored from there once the name of the cluster is typed', async ({ page }) => {
+  it('are restored from the Backups page after the cluster name is typed', async ({ page }) => {
     await page.getByTestId('restore').first().click();
     const dialog = page.getByRole('dialog');
     await dialog.getByText('It replaces all keys').waitFor();
@@ -157,7 +154,7 @@ describe('snapshots', () => {
     await expect.poll(() => page.getByTestId('snapshot').count()).toBe(2);
   });
 
-  it('are verified there, and deleted after a second click', async ({ page }) => {
+  it('are verified on the Backups page, and deleted after a second click', async ({ page }) => {
     await page.getByTestId('snapshot-menu').first().click();
     await page.getByTestId('inspect-snapshot').click();
     await page.getByText('The checksums match').waitFor();
@@ -168,7 +165,12 @@ describe('snapshots', () => {
 });
 
 describe('autopilot', () => {
-  it('is shown as Consul has it, and changed by a plan', async ({ page, main, inspector, plan }) => {
+  it('shows Consul’s current settings, and is changed through a plan', async ({
+    page,
+    main,
+    inspector,
+    plan,
+  }) => {
     await main.show('Topology');
     await inspector.open('autopilot');
     await page.getByText('Current value in dc1: 250. Current value in east: 250.').waitFor();
@@ -182,7 +184,7 @@ describe('autopilot', () => {
 });
 
 describe('the history', () => {
-  it('has the runs that changed the cluster, the latest first', async ({ page }) => {
+  it('lists the runs that changed the cluster, newest first', async ({ page }) => {
     await page.getByTestId('tab-history').click();
     const runs = page.getByTestId('history').getByRole('listitem');
     expect(await runs.first().textContent()).toMatch(

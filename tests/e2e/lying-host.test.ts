@@ -17,7 +17,7 @@ const it = appOnRange(async () => {
 });
 
 describe('a host whose Docker and Consul answer with markup and control characters', () => {
-  it('is checked, planned for and watched; nothing of it becomes part of a page', async ({
+  it('is checked, planned and watched without injecting markup into the page', async ({
     page,
     main,
     canvas,

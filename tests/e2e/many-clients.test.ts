@@ -25,7 +25,7 @@ it.beforeAll(({ app }) => new CanvasPage(app).node('client-worker-60').waitFor()
 const SOON = { timeout: 10_000 };
 
 describe('sixty clients', () => {
-  it('have names that differ to the eye, and whole ones for whoever asks', async ({ page }) => {
+  it('have distinguishable truncated names, with the full name in a tooltip', async ({ page }) => {
     // The visible part of each name: the end is never truncated, and is unique.
     const drawn = await page
       .locator('[data-testid^="node-card-client-worker-"] > [title]')
@@ -45,11 +45,7 @@ describe('sixty clients', () => {
     await page.getByRole('group', { name: /^client-worker-47, client,/ }).waitFor();
   });
 
-  it('are all in a large window, and in a small one as many as can be read', async ({
-    app,
-    page,
-    canvas,
-  }) => {
+  it('all fit in a large window, and stay readable in a small one', async ({ app, page, canvas }) => {
     await app.resize(1440, 900);
     await expect.poll(() => canvas.inSight(NAMES), SOON).toEqual(NAMES);
     await app.resize(900, 700);
@@ -61,7 +57,7 @@ describe('sixty clients', () => {
     await expect.poll(() => canvas.inSight(NAMES), SOON).toEqual(NAMES);
   });
 
-  it('are put away and come back, and the picture is fitted both times', async ({ page, canvas }) => {
+  it('are collapsed and expanded, and the view is refitted both times', async ({ page, canvas }) => {
     await page.getByTestId('collapse-dc1').click();
     await canvas.node('client-worker-60').waitFor({ state: 'detached' });
     await expect.poll(() => canvas.zoom(), SOON).toBeGreaterThan(0.68);
@@ -71,7 +67,7 @@ describe('sixty clients', () => {
     expect(await canvas.inSight(NAMES.slice(0, 3))).toHaveLength(3);
   });
 
-  it('do not move what a person has moved, as long as it is in sight', async ({ page, canvas }) => {
+  it('keep the user’s zoom level while they remain in view', async ({ page, canvas }) => {
     await page.getByTestId('tool-zoom-fit').click();
     await expect.poll(() => canvas.inSight(NAMES), SOON).toEqual(NAMES);
     await page.getByTestId('tool-zoom-out').click();
@@ -83,7 +79,7 @@ describe('sixty clients', () => {
     expect(await canvas.zoom()).toBeLessThan(0.36);
   });
 
-  it('are found by what is known of them, also while they are put away', async ({ page, canvas }) => {
+  it('are found by their attributes, even when collapsed', async ({ page, canvas }) => {
     await page.keyboard.press('Control+f');
     await page.getByTestId('palette-input').fill('worker-47');
     await page.keyboard.press('Enter');

@@ -27,7 +27,7 @@ more.describe('metrics', { timeout: 400_000 }, () => {
     }
   });
 
-  it('lead to the switch for Prometheus, and then to its export', async ({ page, main }) => {
+  it('link to the Prometheus setting, and then to its export', async ({ page, main }) => {
     await page.getByRole('button', { name: 'Keep metrics with' }).click();
     await page.getByRole('switch', { name: 'Metrics for Prometheus' }).press('Space');
     await main.show('Metrics');

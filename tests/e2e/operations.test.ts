@@ -18,7 +18,7 @@ const it = appOnRange();
 
 /** Each test continues from the state of the previous one. */
 describe('a run that fails on one host', () => {
-  it('says what failed where and why, and goes on from there once it is mended', async ({
+  it('reports what failed, where and why, and resumes once the cause is fixed', async ({
     page,
     main,
     plan,
@@ -46,8 +46,8 @@ describe('a run that fails on one host', () => {
   });
 });
 
-describe('a server that is stopped from the window', () => {
-  it('costs what is said before it is done, and is started again', async ({
+describe('a server stopped from the app', () => {
+  it('shows the impact before stopping, and can be started again', async ({
     page,
     main,
     canvas,
@@ -86,8 +86,8 @@ describe('a server that is stopped from the window', () => {
   });
 });
 
-describe('a host that somebody changed', () => {
-  it('is seen in the top bar, which leads to the plan', async ({ page, main, plan }) => {
+describe('a host with drift', () => {
+  it('is reported in the top bar, which links to the plan', async ({ page, main, plan }) => {
     const topology = await rangeDocument();
     const script = `${topology.workdir}/consul-start.sh`;
     await rootScript(topology, 'docker02', `echo '# by hand' >> ${script}`);
@@ -105,7 +105,7 @@ describe('a host that somebody changed', () => {
 });
 
 describe('an upgrade', () => {
-  it('shows its whole way first, and stops no agent while an image is missing', async ({
+  it('shows the full upgrade path first, and stops no agent while an image is missing', async ({
     main,
     plan,
     file,
@@ -130,7 +130,7 @@ describe('an upgrade', () => {
 });
 
 describe('Consul’s own UI', () => {
-  it('lies below dialogs, and follows the window', async ({ app, main, consulUi, settings }) => {
+  it('stays behind dialogs and resizes with the window', async ({ app, main, consulUi, settings }) => {
     await main.show('Consul UI');
     await consulUi.view();
     await expect.poll(() => consulUi.bounds()).not.toBeNull();
@@ -145,7 +145,7 @@ describe('Consul’s own UI', () => {
     await app.resize(1280, 800);
   });
 
-  it('reaches nothing but its cluster, whatever its page tries', async ({ app, consulUi }) => {
+  it('can reach only its own cluster', async ({ app, consulUi }) => {
     const view = await consulUi.view();
     let visits = 0;
     const local = createServer((_request, response) => {
@@ -221,7 +221,7 @@ describe('Consul’s own UI', () => {
     }
   });
 
-  it('goes on with another server when its own dies', async ({ page, consulUi }) => {
+  it('fails over to another server when its server dies', async ({ page, consulUi }) => {
     const topology = await rangeDocument();
     const chooser = page.getByRole('combobox', { name: 'Server', exact: true });
     await expect.poll(() => chooser.inputValue()).toMatch(/node[123]/);
@@ -251,7 +251,7 @@ describe('Consul’s own UI', () => {
     }
   });
 
-  it('opens in the system’s browser for nobody but that browser', async ({ app, page }) => {
+  it('opens in the system browser, and only that browser gets access', async ({ app, page }) => {
     await app.electron.evaluate(({ shell }) => {
       shell.openExternal = (url: string) => {
         process.env['RAFTYARD_TEST_OPENED'] = url;
@@ -294,8 +294,8 @@ describe('Consul’s own UI', () => {
   });
 });
 
-describe('a cluster that cannot be reached any more', () => {
-  it('is shown as it was, with the time since when', async ({ page, main }) => {
+describe('a cluster that becomes unreachable', () => {
+  it('shows its last known state and the time of last contact', async ({ page, main }) => {
     await main.show('Topology');
     await main.healthy();
     const reached = page.getByTestId('host-docker01').and(page.getByTitle(/· reachable$/));
@@ -316,7 +316,7 @@ describe('a cluster that cannot be reached any more', () => {
 });
 
 describe('servers that cannot start any more', () => {
-  it('are re-created only by someone who types the cluster’s name', async ({ page, main, plan }) => {
+  it('are re-created only after the cluster name is typed', async ({ page, main, plan }) => {
     const topology = await rangeDocument();
     const broken =
       'for file in /opt/consul/config/*.json; do echo broken > "$file"; done; docker restart $(docker ps -q)';
@@ -340,8 +340,8 @@ describe('servers that cannot start any more', () => {
   });
 });
 
-describe('a cluster that somebody else made', () => {
-  it('is taken over as a topology from the hosts of ~/.ssh/config', async () => {
+describe('a cluster not deployed by Raftyard', () => {
+  it('is imported as a topology from the hosts in ~/.ssh/config', async () => {
     const home = temporaryFolder('raftyard-e2e-person-');
     const topology = await rangeDocument();
     mkdirSync(join(home, '.ssh'), { mode: 0o700 });

@@ -56,7 +56,7 @@ it('opens with the last known state and its age, without connecting', async () =
   expect(await overview.button('Upgrade…').isDisabled()).toBe(true);
 });
 
-it('fits every page into the rail of a small window, and is accessible', async () => {
+it('fits every page into the navigation rail of a small window, and is accessible', async () => {
   await app.resize(1024, 700);
   const rail = app.page.getByRole('navigation', { name: 'Raftyard' });
   expect(await rail.getByRole('button').allTextContents()).toEqual([...VIEW_NAMES, 'Settings']);

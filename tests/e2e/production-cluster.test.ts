@@ -36,7 +36,7 @@ const logins = async (): Promise<number> =>
     .match(/: op \[priv\]/g)?.length ?? 0;
 beforeEach(afterEarlierTests);
 
-it('is raised only after its name is typed', async ({ page, plan, main }) => {
+it('deploys only after the cluster name is typed', async ({ page, plan, main }) => {
   await plan.make();
   await plan.confirmAll();
   await plan.applyButton.click();
@@ -53,7 +53,7 @@ it('is raised only after its name is typed', async ({ page, plan, main }) => {
   await main.healthy();
 });
 
-it('has a key edited, overwrites nobody unseen, and takes the edit back', async ({ page, main }) => {
+it('edits a key, detects a concurrent write, and reverts the edit', async ({ page, main }) => {
   const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
   await kv('put -flags=18446744073709551615 app/web/colour red');
   await main.show('Key/value');
@@ -80,7 +80,11 @@ it('has a key edited, overwrites nobody unseen, and takes the edit back', async 
   await page.getByTestId('kv-value').getByText('green').waitFor();
 });
 
-it('imports keys, exports them as Consul does, and names who holds a lock', async ({ app, page, file }) => {
+it('imports keys, exports them in Consul’s format, and shows who holds a lock', async ({
+  app,
+  page,
+  file,
+}) => {
   const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
   const path = join(file.folder, 'keys.json');
   writeFileSync(
@@ -109,7 +113,7 @@ it('imports keys, exports them as Consul does, and names who holds a lock', asyn
   await page.keyboard.press('Escape');
 });
 
-it('has charts of its servers and members', async ({ page, main }) => {
+it('shows charts of servers and members', async ({ page, main }) => {
   await main.show('Metrics');
   await expect
     .poll(() => page.getByTestId('chart-memoryMiB').textContent(), LONG)
@@ -117,7 +121,7 @@ it('has charts of its servers and members', async ({ page, main }) => {
   await expect.poll(() => page.getByTestId('chart-members').textContent(), LONG).toContain('alive3failed0');
 });
 
-it('is watched over one connection, and over none on battery or asleep', async ({ app, page }) => {
+it('watches over one connection, and disconnects on battery or during sleep', async ({ app, page }) => {
   await app.electron.evaluate(({ Tray }) => {
     const set = Tray.prototype.setContextMenu;
     // A tray cannot be asked for its menu.
@@ -146,7 +150,9 @@ it('is watched over one connection, and over none on battery or asleep', async (
   }
 });
 
-it('tells of a dead server without a window, and a click opens the problems', async ({ app }) => {
+it('notifies about a dead server with no window open, and a click opens the problems panel', async ({
+  app,
+}) => {
   // At most one notification, that this Consul is out of support, although the watch started three times.
   expect((await desktop.read()).length).toBeLessThan(2);
   await app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());
@@ -162,7 +168,7 @@ it('tells of a dead server without a window, and a click opens the problems', as
   expect((await desktop.read()).join()).toContain('node1');
 });
 
-it('ends when it is told to quit, also after a question about unsaved changes', async ({ app }) => {
+it('quits on request, including after a prompt about unsaved changes', async ({ app }) => {
   const page = await app.electron.firstWindow();
   await app.menu('view-topology');
   await page.getByRole('combobox', { name: 'Label' }).fill('staging');

@@ -46,7 +46,7 @@ it('a plan that undoes a colleague’s change offers to overwrite it or to pull 
   await page.getByTestId('hint-pull').waitFor({ state: 'detached' });
 });
 
-it('a conflict is decided in the review', async ({ page, main, file, app }) => {
+it('a conflict is resolved in the review', async ({ page, main, file, app }) => {
   const theirs = join(file.folder, 'theirs.raftyard');
   writeFileSync(theirs, readFileSync(theirs, 'utf8').replace('name: shop', 'name: store'));
   expect((await raftyard('apply', theirs, '--yes')).code).toBe(0);

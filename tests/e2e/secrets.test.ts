@@ -34,11 +34,7 @@ function writtenDown(): string {
 
 /** Each test continues from the state of the previous one. */
 describe('keys of a cluster', () => {
-  it('are asked a place for before anything is begun, and nothing is begun without', async ({
-    page,
-    plan,
-    inspector,
-  }) => {
+  it('need a storage location before the apply starts', async ({ page, plan, inspector }) => {
     await inspector.open('security');
     await page.getByTestId('secure-parts').click();
     await page.getByLabel('Encrypted gossip').check();
@@ -58,7 +54,7 @@ describe('keys of a cluster', () => {
     expect(readdirSync(home)).not.toContain('vault.json');
   });
 
-  it('raise an encrypted cluster', async ({ main, plan, questions }) => {
+  it('are used to deploy an encrypted cluster', async ({ main, plan, questions }) => {
     await plan.make();
     const applied = plan.apply();
     await questions.passphrase(PASSPHRASE, { isNew: true });
@@ -74,7 +70,7 @@ describe('keys of a cluster', () => {
     await main.healthy();
   });
 
-  it('go into a recovery kit with a passphrase of its own', async ({ app, file, page, questions }) => {
+  it('are saved to a recovery kit with its own passphrase', async ({ app, file, page, questions }) => {
     const kit = join(file.folder, 'kit.json');
     await app.answerSaveDialog(kit);
     await page.getByTestId('save-kit').click();
@@ -86,7 +82,7 @@ describe('keys of a cluster', () => {
     ).toEqual(await keys());
   });
 
-  it('are changed without a restart', async ({ page, plan }) => {
+  it('are rotated without a restart', async ({ page, plan }) => {
     const [old] = await keys();
     await page.getByTestId('rotate-key').click();
     await plan.counts.waitFor({ timeout: 60_000 });
@@ -97,13 +93,13 @@ describe('keys of a cluster', () => {
     expect(now).not.toContain(old);
   });
 
-  it('make the recovery kit outdated', async ({ main, page }) => {
+  it('make the recovery kit outdated once rotated', async ({ main, page }) => {
     await page.getByTestId('kit-outdated').getByRole('button', { name: 'Export recovery kit…' }).waitFor();
     await main.show('Overview');
     await page.getByTestId('tile-kit').getByText('the gossip key has changed').waitFor();
   });
 
-  it('are there in the next run, behind their passphrase, and nowhere else', async ({
+  it('persist after an app restart, protected by the passphrase and stored nowhere else', async ({
     app,
     file,
     plan,
@@ -150,7 +146,7 @@ describe('keys of a cluster', () => {
     expect(Object.values(kept)).toContain((await keys())[0]);
   });
 
-  it('come from the secrets file in the next run', async ({ app, plan, questions }) => {
+  it('are read from the secrets file after an app restart', async ({ app, plan, questions }) => {
     await app.restart();
     const planned = plan.make();
     await app.page.getByText('Unlock the secrets file').waitFor();

@@ -50,7 +50,7 @@ async function deniedRequests(): Promise<number> {
 
 /** Each test continues from the state of the previous one. */
 describe('a cluster that is secured by one switch', () => {
-  it('takes a CA of the person’s own, and says what is wrong with what is none', async ({
+  it('accepts a user-supplied CA, and explains why an invalid one is rejected', async ({
     app,
     file,
     page,
@@ -74,7 +74,7 @@ describe('a cluster that is secured by one switch', () => {
     expect(await kept('tls-ca')).toBe(own.certificate);
   }, 120_000);
 
-  it('is raised, and seen healthy', async ({ page, main, canvas, plan }) => {
+  it('is deployed and reported healthy', async ({ page, main, canvas, plan }) => {
     await page.getByRole('switch', { name: 'Secure' }).check();
     await plan.make();
     expect(await plan.apply()).toBe('done');
@@ -89,10 +89,7 @@ describe('a cluster that is secured by one switch', () => {
     expect(await deniedRequests()).toBeLessThan(10);
   }, 240_000);
 
-  it('shows its own UI, which reads and does not write, and never has the token', async ({
-    main,
-    consulUi,
-  }) => {
+  it('shows the Consul UI read-only, without exposing the token to it', async ({ main, consulUi }) => {
     await main.show('Consul UI');
     const view = await consulUi.view();
     await expect.poll(() => view.url(), { timeout: 30_000 }).toContain('/ui/');
@@ -117,7 +114,7 @@ describe('a cluster that is secured by one switch', () => {
     for (const token of tokens) expect(`${seen}${own.text}${list.text}`).not.toContain(token);
   });
 
-  it('lets it write for a while where the person says so, and says that it does', async ({
+  it('gives the Consul UI temporary write access on request, and indicates it', async ({
     page,
     consulUi,
   }) => {
@@ -131,7 +128,7 @@ describe('a cluster that is secured by one switch', () => {
     expect((await consulUi.ask('GET', '/v1/kv/from-the-page?raw')).text).toBe('x');
   });
 
-  it('has a key written from the key browser', async ({ page, main }) => {
+  it('accepts a key written from the key browser', async ({ page, main }) => {
     await main.show('Key/value');
     for (const name of ['Allow changes', 'from-the-page', 'Edit…'])
       await page.getByRole('button', { name }).click();
@@ -140,7 +137,7 @@ describe('a cluster that is secured by one switch', () => {
     await page.getByTestId('kv-value').getByText('with a token').waitFor();
   });
 
-  it('gets a new management token where one asks for it, and goes on', async ({ page, main, plan }) => {
+  it('gets a new management token on request and stays healthy', async ({ page, main, plan }) => {
     const old = await kept('acl-management');
     await main.show('Topology');
     await page.locator('.react-flow__pane').click({ position: { x: 8, y: 8 } });
@@ -154,9 +151,9 @@ describe('a cluster that is secured by one switch', () => {
     await main.healthy();
   }, 240_000);
 
-  it('leaves none of its keys and tokens in what the app wrote', () => nothingWritten());
+  it('leaves no key or token in the files that the app wrote', () => nothingWritten());
 
-  it('asks for the vault in the next run, and is seen healthy again', async ({
+  it('asks for the vault after an app restart, and is reported healthy again', async ({
     app,
     file,
     main,
@@ -190,7 +187,7 @@ describe('a cluster that is secured by one switch', () => {
     expect(await page.getByText('requires its ACL tokens').count()).toBe(0);
   }, 120_000);
 
-  it('leaves no dump behind when it crashes', async ({ app }) => {
+  it('leaves no dump when the app crashes', async ({ app }) => {
     const dumps = await app.electron.evaluate((electron) => electron.app.getPath('crashDumps'));
     await app.electron
       .evaluate(({ BrowserWindow }) => {

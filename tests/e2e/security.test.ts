@@ -33,7 +33,7 @@ describe('the window', () => {
     expect(seen).toEqual([]);
   });
 
-  it('has a content policy that forbids everything but itself', async () => {
+  it('has a content security policy that allows only its own origin', async () => {
     const policy = await app.page.evaluate(async () => {
       const answer = await fetch(location.href);
       return answer.headers.get('content-security-policy');
@@ -56,7 +56,7 @@ describe('the window', () => {
     expect(await app.page.evaluate(() => 'injected' in window)).toBe(false);
   });
 
-  it('goes nowhere else, and opens no other window', async () => {
+  it('blocks navigation and new windows', async () => {
     const before = app.page.url();
     await app.page.evaluate(() => {
       location.href = 'https://example.invalid/';
@@ -76,7 +76,7 @@ describe('the window', () => {
     expect(reached).toBe(0);
   });
 
-  it('is given no permission', async () => {
+  it('is denied every permission', async () => {
     const states = await app.page.evaluate(async () => {
       const names = ['geolocation', 'notifications', 'camera', 'microphone', 'midi'] as PermissionName[];
       return Promise.all(names.map(async (name) => (await navigator.permissions.query({ name })).state));
@@ -117,7 +117,7 @@ describe('messages to the main process', () => {
     return Object.fromEntries(entries.map(([key, inner]) => [key, carried(inner)]));
   };
 
-  it('with junk are refused on every channel, each with a code, and nothing falls over', async () => {
+  it('are refused with an error code on every channel when malformed, without a crash', async () => {
     const names = Object.keys(channels) as Channel[];
     const calls = names.flatMap((channel) =>
       fc
@@ -158,7 +158,7 @@ describe('messages to the main process', () => {
     expect(info.ok).toBe(true);
   });
 
-  it('from any other page are refused, also with our bridge in it', async () => {
+  it('are refused from any other page, even one with the preload bridge', async () => {
     const codes = await app.electron.evaluate(async ({ BrowserWindow, app: running }) => {
       const preload = `${running.getAppPath()}/dist/preload/index.cjs`;
       const other = new BrowserWindow({ show: false, webPreferences: { preload, sandbox: true } });
@@ -176,7 +176,7 @@ describe('messages to the main process', () => {
     expect(codes).toEqual(Array.from({ length: 4 }, () => 'this page is not allowed to send requests'));
   });
 
-  it('on channels that are not in the contract reach nothing', async () => {
+  it('reach no handler on channels outside the contract', async () => {
     const outcome = await app.page.evaluate(async () => {
       try {
         const bridge = (

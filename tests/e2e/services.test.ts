@@ -11,7 +11,7 @@ beforeEach(afterEarlierTests);
 const sectionOf = (page: Page): Locator => page.getByTestId('services-section');
 
 describe('a service', () => {
-  it('is added in the inspector with a check, and undone and done again', async ({
+  it('is added in the inspector with a check, then undone and redone', async ({
     app,
     file,
     page,
@@ -36,9 +36,7 @@ describe('a service', () => {
     await mark.waitFor();
   });
 
-  it('says what is wrong where it is wrong, and asks for consent before commands are run', async ({
-    page,
-  }) => {
+  it('shows errors at their fields, and asks for consent before running commands', async ({ page }) => {
     const section = sectionOf(page);
     const every = section.getByLabel('Interval', { exact: true });
     await every.fill('soon');
@@ -56,7 +54,7 @@ describe('a service', () => {
     await section.getByLabel('Address and port').waitFor();
   });
 
-  it('is registered by an apply, and is seen on the card and among the services, with what changed', async ({
+  it('is registered by an apply, and appears on the card and in the service list with its changes', async ({
     page,
     main,
     plan,

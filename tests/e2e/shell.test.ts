@@ -60,7 +60,7 @@ describe('documents', () => {
     await page.getByText('shop.raftyard · saved').waitFor();
   });
 
-  it('are shown in the window that is there when the app is started again', async () => {
+  it('open in the existing window when a second instance of the app starts', async () => {
     app = await RunningApp.launch();
     const second = await app.startAgain([file]);
     expect(second).toBe(0);
@@ -68,7 +68,7 @@ describe('documents', () => {
     expect(app.electron.windows()).toHaveLength(1);
   });
 
-  it('that are copies of a known one can become clusters of their own', async () => {
+  it('can become separate clusters when they are copies of a known one', async () => {
     app = await RunningApp.launch({ args: [file] });
     const { page } = app;
     await new CanvasPage(app).node('node1').waitFor();
@@ -86,7 +86,7 @@ describe('documents', () => {
     expect(idOf(copy)).not.toBe(idOf(file));
   });
 
-  it('are made from a template and saved where the person says', async () => {
+  it('are created from a template and saved where the user chooses', async () => {
     app = await RunningApp.launch();
     const welcome = new WelcomePage(app);
     await welcome.create('tutorial', 'learning', ['192.0.2.1', '192.0.2.2', '192.0.2.3']);
@@ -112,7 +112,7 @@ describe('documents', () => {
     expect(saved).toEqual({ gossip: false, tls: false, acl: false });
   });
 
-  it('that are broken are told, with the place, and stay as they are', async () => {
+  it('are reported with the error location when invalid, and left unchanged', async () => {
     const broken = join(folder, 'broken.raftyard');
     copyFileSync(new URL('../../package.json', import.meta.url), broken);
     app = await RunningApp.launch({ args: [broken] });
@@ -125,8 +125,8 @@ describe('documents', () => {
   });
 });
 
-describe('what is not saved', () => {
-  it('keeps the window open until the person has said what becomes of it', async () => {
+describe('unsaved changes', () => {
+  it('keep the window open until the user saves or discards them', async () => {
     app = await RunningApp.launch({ args: [file] });
     const canvas = new CanvasPage(app);
     await canvas.node('node3').click();
@@ -144,7 +144,7 @@ describe('what is not saved', () => {
     app = undefined;
   });
 
-  it('is there again after a crash', async () => {
+  it('are restored after a crash', async () => {
     const home = temporaryFolder('raftyard-e2e-home-');
     try {
       const first = await RunningApp.launch({ home, args: [file] });
@@ -172,7 +172,7 @@ describe('what is not saved', () => {
 });
 
 describe('appearance', () => {
-  it('follows the choice of language and theme at once, and keeps it', async () => {
+  it('applies the chosen language and theme immediately, and remembers them', async () => {
     const home = temporaryFolder('raftyard-e2e-home-');
     try {
       const first = await RunningApp.launch({ home });

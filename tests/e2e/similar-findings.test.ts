@@ -17,7 +17,11 @@ ${NUMBERS.map((n) => `  - { name: host${n}, address: 127.1.0.${n}, advertise: 19
 `,
 }));
 
-it('is told once in plan, checks and problems, and for each host on demand', async ({ page, main, plan }) => {
+it('groups a repeated finding in the plan, checks and problems, and lists each host on demand', async ({
+  page,
+  main,
+  plan,
+}) => {
   await plan.make();
   const issue = plan.issue('host-unreachable');
   expect(await issue.count()).toBe(1);

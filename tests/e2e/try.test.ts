@@ -26,7 +26,7 @@ afterAll(async () => {
 });
 
 describe('the practice range from the welcome screen', () => {
-  it('says what it is, starts with progress, and its hosts are on the canvas', async () => {
+  it('explains itself, shows progress while starting, and puts its hosts on the canvas', async () => {
     const { page } = app;
     await page.getByText('Try on this computer').click();
     const dialog = page.getByRole('dialog');
@@ -56,7 +56,7 @@ describe('the practice range from the welcome screen', () => {
     await page.getByText('No problems on any host.').waitFor({ timeout: 60_000 });
   });
 
-  it('is taken down again from the same place', async () => {
+  it('is removed from the same place', async () => {
     const { page } = app;
     await page.getByRole('banner').getByRole('button').first().click();
     await page.getByTestId('discard').click();

@@ -12,7 +12,7 @@ const onServer = async (script: string): Promise<string> =>
 const LONG = { timeout: 170_000 };
 beforeEach(afterEarlierTests);
 
-it('rehearses a plan, which keeps the report, and leaves the host alone', async ({ page, plan }) => {
+it('rehearses a plan, attaches the report to it, and leaves the host unchanged', async ({ page, plan }) => {
   await plan.make();
   for (const name of ['Rehearse…', 'Start']) await page.getByRole('button', { name, exact: true }).click();
   await page.getByRole('dialog').getByText('The rehearsal succeeded').waitFor(LONG);

@@ -65,8 +65,8 @@ afterAll(async () => {
   await bareHosts(topology);
 }, 120_000);
 
-describe('a cluster with everything on from the start', () => {
-  it('comes up at once, denies what no token allows, shows its tokens to nobody, and leaves nothing behind', async () => {
+describe('a cluster deployed fully secured', () => {
+  it('deploys in one apply, denies unauthorized requests, leaks no tokens, and is destroyed cleanly', async () => {
     const all = withClient(await rangeDocument(ALL));
     const [first = '', , third = ''] = all.hosts.map(({ name }) => name);
     const before = await traces(all, first);
@@ -126,7 +126,7 @@ describe('a cluster with everything on from the start', () => {
   }, 600_000);
 });
 
-describe('a cluster that allows everything', () => {
+describe('a cluster without ACLs', () => {
   beforeEach(afterEarlierSteps);
   let secrets: ClusterSecrets;
   beforeAll(async () => {
@@ -145,7 +145,7 @@ describe('a cluster that allows everything', () => {
   }, 240_000);
   const store = memoryStore();
 
-  it('denies after three rounds, while it is written to', async () => {
+  it('enforces ACLs after three rounds, with concurrent writes', async () => {
     const written = await writingWhile(
       topology,
       async () => {
@@ -165,7 +165,7 @@ describe('a cluster that allows everything', () => {
     expect(await changesLeft(topology, secrets)).toBe(0);
   }, 400_000);
 
-  it('gives its tokens to no other program that listens in the place of its agent', async () => {
+  it('sends no tokens to another program listening on the agent’s port', async () => {
     const [node] = nodeLocations(topology);
     if (node === undefined) throw new Error('no node');
     const ask = (): Promise<unknown> =>
@@ -198,7 +198,7 @@ describe('a cluster that allows everything', () => {
     await until('all is well', 60_000, async () => (await statusOf(topology, secrets)).problems.length === 0);
   }, 120_000);
 
-  it('is watched with the token, and says what is missing without', async () => {
+  it('is watched with the token, and reports what is unavailable without it', async () => {
     const watched = async (known: ClusterSecrets | null): Promise<LiveState> => {
       const context = newContext(topology);
       let latest: LiveState | null = null;
@@ -233,7 +233,7 @@ describe('a cluster that allows everything', () => {
     expect(shut.problems.map(({ code }) => code)).not.toContain('not-a-voter');
   }, 120_000);
 
-  it('gets new tokens where the management token is lost, and its agents go on', async () => {
+  it('gets new tokens when the management token is lost, and its agents keep working', async () => {
     const [{ name = '' } = {}] = topology.hosts;
     const old = secrets.token(MANAGEMENT_TOKEN);
     const former = secrets.value(agentToken('node1'));
@@ -266,7 +266,7 @@ describe('a cluster that allows everything', () => {
     secrets = lost;
   }, 240_000);
 
-  it('refuses to give ACLs up', async () => {
+  it('refuses to disable ACLs', async () => {
     const off = await planFor(await rangeDocument());
     expect(off.issues.filter(({ code }) => code === 'acl-off')).toHaveLength(3);
   });

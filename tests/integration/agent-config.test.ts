@@ -146,7 +146,7 @@ describe('a secured agent with config', () => {
   );
 
   more.it(
-    'validates the files of the host’s owner with its own',
+    'validates user-supplied files on the host together with its own',
     async () => {
       await sh(`echo 'no_such_key = 1' >/opt/consul/config/mine.hcl`);
       const { summary } = await applyTo(configured({ log_level: 'warn' }), { secrets });
@@ -157,7 +157,7 @@ describe('a secured agent with config', () => {
   );
 
   more.it(
-    'raises the limit of connections while programs hold all of them',
+    'raises the connection limit while all connections are in use',
     async () => {
       await applied(configured({ limits: { http_max_conns_per_client: 30 } }));
       const before = await started();

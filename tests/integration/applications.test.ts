@@ -121,7 +121,7 @@ describe('applications', { timeout: 400_000 }, () => {
     expect([await instances('shop'), await consul(ENV, 'kv get -keys shop/')]).toEqual([[], 'shop/a']);
   });
 
-  more.it('are printed like their file, which apply repairs', async () => {
+  more.it('are printed with the contents of their env file, which apply repairs', async () => {
     expect(await command(0, 'app env FILE shop')).toBe(`${await onClient(`cat ${ENV}`)}\n`);
     await settled();
     await onClient(
@@ -136,27 +136,30 @@ describe('applications', { timeout: 400_000 }, () => {
     expect([await onClient(`stat -c %a ${ENV}`), await isValid(await token())]).toEqual(['600', true]);
   });
 
-  more.it('keep both tokens of a rotation through an older snapshot, until it is finished', async () => {
-    const old = await token();
-    await consul(ENV, 'services register -name shop -id early');
-    const [before, during] = ['before', 'during'].map((name) => join(folder, `${name}.snap`));
-    await command(0, `snapshot save FILE --out ${before}`);
-    await command(0, 'app rotate FILE shop --yes');
-    const fresh = await token();
-    const valid = (): Promise<boolean[]> => Promise.all([old, fresh].map(isValid));
-    expect([fresh === old, await valid()]).toEqual([false, [true, true]]);
-    expect(await settled()).toMatch(/early\s+on\s+node2/);
-    expect(await command(1, 'app rotate FILE shop --yes')).toContain('is still valid');
-    await command(0, `snapshot save FILE --out ${during}`);
-    await command(0, `snapshot restore FILE ${before} --replace apps`);
-    expect(await valid()).toEqual([true, true]);
-    await consul(ENV, 'services register -name shop -id early');
-    expect(await command(0, 'app rotate FILE shop --finish --yes')).not.toContain('early');
-    expect(await valid()).toEqual([false, true]);
-    await command(0, `snapshot restore FILE ${during} --replace apps`);
-    expect(await valid()).toEqual([false, true]);
-    await settled();
-  });
+  more.it(
+    'keep both rotation tokens after an older snapshot is restored, until the rotation finishes',
+    async () => {
+      const old = await token();
+      await consul(ENV, 'services register -name shop -id early');
+      const [before, during] = ['before', 'during'].map((name) => join(folder, `${name}.snap`));
+      await command(0, `snapshot save FILE --out ${before}`);
+      await command(0, 'app rotate FILE shop --yes');
+      const fresh = await token();
+      const valid = (): Promise<boolean[]> => Promise.all([old, fresh].map(isValid));
+      expect([fresh === old, await valid()]).toEqual([false, [true, true]]);
+      expect(await settled()).toMatch(/early\s+on\s+node2/);
+      expect(await command(1, 'app rotate FILE shop --yes')).toContain('is still valid');
+      await command(0, `snapshot save FILE --out ${during}`);
+      await command(0, `snapshot restore FILE ${before} --replace apps`);
+      expect(await valid()).toEqual([true, true]);
+      await consul(ENV, 'services register -name shop -id early');
+      expect(await command(0, 'app rotate FILE shop --finish --yes')).not.toContain('early');
+      expect(await valid()).toEqual([false, true]);
+      await command(0, `snapshot restore FILE ${during} --replace apps`);
+      expect(await valid()).toEqual([false, true]);
+      await settled();
+    },
+  );
 
   more.it('keep both tokens on wiped hosts, from the recovery kit alone', async () => {
     const old = await token();
@@ -208,7 +211,7 @@ describe('applications', { timeout: 400_000 }, () => {
     for (const one of tokens) expect(printed + readFileSync(file, 'utf8')).not.toContain(one);
   });
 
-  more.it('leave nothing after a destroy, and get the address alone without ACLs', async () => {
+  more.it('leave nothing after a destroy, and get only the address without ACLs', async () => {
     await settled();
     await command(0, 'destroy FILE --yes --no-snapshot');
     expect(await onClient('ls -A /opt')).not.toContain('consul');

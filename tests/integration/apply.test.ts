@@ -50,7 +50,7 @@ for (const [title, change, suite] of CASES) {
       await bareHosts(topology);
     });
 
-    it('comes up at the first try, with a leader that all servers agree on', async () => {
+    it('deploys on the first attempt, with a leader that all servers agree on', async () => {
       const { summary, events } = await applyTo(topology);
       expect(summary.failed).toEqual([]);
       expect(summary.result).toBe('done');
@@ -69,13 +69,13 @@ for (const [title, change, suite] of CASES) {
       expect(summary.result).toBe('done');
     });
 
-    it('has an executable start script and no port open that it should not have', async () => {
+    it('has an executable start script and no unexpected open port', async () => {
       expect(await rootScript(topology, 'docker01', 'stat -c %a /opt/consul/consul-start.sh')).toBe('755');
       const ports = await rootScript(topology, 'docker01', 'firewall-cmd --zone=public --list-ports');
       expect(ports).toBe(topology.api === 'exposed' ? '8500/tcp' : '');
     });
 
-    it('is gone after destroy, and the hosts are as they were', async () => {
+    it('is removed by destroy, which restores the hosts to their original state', async () => {
       const summary = await destroyAll(topology);
       expect(summary.failed).toEqual([]);
       const after = await Promise.all(topology.hosts.map((host) => traces(topology, host.name)));
@@ -104,7 +104,7 @@ describe('a reboot of all hosts', () => {
     await bareHosts(topology);
   });
 
-  it('comes back to a leader with the data, in whatever order', async () => {
+  it('ends with a leader and the data intact, in any boot order', async () => {
     const { summary } = await applyTo(topology);
     expect(summary.failed).toEqual([]);
     expect(await autopilot()).toMatchObject({ MinQuorum: 3, MaxTrailingLogs: 250 });
@@ -136,7 +136,7 @@ describe('a reboot of all hosts', () => {
     expect(await changesLeft(topology)).toBe(0);
   });
 
-  it('as an earlier Raftyard left it gets an offer, and keeps its servers once that is taken', async () => {
+  it('keeps the servers of a cluster from an earlier Raftyard once the suggested autopilot setting is applied', async () => {
     for (const { name } of topology.hosts)
       await rootScript(
         topology,
@@ -160,7 +160,7 @@ describe('a reboot of all hosts', () => {
     expect(after.issues.map(({ code }) => code)).not.toContain('min-quorum');
   });
 
-  it('tells how long a server was off that is stopped, by the record among its data', async () => {
+  it('reports how long a stopped server has been down, from the record in its data directory', async () => {
     const [node] = desiredNodes(topology);
     const record = `"$(docker volume inspect -f '{{.Mountpoint}}' ${node?.volume?.name})/server_metadata.json"`;
     const write = `printf '{"last_seen_unix":%s}' $(($(date +%s) - 864000)) > ${record}`;

@@ -138,14 +138,14 @@ describe('an image archive', () => {
     expect(plan.issues.filter(({ severity }) => severity === 'blocker')).toEqual([]);
   });
 
-  it('that is no archive is refused on that host, and leaves nothing there', async () => {
+  it('is refused on the host if it is invalid, and leaves nothing there', async () => {
     const text = join(folder, 'notes.txt');
     await writeFile(text, 'These are notes, and no image.\n'.repeat(40_000));
     await expectRefused(await withArchive(alone(), text));
     await bareHosts(alone());
   });
 
-  it('that is cut short is refused on that host, and the other hosts are prepared', async () => {
+  it('is refused on the host if it is truncated, while the other hosts are prepared', async () => {
     const cut = join(folder, 'cut.tar');
     await copyFile(archiveOf(topology.image), cut);
     await truncate(cut, Math.floor((await stat(cut)).size * 0.6));
@@ -156,7 +156,7 @@ describe('an image archive', () => {
     expect(await containers('docker03')).toBe('consul03');
   });
 
-  it('whose loading is cancelled in the middle ends soon', async () => {
+  it('stops loading promptly when cancelled', async () => {
     const controller = new AbortController();
     let [cancelledAt, endedAt] = [0, 0];
     const context = newContext(topology, {
@@ -183,7 +183,7 @@ describe('an image archive', () => {
     expect(await containers(HOST)).toBe('');
   });
 
-  it('goes on where a lost connection stopped it, and leaves nothing of it behind', async () => {
+  it('resumes after a lost connection, and leaves no partial file', async () => {
     const context = newContext(topology);
     const { size } = await stat(archiveOf(topology.image));
     const cut = rootScript(topology, HOST, cutUpload(Math.floor(size * 0.2)));
@@ -204,7 +204,7 @@ describe('an image archive', () => {
     await rootScript(topology, HOST, `docker rmi -f ${range.images.join(' ')}`);
   }, 120_000);
 
-  it('that was left by a run that did not come back is taken up by the next, or taken away by destroy', async () => {
+  it('left by an aborted run is reused by the next run or removed by destroy', async () => {
     const { size } = await stat(archiveOf(topology.image));
     const part = (await readFile(archiveOf(topology.image))).subarray(0, Math.floor(size * 0.7));
     const put = (content: Buffer): Promise<void> =>
@@ -232,7 +232,7 @@ describe('an image archive', () => {
     await rootScript(topology, HOST, `docker rmi -f ${range.images.join(' ')}`);
   }, 120_000);
 
-  it('is streamed with progress that only grows, and the cluster comes up', async () => {
+  it('is streamed with monotonic progress, and the cluster starts', async () => {
     const { summary, events } = await withArchive(topology, archiveOf(topology.image));
     expect(summary.failed).toEqual([]);
     expect(summary.result).toBe('done');

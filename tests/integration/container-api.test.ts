@@ -73,7 +73,7 @@ describe('a secured cluster', () => {
     expect((await statusOf(topology, secrets)).problems).toEqual([]);
   });
 
-  it('drops a machine that routes the bridge’s address, and apply restores a missing rule', async () => {
+  it('drops traffic from a machine that routes to the bridge address, and apply restores a missing rule', async () => {
     // Otherwise firewalld would refuse it as well.
     await at('firewall-cmd -q --add-port=8500/tcp');
     expect(await fromOutside()).toBe('closed');
@@ -187,12 +187,12 @@ more.describe.each(FIREWALLS)('with the firewall $name', ({ change, packages, st
     expect(readTopology(text).topology?.api).toBe('containers');
   });
 
-  it('does so after a reboot', async () => {
+  it('still serves containers after a reboot', async () => {
     await rebooted();
     await expectServed();
   });
 
-  it('drops another machine, whatever the firewall accepts', async () => {
+  it('drops traffic from another machine, whatever the firewall accepts', async () => {
     await at(open ?? 'true');
     expect(await fromOutside()).toBe('closed');
     await at(`systemctl stop ${guard.unit}; sh ${guard.script} --remove`);
@@ -200,7 +200,7 @@ more.describe.each(FIREWALLS)('with the firewall $name', ({ change, packages, st
     await at(`systemctl start ${guard.unit}`);
   });
 
-  it('drops a bridge whose name only begins like those of Docker', async () => {
+  it('drops traffic from a bridge that only shares Docker’s name prefix', async () => {
     await at('ip link add br-ex type bridge');
     await until('a rule for br-ex', 30_000, isSet);
     expect(await guardTraces(hosts, HOST).finally(() => at('ip link del br-ex'))).toMatch(/br-ex.* drop/i);
@@ -218,7 +218,7 @@ more.describe('an exported cluster', () => {
     await at(RESTART_DOCKER);
   });
 
-  it('has the guard of apply by the playbook, whose second run changes nothing', async () => {
+  it('gets the same guard from the playbook as from apply, and a second run changes nothing', async () => {
     const directory = written(plain, 'ansible');
     const first = await playbook(directory);
     expect(first, first.output).toMatchObject({ code: 0 });
@@ -227,7 +227,7 @@ more.describe('an exported cluster', () => {
     expect((await playbook(directory)).recap).toEqual(nothingChanged(1));
   }, 400_000);
 
-  it('has it by the commands of the README, which also remove it', async () => {
+  it('gets the guard from the README commands, which also remove it', async () => {
     await upload(plain, 'scripts', HOST, '/run/exported');
     const [add, , , remove] = commandsOf(plain, 'scripts', HOST);
     await at(`set -e; cd /run/exported\n${add}`);

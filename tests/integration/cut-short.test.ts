@@ -54,8 +54,8 @@ afterAll(async () => {
   await bareHosts(first);
 });
 
-describe('an agent that does not start with what the document says', () => {
-  it('is taken back with its old files, on every host, and nobody is said to have edited them', async () => {
+describe('an agent that fails to start with the new configuration', () => {
+  it('is rolled back to its old files on every host, and no manual edit is reported', async () => {
     const wrong: Topology = { ...changed, agentOptions: ['-config-file=/nowhere.json'] };
     const before = await filesOf(first);
     const { summary } = await applyTo(wrong);
@@ -69,8 +69,8 @@ describe('an agent that does not start with what the document says', () => {
   });
 });
 
-describe('a re-creation cut short', () => {
-  it('by a cancel between two servers: the rest is done the next time, and has its old files till then', async () => {
+describe('an interrupted re-creation', () => {
+  it('cancelled between two servers: the rest keep their old files until the next apply', async () => {
     const before = await filesOf(first);
     const { summary } = await cancelledAt(
       changed,
@@ -89,7 +89,7 @@ describe('a re-creation cut short', () => {
     await expectMended(changed);
   });
 
-  it('by a cancel before the new agent is back: the old one is kept, and no reboot starts both', async () => {
+  it('cancelled before the new agent is up: the old container is kept, and a reboot cannot start both', async () => {
     const { summary } = await cancelledAt(
       first,
       (event) =>
@@ -122,7 +122,7 @@ describe('a re-creation cut short', () => {
     await expectMended(first);
   });
 
-  it('by a foreign container of the name that is needed: the old one runs on, and starts with its host', async () => {
+  it('blocked by a foreign container with the required name: the old one keeps running and starts at boot', async () => {
     const foreign = 'docker create --name consul02-before $(docker inspect -f {{.Image}} consul02)';
     let made: Promise<string> | undefined;
     const { summary } = await applyTo(changed, {
@@ -142,14 +142,14 @@ describe('a re-creation cut short', () => {
     expect(await rootScript(changed, 'docker02', policy)).toBe('always');
   });
 
-  it('beside a server that is down: that one comes first, then the others can be spared', async () => {
+  it('with one server down: that server is replaced first, then the others', async () => {
     await rootScript(changed, 'docker02', 'docker stop consul02');
     const plan = await planFor(changed);
     expect(plan.steps.find(({ action }) => action.kind === 'container-replace')?.host).toBe('docker02');
     await expectMended(changed);
   });
 
-  it('with the old container put aside and no new one: it is made', async () => {
+  it('with the old container renamed and no new one: the new one is created', async () => {
     await rootScript(changed, 'docker02', 'docker stop consul02 && docker rename consul02 consul02-before');
     expect(await names('docker02')).toBe('consul02-before exited');
     await expectMended(changed);

@@ -85,7 +85,7 @@ describe('one secured server', { timeout: 300_000 }, () => {
   });
 
   more.it.each(['SIGINT', 'SIGKILL'] as const)(
-    'shows no token to the host, and ends consul on %s',
+    'exposes no token on the host, and terminates consul on %s',
     async (signal) => {
       const running = (): Promise<string> => onFirst('pgrep -fc "^consul monitor" || true');
       const monitor = start(...consulArgs([], ['monitor', '-log-level=debug']));
@@ -130,7 +130,7 @@ more.describe('one server without ACLs', { timeout: 300_000 }, () => {
 more.describe('two secured datacenters', { timeout: 300_000 }, () => {
   deployCluster(async () => withEast(await rangeDocument(ALL)));
 
-  it('writes in the second one, without management rights', async () => {
+  it('writes to the second datacenter without management rights', async () => {
     const east = ['--write', '--datacenter', 'east'];
     await run(0, ...consulArgs(east, ['kv', 'put', 'where', 'east']));
     expect((await read('kv', 'get', '-datacenter=east', 'where')).stdout).toBe('east\n');
@@ -165,7 +165,7 @@ more.describe('three secured servers', { timeout: 600_000 }, () => {
     ).toBe('node1 node1 node2 node2 node3 node3');
   });
 
-  it('holds a restart back until the quorum allows it', async () => {
+  it('delays a restart until the quorum allows it', async () => {
     await write('kv', 'put', 'before', 'outage');
     await write('operator', 'autopilot', 'set-config', '-cleanup-dead-servers=false');
     const before = await startedAt();

@@ -93,8 +93,8 @@ afterAll(async () => {
   await each((index) => at(index, RESTART_DOCKER));
 });
 
-describe('what stands in the way of names', () => {
-  it('is said before anything is touched: a file that is no JSON, a listener on port 53, options of the service', async () => {
+describe('obstacles to DNS setup', () => {
+  it('are reported before any change: invalid JSON, a listener on port 53, Docker service options', async () => {
     await at(0, `echo '{ "dns": [ ' > ${DAEMON}`);
     await at(
       1,
@@ -115,8 +115,8 @@ describe('what stands in the way of names', () => {
   });
 });
 
-describe('containers that ask Consul', () => {
-  it('puts the file back where the engine does not start with it', async () => {
+describe('Consul DNS for containers', () => {
+  it('restores the file if the engine fails to start with it', async () => {
     await at(
       0,
       `mkdir -p ${REFUSE.replace(/\/[^/]*$/, '')}; printf '[Service]\\nExecStartPre=/bin/sh -c "! grep -q dns ${DAEMON}"\\n' > ${REFUSE}; systemctl daemon-reload
@@ -134,14 +134,14 @@ describe('containers that ask Consul', () => {
     expect(await names(0)).toBe('consul01 once');
   });
 
-  it('goes on when the engine takes it, and changes nothing again', async () => {
+  it('continues once the engine accepts the file, and a second run changes nothing', async () => {
     expect((await applyTo(topology)).summary.failed).toEqual([]);
     expect(await changesLeft(topology)).toBe(0);
     expect((await statusOf(topology)).problems).toEqual([]);
     expect(await names(0)).toBe('consul01 once');
   });
 
-  it('finds the servers, a service by its short name, and the rest of the world', async () => {
+  it('resolves the servers, a service by its short name, and external names', async () => {
     const servers = plain.hosts.map(({ advertise }) => advertise).sort();
     await at(
       0,
@@ -159,7 +159,7 @@ describe('containers that ask Consul', () => {
     expect(await found(1, 'outside.example', 'own')).toEqual(['192.0.2.80']);
   });
 
-  it('leaves all else in the files of the engine as it was', async () => {
+  it('preserves all other settings in the engine’s files', async () => {
     const written = JSON.parse(await at(0, `cat ${DAEMON}`)) as Record<string, unknown>;
     expect(written).toEqual({
       'max-concurrent-downloads': 2,
@@ -177,7 +177,7 @@ describe('containers that ask Consul', () => {
     });
   });
 
-  it('finds them again after a restart of the host, and after a reload of its firewall', async () => {
+  it('still resolves names after a host restart and a firewall reload', async () => {
     await keepVoters(topology, host(0));
     await reboot(host(0));
     await until(`${host(0)} in the cluster`, 60_000, async () => (await statusOf(topology)).healthy);
@@ -189,8 +189,8 @@ describe('containers that ask Consul', () => {
   });
 });
 
-describe('hosts that ask Consul', () => {
-  it('finds .consul by systemd-resolved, and other names as before', async () => {
+describe('Consul DNS for hosts', () => {
+  it('resolves .consul through systemd-resolved, and other names as before', async () => {
     await each(async (index) => {
       await install(plain, host(index), 'systemd-resolved');
       await at(
@@ -246,7 +246,7 @@ describe('the exported script for hosts', () => {
     );
   };
 
-  it('tells systemd-resolved, leaves an engine alone that is told already, and takes it back', async () => {
+  it('configures systemd-resolved, skips an engine that is already configured, and supports --undo', async () => {
     const output = await script(0);
     expect(output).toContain(`${DAEMON} is as it should be`);
     expect(output).toMatch(/changed: \/etc\/systemd\/resolved\.conf\.d\//);
@@ -257,14 +257,14 @@ describe('the exported script for hosts', () => {
     expect(await changesLeft(topology)).toBe(0);
   });
 
-  it('refuses an engine whose service names its own servers', async () => {
+  it('refuses an engine whose service sets its own DNS servers', async () => {
     expect(await script(1)).toContain('The engine is started with --dns by its service');
   });
 });
 
-describe('the way back', () => {
+describe('removing the DNS setup', () => {
   more.it(
-    'turned off in the document, everything is as its owner left it, and again nothing changes',
+    'restores the original settings when disabled in the document, and a second run changes nothing',
     async () => {
       const { summary } = await applyTo(plain);
       expect(summary.failed).toEqual([]);
@@ -282,7 +282,7 @@ describe('the way back', () => {
     },
   );
 
-  it('destroyed, what others wrote meanwhile stays, and ours is gone', async () => {
+  it('removes only Raftyard’s settings on destroy, and keeps later edits by others', async () => {
     await at(
       0,
       `sed -i 's/"max-concurrent-downloads": 2/"max-concurrent-downloads": 4/; s/"172.17.0.1",/"172.17.0.1", "192.0.2.53",/' ${DAEMON}`,

@@ -16,7 +16,7 @@ import { type BareRange, bareRange } from './bare-range.js';
 import { afterEarlierSteps, more } from './steps.js';
 import { bareHosts, onHost, planFor, raftyard, rangeDocument, rootScript, sharedContext } from './support.js';
 
-it('blocks hosts that cannot take the files, before anything is changed', async () => {
+it('blocks hosts where the files cannot be written, before any change', async () => {
   const topology = await rangeDocument({ workdir: '/srv/consul' });
   await bareHosts(topology);
   const scripts = {
@@ -113,7 +113,7 @@ more.describe('hosts without Docker', () => {
     expect(again.stdout).toContain('0 changes');
   });
 
-  it('leaves Docker in a destroy, and says so', async () => {
+  it('leaves Docker installed after destroy, and reports that', async () => {
     const { code, stdout } = await raftyard('destroy', documentWith(''), '--yes', '--no-snapshot');
     expect(code).toBe(0);
     expect(stdout).toContain('Docker Engine and its images stay on the hosts');

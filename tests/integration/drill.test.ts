@@ -40,7 +40,7 @@ const inTwin = (host: string, ...argv: readonly string[]): string =>
   ).trim();
 
 more.describe('a twin', () => {
-  it('has no way out, and nobody else has a way in; nothing of it is left', async () => {
+  it('is isolated from the network in both directions, and is removed completely', async () => {
     const cluster = await rangeDocument();
     const [outside = ''] = range.hosts.map(({ address }) => address);
     const request = {
@@ -67,7 +67,7 @@ more.describe('a twin', () => {
 });
 
 more.describe('a snapshot of a secured cluster', () => {
-  it('is restored in a drill, with what a killed one left in the way', async () => {
+  it('is restored in a drill, despite leftovers from a killed drill', async () => {
     const topology = await rangeDocument(ALL);
     await bareHosts(topology);
     const secrets = await secretsFor(topology);
@@ -142,7 +142,7 @@ more.describe('a rehearsal of two datacenters', () => {
     expect(await rehearsed(0)).toMatch(/rehearsal succeeded.*lost: 0 of.*the other datacenters: dc2/s);
   }, 400_000);
 
-  it('ends badly with an option that Consul refuses, which the real client never gets', async () => {
+  it('fails with an option that Consul rejects, which never reaches the real client', async () => {
     const containers = await life.containers();
     life.write(federation(life.plain, { agentOptions: ['-log-level=loud'] }));
     expect(await rehearsed(1)).toMatch(/rehearsal failed.*log level/is);

@@ -47,7 +47,7 @@ function onRange(text: string): Topology {
 }
 
 more.describe('clients', () => {
-  it('are ten beside three servers', async () => {
+  it('deploys ten clients with three servers', async () => {
     used = all;
     const { summary } = await applyTo(all);
     expect(summary.failed).toEqual([]);
@@ -103,14 +103,14 @@ more.describe('the example', () => {
   const examples = readdirSync(FOLDER).map((name) => basename(name, '.raftyard'));
 
   it.each(examples)(
-    '%s is raised as it is, and needs nothing a second time',
+    '%s deploys unmodified, and a second plan is empty',
     (name) => deployCluster(readFileSync(join(FOLDER, `${name}.raftyard`), 'utf8')),
     300_000,
   );
 });
 
-more.describe('the template of services and names', () => {
-  it('is raised as it is: secured, its services well and found by name', () => {
+more.describe('the services and DNS template', () => {
+  it('deploys unmodified: secured, with healthy services that resolve by name', () => {
     const addresses = Array.from({ length: hostsOf('services') }, (_, index) => `192.0.2.${index + 1}`);
     return deployCluster(fromTemplate('services', { name: 'services', addresses }));
   }, 300_000);

@@ -14,7 +14,7 @@ describe('ansible', () => {
   const play = (...argv: string[]): ReturnType<typeof playbook> => playbook(directory, argv);
   const nothing = nothingChanged(3);
 
-  it('makes the cluster of apply, by sudo and past firewalld; a second run changes nothing', async () => {
+  it('creates the same cluster as apply, with sudo and firewalld; a second run changes nothing', async () => {
     const topology = await using(await document({}, 'op'));
     directory = written(topology, 'ansible');
     const first = await play();
@@ -36,7 +36,7 @@ describe('ansible', () => {
   }, 400_000);
 
   more.it(
-    'changes nothing when it only checks, and starts an agent that was stopped',
+    'changes nothing in check mode, and starts a stopped agent',
     async () => {
       const topology = await using(await document({}));
       directory = written(topology, 'ansible');
@@ -55,7 +55,7 @@ describe('ansible', () => {
   );
 
   more.it(
-    'makes the tutorial’s cluster with its firewall off, and leaves Docker’s own rules',
+    'creates the tutorial’s cluster with the firewall off, and keeps Docker’s own rules',
     async () => {
       const topology = await using(
         await document({ bootstrap: 'classic', firewall: 'disable', data: 'anonymous', image: PROGRIUM }),
@@ -107,7 +107,7 @@ describe('ansible', () => {
   );
 
   more.it(
-    'says why an agent does not come up',
+    'reports why an agent fails to start',
     async () => {
       const topology = await using(await document({ agentOptions: ['-unheard-of={{ 7 * 7 }}'] }));
       directory = written(topology, 'ansible');

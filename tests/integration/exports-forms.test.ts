@@ -189,11 +189,11 @@ async function nothingToMake(topology: Topology): Promise<void> {
   expect(steps.filter(({ action }) => action.kind.startsWith('container-'))).toEqual([]);
 }
 
-describe('a client with a service, a second datacenter, and names', () => {
+describe('a client with a service, a second datacenter, and DNS', () => {
   const engines = remoteEngines();
   afterAll(() => engines.close());
 
-  it('come from the start scripts, with the commands of their READMEs', async () => {
+  it('are deployed by the start scripts and the commands in their READMEs', async () => {
     const topology = await everyForm();
     for (const { name } of topology.hosts) {
       await upload(topology, 'scripts', name, WHOLE);
@@ -210,7 +210,7 @@ describe('a client with a service, a second datacenter, and names', () => {
   }, 400_000);
 
   more.it(
-    'come from Docker Compose',
+    'are deployed by Docker Compose',
     async () => {
       const topology = await everyForm();
       await prepareForCompose(topology);
@@ -226,7 +226,7 @@ describe('a client with a service, a second datacenter, and names', () => {
   );
 
   more.it(
-    'come from the playbook, which a second time reloads what was changed and does no more',
+    'are deployed by the playbook, whose second run only reloads what changed',
     async () => {
       const topology = await everyForm();
       const names = ['-e', 'raftyard_dns=true'];
@@ -251,7 +251,7 @@ describe('a client with a service, a second datacenter, and names', () => {
     400_000,
   );
 
-  more.it('come from configuration files, under whatever starts `consul agent` with them', async () => {
+  more.it('are deployed by running `consul agent` with the configuration files', async () => {
     const topology = await everyForm();
     for (const [index, { name }] of topology.hosts.entries()) {
       await upload(topology, 'config', name, WHOLE);

@@ -86,7 +86,7 @@ async function startedByCompose(topology: Topology, name: string): Promise<void>
 }
 
 describe('exports of a cluster with encrypted gossip', () => {
-  it('are raised by the scripts, left alone by the playbook, and taken over by apply', async () => {
+  it('are deployed by the scripts, left unchanged by the playbook, and adopted by apply', async () => {
     const topology = await using(await document({ secure: SECURE }));
     const secrets = await secretsWith(topology, KEY);
     await Promise.all(

@@ -16,7 +16,7 @@ describe('compose', () => {
     ['classic', 'disable', 'anonymous', () => PROGRIUM],
   ] as const;
   it.each(more.MORE ? forms : forms.slice(0, 1))(
-    'makes the cluster of apply: %s, firewall %s',
+    'creates the same cluster as apply: %s, firewall %s',
     async (bootstrap, firewall, data, image) => {
       const topology = await using(await document({ bootstrap, firewall, data, image: image() }));
       await prepareForCompose(topology);
@@ -99,7 +99,7 @@ describe('config', () => {
     `docker run ${how} --net=host -v ${place}:${place}:ro --entrypoint consul '${image}' ${argv.join(' ')} 2>&1`;
 
   it.each(more.MORE ? (['robust', 'classic'] as const) : (['robust'] as const))(
-    'makes agents with the settings of apply’s: %s',
+    'creates agents with the same settings as apply: %s',
     async (bootstrap) => {
       const topology = await using(
         await document({ bootstrap, data: 'anonymous', firewall: 'disable', agentOptions: OPTIONS }),
@@ -131,7 +131,7 @@ describe('config', () => {
     },
   );
 
-  it('gives 0.5.2 a file that a Consul can read', async () => {
+  it('writes a file for 0.5.2 that Consul can read', async () => {
     const topology = await using(await document({ bootstrap: 'classic', image: PROGRIUM }));
     for (const { name } of topology.hosts) {
       await upload(topology, 'config', name, place);

@@ -56,7 +56,7 @@ afterAll(async () => {
 });
 
 describe('an apply that is killed', () => {
-  more.it('goes on when it is run again, and ends in the same state', async () => {
+  more.it('resumes when run again, and reaches the same state', async () => {
     const file = save(topology);
     // Killed at a different place each time: while preparing, and while servers start.
     for (const moment of ['firewall-open', 'container-run']) {
@@ -83,7 +83,7 @@ describe('an apply that is killed', () => {
   });
 });
 
-describe('an apply that nobody reads', () => {
+describe('an apply whose output is not read', () => {
   const locks = async (): Promise<string> =>
     (
       await Promise.all(
@@ -120,7 +120,7 @@ describe('an apply that nobody reads', () => {
     return { code, output };
   }
 
-  it('is cancelled by the end of its terminal, and goes on without a reader and with a full disk', async () => {
+  it('is cancelled when its terminal closes, but continues with a closed pipe or a full disk', async () => {
     const file = save(topology);
     const hung = await apply(file, {}, (child) => {
       child.stdout.resume();
@@ -163,7 +163,7 @@ describe('hosts that cannot be used', () => {
     expect((await statusOf(topology)).healthy).toBe(true);
   });
 
-  it('another host key is refused before anything is sent, naming both fingerprints', async () => {
+  it('a changed host key is refused before anything is sent, with both fingerprints', async () => {
     const other = topology.hosts[1]?.ssh.hostKeys ?? [];
     const wrong = withHost(topology, 'docker01', (host) => ({
       ...host,
@@ -180,7 +180,7 @@ describe('hosts that cannot be used', () => {
     }
   });
 
-  it('an unknown host key is asked for, and refused without an answer', async () => {
+  it('an unknown host key needs confirmation, and is refused without it', async () => {
     const unknown = withHost(topology, 'docker01', (host) => ({
       ...host,
       ssh: { ...host.ssh, hostKeys: [] },
@@ -201,7 +201,7 @@ describe('hosts that cannot be used', () => {
     expect(facts['docker01']).toMatchObject({ reachable: false, error: { code: 'host-key-unknown' } });
   });
 
-  it('a wrong password is told as such, and is in no message', async () => {
+  it('a wrong password is reported, and appears in no message', async () => {
     process.env['RAFTYARD_TEST_PASSWORD'] = 'not-the-password-4711';
     const locked = withHost(topology, 'docker01', (host) => {
       const { identity: _identity, ...ssh } = host.ssh;
@@ -214,7 +214,7 @@ describe('hosts that cannot be used', () => {
     expect(JSON.stringify(facts)).not.toContain('not-the-password-4711');
   });
 
-  it('a user without docker and sudo is blocked with what to do', async () => {
+  it('a user without docker or sudo is blocked, with a hint', async () => {
     const plain = await rangeDocument({}, 'nodocker');
     const plan = await planFor(plain);
     const blockers = plan.issues.filter((issue) => issue.severity === 'blocker');
@@ -224,7 +224,7 @@ describe('hosts that cannot be used', () => {
 });
 
 describe('users other than root', () => {
-  more.it('a user with sudo raises the same cluster', async () => {
+  more.it('a user with sudo deploys the same cluster', async () => {
     const sudo = await rangeDocument({}, 'op');
     const { summary } = await applyTo(sudo);
     expect(summary.failed).toEqual([]);
@@ -233,7 +233,7 @@ describe('users other than root', () => {
   });
 });
 
-describe('what is there and not ours', () => {
+describe('resources that Raftyard does not own', () => {
   const foreign = (id: string): string =>
     `docker run -d --name ${id} --net=host --entrypoint sleep ${CONSUL} 3600`;
 
@@ -246,7 +246,7 @@ describe('what is there and not ours', () => {
     expect(await rootScript(topology, 'docker01', 'docker ps -aq')).toBe('');
   });
 
-  it('a port that is taken is named with who has it', async () => {
+  it('a port in use is reported with its owner', async () => {
     await rootScript(
       topology,
       'docker01',
@@ -260,7 +260,7 @@ describe('what is there and not ours', () => {
     });
   });
 
-  it('a lock of someone else stops the apply before anything is touched', async () => {
+  it('another operator’s lock stops the apply before any change', async () => {
     const lock = `/run/raftyard-${topology.id.slice(0, 8)}.lock`;
     const holder = JSON.stringify({
       who: 'mei@laptop',
@@ -277,7 +277,7 @@ describe('what is there and not ours', () => {
 });
 
 describe('cancelling', () => {
-  it('ends soon, says so, leaves no lock, and can be gone on with', async () => {
+  it('stops promptly, reports the cancellation, releases the lock, and can be resumed', async () => {
     const { summary } = await cancelledAt(
       topology,
       (event) => event.type === 'step' && event.step.includes('/file/') && event.state === 'done',
@@ -290,7 +290,7 @@ describe('cancelling', () => {
     expect((await applyTo(topology)).summary.result).toBe('done');
   });
 
-  it('lets a firewall change that has begun come to its end, and the next look sees all of it', async () => {
+  it('lets a firewall change in progress finish, and the next plan sees all of it', async () => {
     const begun = new Set<string>();
     const { summary, events } = await cancelledAt(topology, (event) => {
       if (event.type !== 'step' || !event.step.includes('/firewall-open/')) return false;

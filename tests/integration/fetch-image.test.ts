@@ -35,7 +35,7 @@ afterAll(async () => {
 });
 
 describe('an image', () => {
-  it('that this computer’s Docker cannot have is refused, with the engine’s reason, and nothing is left', async () => {
+  it('that the local Docker cannot pull is refused with the engine’s reason, and leaves no file', async () => {
     const missing = await raftyard('fetch-image', document, '--out', out);
     expect(missing.code).toBe(1);
     expect(missing.stderr).toContain(`cannot fetch ${topology.image} on this computer`);
@@ -47,7 +47,7 @@ describe('an image', () => {
     expect(readdirSync(folder)).toEqual(['fetch.raftyard']);
   });
 
-  it('that it has is saved, and loaded by hosts that do not have it', async () => {
+  it('that the local Docker has is saved, and loaded by hosts that lack it', async () => {
     await giveImage(topology, 'docker01');
     const fetched = await raftyard('fetch-image', document, '--out', out);
     expect(fetched.code, fetched.stderr).toBe(0);
@@ -81,7 +81,7 @@ describe('an image', () => {
     expect((await statusOf(topology)).problems).toEqual([]);
   });
 
-  it('is kept once for the window, and not for hosts of another architecture', async () => {
+  it('is cached once for the app, and not for hosts of another architecture', async () => {
     const notes: string[] = [];
     const options = {
       reference: topology.image,

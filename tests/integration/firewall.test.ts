@@ -75,7 +75,7 @@ afterAll(async () => {
 });
 
 describe('firewall: open', () => {
-  it('opens the needed ports to the cluster only, and takes no more away: other containers and rules stay', async () => {
+  it('opens the required ports to the cluster only, and preserves other containers and rules', async () => {
     // Only docker01 and docker02 are in this cluster; docker03 is an outsider.
     const [datacenter] = topology.datacenters;
     if (datacenter === undefined) throw new Error('no datacenter');
@@ -128,7 +128,7 @@ describe('firewall: open', () => {
 });
 
 describe('rules that are no longer needed', () => {
-  it('are closed once the cluster is well without them, and are in no record then', async () => {
+  it('are removed from the firewall and the record once the cluster is healthy without them', async () => {
     const [datacenter] = topology.datacenters;
     const [server, client] = datacenter?.nodes ?? [];
     if (datacenter === undefined || server === undefined || client === undefined) throw new Error('no nodes');
@@ -189,7 +189,7 @@ command -v busctl && exit 9
     return facts;
   }
 
-  it('finds what firewall-cmd finds', async () => {
+  it('reads the same state as firewall-cmd', async () => {
     await on(async (connection) => {
       await rootScript(
         topology,
@@ -219,7 +219,7 @@ command -v busctl && exit 9
     });
   });
 
-  it('takes rules twice and gives them back twice, and leaves those of others', async () => {
+  it('adds and removes rules idempotently, and keeps unrelated rules', async () => {
     await on(async (connection) => {
       const wanted = firewallRules(
         'firewalld',
@@ -254,7 +254,7 @@ command -v busctl && exit 9
     });
   });
 
-  it('writes the files of a firewalld that was stopped since the plan, and starts none', async () => {
+  it('writes the files of a firewalld that was stopped after the plan, without starting it', async () => {
     await on(async (connection) => {
       await rootScript(topology, HOST, 'systemctl stop firewalld');
       await openFirewall(connection, 'firewalld', ['8500/tcp'], { zone: 'public', bus: true });
@@ -267,7 +267,7 @@ command -v busctl && exit 9
 });
 
 describe('firewall: disable, as the tutorial does', () => {
-  it('stops it, keeps other containers working, and puts it back', async () => {
+  it('stops the firewall, keeps other containers working, and restores it', async () => {
     await runWeb('docker01');
     const open: Topology = { ...topology, firewall: 'disable' };
     const { plan, summary } = await applyTo(open);

@@ -77,7 +77,7 @@ afterAll(async () => {
 }, 120_000);
 
 describe('a cluster with encrypted gossip from the start', () => {
-  it('comes up encrypted, shows its key to nobody, and leaves nothing behind', async () => {
+  it('starts encrypted, never exposes its key, and is destroyed cleanly', async () => {
     const before = await traces(topology, topology.hosts[0]?.name ?? '');
     const secrets = await secretsFor(topology);
     const key = secrets.value(GOSSIP_KEY);
@@ -123,7 +123,7 @@ describe('a cluster with encrypted gossip from the start', () => {
   });
 });
 
-describe('a cluster that talks in the clear', () => {
+describe('a cluster with unencrypted gossip', () => {
   beforeEach(afterEarlierSteps);
   let secrets: ClusterSecrets;
   beforeAll(async () => {
@@ -132,7 +132,7 @@ describe('a cluster that talks in the clear', () => {
     secrets = await secretsFor(topology);
   }, 120_000);
 
-  it('refuses to be encrypted without a place for the key, or with an agent away', async () => {
+  it('refuses encryption without a store for the key, or while an agent is down', async () => {
     const homeless = await planFor(topology);
     expect(homeless.issues.filter((issue) => issue.severity === 'blocker')).toMatchObject([
       { code: 'secrets-needed' },
@@ -149,7 +149,7 @@ describe('a cluster that talks in the clear', () => {
       .toEqual([]);
   });
 
-  it('is encrypted in three rounds while it is written to, also when a run is cut short on the way', async () => {
+  it('is encrypted in three rounds with concurrent writes, even if a run is interrupted', async () => {
     const stop = new AbortController();
     setMaxListeners(0, stop.signal);
     let cut = '';
@@ -183,7 +183,7 @@ describe('a cluster that talks in the clear', () => {
     expect(await lostOf(topology, written)).toEqual([]);
   }, 400_000);
 
-  it('changes its key without a restart, and goes on with a change that was cut short', async () => {
+  it('rotates its key without a restart, and resumes an interrupted rotation', async () => {
     const old = secrets.value(GOSSIP_KEY);
     expect(await keys(topology)).toEqual(everywhere(topology, [old]));
     await secrets.makeNextKey();
@@ -215,7 +215,7 @@ describe('a cluster that talks in the clear', () => {
     expect((await statusOf(topology)).problems).toEqual([]);
   }, 120_000);
 
-  it('says so when the key here is another or lost, and when it is to be taken off again', async () => {
+  it('blocks the plan if the local key differs or is missing, or if encryption is turned off', async () => {
     const other = await planFor(topology, { secrets: (await secretsFor(topology)).forPlan() });
     expect(other.issues.filter((issue) => issue.severity === 'blocker').map(({ code }) => code)).toEqual(
       everywhere(topology, 'other-key'),

@@ -45,7 +45,7 @@ describe.each(['builtin', 'openssh'] as const)('with the client %s', (sshClient)
   }
 
   describe('commands', () => {
-    it('carry arguments unchanged, whatever is in them', async () => {
+    it('pass arbitrary arguments unchanged', async () => {
       const { host, hosts } = await hostAs('root');
       const { connection } = await connector(hosts).connect(host);
       const hostile = ["it's", '$(touch /tmp/pwned)', '`id`', 'a\nb', '-rf', '"; reboot; "', '中文', '', '*'];
@@ -70,7 +70,7 @@ describe.each(['builtin', 'openssh'] as const)('with the client %s', (sshClient)
       });
     });
 
-    it('many short ones at once lose no exit code', async () => {
+    it('lose no exit code when many short ones run concurrently', async () => {
       const { host, hosts } = await hostAs('root');
       const { connection } = await connector(hosts).connect(host);
       const codes = await Promise.all(
@@ -83,7 +83,7 @@ describe.each(['builtin', 'openssh'] as const)('with the client %s', (sshClient)
   });
 
   describe('sudo', () => {
-    it('takes the password by stdin, and the command gets its own input untouched', async () => {
+    it('reads the password from stdin, and passes the command’s input unchanged', async () => {
       const { host, hosts } = await hostAs('pw');
       const { identity: _identity, ...ssh } = host.ssh;
       process.env['RAFTYARD_TEST_PW'] = passwordOfPw();
@@ -102,7 +102,7 @@ describe.each(['builtin', 'openssh'] as const)('with the client %s', (sshClient)
       expect((await docker.ping()).toString()).toBe('OK');
     });
 
-    it('says so when the password is wrong, and when there is no sudo at all', async () => {
+    it('reports a wrong password and a missing sudo', async () => {
       const { host, hosts } = await hostAs('pw');
       const { identity: _identity, ...ssh } = host.ssh;
       process.env['RAFTYARD_TEST_PW'] = passwordOfPw();
@@ -128,7 +128,7 @@ describe.each(['builtin', 'openssh'] as const)('with the client %s', (sshClient)
   });
 
   describe('connections', () => {
-    it('are dialled again after they were cut', async () => {
+    it('reconnect after being dropped', async () => {
       const { host, hosts } = await hostAs('root');
       const { connection } = await connector(hosts).connect(host);
       // Ends the sshd process that serves this very session.
@@ -138,7 +138,7 @@ describe.each(['builtin', 'openssh'] as const)('with the client %s', (sshClient)
       expect((await (await connection.docker()).ping()).toString()).toBe('OK');
     });
 
-    it('lead to a port of the host, and say when nothing listens there', async () => {
+    it('forward to a port on the host, and report when nothing listens there', async () => {
       const { host, hosts } = await hostAs('root');
       const { connection } = await connector(hosts).connect(host);
       const channel = await connection.forward('127.0.0.1', 22);

@@ -51,7 +51,7 @@ const NODE =
   });
 
 describe('hostile values', () => {
-  it('are refused by validation, or carried through without running', async () => {
+  it('are rejected by validation, or passed through without being executed', async () => {
     const places: ((attack: string) => (topology: Topology) => Topology)[] = [
       (attack) => (t) => ({ ...t, name: attack }),
       (attack) => (t) => ({ ...t, image: attack }),

@@ -30,7 +30,7 @@ beforeAll(async () => {
   await bareHosts(plain);
 });
 
-more.describe('a cluster on IPv6 alone', () => {
+more.describe('an IPv6-only cluster', () => {
   beforeEach(afterEarlierSteps);
   const store = memoryStore();
   let topology: Topology;
@@ -65,7 +65,7 @@ more.describe('a cluster on IPv6 alone', () => {
     );
   });
 
-  it('is raised, and needs nothing a second time', async () => {
+  it('is deployed, and a second plan is empty', async () => {
     expect((await applyTo(topology)).summary.failed).toEqual([]);
     const found = await statusOf(topology);
     expect(found.problems).toEqual([]);
@@ -77,7 +77,7 @@ more.describe('a cluster on IPv6 alone', () => {
     expect(await changesOf(topology)).toBe(0);
   }, 180_000);
 
-  it('is secured while it lives', async () => {
+  it('is secured while running', async () => {
     const secrets = await secretsFor({ ...topology, ...ALL }, store);
     const { summary } = await applyTo({ ...topology, ...ALL }, { secrets });
     expect(summary.failed).toEqual([]);
@@ -102,7 +102,7 @@ more.describe('a cluster on IPv6 alone', () => {
   }, 120_000);
 });
 
-more.describe('an engine that maps users, on a host without a docker program', () => {
+more.describe('an engine with user namespace remapping, on a host without the docker CLI', () => {
   const HOST = 'docker03';
   const archive = join(temporaryFolder('raftyard-hosts-'), 'image.tar');
   const engine = (text: string): Promise<string> =>
@@ -135,7 +135,7 @@ more.describe('an engine that maps users, on a host without a docker program', (
   }, 180_000);
 });
 
-more.describe('hosts of Debian 13', () => {
+more.describe('Debian 13 hosts', () => {
   const NAME = `${range.name}-trixie`;
   let topology: Topology;
   beforeAll(async () => {
@@ -149,7 +149,7 @@ more.describe('hosts of Debian 13', () => {
     await rangeDown(NAME);
   }, 120_000);
 
-  it('get a cluster that needs nothing a second time; when it is gone, `watch` says so, and they are as before', async () => {
+  it('run a cluster whose second plan is empty; destroy restores them, and `watch` reports the cluster gone', async () => {
     const before = await Promise.all(topology.hosts.map(({ name }) => traces(topology, name)));
     expect((await applyTo(topology)).summary.failed).toEqual([]);
     expect((await statusOf(topology)).problems).toEqual([]);

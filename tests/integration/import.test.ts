@@ -37,7 +37,7 @@ async function imported(): Promise<{ readonly file: string; readonly output: str
 }
 
 describe('import of a cluster that was made by hand', () => {
-  it('gives a document that takes it over as it is, and then plans 0 changes', async () => {
+  it('produces a document that adopts the cluster unchanged, and then plans 0 changes', async () => {
     const image = PROGRIUM;
     const [first] = topology.hosts;
     for (const [index, host] of topology.hosts.entries()) {
@@ -93,7 +93,7 @@ describe('import of a cluster that was made by hand', () => {
     );
   });
 
-  it('asks agents however they are configured, on their own address and port, and keeps what their containers have', async () => {
+  it('queries differently configured agents on their own address and port, and keeps their container settings', async () => {
     const all = topology.hosts.map(({ advertise }) => advertise);
     const starts = topology.hosts.map(({ advertise }, index) => {
       const name = `node_${index + 1}.example.com`;

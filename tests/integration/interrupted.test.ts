@@ -17,7 +17,7 @@ beforeEach(async () => {
   await ensureHealthyCluster(topology);
 });
 
-describe('an apply', () => {
+describe('an interrupted apply', () => {
   // With these seeds the fault comes in the middle of the run.
   it.each([
     ['engine-killed', 11],
@@ -28,7 +28,7 @@ describe('an apply', () => {
           ['other-document', 20],
         ] as const)
       : []),
-  ] as const)('is gone on with, and nothing written is lost: %s', async (kind, seed) => {
+  ] as const)('resumes without losing written data: %s', async (kind, seed) => {
     await expectSurvived(topology, seed, (nth, scene) => interruptedApply(kind, nth, scene));
   });
 });

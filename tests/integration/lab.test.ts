@@ -51,7 +51,7 @@ more.describe('an experiment', () => {
   }
 
   it.each([...EXPERIMENTS])(
-    '%s shows what it claims, and is put right',
+    '%s demonstrates its claims, and the cluster is repaired',
     async (_name, experiment) => {
       expect(await differences(experiment)).toEqual([]);
     },
@@ -69,7 +69,7 @@ more.describe('an experiment', () => {
     ]);
   });
 
-  it('reaches no host but its own, which are not tidied away while in use', async () => {
+  it('reaches only its own hosts, which are not cleaned up while in use', async () => {
     await expect(lab.hosts.run('docker04', 'true')).rejects.toThrow('not a practice host');
     expect((await raftyard('range', 'tidy')).stdout).not.toContain(TWINS.lab.name);
     expect(await lab.hosts.run('docker01', 'ip route show default')).toEqual({ code: 0, output: '' });

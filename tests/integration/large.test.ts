@@ -57,7 +57,7 @@ more.describe('a cluster with 100,000 keys and 2,000 checks', () => {
     expect(instances.flatMap(({ checks }) => checks)).toHaveLength(2000);
   });
 
-  it('finds, counts and exports the keys, and reads two of them alone', async () => {
+  it('finds, counts and exports the keys, and reads just two of them', async () => {
     const context = sharedContext(topology);
     const { keys } = await readKv(topology, 'dc1', '', context, undefined, '099999');
     expect(keys).toHaveLength(1);

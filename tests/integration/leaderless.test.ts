@@ -38,7 +38,7 @@ describe('servers without a leader', () => {
     await bareHosts(first);
   });
 
-  it('of a first raise that never came up are made anew when the document is mended, without a question', async () => {
+  it('from a failed first deployment are re-created without confirmation once the document is fixed', async () => {
     const wrong: Topology = { ...first, agentOptions: ['-config-file=/nowhere.json'] };
     const { summary } = await applyTo(wrong);
     expect(summary.result).not.toBe('done');
@@ -53,7 +53,7 @@ describe('servers without a leader', () => {
     await rootScript(first, 'docker01', 'docker exec consul01 consul kv put kept yes');
   });
 
-  it('that are off are started as they were; what is left is said, and done when they are led', async () => {
+  it('are started unchanged if stopped; remaining changes are reported, and applied once there is a leader', async () => {
     const before = await containerIds(first);
     await everywhere(first, 'docker stop $(docker ps -q)');
     const { plan, summary } = await applyTo(changed);
@@ -66,7 +66,7 @@ describe('servers without a leader', () => {
     expect(await changesLeft(changed)).toBe(0);
   });
 
-  it('that cannot start any more are left alone, until a person names the cluster', async () => {
+  it('that can no longer start are left alone until the user confirms the cluster name', async () => {
     await everywhere(
       changed,
       `for file in /opt/consul/config/*.json; do echo 'no JSON' > "$file"; done; docker restart $(docker ps -q)`,
@@ -122,7 +122,7 @@ describe('one server with two clients', () => {
     expect(performance.now() - began).toBeLessThan(60_000);
   });
 
-  it('is changed although the host of one client cannot be reached; that one is named, and comes later', async () => {
+  it('is changed although one client’s host is unreachable; that client is reported and updated later', async () => {
     const away: Topology = {
       ...changed(),
       hosts: first.hosts.map((host) =>

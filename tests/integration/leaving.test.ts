@@ -60,7 +60,7 @@ more.describe('five servers', () => {
     await rangeDown(name);
   });
 
-  it('become three, and the hosts of the others are cleared', async () => {
+  it('shrink to three, and the removed servers’ hosts are cleaned up', async () => {
     expect((await applyTo(five)).summary).toMatchObject({ result: 'done', failed: [] });
     await applyWithoutLoss(three);
     expect(await voters(three)).toEqual(['node1', 'node2', 'node3']);
@@ -70,7 +70,7 @@ more.describe('five servers', () => {
     expect(await rootScript(five, 'docker01', autopilot)).toMatch(/MinQuorum = 3/);
   });
 
-  it('lose one of the three with its machine, and another machine takes its place and name', async () => {
+  it('replace a lost machine with a new one under the same node name', async () => {
     const lost = own.hosts.find((host) => host.name === 'docker03');
     const machine = new Docker({ socketPath: own.engine.socket }).getContainer(lost?.container ?? '');
     await machine.kill();
@@ -86,7 +86,7 @@ more.describe('five servers', () => {
     expect(members).toMatch(new RegExp(`^node3 +${five.hosts[3]?.advertise}:8301 +alive`, 'm'));
   });
 
-  it('make one of them a client, and a server again', async () => {
+  it('convert one server to a client and back', async () => {
     const replaced = having((nodes) =>
       nodes.slice(0, 3).map((node) => (node.name === 'node3' ? { ...node, host: 'docker04' } : node)),
     );
@@ -136,14 +136,14 @@ more.describe('a secured cluster of two datacenters', () => {
     await bareHosts(both);
   });
 
-  it('loses one of them, whose token is deleted and whose host is cleared', async () => {
+  it('removes one datacenter, deletes its token and cleans up its host', async () => {
     expect(await tokenOf('node3')).not.toBeNull();
     await applySecured(first);
     expect(await tokenOf('node3')).toBeNull();
     expect(await rootScript(both, 'docker03', 'docker ps -aq; docker volume ls -q; ls /opt')).toBe('');
   });
 
-  it('loses a server, too', async () => {
+  it('removes a server', async () => {
     await applySecured({
       ...first,
       datacenters: first.datacenters.map((datacenter) => ({

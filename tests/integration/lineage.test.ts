@@ -72,7 +72,7 @@ describe('a cluster that two computers manage', { timeout: 300_000 }, () => {
     expect(await containersOn('docker02')).toBe('');
   });
 
-  it('keeps its secrets and snapshots from a copy of its document', async () => {
+  it('protects its secrets and snapshots from a copy of its document', async () => {
     await ann.must('snapshot', 'save', ann.file);
     const copy = join(ann.folder, 'staging.raftyard');
     ann.write({ ...on('docker02'), name: 'staging' }, copy);
@@ -120,7 +120,7 @@ describe('a cluster that two computers manage', { timeout: 300_000 }, () => {
     await asApplication('billing', 'kv put billing/invoice 7');
   });
 
-  it('lets the old document win with --overwrite, and then stops the other computer', async () => {
+  it('applies the old document with --overwrite, and then blocks the other computer', async () => {
     await ann.must('apply', ann.file, '--yes', '--overwrite');
     expect(await revision()).toMatchObject({ number: 3, changed: ['applications.billing'] });
     expect((await bob.unlocked('plan', bob.file)).text).toContain('(removed applications.billing)');

@@ -148,7 +148,7 @@ describe('a cluster of three servers', () => {
     expect(liveState === null ? null : quorumAfterLosing(liveState, 'dc1', 1)?.writes).toBe('at-risk');
   });
 
-  it('sees a service, its check and its end by blocking queries', async () => {
+  it('detects a service, its check and its removal through blocking queries', async () => {
     const service = JSON.stringify({
       Name: 'shop',
       Port: 8080,
@@ -178,7 +178,7 @@ describe('a cluster of three servers', () => {
     await until('the end of the service', 60_000, () => Promise.resolve(shop() === undefined));
   });
 
-  it('shows the problems and warnings of `status`, also those that hosts are asked for', async () => {
+  it('shows the problems and warnings of `status`, including those read from the hosts', async () => {
     const record = `${topology.workdir}/.raftyard/state.json`;
     const content = await rootScript(topology, 'docker01', `cat ${record}`);
     const write = (text: string) => rootScript(topology, 'docker01', `cat > ${record} <<'EOF'\n${text}\nEOF`);
@@ -237,7 +237,7 @@ describe('a cluster of three servers', () => {
     expect(later).toContain('node-alive');
   });
 
-  it('leaves a host that is cut off for another one', async () => {
+  it('fails over from an unreachable host to another', async () => {
     const from = seen.watch.current()?.readingFrom['dc1'] ?? '';
     const host = hostOf(topology, from);
     // Its network is gone: connections stay open and nothing answers.
@@ -261,7 +261,7 @@ describe('a cluster of three servers', () => {
     await until('all is well again', 90_000, whole(seen));
   });
 
-  it('says since when it knows nothing, and comes back by itself', async () => {
+  it('reports when contact was lost, and reconnects automatically', async () => {
     const before = Date.now();
     const sshd = (command: string) => Promise.all(topology.hosts.map(({ name }) => inHost(name, command)));
     let reported: number;
@@ -294,7 +294,7 @@ describe('a cluster of three servers', () => {
     await until('all is well again', 60_000, whole(seen));
   });
 
-  it('asks nothing while paused, and reads at once when resumed', async () => {
+  it('sends no requests while paused, and refreshes immediately when resumed', async () => {
     seen.watch.pause();
     const asked = seen.requests.length;
     const shown = seen.snapshots.length;
@@ -317,7 +317,7 @@ describe('a cluster of three servers', () => {
 });
 
 describe('one node', () => {
-  it('streams its log, over a restart of its container', async () => {
+  it('streams its log across a container restart', async () => {
     const context = newContext(topology);
     const lines: LogLine[] = [];
     const end = new AbortController();
@@ -388,7 +388,7 @@ describe('one node', () => {
     await context.close();
   });
 
-  it("is not operated on when its container is somebody else's", async () => {
+  it('refuses operations on a container that Raftyard does not own', async () => {
     const context = newContext(topology);
     await rootScript(
       topology,
@@ -429,7 +429,7 @@ describe('one node', () => {
 });
 
 describe("the tutorial's old image", () => {
-  it('claims neither voters nor round-trip times', async () => {
+  it('reports neither voters nor round-trip times', async () => {
     const old = await rangeDocument({ image: PROGRIUM });
     await bareHosts(old);
     expect((await applyTo(old)).summary.failed).toEqual([]);

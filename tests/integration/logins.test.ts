@@ -93,7 +93,7 @@ describe('a key with a passphrase', () => {
     // This sshd takes no SHA-1 signature any more.
     ['rsa', ['-t', 'rsa', '-b', '3072']],
     ['rsa-pem', ['-t', 'rsa', '-b', '3072', '-m', 'PEM']],
-  ])('%s opens the door', async (name, options) => {
+  ])('%s authenticates', async (name, options) => {
     const identity = await newKey(name, ...options, '-N', PASSPHRASE);
     await authorize(identity);
     const asked: string[] = [];
@@ -107,7 +107,7 @@ describe('a key with a passphrase', () => {
   });
 });
 
-describe('an agent', () => {
+describe('an SSH agent', () => {
   const socket = join(folder, 'agent.sock');
   const before = process.env['SSH_AUTH_SOCK'];
   let agent: ChildProcess;
@@ -125,7 +125,7 @@ describe('an agent', () => {
     await ended;
   });
 
-  it('signs with the key that it holds; of too many, with the one that is named', async () => {
+  it('signs with its key, or with the specified key when it holds too many', async () => {
     const key = await newKey('agent', '-t', 'ed25519', '-N', '');
     await authorize(key);
     await run('ssh-add', ['-q', key]);
@@ -183,7 +183,7 @@ describe('a second factor', () => {
     );
   });
 
-  it('is asked for in the server’s own words after the known password', async () => {
+  it('is requested with the server’s own prompt, after the known password', async () => {
     const asked: string[] = [];
     const answer = ({ kind, prompt }: SecretQuestion): string => {
       asked.push(`${kind} ${prompt}`);
@@ -195,7 +195,7 @@ describe('a second factor', () => {
     expect(asked.join()).not.toContain(passwordOfPw());
   });
 
-  it('that is wrong is an error that lists what was tried', async () => {
+  it('fails when wrong, with an error that lists the methods tried', async () => {
     const identity = await newKey('unknown', '-t', 'ed25519', '-N', '');
     const ssh = { user: 'pw', identity, password: `file:${range.passwordFile}` };
     await expect(whoami(ssh, () => '000000')).rejects.toMatchObject({

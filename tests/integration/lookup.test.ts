@@ -99,8 +99,8 @@ const answering = (id: string) => (found: LookupResult) =>
 const silent = (id: string) => (found: LookupResult) =>
   instance(found, id)?.inDns === false && instance(found, id)?.inHttp === false;
 
-describe('a look-up', () => {
-  it('names who answers by DNS and by HTTP, and tells why another does not', async () => {
+describe('a lookup', () => {
+  it('lists the instances returned by DNS and HTTP, and explains why another is excluded', async () => {
     const found = await asked(
       'web',
       (now) => answering('web-1')(now) && silent('web-2')(now) && /refused/.test(why(now, 'web-2')),
@@ -118,7 +118,7 @@ describe('a look-up', () => {
     expect(byHand).not.toContain('"web-2"');
   });
 
-  it('of a tag, of a node, and of what there is not, says so', async () => {
+  it('handles a tag, a node, and a name that does not exist', async () => {
     const tagged = await lookUp(topology, 'v2.web.service.consul', { node: 'node2' }, context);
     expect(tagged.http.answers).toEqual([]);
     expect(records(tagged, 'A')).toEqual([]);
@@ -133,14 +133,14 @@ describe('a look-up', () => {
   });
 });
 
-describe('another datacenter, asked of an agent of this one', () => {
+describe('another datacenter, queried through a local agent', () => {
   const FORWARDED = [
     { kind: 'agent', node: 'node1', role: 'server', datacenter: 'dc1' },
     { kind: 'server', datacenter: 'east' },
     { kind: 'leader', datacenter: 'east', node: 'node3' },
   ];
 
-  it('answers for a name, with the way that the question went', async () => {
+  it('resolves a name and shows the route of the query', async () => {
     const found = await asked('web.service.east.consul', answering('web-3'));
     expect(found.http.path).toEqual(FORWARDED);
     expect(records(found, 'A')).toEqual([address(2)]);
@@ -167,7 +167,7 @@ describe('another datacenter, asked of an agent of this one', () => {
 describe('maintenance', () => {
   const maintain = (...args: string[]): ReturnType<typeof raftyard> => raftyard('maintenance', file, ...args);
 
-  it('of a service, by the command line, asks first where nobody else would answer', async () => {
+  it('of a service from the CLI needs confirmation if no other instance would remain', async () => {
     await asked('web', answering('web-1'));
     const one = ['--node', 'node1', '--service', 'web-1', '--on', '--reason', 'disk change'];
     const refused = await maintain(...one);
@@ -202,7 +202,7 @@ describe('maintenance', () => {
     expect((await raftyard('lookup', file, 'web')).code).toBe(0);
   });
 
-  it('of a node takes all of it out of the answers, and back', async () => {
+  it('of a node removes all its services from the results until it ends', async () => {
     const request = { node: 'node1', on: true, reason: 'new kernel' };
     expect(await setMaintenance(topology, request, context, undefined)).toMatchObject({ changed: true });
     const found = await asked('web', silent('web-1'));
@@ -222,7 +222,7 @@ describe('maintenance', () => {
 });
 
 describe('a cluster with ACLs', () => {
-  it('is asked with a token for this one service, which is gone when the maintenance ends', async () => {
+  it('uses a token scoped to the one service, and deletes it when maintenance ends', async () => {
     await bareHosts(topology);
     const acl = withWeb(await rangeDocument({ secure: { ...NOT_SECURED, acl: true } }));
     const secrets: ClusterSecrets = await secretsFor(acl);

@@ -65,11 +65,11 @@ afterAll(async () => {
   await bareHosts(topology);
 });
 
-describe('a host that lies', () => {
-  describe.each(['markup', 'names', 'wrong', 'long', 'endless'])('with answers that are %s', (mode) => {
+describe('a host that sends hostile responses', () => {
+  describe.each(['markup', 'names', 'wrong', 'long', 'endless'])('with responses that are %s', (mode) => {
     beforeEach(() => lie(topology, mode));
 
-    it('is named by plan and status, which end soon, need little memory, and say only text', async () => {
+    it('is reported by plan and status, which finish promptly, use little memory, and print only plain text', async () => {
       for (const command of ['plan', 'status']) {
         const ran = await raftyard(command, document);
         expect(ran.memoryMb, command).toBeLessThan(MAX_MEMORY_MB);
@@ -86,7 +86,7 @@ describe('a host that lies', () => {
     });
   });
 
-  it('with no answer at all is given up in time, by name', async () => {
+  it('times out when it never responds, and is named in the error', async () => {
     await lie(topology, 'silent');
     const ran = await raftyard('plan', document);
     expect(ran.seconds).toBeLessThan(60);

@@ -87,7 +87,7 @@ afterAll(async () => {
 describe('the only server of a secured cluster', () => {
   beforeEach(afterEarlierSteps);
 
-  it('moves its data to a named volume, and sets aside what an earlier one contains', async () => {
+  it('moves its data to a named volume, and sets aside the contents of an earlier volume', async () => {
     const name = `raftyard-${topology.id.slice(0, 8)}-${topology.datacenters[0]?.nodes[0]?.name}`;
     await change(
       { data: 'volume', logLimit: '10MB' },
@@ -110,7 +110,7 @@ describe('the only server of a secured cluster', () => {
     expect(await onServer(`ls -d "${dataDirectory()}"/raftyard-replaced-* | wc -l`)).toBe('1');
   });
 
-  it('refuses to destroy with another working directory than the deployed one', async () => {
+  it('refuses to destroy if the working directory differs from the deployed one', async () => {
     const other = { ...topology, workdir: MOVED };
     const { issues } = planDestroy(other, await preflight(other, sharedContext(other)), { snapshot: false });
     expect(issues.filter(({ severity }) => severity === 'blocker').map(({ code }) => code)).toEqual([

@@ -80,9 +80,9 @@ afterAll(async () => {
   await bareHosts(asRoot);
 });
 
-describe('a sudo that wants a terminal', () => {
+describe('a sudo that requires a terminal', () => {
   it.each(['pw', 'op'] as const)(
-    'is given one: input, outputs and exit codes of %s are as they were sent',
+    'gets a terminal, and preserves the input, output and exit codes of %s',
     async (user) => {
       await onHost(documentOf(user), strict, async (connection) => {
         const refused = await connection.exec(['sudo', '-n', 'true']);
@@ -101,8 +101,8 @@ describe('a sudo that wants a terminal', () => {
   );
 });
 
-describe('a login that speaks Chinese, in a fish', () => {
-  it('is heard without what it says by itself', async () => {
+describe('a fish login shell with a Chinese locale', () => {
+  it('returns command output without the shell’s own output', async () => {
     // The output as a plain SSH client would see it.
     const output = await onHost(documentOf('pw'), fishy, (connection) =>
       connection.exec(['env', 'LC_ALL=zh_CN.UTF-8', 'sh', '-c', 'locale charmap; date +%A; echo "$LANG"']),
@@ -122,7 +122,7 @@ describe('a cluster on these hosts', () => {
     hosts: asRoot.hosts.map((host) => ({ ...host, ssh: { ...host.ssh, user: 'dock' } })),
   });
 
-  it('is not raised by who may use Docker and nothing else, who is told what a plan needs', async () => {
+  it('cannot be deployed by a user with only Docker access, who is told what a plan requires', async () => {
     const mine = asDock();
     const plan = await planFor(mine);
     const blockers = plan.issues.filter(({ severity }) => severity === 'blocker');
@@ -136,13 +136,13 @@ describe('a cluster on these hosts', () => {
     expect((await applyTo(mine).catch(() => null))?.summary.changed ?? 0).toBe(0);
   });
 
-  it('is raised by a user with a sudo password', async () => {
+  it('is deployed by a user with a sudo password', async () => {
     const topology = documentOf('pw');
     expect((await applyTo(topology)).summary.failed).toEqual([]);
     expect((await statusOf(topology)).problems).toEqual([]);
   });
 
-  it('is watched, stopped and started by who may use Docker and nothing else', async () => {
+  it('is watched, stopped and started by a user with only Docker access', async () => {
     const mine = asDock();
     expect((await statusOf(mine)).problems).toEqual([]);
     const context = newContext(mine);

@@ -149,20 +149,23 @@ describe('changes from outside', { timeout: 400_000 }, () => {
     await command(0, 'drift FILE');
   });
 
-  more.it('a rotation removes a foreign key too, and an older vault does not take it back', async () => {
-    copyFileSync(vault, other);
-    const old = await replaceKey();
-    const [foreign] = await keys();
-    await command(0, 'rotate FILE --yes');
-    const rotated = await keys();
-    expect(rotated).toHaveLength(1);
-    expect([old, foreign]).not.toContain(rotated[0]);
-    const refused = await command(1, 'apply FILE --yes', other);
-    expect(refused).toContain('is outdated');
-    expect(refused).not.toContain('Reset the gossip keyrings');
-    expect(await command(0, 'status FILE', other)).not.toContain('keyring');
-    expect(await keys()).toEqual(rotated);
-  });
+  more.it(
+    'a rotation also removes a foreign key, and an older vault does not undo the rotation',
+    async () => {
+      copyFileSync(vault, other);
+      const old = await replaceKey();
+      const [foreign] = await keys();
+      await command(0, 'rotate FILE --yes');
+      const rotated = await keys();
+      expect(rotated).toHaveLength(1);
+      expect([old, foreign]).not.toContain(rotated[0]);
+      const refused = await command(1, 'apply FILE --yes', other);
+      expect(refused).toContain('is outdated');
+      expect(refused).not.toContain('Reset the gossip keyrings');
+      expect(await command(0, 'status FILE', other)).not.toContain('keyring');
+      expect(await keys()).toEqual(rotated);
+    },
+  );
 
   it('what was added to an application’s token survives its rotation', async () => {
     const old = await tokenOf('shop');

@@ -127,7 +127,7 @@ afterAll(async () => {
 
 describe('a cluster on hosts with iptables, nftables and ufw', () => {
   beforeEach(afterEarlierSteps);
-  it('comes up with only its own ports open, and somebody else’s container is reached all the time', async () => {
+  it('starts with only its own ports open, and an unrelated container stays reachable', async () => {
     expect(await reached(8301)).toEqual(['closed', 'closed', 'closed']);
     for (const index of [0, 1, 2]) expect(await hello(index)).toBe('hello');
     const { plan, summary } = await applyTo(topology);
@@ -149,7 +149,7 @@ describe('a cluster on hosts with iptables, nftables and ufw', () => {
     expect(await changesLeft(topology)).toBe(0);
   });
 
-  it('is whole again when hosts restart: the distribution loads the rules', async () => {
+  it('recovers after the hosts restart, because the distribution loads the rules', async () => {
     await keepVoters(topology, host(0));
     await Promise.all([0, 1].map((index) => reboot(host(index))));
     await until('both in the cluster', 90_000, async () => (await statusOf(topology)).healthy);
@@ -160,7 +160,7 @@ describe('a cluster on hosts with iptables, nftables and ufw', () => {
     expect(await changesLeft(topology)).toBe(0);
   });
 
-  it('puts back a rule that somebody took away, once', async () => {
+  it('restores a deleted rule exactly once', async () => {
     const count = `iptables -S INPUT | grep -c raftyard- || true`;
     const before = await at(0, count);
     await at(
@@ -176,7 +176,7 @@ describe('a cluster on hosts with iptables, nftables and ufw', () => {
     expect(await at(0, `grep -c raftyard- ${RULES_V4}`)).toBe(before);
   });
 
-  it('goes with exactly its rules: what others wrote meanwhile stays', async () => {
+  it('removes only its own rules on destroy, and keeps those added by others', async () => {
     const added = '-A INPUT -p tcp -m tcp --dport 7777 -m comment --comment added -j ACCEPT';
     await at(0, `iptables -I ${added.slice(3)}; sed -i 's/^COMMIT$/${added}\\nCOMMIT/' ${RULES_V4}`);
     await at(1, `nft insert rule inet filter input tcp dport 7777 accept; echo '# added' >> ${NFTABLES}`);
@@ -197,7 +197,7 @@ describe('a cluster on hosts with iptables, nftables and ufw', () => {
     expect(await at(2, 'ufw show added')).toContain('22/tcp');
   });
 
-  it('says what does not outlive a restart, and stops no filter whose end would take Docker’s rules along', async () => {
+  it('warns about rules that will not survive a restart, and stops no filter that would flush Docker’s rules', async () => {
     await at(0, 'systemctl disable netfilter-persistent 2>/dev/null');
     const plan = await planFor(topology);
     const step = plan.steps.find(({ action, host: on }) => action.kind === 'firewall-open' && on === host(0));

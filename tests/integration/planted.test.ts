@@ -199,9 +199,9 @@ afterAll(async () => {
   await bareHosts(asRoot);
 });
 
-describe('secrets that are planted everywhere', () => {
+describe('canary secrets', () => {
   beforeEach(afterEarlierSteps);
-  it('serve every command', async () => {
+  it('work for every command', async () => {
     // One folder per attempt, so that a retry does not overwrite earlier files.
     const folderOfTry = mkdtempSync(join(written, 'try-'));
     const out = (name: string): string => join(folderOfTry, name);
@@ -241,7 +241,7 @@ describe('secrets that are planted everywhere', () => {
       expect(Object.keys(made).filter((entry) => entry.startsWith(name))).not.toEqual([]);
   }, 480_000);
 
-  it('are in nothing that was said or written here, and in no process list', () => {
+  it('appear in no output, local file or process list', () => {
     const secrets = [
       ...Object.values(PLANTED),
       passwordOfPw(),

@@ -63,7 +63,7 @@ afterAll(async () => {
 const STORED = { base64: Buffer.from('wert').toString('base64') };
 
 describe('facts of bare hosts', () => {
-  it.each(['root', 'op'] as const)('as %s: nothing is in the way', async (user) => {
+  it.each(['root', 'op'] as const)('as %s: nothing blocks the plan', async (user) => {
     const document = await rangeDocument({}, user);
     const facts = await factsOf(document);
     for (const host of document.hosts) {
@@ -93,7 +93,7 @@ describe('facts of bare hosts', () => {
     expect(rows.filter((row) => row.severity === 'blocker')).toEqual([]);
   });
 
-  it('a host that does not answer is a fact of its own', async () => {
+  it('an unreachable host is recorded as unreachable', async () => {
     const [first, ...rest] = topology.hosts;
     if (first === undefined) throw new Error('no host');
     const hosts = [{ ...first, ssh: { ...first.ssh, port: 9 } }, ...rest];
@@ -106,7 +106,7 @@ describe('facts of bare hosts', () => {
     expect(rowsOf(checkHosts({ ...topology, hosts }, facts), first.name, 'blocker')).toEqual(['reachable']);
   });
 
-  it('a user without Docker and sudo is told what is missing, once each', async () => {
+  it('a user without Docker or sudo gets one message per missing requirement', async () => {
     const document = await rangeDocument({}, 'nodocker');
     const facts = await factsOf(document);
     for (const host of document.hosts) {
@@ -119,7 +119,7 @@ describe('facts of bare hosts', () => {
     }
   });
 
-  it('a Docker that does not run is told from one that is not there', async () => {
+  it('a stopped Docker is distinguished from a missing one', async () => {
     const host = topology.hosts[2]?.name ?? '';
     await rootScript(topology, host, 'systemctl stop docker.socket docker');
     try {
@@ -133,14 +133,14 @@ describe('facts of bare hosts', () => {
   });
 });
 
-describe('what is in the way', () => {
+describe('conflicts on a host', () => {
   const host = (): string => topology.hosts[2]?.name ?? '';
 
   afterAll(async () => {
     await bareHosts(topology);
   });
 
-  it('finds a foreign container, its agent, and the ports that it takes', async () => {
+  it('finds a foreign container, its agent, and the ports it uses', async () => {
     const advertise = topology.hosts[2]?.advertise ?? '';
     const name = topology.datacenters[0]?.nodes[2]?.container ?? '';
     await rootScript(
@@ -175,7 +175,7 @@ describe('what is in the way', () => {
     expect(rowsOf(checkHosts(topology, facts), host(), 'blocker')).toContain('container');
   });
 
-  it('asks the agent inside its container where sshd forwards no TCP', async () => {
+  it('queries the agent inside its container when sshd disallows TCP forwarding', async () => {
     const name = topology.datacenters[0]?.nodes[2]?.container ?? '';
     await onHost(topology, host(), async (connection) => {
       const refused = {
@@ -214,7 +214,7 @@ describe('what is in the way', () => {
     expect(rowsOf(checkHosts(topology, facts), host(), 'blocker')).toContain('workdir');
   });
 
-  it('takes a working directory in which only a record was begun for none, so that destroy removes it', async () => {
+  it('treats a working directory with only a partial state file as absent, so that destroy removes it', async () => {
     const begun = async (file: string): Promise<boolean> => {
       await rootScript(topology, host(), `rm -rf /opt/consul; mkdir -p /opt/consul/.raftyard; touch ${file}`);
       return reached(await factsOf(topology), host()).workdir.exists;
@@ -229,7 +229,7 @@ describe('firewalld', () => {
   const on = <T>(use: (connection: HostConnection) => Promise<T>): Promise<T> =>
     onHost(topology, host(), use);
 
-  it('takes rules twice, running and permanent, and gives them back twice', async () => {
+  it('adds and removes runtime and permanent rules idempotently', async () => {
     await on(async (connection) => {
       const { zone = '' } = await readFirewall(connection);
       const wanted = firewallRules(
@@ -254,7 +254,7 @@ describe('firewalld', () => {
     });
   });
 
-  it('restarts Docker where the chains cannot be put back, also when it was started often', async () => {
+  it('restarts Docker if its chains cannot be restored, even after many recent starts', async () => {
     // systemd refuses the fourth start within a minute.
     await rootScript(
       topology,
@@ -269,7 +269,7 @@ describe('firewalld', () => {
     await rootScript(topology, host(), `systemctl start firewalld; ${RESTART_DOCKER}`);
   });
 
-  it("stops and starts with Docker's chains put back, and no container restarted", async () => {
+  it('stops and starts with Docker’s chains restored and no container restarted', async () => {
     const rules = "iptables-save | grep DOCKER | grep '^-A' | sort";
     await rootScript(
       topology,

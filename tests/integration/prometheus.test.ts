@@ -58,7 +58,7 @@ more.describe('Prometheus', { timeout: 600_000 }, () => {
     await bareHosts(topology);
   }, 120_000);
 
-  it('raises the other alerts for series that are made for them, and takes an only server for the leader', async () => {
+  it('fires the remaining alerts on synthetic series, and treats a single server as the leader', async () => {
     const three = await rangeDocument();
     const series = (name: string, instance: string, samples: string) => ({
       series: `${name}{job="${jobOf(three)}",role="server",instance="${instance}",dc="${instance.split('.')[1]}"}`,
@@ -107,7 +107,7 @@ more.describe('Prometheus', { timeout: 600_000 }, () => {
     );
   });
 
-  it('is turned on in a cluster that runs, and is drift until then', async () => {
+  it('is enabled on a running cluster, and counts as drift until applied', async () => {
     writeFileSync(file, serialiseTopology(topology));
     await succeeds('apply', file, '--yes', ...vault);
     writeFileSync(file, serialiseTopology({ ...topology, prometheus: true }));
@@ -116,7 +116,7 @@ more.describe('Prometheus', { timeout: 600_000 }, () => {
     await succeeds('drift', file, ...vault);
   });
 
-  it('gets one token, which reads no keys, until it is renewed', async () => {
+  it('keeps one token, which cannot read keys, until it is renewed', async () => {
     const first = await token();
     expect(statSync(at('credentials', scrapeFiles(topology).token)).mode & 0o777).toBe(0o600);
     expect(await token('--force')).toBe(first);
@@ -129,7 +129,7 @@ more.describe('Prometheus', { timeout: 600_000 }, () => {
     await expect(setup()).rejects.toMatchObject({ status: 403 });
   });
 
-  it('scrapes every agent, and has numbers for every query', async () => {
+  it('scrapes every agent, and returns data for every query', async () => {
     await succeeds('export', file, '--format', 'prometheus', '--out', at('export'));
     const { State, NetworkSettings } = await outer.getContainer(range.hosts[2]?.container ?? '').inspect();
     server = `${Object.values(NetworkSettings.Networks)[0]?.Gateway}:19090`;
@@ -176,7 +176,7 @@ more.describe('Prometheus', { timeout: 600_000 }, () => {
     await expect.poll(() => values('ALERTS{alertname!~"ConsulSlow.*"}'), LONG).toEqual([]);
   });
 
-  it('raises alerts for a lost leader, and for a host that falls silent', async () => {
+  it('fires alerts for a lost leader and an unresponsive host', async () => {
     started[1]?.kill('SIGKILL');
     await rootScript(topology, 'docker01', 'docker kill consul01');
     await expect

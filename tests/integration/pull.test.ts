@@ -65,7 +65,7 @@ describe('pull', { timeout: 180_000 }, () => {
     await bob.run(0, 'plan', bob.file, '--detailed-exitcode');
   });
 
-  it('stops at a conflict, and keeps comments and own edits in a merge', async () => {
+  it('stops at a conflict, and keeps comments and local edits in a merge', async () => {
     bob.set('raftMultiplier', 2);
     await bob.run(0, 'apply', bob.file, '--yes');
     alice.set('raftMultiplier', 3);

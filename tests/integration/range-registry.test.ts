@@ -116,7 +116,7 @@ more.describe('practice hosts from a registry', () => {
     expect(JSON.parse(stdout)).toMatchObject({ healthy: true });
   });
 
-  it('gives the reason why it cannot take a Consul binary', async () => {
+  it('explains why it cannot use a Consul binary', async () => {
     await expect(asUser('range', 'up', '--consul', join(folder, 'node'), '--yes')).rejects.toMatchObject({
       stderr: expect.stringContaining('needs mmdebstrap'),
     });

@@ -114,14 +114,14 @@ describe('a range', () => {
     }
   });
 
-  it('has hosts with keys of their own that reach each other', () => {
+  it('has hosts that reach each other and have distinct keys', () => {
     const [one, two] = range.hosts;
     if (one === undefined || two === undefined) throw new Error('two hosts expected');
     expect(one.hostKey).not.toBe(two.hostKey);
     expect(ssh(one, 'root', `timeout 5 bash -c 'head -c 7 </dev/tcp/${two.address}/22'`).out).toBe('SSH-2.0');
   });
 
-  it('has the users that people have', () => {
+  it('has typical user accounts', () => {
     const host = first(range);
     expect(ssh(host, 'op', 'sudo -n id -un; docker ps -q; echo $?').out).toBe('root\n0');
     expect(ssh(host, 'nodocker', 'sudo -n true').code).toBe(1);
@@ -165,7 +165,7 @@ describe('a range', () => {
     expect(rangeTopology(NAME)).toContain(range.hosts[2]?.address);
   });
 
-  more.it('runs the Consul that it is given, and names it by what it says of itself', async () => {
+  more.it('runs a supplied Consul binary, and names it by the version it reports', async () => {
     const { program, layers } = await consulFiles();
     const saved = join(given, 'saved.tar');
     const name = `mirror.example/hashicorp/consul:${DEBIAN_CONSUL_VERSION}`;
@@ -223,7 +223,7 @@ describe('a range', () => {
     }
   });
 
-  it('refuses what is no Consul before a host is touched', async () => {
+  it('rejects a file that is not Consul before changing any host', async () => {
     const { program } = await consulFiles();
     const cut = join(given, 'cut');
     copyFileSync(program, cut);
@@ -249,7 +249,7 @@ describe('a range', () => {
     expect((await labelled()).containers).toBe(3);
   });
 
-  it('tells its progress and can be cancelled', async () => {
+  it('reports progress and can be cancelled', async () => {
     const cancel = new AbortController();
     const titles: string[] = [];
     const work = rangeUp({
@@ -264,7 +264,7 @@ describe('a range', () => {
     expect(titles[0]).toBe('Preparing Docker Engine');
   });
 
-  it('never takes a container that it did not make', async () => {
+  it('never takes over a container that it did not create', async () => {
     const name = 'raftyard-range-foreign-docker01';
     const { Image } = await docker.getContainer(first(range).container).inspect();
     const foreign = await docker.createContainer({ name, Image, HostConfig: { NetworkMode: 'none' } });

@@ -69,7 +69,7 @@ describe('three servers, of which two are gone', () => {
     });
   });
 
-  it('go on with the one that is left, which has its data and a copy', async () => {
+  it('recover with the remaining server, which keeps its data and a backup copy', async () => {
     await Promise.all(LOST.map((name) => machineOf(name).kill()));
     await until('the quorum is lost', 30_000, async () =>
       (await statusOf(topology)).problems.some((problem) => problem.includes('Missing: node2, node3')),
@@ -87,7 +87,7 @@ describe('three servers, of which two are gone', () => {
     await rootScript(topology, 'docker01', 'docker exec consul01 consul kv put after yes');
   });
 
-  it('refuse the lost ones when they return together', async () => {
+  it('reject the lost servers when they return together', async () => {
     await Promise.all(LOST.map((name) => machineOf(name).start()));
     await until('they are back', 60_000, async () => (await returned()).length === 2);
     expect(await returned()).toEqual(LOST);
@@ -99,7 +99,7 @@ describe('three servers, of which two are gone', () => {
     });
   });
 
-  more.it('take them back once they are wiped', async () => {
+  more.it('readmit the lost servers once they are wiped', async () => {
     const wiped = await raftyard('recover', file, '--yes');
     expect(wiped.code, wiped.stderr).toBe(0);
     expect(await returned()).toEqual([]);
@@ -110,7 +110,7 @@ describe('three servers, of which two are gone', () => {
     expect(await changesLeft(topology)).toBe(0);
   });
 
-  more.it('go on when two have lost their disks, which is not asked for', async () => {
+  more.it('recover without extra confirmation when two have lost their disks', async () => {
     await Promise.all(LOST.map((name) => rootScript(topology, name, LOSE_DISK)));
     await until('the quorum is lost', 60_000, async () =>
       (await statusOf(topology)).problems.some((problem) => problem.includes('has lost quorum')),
@@ -124,7 +124,7 @@ describe('three servers, of which two are gone', () => {
 });
 
 more.it(
-  'a secured cluster goes on with one of three servers, and grows back',
+  'a secured cluster recovers with one of three servers, and grows back',
   async () => {
     const life = new ClusterLife(await rangeDocument(ALL));
     await bareHosts(life.plain);
@@ -165,7 +165,7 @@ more.describe('five servers, of which three are gone', () => {
     await rangeDown(name);
   });
 
-  it('go on with two, although the first recovery was killed in between', async () => {
+  it('recover with two, even though the first recovery was killed midway', async () => {
     const docker = new Docker({ socketPath: own.engine.socket });
     await Promise.all(own.hosts.slice(2).map(({ container }) => docker.getContainer(container).kill()));
     await until('the quorum is lost', 60_000, async () =>

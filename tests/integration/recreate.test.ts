@@ -104,7 +104,7 @@ describe('a live cluster whose document changes', () => {
     expect(stepsOf(plan, 'quorum').map(({ needs }) => needs)).toEqual([replaced.map(({ id }) => id)]);
   });
 
-  it('re-creates them one by one: writes go on, but for one election, and none is lost', async () => {
+  it('re-creates the servers one by one: writes pause for one election only, and none is lost', async () => {
     const leader = await leaderOf(first);
     const began = Date.now();
     const steps: (ProgressEvent & { type: 'step' })[] = [];
@@ -143,7 +143,7 @@ describe('a live cluster whose document changes', () => {
     expect(written.acknowledged.length).toBeGreaterThan(20);
   });
 
-  it('is healthy with the data, runs with what changed, and needs nothing more', async () => {
+  it('is healthy, keeps its data, runs with the new settings, and plans no more changes', async () => {
     const now = await statusOf(changed);
     expect(now.problems).toEqual([]);
     expect(now.datacenters[0]?.nodes.map((node) => node.voter)).toEqual([true, true, true]);
@@ -153,7 +153,7 @@ describe('a live cluster whose document changes', () => {
     expect(await changesLeft(changed)).toBe(0);
   });
 
-  it('tells what somebody changed by hand, and who applied what', async () => {
+  it('reports manual changes, and who applied what', async () => {
     const container = 'docker update "$(docker ps -q --filter label=raftyard.cluster)" --restart';
     const script = `${changed.workdir}/consul-start.sh`;
     await rootScript(changed, 'docker02', `${container}=no && echo '# by hand' >> ${script}`);
@@ -173,7 +173,7 @@ describe('a live cluster whose document changes', () => {
     ]);
   });
 
-  it('another family of images is refused where the data is kept', async () => {
+  it('refuses a different image family when the data is kept', async () => {
     const other: Topology = { ...changed, image: PROGRIUM };
     const before = await containerIds(changed);
     const plan = await planFor(other);
@@ -186,7 +186,7 @@ describe('a live cluster whose document changes', () => {
     expect(await containerIds(changed)).toEqual(before);
   });
 
-  it('an expected number that only matters for bootstrapping waits for the next re-creation', async () => {
+  it('defers a change of the expected server count, used only for bootstrapping, to the next re-creation', async () => {
     const fewer: Topology = {
       ...changed,
       hosts: changed.hosts.slice(0, 2),
@@ -217,7 +217,7 @@ describe('the classic style', () => {
     await bareHosts(first);
   });
 
-  it('moving the bootstrap flag re-creates nothing, and is said', async () => {
+  it('moving the bootstrap flag is reported and re-creates nothing', async () => {
     const moved: Topology = {
       ...first,
       datacenters: first.datacenters.map((datacenter) => ({

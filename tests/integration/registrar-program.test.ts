@@ -147,7 +147,7 @@ more.describe('the registrar', () => {
     expect(JSON.stringify(found)).not.toContain('hidden');
   });
 
-  it('registers what Consul’s limits just allow, every kind of check, and other kinds of network', async () => {
+  it('registers values at Consul’s limits, every kind of check, and other kinds of network', async () => {
     const labels = Array.from({ length: 70 }, (_, n) => `-l SERVICE_K${n}=${'x'.repeat(512)}`).join(' ');
     await run(
       'kinds',
@@ -183,7 +183,7 @@ more.describe('the registrar', () => {
     await client('docker rm -f checked');
   });
 
-  it('withdraws on the stop signal while the container still runs, and not on SIGHUP', async () => {
+  it('deregisters on the stop signal while the container still runs, but not on SIGHUP', async () => {
     await run('draining', '-p 80 -l SERVICE_NAME=web --stop-signal SIGWINCH --stop-timeout 600');
     await eventually(ids).toEqual(['node2:draining:80', 'node2:steady:80']);
     await client('docker kill -s HUP draining');
@@ -202,7 +202,7 @@ more.describe('the registrar', () => {
     await client('docker rm -f draining');
   });
 
-  it('reports a refusal and a taken ID, and leaves the other service alone', async () => {
+  it('reports a rejected registration and an ID in use, and leaves the other service alone', async () => {
     await put('docker02', 'agent/service/register', { ID: 'manual', Name: 'manual', Port: 1 });
     const denied = await run('denied', '-p 80 -l SERVICE_NAME=denied');
     const taken = await run('taken', '-p 80 -l SERVICE_NAME=web -l SERVICE_ID=manual');
@@ -217,7 +217,7 @@ more.describe('the registrar', () => {
     expect(await instances('manual')).toMatchObject([{ Service: { Port: 1 } }]);
   });
 
-  it('goes on with a new token after the old one was deleted, and removes what died meanwhile', async () => {
+  it('continues with a new token after the old one is deleted, and deregisters containers that died meanwhile', async () => {
     await run('orphan', '-p 80 -l SERVICE_NAME=web');
     await eventually(ids).toEqual(['node2:orphan:80', 'node2:steady:80']);
     await api('docker01', `acl/token/${accessor}`, '-X DELETE');

@@ -162,7 +162,7 @@ describe('containers that Compose scales on two hosts', () => {
     expect(await changesLeft(topology, secrets)).toBe(0);
   }, 300_000);
 
-  it('lose the instance of one that is stopped, and the listing says why', async () => {
+  it('are deregistered when stopped, and the listing says why', async () => {
     await on('docker02', 'docker stop $(docker ps -q -f label=SERVICE_NAME=web | head -n 1)');
     const left = await published('docker01', 'docker02');
     expect(left).toHaveLength(3);
@@ -179,7 +179,7 @@ describe('containers that Compose scales on two hosts', () => {
 });
 
 more.describe('a registrar', () => {
-  it('is a problem in status and drift while it is stopped, and its stale instance can be removed', async () => {
+  it('is reported in status and drift while stopped, and its stale instance can be removed', async () => {
     await run('docker02', 'api', '-p 8081:80 -l SERVICE_NAME=api');
     await resolvesTo('api', [`${addressOf('docker02')}:8081`]);
     const request = { node: 'node2', id: 'node2:api:80' };
@@ -206,7 +206,7 @@ more.describe('a registrar', () => {
     expect((await statusOf(topology, secrets)).problems).toEqual([]);
   }, 300_000);
 
-  it('loses the instances and the right of a name that is no longer allowed', async () => {
+  it('loses the instances and permission of a service name that is no longer allowed', async () => {
     await run('docker02', 'api', '-p 8081:80 -l SERVICE_NAME=api');
     await resolvesTo('api', [`${addressOf('docker02')}:8081`]);
     topology = { ...topology, registerContainers: { services: ['web', 'late'] } };
@@ -235,7 +235,7 @@ more.describe('a registrar', () => {
     expect(await changesLeft(topology, secrets)).toBe(0);
   }, 300_000);
 
-  it('corrects what a restored snapshot has of its containers', async () => {
+  it('corrects stale container registrations from a restored snapshot', async () => {
     await run('docker02', 'early', '-p 8082:80 -l SERVICE_NAME=late');
     await resolvesTo('late', [`${addressOf('docker02')}:8082`]);
     const path = join(folder, 'one.snap');

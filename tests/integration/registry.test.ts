@@ -123,7 +123,7 @@ afterAll(async () => {
 }, 180_000);
 
 describe('a private registry as a mirror', () => {
-  it('that refuses the password is told in the run, not asked with it before, and nothing is started', async () => {
+  it('gets the password only during the run, which reports its rejection and starts nothing', async () => {
     process.env[VARIABLE] = 'not-the-secret';
     try {
       const looking = sharedContext(topology);
@@ -161,7 +161,7 @@ describe('a private registry as a mirror', () => {
     }
   });
 
-  it('says through a host which versions it has, where this computer does not reach it', async () => {
+  it('lists its versions through a host when this computer cannot reach it', async () => {
     const context = newContext(topology);
     try {
       await expect(imageVersions(topology, {}, context)).rejects.toMatchObject({ retryable: true });
@@ -173,7 +173,7 @@ describe('a private registry as a mirror', () => {
     }
   });
 
-  it('gives every host the image by its own name, and no host keeps the login', async () => {
+  it('gives every host the image under its original name, and no host keeps the credentials', async () => {
     const plan = await planFor(topology);
     const pull = plan.steps.find(({ action }) => action.kind === 'image-pull');
     expect(pull?.commands).toEqual([
@@ -197,7 +197,7 @@ describe('a private registry as a mirror', () => {
     await keepVoters(topology, AT);
   });
 
-  it('tells the digest, which goes into the document and nowhere else', async () => {
+  it('returns the digest, which is stored only in the document', async () => {
     const result = await raftyard('pin', file, '--allow-secret-references');
     expect(result.code, result.stderr).toBe(0);
     const text = readFileSync(file, 'utf8');
@@ -222,7 +222,7 @@ describe('a private registry as a mirror', () => {
     writeFileSync(file, text);
   });
 
-  it('is asked again where a name stands for another image than the pinned one', async () => {
+  it('is pulled from again when a name points to an image other than the pinned one', async () => {
     await rootScript(
       topology,
       'docker02',
@@ -257,7 +257,7 @@ describe('a private registry as a mirror', () => {
     expect((await statusOf(pinned)).problems).toEqual([]);
   }, 240_000);
 
-  it('gives an exported script its image, with a password that is kept nowhere', async () => {
+  it('serves the image to an exported script, without the password being stored', async () => {
     const script = exportTopology(pinned, 'scripts').find(({ path }) => path === 'docker02/consul-start.sh');
     await rootScript(topology, 'docker02', 'docker rm -fv consul02');
     expect(await forgetImages('docker02')).toBe('');
@@ -289,7 +289,7 @@ describe('a private registry as a mirror', () => {
 });
 
 describe('an archive', () => {
-  it('that nothing vouches for is not loaded where the image is pinned', async () => {
+  it('is not loaded for a pinned image if it is unverified', async () => {
     await rootScript(topology, 'docker03', 'docker rm -fv consul03');
     expect(await forgetImages('docker03')).toBe('');
     process.env['DOCKER_HOST'] = `unix://${folder}/nobody.sock`;
@@ -312,7 +312,7 @@ describe('an archive', () => {
     expect(await rootScript(topology, 'docker03', `${IMAGES} || true`)).toBe('');
   });
 
-  it('that this computer’s Docker vouches for is loaded, and that is written down on the host', async () => {
+  it('is loaded if the local Docker verified it, and the host records that', async () => {
     process.env['DOCKER_HOST'] = `unix://${range.engine.socket}`;
     here = await registryHere(topology, AT);
     const out = join(folder, 'fetched.tar');
@@ -341,7 +341,7 @@ describe('an archive', () => {
       await outer.getImage(name).remove({ force: true });
   }, 120_000);
 
-  describe('of which a host has layers', () => {
+  describe('when the host already has some layers', () => {
     const WHOLE = 'Docker Engine requires the full archive';
     /** The message about skipped layers that {@link OTHER} also has; empty if the range's Consul shares none with it. */
     let leftOut = '';
@@ -365,7 +365,7 @@ describe('an archive', () => {
       return events.flatMap((event) => (event.type === 'output' ? [event.text] : [])).join('');
     }
 
-    it('is sent without them', async () => {
+    it('is sent without those layers', async () => {
       const output = await loadedAgain();
       if (leftOut === '') expect(output).not.toContain('already on the host');
       else expect(output).toContain(leftOut);
@@ -373,7 +373,7 @@ describe('an archive', () => {
       expect(readdirSync(tmpdir()).filter((name) => name.startsWith('raftyard-image-'))).toEqual([]);
     });
 
-    it('is sent whole where the engine does not take less', async ({ skip }) => {
+    it('is sent in full if the engine rejects a partial archive', async ({ skip }) => {
       skip(leftOut === '', 'there is nothing to leave out');
       const { size } = statSync(archive);
       // Simulates an engine that reads every layer, and so rejects partial archives.
@@ -394,7 +394,7 @@ exec /usr/bin/docker "$@"
     });
   });
 
-  it('and all that was written for it goes with the cluster', async () => {
+  it('leaves no files after the cluster is destroyed', async () => {
     expect((await destroyAll(pinned)).result).toBe('done');
     const left = await everywhere((name) =>
       rootScript(topology, name, 'ls -A /opt; docker ps -aq; docker volume ls -q'),

@@ -59,11 +59,11 @@ async function secured(secrets: ClusterSecrets): Promise<void> {
   expect(await forwarded(secrets)).toBe('yes');
 }
 
-describe('two datacenters with everything on', () => {
+describe('two fully secured datacenters', () => {
   beforeEach(afterEarlierSteps);
   const store = memoryStore();
 
-  it('the second comes to the first while that lives, with certificates of its own and the first one’s tokens', async () => {
+  it('adds the second while the first is running, with its own certificates and the first one’s tokens', async () => {
     const one: Topology = {
       ...both,
       hosts: both.hosts.slice(0, 2),
@@ -84,7 +84,7 @@ describe('two datacenters with everything on', () => {
     await secured(secrets);
   }, 300_000);
 
-  it('puts a service of the second into maintenance and back, and keeps no token for it', async () => {
+  it('toggles maintenance for a service in the second datacenter, and keeps no token for it', async () => {
     const secrets = await secretsFor(both, store);
     const register = `consul services register -name web`;
     await rootScript(
@@ -103,7 +103,7 @@ describe('two datacenters with everything on', () => {
     expect(await tokens()).toBe(count);
   });
 
-  it('leaves nothing behind, and comes up at once, both together', async () => {
+  it('destroys both cleanly, and deploys both in one apply', async () => {
     expect((await destroyAll(both)).result).toBe('done');
     expect(await traces(both, 'docker03')).toBe(before);
     const secrets = await secretsFor(both, store);

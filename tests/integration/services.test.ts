@@ -145,7 +145,7 @@ describe('a service with an http check', () => {
     }
   });
 
-  it('gets other tags and a second service by a reload, while the container goes on', async () => {
+  it('gets new tags and a second service by a reload, without a container restart', async () => {
     const before = await startedAt(plain);
     const tcp = service('cache', { port: 6379, checks: [check({ tcp: '127.0.0.1:8081' }), { ttl: '30s' }] });
     const topology = withServices(plain, [{ ...WEB, tags: ['v2', 'blue'] }, tcp]);
@@ -168,7 +168,7 @@ describe('a service with an http check', () => {
     expect(await startedAt(plain)).toBe(before);
   });
 
-  it('is gone after it was taken out of the document', async () => {
+  it('is deregistered when removed from the document', async () => {
     const before = await startedAt(plain);
     const { summary } = await applyTo(plain);
     expect(summary.failed).toEqual([]);
@@ -193,7 +193,7 @@ describe('checks that run commands', () => {
     expect(findings.filter(({ code }) => code === 'script-checks')).toHaveLength(2);
   });
 
-  it('run with it: inside Consul’s container, and inside another one', async () => {
+  it('run with consent, inside Consul’s container and inside another one', async () => {
     await rootScript(
       plain,
       HOST,
@@ -225,7 +225,7 @@ describe('checks that run commands', () => {
     expect(await changesLeft(topology)).toBe(0);
   });
 
-  it('take the socket with them when they go', async () => {
+  it('no longer mount the socket once they are removed', async () => {
     expect((await applyTo(plain)).summary.failed).toEqual([]);
     expect(await rootScript(plain, HOST, `docker inspect -f '{{.Mounts}}' ${CONTAINER}`)).not.toContain(
       'docker.sock',
@@ -242,7 +242,7 @@ describe('checks that run commands', () => {
 });
 
 describe('services of a cluster with ACLs', () => {
-  it('are registered with the agent’s own token, change and go without a restart, and are never in the open', async () => {
+  it('are registered with the agent’s token, changed and removed without a restart, and never exposed', async () => {
     const acl = { ...plain, secure: { ...NOT_SECURED, acl: true } };
     const secrets = await secretsFor(acl);
     const topology = withServices(acl, [WEB]);

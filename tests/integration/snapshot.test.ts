@@ -60,7 +60,7 @@ describe('a cluster without ACLs', () => {
     expect((await applyTo(topology)).summary.result).toBe('done');
   }, 240_000);
 
-  it('is saved, and without a leader from the server that is furthest', async () => {
+  it('is saved, from the most up-to-date server if there is no leader', async () => {
     await onFirst('docker exec consul01 consul kv put app/color blue');
     saved = await save(topology);
     expect(saved).toMatchObject({ consul: consulVersion(), datacenter: 'dc1', records: { KVS: 1 } });
@@ -73,7 +73,7 @@ describe('a cluster without ACLs', () => {
     expect(await save(topology, undefined, true)).toMatchObject({ stale: true, records: { KVS: 1 } });
   }, 120_000);
 
-  it('is restored, and what was there before can be had back', async () => {
+  it('is restored, and the previous state can be recovered', async () => {
     await Promise.all(others.map((name) => rootScript(topology, name, 'docker start $(docker ps -aq)')));
     await until('all are well', 60_000, async () => (await statusOf(topology)).problems.length === 0);
     await onFirst('docker exec consul01 consul kv put app/color red');
@@ -85,7 +85,7 @@ describe('a cluster without ACLs', () => {
   }, 120_000);
 
   more.it(
-    'is restored where all machines are new, and its agents register again',
+    'is restored onto all-new machines, and its agents register again',
     async () => {
       await bareHosts(topology);
       expect((await applyTo(topology)).summary.result).toBe('done');
@@ -171,7 +171,7 @@ describe('daily snapshots of a cluster with ACLs', () => {
     expect(await onFirst(other)).toContain('the token is not sent');
   });
 
-  it('lose their token with the consent, for good', async () => {
+  it('have their token permanently revoked when consent is withdrawn', async () => {
     expect(await statusWith(token)).toBe('200');
     await applied(without);
     expect(await onFirst('ls /opt/consul/.secret')).toBe('agent');
@@ -180,7 +180,7 @@ describe('daily snapshots of a cluster with ACLs', () => {
     token = next;
   });
 
-  it('lose it with the cluster, also where its data is kept', async () => {
+  it('lose their token on destroy, even if the data is kept', async () => {
     expect((await destroyAll(agreed, true)).failed).toEqual([]);
     expect(await onFirst('ls -A /opt/consul')).toBe('snapshots');
     await applied(without);

@@ -54,7 +54,7 @@ afterAll(async () => {
   await bareHosts(base);
 });
 
-it('shows both sets, and suggests no action', async () => {
+it('shows both sets of servers, and suggests no action', async () => {
   const { problems } = await status(both(), withReadToken(sharedContext(both()), secrets));
   const since = expect.stringMatching(/^\d{4}-/);
   expect(problems).toMatchObject([
@@ -100,7 +100,7 @@ it('copies the data directory of the set that it removes, and the copy can be re
 });
 
 more.it.each(['server-rename', 'quorum', 'leave'])(
-  'takes back a move that was interrupted after its %s step',
+  'rolls back a move that was interrupted after its %s step',
   async (kind) => {
     const consul = (command: string): Promise<string> =>
       rootScript(

@@ -162,11 +162,11 @@ afterEach(async () => {
 afterAll(() => bareHosts(whole));
 
 describe('an sshd', () => {
-  it('that allows one session at a time', async () => {
+  it('works when it allows only one session at a time', async () => {
     await withSshd('MaxSessions 1', () => deployCluster(one));
   });
 
-  it('that forwards nothing, neither sockets nor ports: no token is ever an argument', async () => {
+  it('works without socket or port forwarding, and no token is passed as an argument', async () => {
     const secured = { ...one, secure: FULLY_SECURED };
     const secrets = await secretsFor(secured);
     await rootScript(whole, HOST, WATCHED_CURL);
@@ -182,7 +182,7 @@ describe('an sshd', () => {
     }
   });
 
-  it('that greets with 64 KB is told why nobody gets in', async () => {
+  it('with a 64 KB banner fails with a hint about the banner', async () => {
     // Larger than the SSH library's packet limit. Applies to one user only, so that the test can still log in to undo it.
     await withBanner(1800, async (banner) => {
       await withSshd(`Match User op\n  Banner ${banner}`, async () => {
@@ -200,7 +200,7 @@ describe('an sshd', () => {
     });
   });
 
-  it('that greets with a long text in several languages, and whose login shell writes where nobody asked', async () => {
+  it('works with a long multilingual banner and a login shell that prints extra output', async () => {
     const saved = '/root/.bashrc.raftyard-test';
     await rootScript(
       whole,
@@ -221,7 +221,7 @@ describe('an sshd', () => {
     }
   });
 
-  it('that has too many starting connections is asked again', async () => {
+  it('is retried when it has too many pending connections', async () => {
     await withSshd('MaxStartups 1:100:1', async () => {
       const [host] = one.hosts;
       if (host === undefined) throw new Error(`no ${HOST}`);
@@ -240,14 +240,14 @@ describe('an sshd', () => {
   });
 });
 
-describe('this computer’s own ssh', () => {
-  it('raises the same cluster', async () => {
+describe('the system ssh client', () => {
+  it('deploys the same cluster', async () => {
     await deployCluster(alone((host) => ({ ...host, ssh: { ...host.ssh, client: 'openssh' } })));
   });
 });
 
 describe('a network', () => {
-  it('of 300 ms there and back that stalls now and then: the same cluster, only later', async () => {
+  it('with a 300 ms round trip and occasional stalls still deploys the same cluster', async () => {
     const real = one.hosts[0]?.ssh.port ?? 0;
     const port = await slowWire(real, 150, 1500);
     timing.connectMs = 15_000;
@@ -259,7 +259,7 @@ describe('a network', () => {
     }
   });
 
-  it('behind which something accepts and says nothing is given up in time', async () => {
+  it('times out when the peer accepts the connection but never responds', async () => {
     const port = await listening(createServer((socket) => sockets.add(socket)));
     const hanging = alone((host) => ({ ...host, ssh: { ...host.ssh, port } }));
     const begun = performance.now();
@@ -277,8 +277,8 @@ describe('a network', () => {
   });
 });
 
-describe('a host that only another host reaches', () => {
-  it('is reached through that one, each with its own login, and without it not at all', async () => {
+describe('a host behind a jump host', () => {
+  it('is reachable only through the jump host, each with its own login', async () => {
     const [first, second] = whole.hosts;
     if (first === undefined || second === undefined) throw new Error('two hosts');
     const inside = outer.getContainer(range.hosts.find(({ name }) => name === second.name)?.container ?? '');
@@ -325,7 +325,7 @@ describe('a host that only another host reaches', () => {
 });
 
 describe('~/.ssh/config', () => {
-  it('leads through two hosts to a third by its alias, each with its own key of the document', async () => {
+  it('connects to an alias through two jump hosts, each with its own key from the document', async () => {
     const [first, second, third] = whole.hosts;
     if (first === undefined || second === undefined || third === undefined) throw new Error('three hosts');
     const identity = first.ssh.identity ?? '';

@@ -119,7 +119,7 @@ afterAll(async () => {
 });
 
 describe('a wrong sudo password', () => {
-  it('stops the plan with the names of the hosts, and touches nothing', async () => {
+  it('stops the plan, names the hosts, and changes nothing', async () => {
     const before = await traces(asRoot, 'docker02');
     const run = await runOf(wrongOn(topology, 'docker02'));
     const blockers = run.plan.issues.filter((issue) => issue.severity === 'blocker');
@@ -131,7 +131,7 @@ describe('a wrong sudo password', () => {
     expect(await traces(asRoot, 'docker02')).toBe(before);
   });
 
-  it('that became wrong after the plan was made fails on its host, by name, and touches nothing', async () => {
+  it('that changed after planning fails on its host, names it, and changes nothing', async () => {
     const right = await runOf(topology, (facts) => ({ ...planApply(topology, facts), steps: [] }));
     const plan = planApply(topology, right.facts);
     expect(plan.issues.filter((issue) => issue.severity === 'blocker')).toEqual([]);
@@ -157,7 +157,7 @@ describe('the right sudo password', () => {
     before = await Promise.all(topology.hosts.map((host) => traces(asRoot, host.name)));
   });
 
-  it('raises the cluster from bare hosts, and is told to nobody', async () => {
+  it('deploys the cluster on bare hosts, and is never disclosed', async () => {
     const run = await runOf(topology);
     expect(run.summary?.failed).toEqual([]);
     expect(run.summary?.result).toBe('done');
@@ -196,7 +196,7 @@ describe('the right sudo password', () => {
     expect([summary.result, summary.changed]).toEqual(['done', 0]);
   });
 
-  it('destroys it all, and the hosts are as they were', async () => {
+  it('destroys the cluster and restores the hosts to their original state', async () => {
     const run = await runOf(topology, (facts) =>
       planDestroy(topology, facts, { keepData: false, snapshot: false }),
     );

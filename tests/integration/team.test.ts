@@ -108,7 +108,7 @@ describe('two operators', { timeout: 400_000 }, () => {
     expect(ann.git('status --short')).toBe('');
   });
 
-  more.it('add a client and connect an application, and are stopped by an old file', async () => {
+  more.it('add a client and connect an application, and are blocked by an outdated file', async () => {
     await ann.run(0, 'secrets kit FILE --out KIT --kit-passphrase-file PASSPHRASE');
     bob.save(withClient);
     await bob.run(0, '--allow-secret-references apply FILE --yes');

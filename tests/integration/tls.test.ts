@@ -92,7 +92,7 @@ afterAll(async () => {
 }, 120_000);
 
 describe('a cluster with TLS and encrypted gossip from the start', () => {
-  it('comes up, its client gets a certificate from the servers, nothing is taken in the clear, nothing stays behind', async () => {
+  it('starts, issues its client a certificate, rejects plaintext, and is destroyed cleanly', async () => {
     const both = withClient({ ...topology, secure: { ...NOT_SECURED, gossip: true, tls: true } });
     const [first, , third] = both.hosts.map(({ name }) => name);
     if (first === undefined || third === undefined) throw new Error('three hosts are needed');
@@ -143,7 +143,7 @@ describe('a cluster with TLS and encrypted gossip from the start', () => {
   }, 240_000);
 });
 
-describe('a cluster that lives', () => {
+describe('a running cluster', () => {
   beforeEach(afterEarlierSteps);
   let secrets: ClusterSecrets;
   beforeAll(async () => {
@@ -155,7 +155,7 @@ describe('a cluster that lives', () => {
   }, 120_000);
 
   more.it(
-    'talks TLS after three rounds, while it is written to',
+    'uses TLS after three rounds, with concurrent writes',
     async () => {
       const written = await writingWhile(topology, async () => {
         const { summary, plan } = await applyTo(topology, { secrets });
@@ -173,7 +173,7 @@ describe('a cluster that lives', () => {
     400_000,
   );
 
-  it('plans to add encrypted gossip later, and lets TLS be meanwhile', async () => {
+  it('plans to add gossip encryption later while TLS stays enforced', async () => {
     const both = { ...topology, secure: { ...NOT_SECURED, gossip: true, tls: true } };
     const known = await secretsFor(both, store);
     const plan = await planFor(both, { secrets: known.forPlan() }, known);
@@ -197,7 +197,7 @@ describe('a cluster that lives', () => {
     240_000,
   );
 
-  it('gets new certificates without a restart, before the old ones end', async () => {
+  it('gets new certificates without a restart, before the old ones expire', async () => {
     const [first] = topology.hosts;
     if (first === undefined) throw new Error('no host');
     const ca = secrets.value(CA_CERTIFICATE);
@@ -225,7 +225,7 @@ describe('a cluster that lives', () => {
     secrets = renewed;
   }, 120_000);
 
-  it('refuses another CA, and to give TLS up', async () => {
+  it('refuses to change the CA or disable TLS', async () => {
     const other = await planFor(topology, { secrets: (await secretsFor(topology)).forPlan() });
     expect(other.issues.filter(({ code }) => code === 'other-ca')).toHaveLength(3);
     const off = await planFor(await rangeDocument());

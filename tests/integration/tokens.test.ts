@@ -155,7 +155,7 @@ more.describe('the tokens of a secured cluster', () => {
     await works();
   }, 400_000);
 
-  it('are repaired by an apply, like a name that the catalog has with another ID', async () => {
+  it('are repaired by an apply, as is a node name that the catalog lists under another ID', async () => {
     const management = secrets.value(MANAGEMENT_TOKEN);
     await asking(topology, 'docker01', management, async (api) => {
       const own = (await api.aclTokens()).find(({ description }) => description.endsWith('agent web1'));

@@ -31,7 +31,7 @@ function withNodes(
 }
 
 describe('one server', () => {
-  it('leads itself, becomes one of three with its data kept, and is alone again without a lost write', async () => {
+  it('elects itself, grows to three servers with its data, and shrinks back without losing a write', async () => {
     const three = await rangeDocument();
     const one = withNodes(three, { dc1: [{}] });
     expect((await applyTo(one)).summary.result).toBe('done');
@@ -71,7 +71,7 @@ describe('one server', () => {
 });
 
 describe('clients', () => {
-  it('join the servers, open their own ports and no others, and are no voters', async () => {
+  it('join the servers, open only their own ports, and do not vote', async () => {
     const topology = withNodes(await rangeDocument(), { dc1: [{}, { role: 'client' }, { role: 'client' }] });
     expect((await applyTo(topology)).summary.failed).toEqual([]);
     const [datacenter] = (await statusOf(topology)).datacenters;
@@ -90,7 +90,7 @@ describe('clients', () => {
 });
 
 describe('several datacenters', () => {
-  it('meet at addresses of their own, where those in the LAN are not reached from outside', async () => {
+  it('federate over separate WAN addresses when the LAN addresses are unreachable from outside', async () => {
     const three = await rangeDocument();
     // A second address on each host, as a router or a second network gives one; the others find it by ARP.
     const outside = (index: number): string => `203.0.113.${index + 1}`;
@@ -138,7 +138,7 @@ describe('several datacenters', () => {
     }
   }, 240_000);
 
-  more.it('can be three: each sees the other two', async () => {
+  more.it('federate as three, each seeing the other two', async () => {
     const topology = withNodes(await rangeDocument(), { dc1: [{}], east: [{}], west: [{}] });
     const { summary } = await applyTo(topology);
     expect(summary.failed).toEqual([]);
@@ -154,7 +154,7 @@ describe('several datacenters', () => {
     expect(await changesLeft(topology)).toBe(0);
   });
 
-  it('come one after the other: a second is added to a live one without touching it, and they answer for each other', async () => {
+  it('can be added to a running datacenter without changing it, and forward queries to each other', async () => {
     const three = await rangeDocument();
     const alone = withNodes(three, { dc1: [{}, {}] });
     expect((await applyTo(alone)).summary.failed).toEqual([]);

@@ -58,14 +58,14 @@ afterAll(async () => {
 
 describe('two datacenters', () => {
   beforeEach(afterEarlierSteps);
-  it('are seen connected, with the time between them', async () => {
+  it('are shown as connected, with their round-trip time', async () => {
     await until('the link', 60_000, () => Promise.resolve(link()?.state === 'connected'));
     await until('its round-trip time', 60_000, () => Promise.resolve((link()?.ms ?? 0) > 0));
     expect(link()).toMatchObject({ a: 'dc1', b: 'east' });
     expect(codes()).not.toContain('wan-cut');
   });
 
-  it('go on alone when the network between them is cut, and say so; they heal by themselves', async () => {
+  it('keep working during a network partition, report it, and reconnect automatically', async () => {
     await cut('-I');
     try {
       await until('the cut', 150_000, () => Promise.resolve(link()?.state === 'cut'));

@@ -29,7 +29,7 @@ async function ended(child: ChildProcess) {
 const raftyard = (...words: string[]) => ended(spawn(command, words, { cwd: folder, env }));
 
 describe.runIf(process.platform === 'linux')('the command', () => {
-  test('prints what the command line on Node prints, and nothing else', async () => {
+  test('prints exactly what the Node CLI prints', async () => {
     const expected = execFileSync(process.execPath, ['bin/raftyard.js', '--lang', 'zh', 'man'], {
       encoding: 'utf8',
     });
@@ -43,7 +43,7 @@ describe.runIf(process.platform === 'linux')('the command', () => {
     expect(code).toBe(65);
   });
 
-  test('keeps its options from Chromium', async () => {
+  test('does not pass its options to Chromium', async () => {
     const { code, stderr } = await raftyard('status', 'a.raftyard', '--remote-debugging-port=0');
     expect(stderr).not.toContain('DevTools');
     expect(code).toBe(64);

@@ -30,11 +30,11 @@ async function fuses({ executable }: PackagedApp): Promise<Record<string, boolea
 }
 
 describe('fuses', () => {
-  test('are as designed in the app that is shipped', async () => {
+  test('have the intended values in the shipped app', async () => {
     expect(await fuses(shipped)).toEqual(SHIPPED);
   });
 
-  test('differ by the inspect fuse alone in the build for tests', async () => {
+  test('differ only by the inspect fuse in the test build', async () => {
     expect(await fuses(inspectable)).toEqual({ ...SHIPPED, EnableNodeCliInspectArguments: true });
   });
 });
@@ -78,7 +78,7 @@ describe('app.asar', () => {
     expect(existsSync(join(shipped.resources, 'app-update.yml'))).toBe(false);
   });
 
-  test('leaves the files that Docker and the shell read outside of it, executable as they were', () => {
+  test('leaves the files for Docker and the shell unpacked, with their executable bits', () => {
     const unpacked = join(shipped.resources, 'app.asar.unpacked', 'assets', 'range');
     for (const name of ['consul/build.sh', 'host/Dockerfile', 'host/customize.sh']) {
       const original = join(root, 'assets', 'range', name);
@@ -87,7 +87,7 @@ describe('app.asar', () => {
     }
   });
 
-  test('with the runtime’s own licences beside it', () => {
+  test('ships with the runtime’s licences beside it', () => {
     const folder = process.platform === 'darwin' ? shipped.resources : join(shipped.resources, '..');
     expect(existsSync(join(folder, 'LICENSE.electron.txt'))).toBe(true);
     expect(existsSync(join(folder, 'LICENSES.chromium.html'))).toBe(true);

@@ -13,7 +13,7 @@ function size(png: Buffer): [number, number] {
 }
 
 describe.each(['icon', 'document'])('%s', (name) => {
-  test('.ico: every entry holds a picture of the size that it says, up to 256', () => {
+  test('.ico: every entry holds an image of its declared size, up to 256', () => {
     const file = readFileSync(join(folder, `${name}.ico`));
     expect([file.readUInt16LE(0), file.readUInt16LE(2)]).toEqual([0, 1]);
     const sizes = Array.from({ length: file.readUInt16LE(4) }, (_, index) => {
@@ -26,7 +26,7 @@ describe.each(['icon', 'document'])('%s', (name) => {
     expect(sizes).toEqual([16, 24, 32, 48, 64, 128, 256]);
   });
 
-  test('.icns: its blocks fill it, up to 1024', () => {
+  test('.icns: the blocks fill the file, with sizes up to 1024', () => {
     const file = readFileSync(join(folder, `${name}.icns`));
     expect(file.toString('latin1', 0, 4)).toBe('icns');
     expect(file.readUInt32BE(4)).toBe(file.length);
@@ -43,7 +43,7 @@ describe.each(['icon', 'document'])('%s', (name) => {
   });
 });
 
-test('Linux: each file is as large as its name says', () => {
+test('Linux: each icon has the size in its file name', () => {
   const names = readdirSync(join(folder, 'linux'));
   expect(names).toContain('512x512.png');
   for (const name of names) {

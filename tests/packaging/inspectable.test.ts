@@ -41,7 +41,7 @@ test('opens the document that it was started with', async () => {
   expect(await page.title()).toContain('Raftyard');
 });
 
-test('keeps Node, and anything of it, out of its window', async () => {
+test('exposes no Node API to its window', async () => {
   const page = await app.firstWindow();
   const seen = await page.evaluate(() =>
     ['require', 'process', 'module', 'Buffer'].map((name) => typeof Reflect.get(globalThis, name)),

@@ -64,14 +64,14 @@ describe.runIf(process.platform === 'linux').each(['deb', 'rpm'])('%s', (target)
     return found;
   };
 
-  test('is named after app, version and platform, and goes to /opt/Raftyard', () => {
+  test('is named after app, version and platform, and installs to /opt/Raftyard', () => {
     const { argv } = order();
     const name = basename(argv[argv.indexOf('--package') + 1] ?? '');
     expect(name).toMatch(/^raftyard-\d+\.\d+\.\d+-linux-(amd64|x86_64)\.(deb|rpm)$/);
     expect(argv.some((word) => word.endsWith('=/opt/Raftyard'))).toBe(true);
   });
 
-  test('has a menu entry that finds its icon and its window, in two languages', () => {
+  test('has a menu entry in two languages that matches its icon and window', () => {
     const lines = order().desktop.split('\n');
     expect(lines).toEqual(
       expect.arrayContaining([
@@ -89,12 +89,12 @@ describe.runIf(process.platform === 'linux').each(['deb', 'rpm'])('%s', (target)
     }
   });
 
-  test('is started with its sandbox, and documents by their path', () => {
+  test('starts with the sandbox enabled, and receives documents as paths', () => {
     expect(order().desktop).toMatch(/^Exec=\/opt\/Raftyard\/raftyard %F$/m);
     expect(order().desktop).not.toContain('--no-sandbox');
   });
 
-  test('knows .raftyard files', () => {
+  test('registers the .raftyard file type', () => {
     expect(order().mime).toContain('<glob pattern="*.raftyard"/>');
     expect(order().mime).toContain('type="application/vnd.raftyard+yaml"');
   });

@@ -107,7 +107,7 @@ describe.runIf(process.platform === 'linux')('as a normal user', () => {
     await browser.close();
   });
 
-  test('draws it behind system call filters and namespaces', () => {
+  test('renders in a sandbox with system call filters and namespaces', () => {
     const found = renderers();
     expect(found.length).toBeGreaterThan(0);
     for (const pid of found) {
@@ -116,7 +116,7 @@ describe.runIf(process.platform === 'linux')('as a normal user', () => {
     }
   });
 
-  test('refuses to start without it', async () => {
+  test('refuses to start without the sandbox', async () => {
     const refused = launch('--no-sandbox');
     let said = '';
     refused.stderr?.on('data', (chunk: Buffer) => {
@@ -130,7 +130,7 @@ describe.runIf(process.platform === 'linux')('as a normal user', () => {
     }
   });
 
-  test('starts without it if the user consents', async () => {
+  test('starts without the sandbox if the user consents', async () => {
     // As a second instance, it passes over to the first and ends successfully.
     expect(await once(launch('--no-sandbox', '--allow-no-sandbox'), 'exit')).toEqual([0, null]);
   });

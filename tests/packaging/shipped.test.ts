@@ -79,13 +79,13 @@ test('opens its window and draws the app in it', async () => {
   expect(await page.evaluate(() => typeof Reflect.get(globalThis, 'require'))).toBe('undefined');
 });
 
-test('keeps its data where it is told to', async () => {
+test('stores its data in the configured directory', async () => {
   const page = await firstPage(launch(['--remote-debugging-port=0']));
   await page.locator('#root main').first().waitFor({ timeout: 30_000 });
   expect((await stat(join(home, 'user-data'))).isDirectory()).toBe(true);
 });
 
-test('opens no inspector of its main process, asked by switch or by environment', async () => {
+test('opens no main process inspector, whether requested by flag or environment', async () => {
   const app = launch(['--inspect=0', '--remote-debugging-port=0'], { NODE_OPTIONS: '--inspect=0' });
   const page = await firstPage(app);
   await page.locator('#root main').first().waitFor({ timeout: 30_000 });
@@ -93,7 +93,7 @@ test('opens no inspector of its main process, asked by switch or by environment'
   expect(output).not.toContain('Debugger listening');
 });
 
-test('is no Node for other programs: ELECTRON_RUN_AS_NODE is not heard', async () => {
+test('ignores ELECTRON_RUN_AS_NODE', async () => {
   const app = launch(['--remote-debugging-port=0', '-e', 'process.exit(77)'], { ELECTRON_RUN_AS_NODE: '1' });
   const page = await firstPage(app);
   await page.locator('#root main').first().waitFor({ timeout: 30_000 });

@@ -31,7 +31,7 @@ test.each([
   ['main process', 500, () => 'dist/main/bundled/app.js'],
   ['page', 1200, page],
   ['reader of the last run, which opening a document waits for,', 400, lastRun],
-])('the %s begins with less than %i kB of code', (_name, most, entry) => {
+])('the %s loads less than %i kB of code at startup', (_name, most, entry) => {
   expect(loadedBy(entry()).length / 1000).toBeLessThan(most);
 });
 
@@ -48,6 +48,6 @@ test('the command line loads Chinese when it is asked for', () => {
   expect(raftyard('--lang', 'zh', '--help')).toContain('用法');
 });
 
-test('the version is the same without the parser as with it', () => {
+test('the version is the same with and without the argument parser', () => {
   expect(raftyard('--version')).toBe(raftyard('-V'));
 });

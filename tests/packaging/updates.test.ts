@@ -97,7 +97,7 @@ describe.runIf(process.platform === 'linux')('an AppImage', () => {
     return path;
   };
 
-  test('finds a newer version, fetches it when told to, and is replaced by it when it ends', async () => {
+  test('finds a newer version, downloads it on request, and installs it on exit', async () => {
     const mark = join(folder, 'started');
     const payload = Buffer.from(`#!/bin/sh\necho new > ${mark}\n`);
     offer(payload);
@@ -111,7 +111,7 @@ describe.runIf(process.platform === 'linux')('an AppImage', () => {
     expect(readFileSync(path)).toEqual(payload);
   });
 
-  test('refuses what is not what the feed promised', async () => {
+  test('rejects a download that does not match the feed', async () => {
     offer(Buffer.from('#!/bin/sh\n'), randomBytes(64).toString('base64'));
     const path = appImage();
     const settings = await launch(path);
@@ -121,7 +121,7 @@ describe.runIf(process.platform === 'linux')('an AppImage', () => {
     expect(readFileSync(path, 'utf8')).toBe('the old one');
   });
 
-  test('says that the feed does not answer, and works', async () => {
+  test('reports an unreachable feed and keeps working', async () => {
     served.clear();
     const settings = await launch(appImage());
     await settings.updates.getByText('Could not check for updates').waitFor();
@@ -133,7 +133,7 @@ describe.runIf(process.platform === 'linux')('an AppImage', () => {
 });
 
 test.runIf(process.platform === 'linux')(
-  'what a package manager installed is told of a newer version, and fetches nothing',
+  'an app installed by a package manager reports a newer version, and downloads nothing',
   async () => {
     offer(Buffer.from('x'));
     const settings = await launch();

@@ -37,15 +37,15 @@ afterAll(async () => {
 });
 
 /** Each test continues from the state of the previous one. */
-describe('the story of a cluster on hosts', () => {
+describe('the lifecycle of a cluster on hosts', () => {
   beforeEach(afterEarlierSteps);
 
-  it('begins with a plan that changes nothing by itself', async () => {
+  it('plans without changing the hosts', async () => {
     expect(await run(2, 'plan', life.file, '--detailed-exitcode')).toContain('Start server node1');
     expect(await life.traced()).toEqual(before);
   });
 
-  it('is raised although the apply is killed twice, and is as the document says', async () => {
+  it('deploys a cluster that matches the document, although the apply is killed twice', async () => {
     await killedAt('firewall-open');
     await killedAt('container-run');
     // The journal reports the unfinished run.
@@ -70,7 +70,7 @@ describe('the story of a cluster on hosts', () => {
     expect(await life.containers()).toEqual(containers);
   });
 
-  it('is secured while it lives, with its data kept', async () => {
+  it('secures the running cluster and keeps its data', async () => {
     life.write({ secure: FULLY_SECURED });
     await life.apply();
     const [asked = ''] = await life.everywhere('curl -s http://127.0.0.1:8500/v1/kv/story; true');
@@ -79,21 +79,21 @@ describe('the story of a cluster on hosts', () => {
     await life.nothingLeft();
   });
 
-  it('is destroyed, and the hosts are as they were', async () => {
+  it('destroys the cluster and restores the hosts to their original state', async () => {
     await run(0, 'destroy', life.file, '--yes', '--no-snapshot');
     expect(await life.traced()).toEqual(before);
   });
 
-  it('comes from its exported start scripts, run by hand', async () => {
+  it('deploys from the exported start scripts, run by hand', async () => {
     life.write({ firewall: 'leave' });
     await life.runScripts();
   });
 
-  it('is imported, and taken over as it is', async () => {
+  it('imports the cluster and adopts it unchanged', async () => {
     await life.adopted(await life.imported());
   });
 
-  it('ends with what Raftyard did not start still there, and with what it started gone', async () => {
+  it('destroys the adopted cluster and leaves no container', async () => {
     await run(0, 'destroy', life.file, '--yes', '--no-snapshot');
     expect(await life.everywhere('docker ps -aq')).toEqual(['', '', '']);
   });

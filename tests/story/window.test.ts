@@ -13,10 +13,10 @@ const out = temporaryFolder('raftyard-e2e-out-');
 const it = appOnRange();
 
 /** Each test continues from the state of the previous one. */
-describe('the story of a cluster', () => {
+describe('the lifecycle of a cluster in the app', () => {
   beforeEach(afterEarlierSteps);
 
-  it('begins with a check of the hosts, which changes nothing', async ({ page, main }) => {
+  it('checks the hosts without changing them', async ({ page, main }) => {
     await main.button('Check hosts').click();
     const checks = page.getByTestId('checks');
     await checks.waitFor({ timeout: 60_000 });
@@ -26,7 +26,7 @@ describe('the story of a cluster', () => {
     );
   });
 
-  it('goes on with a plan that shows every step with its commands', async ({ plan }) => {
+  it('shows a plan with every step and its commands', async ({ plan }) => {
     await plan.make();
     for (const host of ['docker01', 'docker02', 'docker03']) await plan.lane(host).waitFor();
     await plan.steps.getByRole('button', { name: /Start server node1, node2, node3/ }).waitFor();
@@ -37,7 +37,7 @@ describe('the story of a cluster', () => {
     await plan.lane('docker01').click();
   });
 
-  it('raises the cluster, and says when there was a quorum', async ({ page, plan }) => {
+  it('deploys the cluster, and reports when quorum was reached', async ({ page, plan }) => {
     expect(await plan.apply()).toBe('done');
     expect(await page.getByTestId('time-to-quorum').textContent()).toMatch(
       /dc1: quorum after [\d.]+ m?s, leader node[123]/,
@@ -46,7 +46,7 @@ describe('the story of a cluster', () => {
       await expect.poll(() => plan.lane(host).getAttribute('data-state')).toBe('done');
   });
 
-  it('shows three voters, one of them the leader, and how far they are from each other', async ({
+  it('shows three voters, the leader, and the round-trip times between them', async ({
     page,
     main,
     canvas,
@@ -62,7 +62,7 @@ describe('the story of a cluster', () => {
     await page.locator('[data-kind="lan"]').filter({ hasText: ' ms' }).first().waitFor({ timeout: 60_000 });
   });
 
-  it('shows a killed leader, who leads then, and that it comes back', async ({ page, main, canvas }) => {
+  it('shows a killed leader, its successor, and its return', async ({ page, main, canvas }) => {
     const topology = await rangeDocument();
     const leader = /leader (node[123])/.exec((await main.health.textContent()) ?? '')?.[1] ?? '';
     const host = topology.datacenters[0]?.nodes.find((node) => node.name === leader);
@@ -96,7 +96,7 @@ describe('the story of a cluster', () => {
     await main.healthy();
   });
 
-  it('has the cluster’s own UI in a tab, although no port of it is open', async ({ main, consulUi }) => {
+  it('shows the Consul UI in a tab, although its port is not open', async ({ main, consulUi }) => {
     await main.show('Consul UI');
     const view = await consulUi.view();
     await view.getByRole('link', { name: 'Nodes' }).click();
@@ -227,7 +227,7 @@ describe('the story of a cluster', () => {
     expect(readFileSync(picture).subarray(1, 4).toString()).toBe('PNG');
   });
 
-  it('plans nothing more to do', async ({ page, plan }) => {
+  it('plans no further changes', async ({ page, plan }) => {
     await plan.make();
     await page
       .getByTestId('plan-counts')
@@ -235,7 +235,7 @@ describe('the story of a cluster', () => {
       .waitFor({ timeout: 60_000 });
   });
 
-  it('ends with a destroy that wants the name typed, and leaves nothing behind', async ({
+  it('destroys the cluster after its name is typed, and leaves nothing behind', async ({
     app,
     page,
     plan,
