@@ -136,30 +136,27 @@ describe('applications', { timeout: 400_000 }, () => {
     expect([await onClient(`stat -c %a ${ENV}`), await isValid(await token())]).toEqual(['600', true]);
   });
 
-  more.it(
-    'keep both rotation tokens after an older snapshot is restored, until the rotation finishes',
-    async () => {
-      const old = await token();
-      await consul(ENV, 'services register -name shop -id early');
-      const [before, during] = ['before', 'during'].map((name) => join(folder, `${name}.snap`));
-      await command(0, `snapshot save FILE --out ${before}`);
-      await command(0, 'app rotate FILE shop --yes');
-      const fresh = await token();
-      const valid = (): Promise<boolean[]> => Promise.all([old, fresh].map(isValid));
-      expect([fresh === old, await valid()]).toEqual([false, [true, true]]);
-      expect(await settled()).toMatch(/early\s+on\s+node2/);
-      expect(await command(1, 'app rotate FILE shop --yes')).toContain('is still valid');
-      await command(0, `snapshot save FILE --out ${during}`);
-      await command(0, `snapshot restore FILE ${before} --replace apps`);
-      expect(await valid()).toEqual([true, true]);
-      await consul(ENV, 'services register -name shop -id early');
-      expect(await command(0, 'app rotate FILE shop --finish --yes')).not.toContain('early');
-      expect(await valid()).toEqual([false, true]);
-      await command(0, `snapshot restore FILE ${during} --replace apps`);
-      expect(await valid()).toEqual([false, true]);
-      await settled();
-    },
-  );
+  it('keep both rotation tokens after an older snapshot is restored, until the rotation finishes', async () => {
+    const old = await token();
+    await consul(ENV, 'services register -name shop -id early');
+    const [before, during] = ['before', 'during'].map((name) => join(folder, `${name}.snap`));
+    await command(0, `snapshot save FILE --out ${before}`);
+    await command(0, 'app rotate FILE shop --yes');
+    const fresh = await token();
+    const valid = (): Promise<boolean[]> => Promise.all([old, fresh].map(isValid));
+    expect([fresh === old, await valid()]).toEqual([false, [true, true]]);
+    expect(await settled()).toMatch(/early\s+on\s+node2/);
+    expect(await command(1, 'app rotate FILE shop --yes')).toContain('is still valid');
+    await command(0, `snapshot save FILE --out ${during}`);
+    await command(0, `snapshot restore FILE ${before} --replace apps`);
+    expect(await valid()).toEqual([true, true]);
+    await consul(ENV, 'services register -name shop -id early');
+    expect(await command(0, 'app rotate FILE shop --finish --yes')).not.toContain('early');
+    expect(await valid()).toEqual([false, true]);
+    await command(0, `snapshot restore FILE ${during} --replace apps`);
+    expect(await valid()).toEqual([false, true]);
+    await settled();
+  });
 
   more.it('keep both tokens on wiped hosts, from the recovery kit alone', async () => {
     const old = await token();
@@ -181,7 +178,7 @@ describe('applications', { timeout: 400_000 }, () => {
     await settled();
   });
 
-  more.it('lose both tokens at an ACL reset, which names them', async () => {
+  it('lose both tokens at an ACL reset, which names them', async () => {
     await consul(ENV, 'services register -name shop-worker -id stranded');
     expect(await command(0, 'acl-reset FILE --yes')).toMatch(/shop\s+\(docker02\),\s+other\s+\(docker02\)/);
     expect(await Promise.all([...tokens].map(isValid))).not.toContain(true);
@@ -189,15 +186,12 @@ describe('applications', { timeout: 400_000 }, () => {
     await settled();
   });
 
-  more.it(
-    'lose the instances of a service that is no longer granted, even with a revoked token',
-    async () => {
-      expect(await instances('shop-worker')).toEqual(['stranded']);
-      await apply({ ...SHOP, services: ['shop'] }, OTHER);
-      expect(await instances('shop-worker')).toEqual([]);
-      await settled();
-    },
-  );
+  it('lose the instances of a service that is no longer granted, even with a revoked token', async () => {
+    expect(await instances('shop-worker')).toEqual(['stranded']);
+    await apply({ ...SHOP, services: ['shop'] }, OTHER);
+    expect(await instances('shop-worker')).toEqual([]);
+    await settled();
+  });
 
   it('lose their own instances, their token and their file when they are removed', async () => {
     const secret = await token();
@@ -211,7 +205,7 @@ describe('applications', { timeout: 400_000 }, () => {
     for (const one of tokens) expect(printed + readFileSync(file, 'utf8')).not.toContain(one);
   });
 
-  more.it('leave nothing after a destroy, and get only the address without ACLs', async () => {
+  it('leave nothing after a destroy, and get only the address without ACLs', async () => {
     await settled();
     await command(0, 'destroy FILE --yes --no-snapshot');
     expect(await onClient('ls -A /opt')).not.toContain('consul');

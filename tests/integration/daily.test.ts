@@ -104,7 +104,7 @@ done`);
     },
   );
 
-  more.it('revokes temporary tokens at an ACL reset, and a restore does not bring them back', async () => {
+  it('revokes temporary tokens at an ACL reset, and a restore does not bring them back', async () => {
     const token = await newToken();
     const snapshot = join(life.folder, 'with-token.snap');
     await run(0, 'snapshot', 'save', life.file, '--out', snapshot, ...life.unlock);

@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { beforeAll, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { ClusterOperations } from '../../src/main/cluster/index.js';
 import { drill } from '../../src/main/features/rehearsal/drill.js';
 import { saveSnapshot } from '../../src/main/features/snapshots/save.js';
@@ -39,7 +39,7 @@ const inTwin = (host: string, ...argv: readonly string[]): string =>
     },
   ).trim();
 
-more.describe('a twin', () => {
+describe('a twin', () => {
   it('is isolated from the network in both directions, and is removed completely', async () => {
     const cluster = await rangeDocument();
     const [outside = ''] = range.hosts.map(({ address }) => address);
@@ -66,7 +66,7 @@ more.describe('a twin', () => {
   }, 240_000);
 });
 
-more.describe('a snapshot of a secured cluster', () => {
+describe('a snapshot of a secured cluster', () => {
   it('is restored in a drill, despite leftovers from a killed drill', async () => {
     const topology = await rangeDocument(ALL);
     await bareHosts(topology);

@@ -1,6 +1,7 @@
 /** Five servers become three, one of which dies and is replaced by another machine; no acknowledged write is lost. */
+
 import Docker from 'dockerode';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { accessorOf } from '../../src/main/cluster/secrets/tokens.js';
 import { type RangeStatus, rangeDown, rangeTopology, rangeUp } from '../../src/main/range/index.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
@@ -17,6 +18,7 @@ import {
   range,
   rangeDocument,
   rootScript,
+  SHORT_TIMERS,
   statusOf,
   until,
 } from './support.js';
@@ -107,7 +109,7 @@ more.describe('five servers', () => {
   });
 });
 
-more.describe('a secured cluster of two datacenters', () => {
+describe('a secured cluster of two datacenters', () => {
   beforeEach(afterEarlierSteps);
   const store = memoryStore();
   let both: Topology;
@@ -127,7 +129,7 @@ more.describe('a secured cluster of two datacenters', () => {
   };
 
   beforeAll(async () => {
-    both = withEast(await rangeDocument(ALL));
+    both = withEast(await rangeDocument({ ...ALL, ...SHORT_TIMERS }));
     first = { ...both, datacenters: both.datacenters.slice(0, 1) };
     await bareHosts(both);
     await applySecured(both);

@@ -1,11 +1,21 @@
 /** A sole server moves to another host and nodes are renamed, while an application writes. lifecycle.test.ts migrates a secured cluster. */
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Node, Topology } from '../../src/shared/topology/types.js';
 import { afterEarlierSteps, more } from './steps.js';
-import { applyTo, bareHosts, changesLeft, rangeDocument, rootScript, statusOf, until } from './support.js';
+import {
+  applyTo,
+  bareHosts,
+  changesLeft,
+  rangeDocument,
+  rootScript,
+  SHORT_TIMERS,
+  statusOf,
+  until,
+} from './support.js';
 import { lostOf, writingWhile } from './writing.js';
 
-more.describe('a cluster without security', () => {
+describe('a cluster without security', () => {
   beforeEach(afterEarlierSteps);
   let base: Topology;
 
@@ -32,7 +42,7 @@ more.describe('a cluster without security', () => {
   }
 
   beforeAll(async () => {
-    base = await rangeDocument();
+    base = await rangeDocument(SHORT_TIMERS);
     await bareHosts(base);
     expect((await applyTo(cluster(node('old', 1), node('client', 3, 'client')))).summary.result).toBe('done');
   });
@@ -61,7 +71,15 @@ more.describe('a cluster without security', () => {
     expect(await rootScript(base, 'docker03', 'docker volume ls -q')).toMatch(/^raftyard-\w+-web$/);
   });
 
-  it('renames both of two servers', async () => {
+  it('makes a client a server, and a client again without its Raft data', async () => {
+    const raft = 'find /var/lib/docker/volumes -maxdepth 3 -name raft';
+    await applyWithoutLoss(cluster(node('new', 2), node('web', 3)), 2);
+    expect(await rootScript(base, 'docker03', raft)).not.toBe('');
+    await applyWithoutLoss(cluster(node('new', 2), node('web', 3, 'client')), 2);
+    expect(await rootScript(base, 'docker03', raft)).toBe('');
+  });
+
+  more.it('renames both of two servers', async () => {
     await applyWithoutLoss(cluster(node('second', 1), node('new', 2), node('web', 3, 'client')), 3);
     await applyWithoutLoss(cluster(node('left', 1), node('right', 2), node('web', 3, 'client')), 3);
   });

@@ -139,7 +139,7 @@ describe('the only server of a secured cluster', () => {
     expect(JSON.parse(await onServer(`cat ${MOVED}/.raftyard/state.json`)).history).toHaveLength(4);
   });
 
-  more.it('runs on its original data again if the new container does not start', async () => {
+  it('runs on its original data again if the new container does not start', async () => {
     const broken = { ...topology, data: 'volume' as const, agentOptions: ['-no-such-option'] };
     const { summary } = await applyTo(broken, { secrets });
     expect(JSON.stringify(summary.failed)).toContain('the old container is running again');

@@ -32,6 +32,7 @@ import {
   rangeDocument,
   reboot,
   rootScript,
+  SHORT_TIMERS,
   statusOf,
   until,
 } from './support.js';
@@ -132,7 +133,7 @@ const remains = (host: string): Promise<string> =>
   );
 
 beforeAll(async () => {
-  three = await rangeDocument({ ...ALL, registerContainers: {} });
+  three = await rangeDocument({ ...ALL, ...SHORT_TIMERS, registerContainers: {} });
   topology = { ...three, datacenters: placed('docker01', 'docker02') };
   mkdirSync(join(folder, 'shop'));
   writeFileSync(join(folder, 'shop', 'docker-compose.yml'), COMPOSE);
@@ -180,7 +181,7 @@ describe('containers that Compose scales on two hosts', () => {
   }, 120_000);
 });
 
-more.describe('a registrar', () => {
+describe('a registrar', () => {
   it('is reported in status and drift while stopped, and its stale instance can be removed', async () => {
     await run('docker02', 'api', '-p 8081:80 -l SERVICE_NAME=api');
     await resolvesTo('api', [`${addressOf('docker02')}:8081`]);
@@ -255,13 +256,17 @@ more.describe('a registrar', () => {
     expect(await changesLeft(topology, secrets)).toBe(0);
   }, 300_000);
 
-  it('starts again after a reboot', async () => {
-    await on('docker02', 'docker update --restart always $(docker ps -q -f label=SERVICE_NAME=web)');
-    await reboot('docker02');
-    await until('the host is back', 120_000, async () => (await published('docker02')).length === 2);
-    await resolvesTo('late', []);
-    await resolvesTo('web', await published('docker01', 'docker02'));
-  }, 400_000);
+  more.it(
+    'starts again after a reboot',
+    async () => {
+      await on('docker02', 'docker update --restart always $(docker ps -q -f label=SERVICE_NAME=web)');
+      await reboot('docker02');
+      await until('the host is back', 120_000, async () => (await published('docker02')).length === 2);
+      await resolvesTo('late', []);
+      await resolvesTo('web', await published('docker01', 'docker02'));
+    },
+    400_000,
+  );
 
   it('moves with a migration of the only server', async () => {
     topology = { ...topology, datacenters: placed('docker03', 'docker02') };

@@ -159,6 +159,12 @@ export async function rangeDocument(
   return { ...topology, ...change };
 }
 
+/** For tests in which servers join or leave: by default, Consul waits 10 s before it promotes one, and 5 s before one exits. */
+export const SHORT_TIMERS = {
+  autopilot: { serverStabilizationTime: '1s' },
+  config: { performance: { leave_drain_time: '1s' } },
+} satisfies Partial<Topology>;
+
 /** The result of a run, with its messages in English. */
 export interface Applied {
   readonly plan: Plan;

@@ -108,7 +108,7 @@ describe('two operators', { timeout: 400_000 }, () => {
     expect(ann.git('status --short')).toBe('');
   });
 
-  more.it('add a client and connect an application, and are blocked by an outdated file', async () => {
+  it('add a client and connect an application, and are blocked by an outdated file', async () => {
     await ann.run(0, 'secrets kit FILE --out KIT --kit-passphrase-file PASSPHRASE');
     bob.save(withClient);
     await bob.run(0, '--allow-secret-references apply FILE --yes');
@@ -133,7 +133,7 @@ describe('two operators', { timeout: 400_000 }, () => {
     expect(bob.git('status --short')).toBe('');
   });
 
-  more.it('merge a conflict, and read each other’s encrypted snapshots', async () => {
+  it('merge a conflict, and read each other’s encrypted snapshots', async () => {
     await ann.run(0, 'rotate FILE --yes');
     ann.commit();
     // A plan stops an operator with an old file, so the versions diverge only through a mistake like this.

@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { beforeAll, beforeEach, expect, it } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type ClusterSecrets, clusterPrefix } from '../../src/main/cluster/index.js';
 import { scrapeCredentials } from '../../src/main/features/secrets/prometheus.js';
 import { planRestore, restoreSnapshot } from '../../src/main/features/snapshots/restore.js';
@@ -14,14 +14,14 @@ import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
 import { secretsIn } from './secrets.js';
 import { ALL, asking, changesLeft, kinds } from './secured.js';
-import { afterEarlierSteps, more } from './steps.js';
+import { afterEarlierSteps } from './steps.js';
 import { applyTo, bareHosts, planFor, rangeDocument, rootScript, sharedContext, until } from './support.js';
 
 const folder = temporaryFolder('raftyard-tokens-');
 const file = (): string => join(folder, `${randomUUID()}.snap`);
 const APP = randomUUID();
 
-more.describe('the tokens of a secured cluster', () => {
+describe('the tokens of a secured cluster', () => {
   beforeEach(afterEarlierSteps);
   const store = memoryStore();
   let three: Topology;
