@@ -3,8 +3,8 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { parseArguments } from '../../../src/main/app/arguments.js';
 
-describe('what the app was started with', () => {
-  it('is a document, relative to where it was typed, and options', () => {
+describe('the app’s command-line arguments', () => {
+  it('are parsed into options and a document path relative to the working directory', () => {
     expect(parseArguments(['/usr/bin/raftyard', 'a.raftyard'], true, '/home/me')).toEqual({
       file: join('/home/me', 'a.raftyard'),
       apply: false,

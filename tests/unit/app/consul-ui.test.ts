@@ -23,8 +23,8 @@ const HOST = 'c-12345678';
 const asked = (url: string, method = 'GET', headers: readonly (readonly [string, string])[] = []) =>
   checkRequest({ url, method, headers }, HOST, false);
 
-describe('a request of the page', () => {
-  it('never reaches a cluster whose id only begins alike', () => {
+describe('a request from the Consul UI', () => {
+  it('never reaches a cluster whose ID only shares a prefix', () => {
     const [one, other] = ['a', 'b'].map((end) => pageHost(`5b0d7a52-93f4-4e0b-8a7c-d1e2f3a4b5c${end}`));
     expect(
       checkRequest({ url: `x://${one}/ui/`, method: 'GET', headers: [] }, other ?? '', false),
@@ -41,7 +41,7 @@ describe('a request of the page', () => {
     expect(asked(`x://${HOST}/v1/internal/acl/authorize?dc=dc1`, 'POST')).toHaveProperty('pass');
   });
 
-  it('never reads the token that is added for it, nor brings one, whoever allowed changes', () => {
+  it('can neither read the injected token nor supply its own, even with write access', () => {
     const kinds = (path: string, method = 'GET') =>
       [false, true].map((changes) =>
         checkRequest({ url: `x://${HOST}${path}`, method, headers: [] }, HOST, changes),
@@ -61,7 +61,7 @@ describe('a request of the page', () => {
       expect(asked(`x://${HOST}/v1/kv/a${query}`)).toMatchObject({ pass: { path: '/v1/kv/a?dc=a' } });
   });
 
-  it('changes nothing by GET either, which agents before 1.0 take for any method', () => {
+  it('cannot write through GET, which agents before 1.0 accept in place of any method', () => {
     for (const path of [
       'agent/force-leave/node1',
       'agent/join/192.0.2.1',
@@ -82,7 +82,7 @@ describe('a request of the page', () => {
     expect(asked(`x://${HOST}/ui/worker.js`, 'GET', script)).toMatchObject({ refuse: 403 });
   });
 
-  it('changes nothing, and goes nowhere else', () => {
+  it('cannot write or reach other destinations', () => {
     for (const method of ['PUT', 'POST', 'DELETE', 'put'])
       expect(asked(`x://${HOST}/v1/kv/a`, method)).toMatchObject({ refuse: 403 });
     for (const method of ['TRACE', 'CONNECT', 'OPTIONS', 'x'])
@@ -94,7 +94,7 @@ describe('a request of the page', () => {
     expect(asked('nonsense')).toMatchObject({ refuse: 400 });
   });
 
-  it('brings no cookie, no token, no origin and nothing of the browser’s own', () => {
+  it('is forwarded without cookies, tokens, origin or browser headers', () => {
     const verdict = asked(`x://${HOST}/ui/`, 'GET', [
       ['Cookie', 'a=b'],
       ['Origin', 'x'],
@@ -113,7 +113,7 @@ describe('a request of the page', () => {
     });
   });
 
-  it('gets nothing back that acts beyond it, and a policy that keeps it with its agent', () => {
+  it('gets a response without unsafe headers, and with a policy that confines the page to its agent', () => {
     const headers = new Headers(
       answerHeaders({
         'set-cookie': ['a=b'],
@@ -141,8 +141,8 @@ describe('a request of the page', () => {
   });
 });
 
-describe('the page of an error', () => {
-  it('shows what a host said as text', async () => {
+describe('the error page', () => {
+  it('shows host output as plain text', async () => {
     const page = errorPage('en', `<script>alert('x')</script> & "more"`);
     const html = await page.text();
     expect(html).not.toContain('<script>');
@@ -151,7 +151,7 @@ describe('the page of an error', () => {
   });
 });
 
-describe('the way from the system’s browser', () => {
+describe('the tunnel for the system browser', () => {
   const tunnels: Tunnel[] = [];
   const closers: (() => void)[] = [];
   afterEach(() => {
@@ -175,7 +175,7 @@ describe('the way from the system’s browser', () => {
     return made;
   }
 
-  it('is open to the one who brings the token, once, and then to the cookie', async () => {
+  it('accepts its token once, and then only the cookie', async () => {
     const address = await (await tunnel()).open();
     const { origin } = new URL(address);
     expect((await visit(`${origin}/ui/`)).status).toBe(403);
@@ -191,7 +191,7 @@ describe('the way from the system’s browser', () => {
     expect(put.status).toBe(403);
   });
 
-  it('has a name of its own, so that no other server gets its cookie, and is closed to every other name', () => {
+  it('uses a unique host name so that no other server gets its cookie, and rejects other names', () => {
     expect(tunnelName('linux')).toMatch(/^consul-[0-9a-f]{16}\.localhost$/);
     expect(tunnelName('linux')).not.toBe(tunnelName('linux'));
     const token = { value: 't', used: false };
@@ -204,7 +204,7 @@ describe('the way from the system’s browser', () => {
     });
   });
 
-  it('answers to addresses that are none', async () => {
+  it('rejects malformed URLs', async () => {
     const { host, port } = new URL(await (await tunnel()).open());
     for (const path of ['//', 'http://[/', '*']) {
       const status = await new Promise((resolve, reject) => {
@@ -219,7 +219,7 @@ describe('the way from the system’s browser', () => {
 
   // Only root can temporarily switch users.
   it.runIf(process.platform === 'linux' && process.getuid?.() === 0)(
-    'is closed to programs of other users, who can read the arguments of the browser',
+    'rejects other users’ programs, which can read the browser’s arguments',
     async () => {
       const address = new URL(await (await tunnel()).open());
       const script = `require('http').get({ host: '127.0.0.1', port: ${address.port}, path: '${address.pathname}${address.search}',
@@ -231,7 +231,7 @@ describe('the way from the system’s browser', () => {
     },
   );
 
-  it('ends with the next one', async () => {
+  it('is closed when the next one opens', async () => {
     const made = await tunnel();
     const first = await made.open();
     const second = await made.open();
@@ -240,7 +240,7 @@ describe('the way from the system’s browser', () => {
   });
 });
 
-describe('the server that answers', () => {
+describe('server selection', () => {
   const topology = newTopology({
     name: 'x',
     hosts: [1, 2, 3].map((n) => ({ name: `docker0${n}`, address: `192.0.2.${n}` })),
@@ -277,7 +277,7 @@ describe('the server that answers', () => {
   }
   const { signal } = new AbortController();
 
-  it('is the next one when the first is gone, and stays while it answers', async () => {
+  it('fails over to the next server, and keeps it while it responds', async () => {
     const dead = new Set(['docker01']);
     const { made, order, answered, held } = pool(dead);
     await made.ask(read, signal);
@@ -291,13 +291,13 @@ describe('the server that answers', () => {
     expect(held()).toBe(0);
   });
 
-  it('is not looked for a second time by what changes something', async () => {
+  it('does not retry a write on another server', async () => {
     const { made, order } = pool(new Set(['docker01']));
     await expect(made.ask({ ...read, method: 'PUT' }, signal)).rejects.toMatchObject({ host: 'docker01' });
     expect(order).toEqual(['docker01']);
   });
 
-  it('is nobody when all are gone: the error says who was asked last', async () => {
+  it('fails when all servers are down, and names the last one tried', async () => {
     const { made, held } = pool(new Set(['docker01', 'docker02', 'docker03']));
     await expect(made.ask(read, signal)).rejects.toMatchObject({
       code: 'host-unreachable',
@@ -307,7 +307,7 @@ describe('the server that answers', () => {
   });
 });
 
-describe('changes by the page', () => {
+describe('write access for the Consul UI', () => {
   beforeEach(() => {
     vi.useFakeTimers();
   });
@@ -315,7 +315,7 @@ describe('changes by the page', () => {
     vi.useRealTimers();
   });
 
-  it('are allowed for fifteen minutes, and anew when asked for again', () => {
+  it('lasts fifteen minutes, and is renewed on request', () => {
     let ends = 0;
     const changes = new Changes(() => {
       ends += 1;
@@ -332,7 +332,7 @@ describe('changes by the page', () => {
     expect(CHANGES_MS).toBe(900_000);
   });
 
-  it('end when the person says so', () => {
+  it('ends when the user revokes it', () => {
     const changes = new Changes(() => expect.unreachable());
     changes.allow();
     changes.forbid();
@@ -340,7 +340,7 @@ describe('changes by the page', () => {
     vi.advanceTimersByTime(CHANGES_MS);
   });
 
-  it('are over on a computer that slept longer, before any timer runs', () => {
+  it('expires during sleep, before any timer fires', () => {
     const changes = new Changes(() => undefined);
     changes.allow();
     vi.setSystemTime(Date.now() + CHANGES_MS);

@@ -9,7 +9,7 @@ afterEach(() => {
   vi.resetModules();
 });
 
-it('logs without secrets, and sets a full file aside', async () => {
+it('logs without secrets, and rotates a full file', async () => {
   vi.resetModules();
   const { setupLog, write } = await vi.importActual<typeof import('../../../src/main/app/log.js')>(
     '../../../src/main/app/log.js',

@@ -23,7 +23,7 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-it('tells the first change of each cluster at once, and the next ones together', () => {
+it('notifies of each cluster’s first change immediately, and batches later ones', () => {
   tell('shop', []);
   tell('shop', ['a']);
   tell('shop', ['b']);
@@ -34,7 +34,7 @@ it('tells the first change of each cluster at once, and the next ones together',
   expect(shown.slice(2)).toEqual(['shop b\nc\nresolved: a']);
 });
 
-it('tells after a pause only what is still true', () => {
+it('notifies after a pause only of what is still true', () => {
   notices.muted = true;
   tell('shop', ['a', 'b']);
   tell('shop', [], ['a']);
@@ -43,7 +43,7 @@ it('tells after a pause only what is still true', () => {
   expect(shown).toEqual(['shop b']);
 });
 
-it('lets no host write markup', () => {
+it('does not let a host inject markup', () => {
   tell('shop', ['<a href="https://example.org">mend it</a>']);
   expect(shown).toEqual([expect.not.stringContaining('<')]);
 });

@@ -5,7 +5,7 @@ import { fileOf, policy, servePage } from '../../../src/main/app/page.js';
 describe('the page', () => {
   const root = '/app/renderer';
 
-  it('is served from its own folder only, however an address is written', () => {
+  it('is served only from its own folder, however the URL is written', () => {
     expect(fileOf('raftyard-app://app/', root)).toBe(`${root}/index.html`);
     expect(fileOf('raftyard-app://app/assets/a.js?x=1#y', root)).toBe(`${root}/assets/a.js`);
     for (const address of [
@@ -29,7 +29,7 @@ describe('the page', () => {
     );
   });
 
-  it('answers nothing but GET, and never without a policy', async () => {
+  it('serves only GET requests, always with a content security policy', async () => {
     expect((await servePage({ url: 'raftyard-app://app/', method: 'POST' }, false)).status).toBe(404);
     expect(policy('abc')).toMatch(/^default-src 'none'; script-src 'self';/);
     expect(policy('abc')).not.toMatch(/unsafe|\*/);

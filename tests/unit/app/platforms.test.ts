@@ -18,7 +18,7 @@ afterEach(() => {
   vi.resetModules();
 });
 
-it('takes for the command line only what a launcher marked', () => {
+it('runs as the CLI only when a launcher marked the invocation', () => {
   expect(commandOf(['raftyard', '--no-sandbox', '--command-line', '--', 'exec', '--', 'ls'])).toEqual([
     'exec',
     '--',

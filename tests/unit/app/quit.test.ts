@@ -32,8 +32,8 @@ const step = (log: string[]) => async (signal: AbortSignal) => {
   log.push('lock given back');
 };
 
-describe('the end of the app', () => {
-  it('waits for what runs on hosts, and then closes the connections', async () => {
+describe('quitting the app', () => {
+  it('waits for operations on hosts, and then closes the connections', async () => {
     const log: string[] = [];
     const { app, tasks } = start(log);
     const run = tasks.run('apply', step(log));
@@ -45,14 +45,14 @@ describe('the end of the app', () => {
     expect(log).toEqual(['lock given back', 'connections closed']);
   });
 
-  it('is not held up where nothing runs', () => {
+  it('is not delayed when nothing is running', () => {
     const log: string[] = [];
     const { app } = start(log);
     app.quit();
     expect([app.gone, log]).toEqual([true, ['connections closed']]);
   });
 
-  it('does not wait for ever, and does not come where the window is open again', async () => {
+  it('does not wait forever, and is abandoned if the window reopens', async () => {
     const { app, tasks } = start([], undefined, 20);
     void tasks.run('apply', () => new Promise(() => undefined));
     app.quit();

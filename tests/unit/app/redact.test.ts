@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Redactor } from '../../../src/main/app/redact.js';
 
-describe('what must not be in a log', () => {
-  it('is hidden: keys, passwords and tokens, known or by their looks', () => {
+describe('log redaction', () => {
+  it('hides keys, passwords and tokens, whether known or matched by pattern', () => {
     const redactor = new Redactor();
     redactor.learn('correct horse');
     redactor.learn('abc');
@@ -22,7 +22,7 @@ describe('what must not be in a log', () => {
     expect(text).toContain('password=[hidden]');
   });
 
-  it('is hidden wherever it stands', () => {
+  it('hides a secret at any position', () => {
     fc.assert(
       fc.property(fc.string({ minLength: 4 }), fc.string(), fc.string(), (secret, before, after) => {
         const redactor = new Redactor();

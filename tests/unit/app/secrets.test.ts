@@ -11,7 +11,7 @@ const keyring = {
   decryptString: async (data: Buffer) => data.toString(),
 };
 
-it('keeps passwords for the run only, and leaves their file alone, where it is damaged', async () => {
+it('keeps passwords only in memory if their file is damaged, and leaves the file unchanged', async () => {
   const folder = temporaryFolder('raftyard-app-secrets-');
   const path = join(folder, 'secrets.json');
   const first = new KeyringSecrets(folder, keyring);

@@ -85,7 +85,7 @@ beforeEach(() => {
 });
 
 describe('plan', () => {
-  it('shows every step, and tells changes by exit code only when asked to', async () => {
+  it('shows every step, and signals changes by exit code only on request', async () => {
     const ran = await raftyard(['plan', document], fakeIo(), cluster());
     expect(ran.code).toBe(0);
     const { steps } = planApply(topology, bare);
@@ -105,7 +105,7 @@ describe('plan', () => {
     expect(closed).toBe(4);
   });
 
-  it('ends with 1 when the plan cannot be applied', async () => {
+  it('exits with 1 when the plan cannot be applied', async () => {
     const { docker: _docker, ...broken } = bare['docker01'] ?? { docker: undefined };
     const facts = { ...bare, docker01: broken } as Facts;
     const ran = await raftyard(['plan', document, '--detailed-exitcode'], fakeIo(), cluster({ facts }));
@@ -113,7 +113,7 @@ describe('plan', () => {
     expect(ran.stdout).toContain('blocker');
   });
 
-  it('gives plan, checks and count as JSON', async () => {
+  it('prints the plan, checks and change count as JSON', async () => {
     const ran = await raftyard(['plan', document, '--json'], fakeIo(), cluster());
     const result = JSON.parse(ran.stdout) as { changes: number; plan: Plan; applicable: boolean };
     expect(result.plan).toMatchObject(renderMessages(planApply(topology, bare)));
@@ -121,7 +121,7 @@ describe('plan', () => {
     expect(result.applicable).toBe(true);
   });
 
-  it('has no colours on a pipe, colours on a terminal, and none there when they are not wanted', async () => {
+  it('uses colour on a terminal unless disabled, and never on a pipe', async () => {
     const colour = /\x1b\[\d+m/;
     const tty = (env?: Record<string, string>) =>
       fakeIo({ tty: true, ...(env === undefined ? {} : { env }) });
@@ -135,7 +135,7 @@ describe('plan', () => {
 });
 
 describe('drift', () => {
-  it('ends with 0 where nothing differs, 2 where something does, and 1 where that is unknown', async () => {
+  it('exits with 0 without drift, 2 with drift, and 1 when drift is unknown', async () => {
     const error = new RaftyardError('host-unreachable', msg`gone`).toEnvelope();
     const docker03 = { host: 'docker03', reachable: false as const, error };
     const drifts = async (facts: Facts, ...more: string[]) =>
@@ -158,7 +158,7 @@ it('plan --detailed-exitcode does not exit with 0 while a host is unreachable', 
 });
 
 describe('history', () => {
-  it('prints a line for each run, and says which hosts it lacks', async () => {
+  it('prints a line for each run, and names the hosts it could not read', async () => {
     const run = {
       run: 'r',
       at: '2026-12-23T01:02:03Z',
@@ -191,7 +191,7 @@ describe('apply', () => {
     ['yes', 0, 1],
     ['n', 130, 0],
     ['', 130, 0],
-  ])('asks; the answer %j ends with %i', async (answer, code, times) => {
+  ])('asks for confirmation; the answer %j exits with %i', async (answer, code, times) => {
     const ran = await raftyard(['apply', document], fakeIo({ tty: true, answers: [answer] }), cluster());
     expect(ran.code).toBe(code);
     expect(ran.io.questions).toHaveLength(1);
@@ -199,7 +199,7 @@ describe('apply', () => {
     expect(closed).toBe(1);
   });
 
-  it('looks once with --yes, and where nothing would change; once more after a question', async () => {
+  it('inspects the hosts once with --yes or without changes, and again after a prompt', async () => {
     const looks = async (argv: readonly string[], facts: Facts): Promise<number> => {
       let times = 0;
       const preflight: Fakes['preflight'] = async () => {
@@ -215,7 +215,7 @@ describe('apply', () => {
     expect(await looks([], bare)).toBe(2);
   });
 
-  it('runs nothing that was not shown: hosts that change while it asks end it', async () => {
+  it('runs only the plan that was shown, and stops if the hosts change during the prompt', async () => {
     let times = 0;
     const preflight: Fakes['preflight'] = async () => {
       times += 1;
@@ -227,7 +227,7 @@ describe('apply', () => {
     expect(ran.stderr).toContain('the hosts have changed since the plan was created');
   });
 
-  it('re-creates agents without a leader only where the cluster is named, a general yes not counting', async () => {
+  it('re-creates agents without a leader only if the cluster is named; --yes is not enough', async () => {
     const newer = threeServers({ image: 'hashicorp/consul:1.20.2' });
     writeFileSync(document, serialiseTopology(newer));
     const facts = Object.fromEntries(
@@ -249,7 +249,7 @@ describe('apply', () => {
     expect(kinds().filter((kind) => kind === 'container-replace')).toHaveLength(3);
   });
 
-  it('opens the API to containers without ACLs only with the same option', async () => {
+  it('requires the same explicit option to open the API to containers without ACLs', async () => {
     const open = threeServers({ api: 'containers' });
     writeFileSync(document, serialiseTopology(open));
     const bridge = { interface: 'docker0', address: '172.17.0.1' };
@@ -263,7 +263,7 @@ describe('apply', () => {
     expect([forced.code, applied.length]).toEqual([0, 1]);
   });
 
-  it('opens the API to the network without ACLs only where that is said, a general yes not counting', async () => {
+  it('opens the API to the network without ACLs only with an explicit option; --yes is not enough', async () => {
     const open = threeServers({ api: 'exposed' });
     writeFileSync(document, serialiseTopology(open));
     const services = cluster({ facts: bareFacts(open) });
@@ -278,7 +278,7 @@ describe('apply', () => {
     expect(same.code).toBe(0);
   });
 
-  it('needs no answer with --yes, nor where nothing would change', async () => {
+  it('does not prompt with --yes, or when nothing would change', async () => {
     const yes = await raftyard(['apply', document, '--yes'], fakeIo({ tty: true }), cluster());
     expect([yes.code, yes.io.questions]).toEqual([0, []]);
     const same = await raftyard(['apply', document], fakeIo({ tty: true }), cluster({ facts: done }));
@@ -290,7 +290,7 @@ describe('apply', () => {
     ['partial', 1],
     ['failed', 1],
     ['cancelled', 130],
-  ] as const)('a result %s ends with %i', async (result, code) => {
+  ] as const)('the result %s exits with %i', async (result, code) => {
     const ran = await raftyard(
       ['apply', document, '--yes'],
       fakeIo(),
@@ -299,7 +299,7 @@ describe('apply', () => {
     expect(ran.code).toBe(code);
   });
 
-  it('writes one JSON event a line, the summary last', async () => {
+  it('writes one JSON event per line, with the summary last', async () => {
     const ran = await raftyard(['apply', document, '--yes', '--json'], fakeIo(), cluster());
     const events = ran.stdout
       .trimEnd()
@@ -308,14 +308,14 @@ describe('apply', () => {
     expect(events.map(({ type }) => type)).toEqual(['step', 'summary']);
   });
 
-  it('shows what hosts say without letting it steer the terminal or forge a line', async () => {
+  it('shows host output without letting it control the terminal or forge a line', async () => {
     const ran = await raftyard(['apply', document, '--yes'], fakeIo(), cluster());
     expect(ran.stdout + ran.stderr).not.toContain('\x1b');
     expect(ran.stderr).toContain('title error: forged');
     expect(ran.stderr).not.toMatch(/^error: forged/m);
   });
 
-  it('tells an error with its host and what to do, and no stack', async () => {
+  it('prints an error with its host and a hint, and no stack trace', async () => {
     const apply = () =>
       Promise.reject(new RaftyardError('lock-held', 'held by someone', { host: 'docker02', hint: 'Wait.' }));
     const ran = await raftyard(['apply', document, '--yes'], fakeIo(), cluster({ apply }));
@@ -331,7 +331,7 @@ describe('apply', () => {
     expect(bug.stderr).not.toContain('    at ');
   });
 
-  it('is cancelled by Ctrl-C, and ends at once at the second', async () => {
+  it('is cancelled by Ctrl-C, and exits immediately on a second Ctrl-C', async () => {
     const io = fakeIo();
     const apply = async (_plan: Plan, context: UseCaseContext): Promise<ApplySummary> => {
       io.interrupt();
@@ -345,7 +345,7 @@ describe('apply', () => {
     expect(io.abandoned).toBe(130);
   });
 
-  it('is cancelled by the end of its terminal, however often that is said', async () => {
+  it('is cancelled when its terminal closes, however often that is signalled', async () => {
     const io = fakeIo();
     const apply = async (_plan: Plan, context: UseCaseContext): Promise<ApplySummary> => {
       for (let times = 0; times < 3; times += 1) io.interrupt(false);
@@ -356,7 +356,7 @@ describe('apply', () => {
     expect([ran.code, io.abandoned]).toEqual([130, undefined]);
   });
 
-  it('comes to its end where nobody reads of it, and is no success where its output was lost', async () => {
+  it('finishes when its output is not read, and does not report success if output was lost', async () => {
     const gone = spawn('true', { stdio: ['pipe', 'ignore', 'ignore'] });
     await once(gone, 'exit');
     const full = createWriteStream('/dev/full');
@@ -383,7 +383,7 @@ describe('apply', () => {
     }
   });
 
-  it('makes no plan of a look at the hosts that was cut short', async () => {
+  it('makes no plan from an interrupted host inspection', async () => {
     const io = fakeIo();
     const preflight: Fakes['preflight'] = async () => {
       io.interrupt();
@@ -422,7 +422,7 @@ describe('a saved plan', () => {
   it.each([
     ['y', 0],
     ['n', 1],
-  ])('asks about the new plan when the hosts changed; %j ends with %i', async (answer, code) => {
+  ])('asks about the new plan when the hosts changed; %j exits with %i', async (answer, code) => {
     await save(done);
     const ran = await raftyard(['apply', saved], fakeIo({ tty: true, answers: [answer] }), cluster());
     expect(ran.code).toBe(code);
@@ -430,7 +430,7 @@ describe('a saved plan', () => {
     expect(applied).toHaveLength(code === 0 ? 1 : 0);
   });
 
-  it('counts the document as it is now, and as it was where it is gone', async () => {
+  it('uses the current document, or the saved copy if the file is gone', async () => {
     await save();
     writeFileSync(document, serialiseTopology({ ...topology, raftMultiplier: 5 }));
     const changed = await raftyard(['apply', saved, '--yes'], fakeIo(), cluster());
@@ -441,7 +441,7 @@ describe('a saved plan', () => {
     expect(gone.code).toBe(0);
   });
 
-  it('is refused when it is not whole', async () => {
+  it('is refused when it is incomplete', async () => {
     writeFileSync(saved, '{"raftyardPlan": 1}');
     expect((await raftyard(['apply', saved, '--yes'], fakeIo(), cluster())).code).toBe(64);
     writeFileSync(saved, '{"raftyardPlan": 2}');
@@ -450,7 +450,7 @@ describe('a saved plan', () => {
 });
 
 describe('destroy', () => {
-  it('asks before it removes, and has nothing to ask where nothing is left', async () => {
+  it('asks before removing, and does not prompt when nothing is left', async () => {
     const no = await raftyard(
       ['destroy', document],
       fakeIo({ tty: true, answers: ['n'] }),
@@ -463,7 +463,7 @@ describe('destroy', () => {
     expect([yes.code, applied.map((plan) => plan.kind)]).toEqual([0, ['destroy']]);
   });
 
-  it('keeps data when told to', async () => {
+  it('keeps data on request', async () => {
     const kinds = () => applied.at(-1)?.steps.map((step) => step.action.kind) ?? [];
     await raftyard(['destroy', document, '--yes'], fakeIo(), cluster({ facts: done }));
     expect(kinds()).toContain('volume-remove');
@@ -488,7 +488,7 @@ describe('status', () => {
       status: async () => ({ ...now, healthy }),
     });
 
-  it('ends with 1 when the cluster is not healthy', async () => {
+  it('exits with 1 when the cluster is unhealthy', async () => {
     expect((await raftyard(['status', document], fakeIo(), services(true))).code).toBe(0);
     const detailed = ['status', document, '--detailed-exitcode'];
     expect((await raftyard(detailed, fakeIo(), services(true))).code).toBe(2);
@@ -500,7 +500,7 @@ describe('status', () => {
     expect(ill.stdout).not.toContain('\x1b');
   });
 
-  it('gives JSON with the leader as null where there is none', async () => {
+  it('prints JSON with a null leader when there is none', async () => {
     const ran = await raftyard(['status', document, '--json'], fakeIo(), services(false));
     const message = 'no leader \x1b[2J';
     expect(JSON.parse(ran.stdout)).toMatchObject({
@@ -511,7 +511,7 @@ describe('status', () => {
   });
 });
 
-describe('questions of hosts', () => {
+describe('connection prompts', () => {
   const ask = (io: ReturnType<typeof fakeIo>, argv: string[]) => {
     const answers: unknown[] = [];
     const services = fakeServices({
@@ -554,7 +554,7 @@ describe('questions of hosts', () => {
     expect((await ask(fakeIo({ tty: true, answers: ['n', ''] }), [])).answers[0]).toBe(false);
   });
 
-  it('about secrets name what goes where; a flag answers them, another one only keys', async () => {
+  it('about secrets list what is sent where; one flag accepts them, another accepts only host keys', async () => {
     const answerOf = async (secrets: string[], io: ReturnType<typeof fakeIo>, ...argv: string[]) => {
       const host = {
         host: 'docker01',
@@ -600,7 +600,7 @@ describe('questions of hosts', () => {
       expect((await answerOf(secrets, fakeIo(), ...argv)).answers).toEqual([answer]);
   });
 
-  it('about this computer’s ssh are answered by a person, or by choosing it', async () => {
+  it('about the system ssh are answered by the user, or by selecting that client', async () => {
     const clients: unknown[] = [];
     const run = async (io: ReturnType<typeof fakeIo>, ...argv: string[]) => {
       const hosts = [
@@ -647,7 +647,7 @@ describe('questions of hosts', () => {
     expect(clients).toEqual(['builtin', 'builtin', 'openssh']);
   });
 
-  it('are spared for host keys with --accept-new-host-keys', async () => {
+  it('are skipped for host keys with --accept-new-host-keys', async () => {
     expect((await ask(fakeIo(), ['--accept-new-host-keys'])).answers).toEqual([true, null]);
   });
 });
@@ -671,7 +671,7 @@ describe('a cluster with the label production', () => {
     expect([ended.code, applied.length]).toEqual([code, code === 0 ? 1 : 0]);
   });
 
-  it('needs no change for its label, and no name where nothing is at stake', async () => {
+  it('plans no change for the label, and needs no name for a harmless operation', async () => {
     expect(await raftyard(['apply', file, '--yes'], fakeIo(), cluster({ facts: done }))).toMatchObject({
       code: 0,
       stdout: expect.stringContaining('0 changes'),

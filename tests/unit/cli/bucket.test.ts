@@ -77,7 +77,7 @@ afterAll(() => {
 });
 
 describe('a snapshot in a bucket', () => {
-  it('needs a recovery kit, and comes back to a computer that has only its passphrase', async () => {
+  it('needs a recovery kit, and can be retrieved on a computer that has only its passphrase', async () => {
     expect((await snapshot('upload', [archive, ...byVault])).stderr).toContain('has no recovery kit');
     expect(
       await raftyard(['secrets', 'kit', document, '--out', join(folder, 'kit'), ...byVault, ...byKit]),
@@ -92,7 +92,7 @@ describe('a snapshot in a bucket', () => {
     expect((await raftyard(['snapshot', 'inspect', NAME, ...byKit])).stdout).toMatch(/KVS +40/);
   });
 
-  it('says what the storage refuses, and repeats no password in an address', async () => {
+  it('reports storage errors, and never prints a password from a URL', async () => {
     const refused = await snapshot('list', [], { AWS_ACCESS_KEY_ID: 'other', AWS_SECRET_ACCESS_KEY });
     expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('403') });
     const wrong = await snapshot('list', ['--bucket', 'https://me:hunter2@example.com/b']);
@@ -119,7 +119,7 @@ describe.runIf(real === undefined)('the storage', () => {
       (content) => Buffer.from(`${content}`.replace('"dc1"', '"../../x"')),
       'is not a snapshot',
     ],
-  ])('is found out if it %s', async (_what, ending, change, words) => {
+  ])('is detected if it %s', async (_what, ending, change, words) => {
     const honest = served;
     onTestFinished(() => {
       served = honest;

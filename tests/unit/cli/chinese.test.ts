@@ -94,14 +94,14 @@ describe('in Chinese', () => {
     [['apply', document], 64, /错误: apply 需要确认，但当前不是交互式终端 — 请用 --yes 事先确认。/],
     [['aply', document], 64, /错误: 未知命令 aply — 您是不是想输入 apply？/],
     [['apply', '--help'], 0, /用法: raftyard apply[\s\S]*全局选项:/],
-  ])('%j says no English sentence of ours', async (argv, code, expected) => {
+  ])('%j prints no untranslated message', async (argv, code, expected) => {
     const ran = await raftyard(['--lang', 'zh', ...argv], fakeIo(), services());
     expect(ran.stdout + ran.stderr).toMatch(expected);
     expect(ran.code).toBe(code);
     expect(englishIn(ran.stdout + ran.stderr)).toEqual([]);
   });
 
-  it('asks, and takes 是 for an answer', async () => {
+  it('prompts, and accepts 是 as an answer', async () => {
     const io = fakeIo({ tty: true, answers: ['是'], env: { LANG: 'zh_CN.UTF-8' } });
     const ran = await raftyard(['apply', document, '--no-color'], io, services(true));
     expect(io.questions).toEqual(['执行此计划？ [y/N] ']);

@@ -57,7 +57,7 @@ describe('the manual page', () => {
 });
 
 describe.runIf(process.platform === 'linux')('doctor', () => {
-  it('warns of what some features need, and fails where nothing can be kept', async () => {
+  it('warns about missing optional requirements, and fails if no data can be stored', async () => {
     const empty = temporaryFolder('raftyard-doctor-');
     vi.stubEnv('DOCKER_HOST', `unix://${empty}/none`);
     const doctor = (home: string) => {

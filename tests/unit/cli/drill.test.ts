@@ -116,7 +116,7 @@ const UP = [
 ];
 
 describe('a restore drill', () => {
-  it('compares what came back with the archive, and is remembered', async () => {
+  it('compares the restored data with the archive, and is recorded', async () => {
     await saved(threeServers());
     const { code, stdout, stderr } = await drill();
     expect(stderr).not.toContain('error');
@@ -128,7 +128,7 @@ describe('a restore drill', () => {
     expect(listed.stdout).toContain('restored in a drill');
   });
 
-  it('looks twice before it says that something is missing', async () => {
+  it('checks twice before reporting missing data', async () => {
     await saved(threeServers());
     const whole = await readSnapshot(REAL);
     const without = { ...whole, services: { consul: 1 } };
@@ -155,12 +155,12 @@ describe('a restore drill', () => {
     }
   });
 
-  it('needs no vault, as a restore onto new machines does not', async () => {
+  it('needs no vault, like a restore onto new machines', async () => {
     await saved(secured);
     expect(await drill()).toMatchObject({ code: 0 });
   });
 
-  it('raises nothing for a damaged archive', async () => {
+  it('deploys nothing for a damaged archive', async () => {
     const path = await saved(secured);
     await saved(threeServers({ id: '22222222-2222-4333-8444-555555555555' }));
     writeFileSync(path, 'broken');

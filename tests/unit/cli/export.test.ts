@@ -33,7 +33,7 @@ describe('export', () => {
     expect(readdirSync(join(folder, 'new'))).toEqual(['scripts']);
   });
 
-  it('writes into an empty folder, and never over a filled one without --force', async () => {
+  it('writes into an empty folder, and needs --force for a non-empty one', async () => {
     const out = join(folder, 'filled');
     mkdirSync(out);
     expect((await exported(out)).code).toBe(0);
@@ -82,7 +82,7 @@ describe('export', () => {
     );
   });
 
-  it('knows no other format', async () => {
+  it('rejects unknown formats', async () => {
     const out = join(folder, 'terraform');
     const ran = await raftyard(['export', SEED, '--format', 'terraform', '--out', out]);
     expect(ran.code).toBe(64);

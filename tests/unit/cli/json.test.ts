@@ -21,7 +21,7 @@ const COMMANDS = leaves(buildProgram(fakeIo(), styleIn('en', false), async () =>
 );
 const published = JSON.parse(SCHEMA_TEXT);
 
-it('publishes the schema that the sources give: npm run json-schema', () => {
+it('publishes a schema that matches the sources: npm run json-schema', () => {
   expect(published).toEqual(outputSchema());
 }, 240_000);
 
@@ -41,7 +41,7 @@ it('keeps its exit codes, and names each in the help', async () => {
 it.each([
   ['page', ['man']],
   ['script', ['completion', 'fish']],
-])('has the %s as JSON', async (key, argv) => {
+])('prints the %s as JSON', async (key, argv) => {
   expect(JSON.parse((await raftyard([...argv, '--json'])).stdout)[key]).toBe((await raftyard(argv)).stdout);
 });
 
@@ -52,7 +52,7 @@ describe.each(COMMANDS)('%j', (words, command) => {
     if (option?.description !== JSON_LINES[1]) expect(published.$defs).toHaveProperty(words.join('-'));
   });
 
-  it('ends wrong usage with 64 and an event, in colour only on a terminal without NO_COLOR', async () => {
+  it('exits with 64 and an event on a usage error, in colour only on a terminal without NO_COLOR', async () => {
     const terminals = [{ tty: true }, { tty: true, env: { NO_COLOR: '1' } }, { tty: false }];
     for (const [index, terminal] of terminals.entries()) {
       const { code, stdout, stderr } = await raftyard([...words, '--json', '--wrong'], fakeIo(terminal));
@@ -72,6 +72,6 @@ it.each(['en', 'zh'])('fits all help into 80 columns: %s', async (language) => {
   }
 });
 
-it('takes a terminal without a size for 80 columns wide', () => {
+it('assumes 80 columns for a terminal without a size', () => {
   expect(output(Object.assign(new Writable(), { isTTY: true, columns: 0 })).columns).toBe(80);
 });

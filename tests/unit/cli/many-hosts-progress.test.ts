@@ -13,7 +13,7 @@ const topology = fleet(40, { networks: NETWORKS });
 const plan = planApply(topology, fleetFacts(topology));
 const { signal } = new AbortController();
 
-it('runs no more steps on hosts at once than allowed', async () => {
+it('limits the number of concurrent host steps', async () => {
   let [running, most] = [0, 0];
   const outcomes = await runSteps(plan.steps, {
     signal,

@@ -27,7 +27,7 @@ describe('clean', () => {
     expect(clean(text)).toBe(expected);
   });
 
-  it('leaves nothing that steers a terminal, whatever comes', () => {
+  it('removes terminal control sequences from any input', () => {
     const hostile = fc.string({
       unit: fc.constantFrom('\x1b', '[', ']', '\x07', '\\', 'm', '2', 'J', '\x9b', '\n', 'é', '\u202e'),
     });
@@ -40,14 +40,14 @@ describe('clean', () => {
     );
   });
 
-  it('reaches every string of a value', () => {
+  it('cleans every string in a nested value', () => {
     const value = { 'k\x1b[2J': ['\x07', { deep: 'x\x1b' }], number: 1, none: null };
     expect(cleaned(value)).toEqual({ k: ['', { deep: 'x' }], number: 1, none: null });
   });
 });
 
 describe('columns', () => {
-  it('counts wide characters as two and marks as none', () => {
+  it('counts wide characters as two columns and combining marks as zero', () => {
     expect([width('abc'), width('集群'), width('e\u0301')]).toEqual([3, 4, 1]);
     expect(pad('集', 4)).toBe('集  ');
     expect(
@@ -58,7 +58,7 @@ describe('columns', () => {
     ).toEqual(['集群  x', 'a     y']);
   });
 
-  it('cuts to what fits', () => {
+  it('truncates to the available width', () => {
     fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom('a', '集', 'é') }),
@@ -71,7 +71,7 @@ describe('columns', () => {
     );
   });
 
-  it('fills lines, Chinese ones too, and begins none with a full stop', () => {
+  it('wraps lines, including Chinese, and starts none with a full stop', () => {
     expect(wrap('one two three', 8)).toBe('one two\nthree');
     expect(wrap('检查拓扑文件；不接触 hosts。', 12)).toBe('检查拓扑文\n件；不接触\nhosts。');
     fc.assert(
@@ -105,11 +105,11 @@ describe('the last line of a plan', () => {
     }).at(-1);
   };
 
-  it('says how much changes', () => {
+  it('counts the changes', () => {
     expect(lastLine((facts) => facts)).toMatch(/^\d+ changes on 3 hosts\.$/);
   });
 
-  it('never says that all is well where something stands in the way, or nothing was seen', () => {
+  it('never reports success if the plan is blocked or no host was inspected', () => {
     const blocked = lastLine((facts) =>
       Object.fromEntries(Object.entries(facts).map(([name, { docker: _docker, ...host }]) => [name, host])),
     );
@@ -131,7 +131,7 @@ describe('progress on a terminal', () => {
   if (step === undefined) throw new Error('the plan has steps');
   const event = { type: 'step', step: step.id, host: step.host, title: step.title } as const;
 
-  it('keeps a lane for every host, no wider than the terminal, and takes the lanes away at the end', () => {
+  it('shows one line per host within the terminal width, and clears the lines at the end', () => {
     const written: string[] = [];
     const screen = new Screen(
       { write: (text) => void written.push(text), written: async () => null, isTTY: true, columns: 80 },
@@ -151,7 +151,7 @@ describe('progress on a terminal', () => {
     expect(written.at(-1)).toBe('\x1b[3A\r\x1b[0J');
   });
 
-  it('writes only plain lines where there is none, and reminds of what takes long', () => {
+  it('writes plain lines without a terminal, with reminders for slow steps', () => {
     const written: string[] = [];
     const screen = new Screen(
       { write: (text) => void written.push(text), written: async () => null, isTTY: false, columns: 80 },
@@ -170,7 +170,7 @@ describe('progress on a terminal', () => {
     expect(written).toEqual([`running   docker01  ${step.title} 25 %: 12 of 48 MB\n`]);
   });
 
-  it('gives way to a question and comes back after it', async () => {
+  it('pauses for a prompt and resumes afterwards', async () => {
     const written: string[] = [];
     const screen = new Screen(
       { write: (text) => void written.push(text), written: async () => null, isTTY: true, columns: 60 },

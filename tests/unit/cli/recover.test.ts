@@ -57,7 +57,7 @@ describe('recover', () => {
     ['a yes', ['y']],
     ['another name', ['node2', 'node2']],
     ['nothing', []],
-  ])('takes %s for no', async (_what, answers) => {
+  ])('treats %s as no', async (_what, answers) => {
     const ran = await recover(answers, '--yes');
     expect(ran.code).toBe(130);
     expect(applied).toEqual([]);

@@ -71,7 +71,7 @@ describe('a host that never had the keys of a cluster', () => {
     });
   };
 
-  it('gets them when somebody has agreed to it by name, address and key, a general yes not counting', async () => {
+  it('gets them only after approval by name, address and host key; --yes is not enough', async () => {
     const vault = ['--vault', newVault(), '--vault-passphrase-file', passphraseFile];
     const run = (key: string, io: ReturnType<typeof fakeIo>, ...argv: string[]) =>
       raftyard(['apply', document, ...argv, ...vault], io, showing(key));
@@ -110,7 +110,7 @@ describe('the vault of the command line', () => {
       for (const secret of [key, PASSPHRASE]) expect(ran.stdout + ran.stderr).not.toContain(secret);
   });
 
-  it('is opened by a file that only its owner can read, or by a descriptor', async () => {
+  it('is unlocked by an owner-only passphrase file or a file descriptor', async () => {
     const vault = newVault();
     const argv = ['apply', document, '--yes', '--vault', vault];
     const made = await raftyard([...argv, '--vault-passphrase-file', passphraseFile], fakeIo(), services());
@@ -129,7 +129,7 @@ describe('the vault of the command line', () => {
     expect(none.code).toBe(64);
   });
 
-  it('stops an apply that has none, before a host is asked', async () => {
+  it('is required by an apply before any host is contacted', async () => {
     const vault = newVault();
     const [applies, connections] = [given.length, connected];
     const nobody = await raftyard(['apply', document, '--yes', '--vault', vault], fakeIo(), services());
@@ -142,7 +142,7 @@ describe('the vault of the command line', () => {
     expect([given.length, connected, existsSync(vault)]).toEqual([applies, connections, false]);
   });
 
-  it('is not made by a plan, and the plan is that of the apply', async () => {
+  it('is not created by a plan, which still matches the plan of the apply', async () => {
     const vault = newVault();
     const out = join(folder, 'plan.json');
     const planned = await raftyard(['plan', document, '--vault', vault, '--out', out], fakeIo(), services());
@@ -160,7 +160,7 @@ describe('the vault of the command line', () => {
     expect(readFileSync(out, 'utf8') + applied.stdout + applied.stderr).not.toContain(key);
   });
 
-  it('comes out of no kit that brings keys for another cluster as well', async () => {
+  it('is not restored from a kit that also contains another cluster’s keys', async () => {
     const kit = join(folder, 'crafted.json');
     await Vault.create(kit, PASSPHRASE, { 'cluster/a/gossip-key': 'x', 'cluster/b/tls-ca': 'planted' });
     const vault = newVault();
@@ -171,7 +171,7 @@ describe('the vault of the command line', () => {
     expect(existsSync(vault)).toBe(false);
   });
 
-  it('goes into a recovery kit and comes back, and nothing is lost on the way', async () => {
+  it('round-trips through a recovery kit without loss', async () => {
     const vault = newVault();
     const unlock = ['--vault', vault, '--vault-passphrase-file', passphraseFile];
     await raftyard(['apply', document, '--yes', ...unlock], fakeIo(), services());
@@ -233,7 +233,7 @@ describe('the vault of the command line', () => {
     expect(outdated.stderr).toContain('the recovery kit is outdated');
   });
 
-  it('has no key to rotate, or to save, before there is one', async () => {
+  it('has no key to rotate or save before one is created', async () => {
     const vault = newVault();
     const argv = ['--vault', vault, '--vault-passphrase-file', passphraseFile];
     const rotated = await raftyard(['rotate', document, '--yes', ...argv], fakeIo(), services());
@@ -251,7 +251,7 @@ describe('the vault of the command line', () => {
     expect(nothing.code).toBe(64);
   });
 
-  it('is not opened to the network on the way, when its key is changed', async () => {
+  it('does not expose the API as a side effect of a key rotation', async () => {
     const vault = newVault();
     const argv = ['--yes', '--vault', vault, '--vault-passphrase-file', passphraseFile];
     await raftyard(['apply', document, ...argv], fakeIo(), services());
@@ -269,8 +269,8 @@ describe('the vault of the command line', () => {
   });
 });
 
-describe('a cluster whose keys are not here', () => {
-  it('is refused, and no other key is made that would pass for its own', async () => {
+describe('a cluster whose keys are not on this computer', () => {
+  it('is refused, and no replacement key is generated', async () => {
     const bare = bareFacts(secured);
     const plan = planApply(secured, bare, { secrets: { rotate: false, digest: () => undefined } });
     const facts = Object.fromEntries(
@@ -325,7 +325,7 @@ describe('certificates on the command line', () => {
     return ['--cert', cert, '--key', key];
   };
 
-  it('come from the user’s own CA, and go into a folder for each host with modes that keep others out', async () => {
+  it('are issued by the user’s CA, and written to one folder per host with restrictive modes', async () => {
     const kept = vault();
     const ca = own();
     const imported = await raftyard(['secrets', 'ca', tlsDocument, ...ca, ...kept], fakeIo(), services());
@@ -353,7 +353,7 @@ describe('certificates on the command line', () => {
     for (const ran of [imported, written]) expect(ran.stdout + ran.stderr).not.toContain(key);
   });
 
-  it('refuse a second CA, a document without TLS, and what is no CA', async () => {
+  it('refuse a second CA, a document without TLS, and an invalid CA', async () => {
     const kept = vault();
     expect(
       (await raftyard(['secrets', 'ca', tlsDocument, ...own(), ...kept], fakeIo(), services())).code,

@@ -15,7 +15,7 @@ const FOUND = HOSTS.map((host, index) => ({
 const ISSUES = FOUND.map((one) => ({ ...one, severity: 'confirm' as const }));
 const OTHERS = '    3 more like this: cat, dog, eel';
 
-it('tells an issue of many hosts once, names them, and keeps another cause apart', () => {
+it('reports an issue shared by many hosts once, names them, and lists other causes separately', () => {
   expect(issueLines(ISSUES, plain)).toEqual([
     'confirm host-unreachable: ant at 192.0.2.0: refused',
     OTHERS,
@@ -23,7 +23,7 @@ it('tells an issue of many hosts once, names them, and keeps another cause apart
   ]);
 });
 
-it('tells each issue of a few hosts, and with --verbose', () => {
+it('reports each issue separately for a few hosts, or with --verbose', () => {
   expect(issueLines(ISSUES.slice(0, 4), plain)).toHaveLength(4);
   expect(issueLines(ISSUES, plain, true)).toHaveLength(5);
 });
@@ -31,7 +31,7 @@ it('tells each issue of a few hosts, and with --verbose', () => {
 it.each([
   ['confirm', 'node-leaves'],
   ['blocker', 'maybe-there'],
-] as const)('does not fold what has to be agreed to one by one: %s %s', (severity, code) => {
+] as const)('does not group issues that need individual confirmation: %s %s', (severity, code) => {
   expect(
     issueLines(
       FOUND.map((one) => ({ ...one, severity, code })),
@@ -50,7 +50,7 @@ it('shows the checks of hosts with the same findings once', () => {
   expect(heads(true)).toEqual(HOSTS);
 });
 
-it('tells a problem of many hosts once', () => {
+it('reports a problem shared by many hosts once', () => {
   const problems = FOUND.map((one) => ({ ...one, datacenter: 'dc1', severity: 'error' as const }));
   const status = {
     cluster: 'shop',

@@ -90,7 +90,7 @@ describe('raftyard snapshot restore', () => {
     expect(restores).toEqual([]);
   });
 
-  it('needs the name in advance without a terminal, and the right one', async () => {
+  it('requires the correct cluster name in advance without a terminal', async () => {
     expect(await restore(fakeIo())).toMatchObject({ code: 64 });
     expect(await restore(fakeIo(), '--replace', 'another')).toMatchObject({ code: 64 });
     expect(restores).toEqual([]);

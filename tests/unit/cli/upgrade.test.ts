@@ -23,7 +23,7 @@ beforeEach(() => {
 });
 
 describe('upgrade', () => {
-  it('shows the way only, where that is wanted', async () => {
+  it('shows only the upgrade path on request', async () => {
     const ran = await raftyard(['upgrade', file, '--to', '1.12.9', '--plan'], fakeIo(), cluster());
     expect(ran.code).toBe(0);
     expect(ran.stdout).toMatch(/1\. 1\.10\.12.*2\. 1\.12\.9.*cannot be undone/s);
@@ -31,7 +31,7 @@ describe('upgrade', () => {
     expect(done).toEqual([]);
   });
 
-  it('has all images everywhere first, and then goes stop by stop with its document', async () => {
+  it('puts all images on all hosts first, then upgrades version by version and updates the document', async () => {
     const services = cluster();
     const ran = await raftyard(['upgrade', file, '--to', '1.12.9', '--yes'], fakeIo(), services);
     expect(ran.stderr + ran.stdout).toContain('runs Consul 1.12.9');
@@ -62,7 +62,7 @@ describe('upgrade', () => {
     expect(readFileSync(file, 'utf8')).toMatch(/consul:1\.12\.9.*raftMultiplier: 3/s);
   });
 
-  it('ends at the first stop that fails, with the document there', async () => {
+  it('stops at the first version that fails, and leaves the document at that version', async () => {
     const services = cluster({ failing: 'hashicorp/consul:1.10.12' });
     const ran = await raftyard(
       ['upgrade', file, '--to', '1.12.9', '--yes', '--no-snapshot'],
@@ -75,7 +75,7 @@ describe('upgrade', () => {
     expect(ran.stderr).toContain('Run the same command to continue');
   });
 
-  it('changes neither host nor document where the answer is no', async () => {
+  it('changes neither hosts nor document when declined', async () => {
     const before = readFileSync(file, 'utf8');
     const ask = async (...answers: string[]) =>
       await raftyard(['upgrade', file, '--to', '1.10.12'], fakeIo({ tty: true, answers }), cluster());
@@ -86,7 +86,7 @@ describe('upgrade', () => {
     expect(readFileSync(file, 'utf8')).toBe(before);
   });
 
-  it('begins nothing while an agent runs in a container that Raftyard does not re-create', async () => {
+  it('does not start while an agent runs in a container that Raftyard does not re-create', async () => {
     const adopted = (found: ReachableFacts): ReachableFacts => ({
       ...found,
       containers: found.containers.map((container) => ({ ...container, labels: {} })),
@@ -102,7 +102,7 @@ describe('upgrade', () => {
     expect(readFileSync(file, 'utf8')).toContain('hashicorp/consul:1.8.7');
   });
 
-  it('leaves out a client whose host cannot be reached: says so before, and fails at its end', async () => {
+  it('skips a client on an unreachable host, warns in advance, and fails at the end', async () => {
     writeFileSync(file, serialiseTopology(withClient));
     const odd = { away: 'docker04' };
     const ran = await raftyard(['upgrade', file, '--to', '1.10.12', '--yes'], fakeIo(), cluster(odd));
@@ -112,7 +112,7 @@ describe('upgrade', () => {
     expect(ran.code).toBe(1);
   });
 
-  it('begins nothing while the host of a server cannot be reached', async () => {
+  it('does not start while a server’s host is unreachable', async () => {
     const ran = await raftyard(
       ['upgrade', file, '--to', '1.10.12', '--yes'],
       fakeIo(),
@@ -122,7 +122,7 @@ describe('upgrade', () => {
     expect(ran.stderr + ran.stdout).toContain('docker03 cannot get the image');
   });
 
-  it('is not done while an agent says that it runs another version, or says nothing', async () => {
+  it('is not complete while an agent reports another version or does not respond', async () => {
     const asked = async (first: (found: ReachableFacts) => ReachableFacts) =>
       await raftyard(['upgrade', file, '--to', '1.10.12', '--yes'], fakeIo(), cluster({ first }));
     const old = await asked((found) =>
@@ -139,7 +139,7 @@ describe('upgrade', () => {
     );
   });
 
-  it('refuses an archive for several stops', async () => {
+  it('refuses an image archive for an upgrade through several versions', async () => {
     const ran = await raftyard(
       ['upgrade', file, '--to', '1.12.9', '--yes', '--image-archive', 'one.tar'],
       fakeIo(),

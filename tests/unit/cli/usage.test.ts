@@ -40,7 +40,7 @@ describe('usage', () => {
     [['range', 'up', '--hosts', '65', '--yes'], 64],
     [['range', 'up', '--hosts', '3.5', '--yes'], 64],
     [['range', 'up', '--hosts', '0', '--yes'], 64],
-  ])('%j ends with %i', async (argv, code) => {
+  ])('%j exits with %i', async (argv, code) => {
     const ran = await raftyard(argv);
     expect(ran.code).toBe(code);
     if (code === 0) expect(ran.stdout).not.toBe('');
@@ -77,7 +77,7 @@ describe('usage', () => {
     expect(ran.stderr).toContain('--yes');
   });
 
-  it('tells usage errors to machines as well', async () => {
+  it('reports usage errors in machine-readable form too', async () => {
     const ran = await raftyard(['apply', '--json']);
     expect(ran.code).toBe(64);
     expect(JSON.parse(ran.stdout)).toMatchObject({ type: 'error', error: { code: 'usage' } });
@@ -85,13 +85,13 @@ describe('usage', () => {
 });
 
 describe('validate', () => {
-  it('accepts the example and shows its risks with their places', async () => {
+  it('accepts the example and shows its risks with their locations', async () => {
     const ran = await raftyard(['validate', SEED]);
     expect(ran.code).toBe(0);
     expect(ran.stdout).toMatch(/docker-consul-cluster\.raftyard:\d+:\d+ warning api-exposed /);
   });
 
-  it('ends with 65, all findings shown, for an invalid document; in every command that reads one', async () => {
+  it('exits with 65 and all findings for an invalid document, in every command that reads one', async () => {
     const bad = file('bad.raftyard', 'raftyard: 1\nname: x\nhosts: 7\nimagee: y\n');
     const validated = await raftyard(['validate', bad]);
     expect(validated.code).toBe(65);
@@ -109,7 +109,7 @@ describe('validate', () => {
     }
   });
 
-  it('says of what is no text, and of what does not end, that it is', async () => {
+  it('rejects files that are not UTF-8 or are too large', async () => {
     const bytes = (name: string, content: Uint8Array): string => {
       writeFileSync(join(folder, name), content);
       return join(folder, name);
@@ -133,7 +133,7 @@ describe('validate', () => {
     expect(result.warnings).toBeGreaterThan(0);
   });
 
-  it('never lets a document steer the terminal', async () => {
+  it('never lets a document control the terminal', async () => {
     const bad = file(
       'hostile.raftyard',
       'raftyard: 1\n"\\e]0;owned\\a\\e[2J\\u202ekey": 1\nname: "\\e[31mred"\n',
@@ -159,7 +159,7 @@ describe('range topology', () => {
   const text = 'raftyard: 1\n';
   const services = fakeServices({}, { rangeTopology: () => text });
 
-  it('writes a file, is content when it is there already, and never writes over another', async () => {
+  it('writes a file, accepts an identical existing one, and never overwrites a different one', async () => {
     const path = join(folder, 'range.raftyard');
     const argv = ['range', 'topology', '--out', path];
     expect((await raftyard(argv, fakeIo(), services)).code).toBe(0);
@@ -212,14 +212,14 @@ describe('import', () => {
     ]);
   });
 
-  it('refuses two hosts of one name', async () => {
+  it('refuses two hosts with the same name', async () => {
     const ran = await raftyard(['import', '--host', 'a=192.0.2.1', '--host', 'a=192.0.2.2']);
     expect(ran.code).toBe(64);
   });
 });
 
 describe('bin/raftyard.js', () => {
-  it('is executable, and says what to do where nothing is built', () => {
+  it('is executable, and prints a hint if the project is not built', () => {
     expect(statSync('bin/raftyard.js').mode & 0o111).toBe(0o111);
     const bin = join(folder, 'clone', 'bin');
     cpSync('bin', bin, { recursive: true });
@@ -237,7 +237,7 @@ describe('bin/raftyard.js', () => {
 describe('examples', () => {
   const all = readdirSync('assets/examples').map((name) => `assets/examples/${name}`);
 
-  it('are there for every form of cluster', () => {
+  it('exist for every kind of cluster', () => {
     expect(all).toHaveLength(8);
     expect(all).toContain(SEED);
     const ids = all.map((path) => readTopology(readFileSync(path, 'utf8')).topology?.id);

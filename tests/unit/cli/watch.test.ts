@@ -29,7 +29,7 @@ const services = fakeServices({
 });
 
 describe.skipIf(process.platform === 'win32')('raftyard watch', () => {
-  it('gives each change to a command as data, and ends all watches at the first problem if asked to', async () => {
+  it('passes each change to a command as data, and optionally stops all watches at the first problem', async () => {
     const command = `cat >> ${folder}/json; echo "$RAFTYARD_HEALTHY $RAFTYARD_SUMMARY" >> ${folder}/words`;
     const { code, stdout } = await raftyard(
       ['watch', ...files, '--json', '--until-problem', '--on-change', command],
@@ -44,7 +44,7 @@ describe.skipIf(process.platform === 'win32')('raftyard watch', () => {
     expect(existsSync(join(folder, 'run'))).toBe(false);
   });
 
-  it('goes on after a command that fails, until Ctrl-C', async () => {
+  it('continues after a failed command, until Ctrl-C', async () => {
     const io = fakeIo();
     const ran = raftyard(['watch', ...files, '--on-change', 'exit 3'], io, services);
     await expect.poll(() => io.errors.join('').match(/exit code 3/g)?.length, { timeout: 60_000 }).toBe(2);

@@ -106,7 +106,7 @@ describe.each(VERSIONS)('an apply on Consul %s', (version) => {
   const plain = documentOf(version, NOT_SECURED);
   const secured = documentOf(version, FULLY_SECURED);
 
-  it('raises a secured cluster that needs nothing more, and changes its gossip key', async () => {
+  it('deploys a secured cluster, converges, and rotates the gossip key', async () => {
     const raftyard = new Raftyard(new StandInCluster(version, secured));
     const raised = await raftyard.apply(secured);
     expect(kindsOf(raised)).toEqual(
@@ -128,7 +128,7 @@ describe.each(VERSIONS)('an apply on Consul %s', (version) => {
     expect(await raftyard.left(secured)).toBe(0);
   });
 
-  it('secures a cluster that lives, in rounds, and then needs nothing more', async () => {
+  it('secures a running cluster in rounds, and converges', async () => {
     const raftyard = new Raftyard(new StandInCluster(version, plain));
     await raftyard.apply(plain);
     expect(await raftyard.left(plain)).toBe(0);
@@ -138,7 +138,7 @@ describe.each(VERSIONS)('an apply on Consul %s', (version) => {
       expect(one).toMatchObject({ encrypt_verify_incoming: true, acl: { default_policy: 'deny' } });
   });
 
-  it('makes every server of a secured cluster anew', async () => {
+  it('re-creates every server of a secured cluster', async () => {
     const raftyard = new Raftyard(new StandInCluster(version, secured));
     await raftyard.apply(secured);
     const slower = { ...secured, raftMultiplier: 5 };

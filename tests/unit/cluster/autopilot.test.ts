@@ -75,7 +75,7 @@ describe('the step that sets MinQuorum', () => {
     ]);
   });
 
-  it('keeps numbers of 64 bits', async () => {
+  it('preserves 64-bit numbers', async () => {
     const api = consulApi(contextOf(() => answered(ODD)).connection as HostConnection);
     expect(await api.autopilotConfiguration()).toMatchObject({
       values: { minQuorum: 0, cleanupDeadServers: false, lastContactThreshold: '200ms' },
@@ -84,13 +84,13 @@ describe('the step that sets MinQuorum', () => {
     expect(withValues(ODD, { minQuorum: 5 })).toBe(ODD.replace('"MinQuorum": 0', '"MinQuorum": 5'));
   });
 
-  it('changes switches and durations in the same way', () => {
+  it('changes booleans and durations in the same way', () => {
     expect(withValues(ODD, { cleanupDeadServers: true, lastContactThreshold: '1s' })).toBe(
       ODD.replace('false', 'true').replace('200ms', '1s'),
     );
   });
 
-  it('reads again where somebody else was quicker, and keeps what that one changed', async () => {
+  it('reads again after a concurrent update, and keeps that update', async () => {
     let reads = 0;
     const agent = new Agent('{"MaxTrailingLogs":250,"MinQuorum":0,"ModifyIndex":4}', (self) => {
       reads += 1;
@@ -101,7 +101,7 @@ describe('the step that sets MinQuorum', () => {
     expect(agent.body).toBe('{"MaxTrailingLogs":900,"MinQuorum":3,"ModifyIndex":9}');
   });
 
-  it('does nothing where it is so, and where Consul has none', async () => {
+  it('does nothing if the value is already set or Consul lacks the setting', async () => {
     const right = new Agent('{"MinQuorum":3,"ModifyIndex":4}');
     expect(await run(right)).toBe('skipped');
     expect(right.puts).toEqual([]);
@@ -112,7 +112,7 @@ describe('the step that sets MinQuorum', () => {
       expect(await setAutopilot(ACTION, agentOf(version, output))).toBe('skipped');
   });
 
-  it('takes nothing for missing that Consul is known to have', async () => {
+  it('fails if a field or endpoint that this Consul version should have is missing', async () => {
     const asked = (output: HttpResponse) =>
       consulApi(agentOf('1.8.7', output).connection as HostConnection).autopilotConfiguration();
     await expect(asked(answered('{"MaxTrailingLogs":250,"ModifyIndex":4}'))).rejects.toMatchObject({
@@ -125,8 +125,8 @@ describe('the step that sets MinQuorum', () => {
   });
 });
 
-describe.each(VERSIONS)('the look at autopilot on Consul %s', (version) => {
-  it('asks the leader alone, and once', async () => {
+describe.each(VERSIONS)('reading autopilot on Consul %s', (version) => {
+  it('queries only the leader, once', async () => {
     const asked: string[] = [];
     const leader = await consulApi(connectionTo(version, 'plain')).leader();
     const connection = {

@@ -5,7 +5,7 @@ import { RaftyardError } from '../../../src/shared/errors.js';
 import { msg } from '../../../src/shared/text/index.js';
 import { threeServers } from '../plan/fixture.js';
 
-it('logs in once where it is refused, and calls that cluster not healthy', async () => {
+it('tries a refused login only once, and reports that cluster as unhealthy', async () => {
   const dialled: string[] = [];
   const connector: HostConnector = {
     close: async () => undefined,

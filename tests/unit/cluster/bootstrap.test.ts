@@ -106,7 +106,7 @@ describe('the first management token', () => {
   it.each([
     ['from 1.15 on, which has made what was proposed', true, 0],
     ['before, which is allowed to make one more', false, 1],
-  ])('is there though the answer was lost: Consul %s', async (_name, takes, resets) => {
+  ])('is obtained even if the response was lost: Consul %s', async (_name, takes, resets) => {
     const { context, secrets, made, seen } = await cluster(takes);
     expect(await bootstrapAcl({ kind: 'acl-bootstrap', reset: false }, context)).toBe('done');
     expect(made).toContain(secrets.token(MANAGEMENT_TOKEN));
@@ -115,7 +115,7 @@ describe('the first management token', () => {
     expect(seen).toMatchObject({ keptBefore: true, listeners: new Set(['consul01']), resets });
   });
 
-  it('is not made anew where somebody else has made it', async () => {
+  it('is not re-created if someone else created it', async () => {
     const { context, secrets, seen } = await cluster(true, true);
     await expect(bootstrapAcl({ kind: 'acl-bootstrap', reset: false }, context)).rejects.toMatchObject({
       code: 'usage',
@@ -129,7 +129,7 @@ describe('the first management token', () => {
 });
 
 describe('the token of a former agent', () => {
-  it('is deleted with the management token: no other may', async () => {
+  it('is deleted with the management token, the only one permitted to', async () => {
     const { context, seen } = await cluster(true);
     await bootstrapAcl({ kind: 'acl-bootstrap', reset: false }, context);
     const action = { kind: 'acl-token-remove' as const, tokens: [agentToken('node9')] };

@@ -94,7 +94,7 @@ describe('a cluster’s CA', () => {
 });
 
 describe('a certificate', () => {
-  it('stays while its key, names, issuer and end are right, and says why where it cannot', async () => {
+  it('is kept while its key, names, issuer and expiry are valid, and otherwise gives the reason', async () => {
     const ca = await makeCa('shop');
     const made = await makeCertificate(WISH, ca);
     const now = Date.now();
@@ -133,7 +133,7 @@ describe('a certificate', () => {
       expect(renewalReason(made, { ...WISH, lifetimeMs }, ca.certificate, Date.now())).toBe('lifetime');
   });
 
-  it('that ends with its CA is not renewed again and again', async () => {
+  it('that expires with its CA is not renewed repeatedly', async () => {
     const ca = await makeCa('shop');
     const spec = { ...WISH, lifetimeMs: 3651 * DAY };
     const made = await makeCertificate(spec, ca);
@@ -142,7 +142,7 @@ describe('a certificate', () => {
   });
 });
 
-describe('a CA of the user’s own', () => {
+describe('a user-supplied CA', () => {
   const files = (args: readonly string[]): KeyPair => {
     const folder = temporaryFolder('raftyard-own-ca-');
     execFileSync(
@@ -198,7 +198,7 @@ describe('a CA of the user’s own', () => {
     await expect(readCaFiles([own.key], now)).rejects.toThrow(/cannot read the CA certificate/);
   });
 
-  it('is refused, with the reason, where it cannot do its work', async () => {
+  it('is refused with a reason if it is unusable', async () => {
     const own = files(EC);
     const other = files(EC);
     const now = Date.now();

@@ -69,7 +69,7 @@ describe.each(VERSIONS)('on Consul %s', (version) => {
   it.each([
     ['plain', NOT_SECURED],
     ['secured', ALL],
-  ] as const)('a %s cluster, as it was recorded, is as its document says', async (form, secure) => {
+  ] as const)('a recorded %s cluster matches its document', async (form, secure) => {
     const topology = documentOf(version, secure);
     const facts = await (await deployCluster(version, secure)).preflight(topology, form);
     const plan = planApply(topology, facts, { secrets: secretsKnown() });
@@ -77,7 +77,7 @@ describe.each(VERSIONS)('on Consul %s', (version) => {
     expect(changeCount(plan)).toBe(0);
   });
 
-  it.each(FORMS)('a cluster that was raised with %s secured needs nothing more', async (_name, secure) => {
+  it.each(FORMS)('a cluster deployed with %s secured plans no changes', async (_name, secure) => {
     const cluster = await deployCluster(version, secure);
     const plan = await planned(cluster, documentOf(version, secure));
     expect(plan.steps.map(({ action }) => action.kind).filter((kind) => kind !== 'quorum')).toEqual([]);
@@ -85,7 +85,7 @@ describe.each(VERSIONS)('on Consul %s', (version) => {
   });
 
   it.each(FORMS.slice(1))(
-    'one that lives is secured with %s in rounds, and then needs nothing more',
+    'a running cluster is secured with %s in rounds, and then plans no changes',
     async (_name, secure) => {
       const cluster = await deployCluster(version, NOT_SECURED);
       const topology = documentOf(version, secure);
@@ -96,7 +96,7 @@ describe.each(VERSIONS)('on Consul %s', (version) => {
     },
   );
 
-  it('one part is turned on after the other, each once', async () => {
+  it('security features are enabled one after the other, each once', async () => {
     const cluster = await deployCluster(version, NOT_SECURED);
     let secure: Secure = NOT_SECURED;
     for (const part of ['acl', 'gossip', 'tls'] as const) {
@@ -109,7 +109,7 @@ describe.each(VERSIONS)('on Consul %s', (version) => {
     }
   });
 
-  it('its gossip key is changed without a restart, and its ACLs are reset', async () => {
+  it('the gossip key is rotated without a restart, and ACLs are reset', async () => {
     const cluster = await deployCluster(version, ALL);
     const topology = documentOf(version, ALL);
     const rotated = await planned(cluster, topology, { rotate: true, asked: 'rotate' });
@@ -124,7 +124,7 @@ describe.each(VERSIONS)('on Consul %s', (version) => {
 });
 
 describe.each([VERSIONS[0], VERSIONS.at(-1)].flatMap((version) => version ?? []))(
-  'half secured, on Consul %s',
+  'a partly secured cluster on Consul %s',
   (version) => {
     it.each([
       ['gossip', { rotate: true, asked: 'rotate' }, true],
@@ -132,19 +132,22 @@ describe.each([VERSIONS[0], VERSIONS.at(-1)].flatMap((version) => version ?? [])
       // An ACL roll-out regenerates the tokens anyway.
       ['acl', { asked: 'reset-acl' }, false],
       ['acl', { rotate: true, asked: 'rotate' }, true],
-    ] as const)('with %s on its way, %o does what it says or is refused', async (part, asked, refused) => {
-      const cluster = await deployCluster(version, { ...ALL, [part]: false });
-      const topology = documentOf(version, ALL);
-      const rollOut = await planned(cluster, topology);
-      const second = inOrder(rollOut).findIndex(({ title }) => english(title).includes('(round 2'));
-      expect(second).toBeGreaterThan(0);
-      applied(cluster, rollOut, second);
-      const plan = planApply(topology, await cluster.preflight(topology), { secrets: secretsKnown(asked) });
-      const codes = plan.issues.filter(({ severity }) => severity === 'blocker').map(({ code }) => code);
-      expect(codes).toEqual(refused ? ['roll-out-first'] : []);
-      // Without the request, the roll-out continues.
-      expect(changeCount(await planned(cluster, topology))).toBeGreaterThan(0);
-    });
+    ] as const)(
+      'during the rollout of %s, %o is either carried out or refused',
+      async (part, asked, refused) => {
+        const cluster = await deployCluster(version, { ...ALL, [part]: false });
+        const topology = documentOf(version, ALL);
+        const rollOut = await planned(cluster, topology);
+        const second = inOrder(rollOut).findIndex(({ title }) => english(title).includes('(round 2'));
+        expect(second).toBeGreaterThan(0);
+        applied(cluster, rollOut, second);
+        const plan = planApply(topology, await cluster.preflight(topology), { secrets: secretsKnown(asked) });
+        const codes = plan.issues.filter(({ severity }) => severity === 'blocker').map(({ code }) => code);
+        expect(codes).toEqual(refused ? ['roll-out-first'] : []);
+        // Without the request, the roll-out continues.
+        expect(changeCount(await planned(cluster, topology))).toBeGreaterThan(0);
+      },
+    );
   },
 );
 
@@ -174,10 +177,10 @@ const CUT: readonly (readonly [string, string, Secure])[] = [
   ['1.22.0', 'all', ALL],
 ];
 
-describe.each(CUT)('on Consul %s a roll-out of %s that is cut short', (version, _name, secure) => {
+describe.each(CUT)('on Consul %s, an interrupted rollout of %s', (version, _name, secure) => {
   const topology = documentOf(version, secure);
 
-  it('goes on from every step, also where agents were reloaded meanwhile, and cuts nobody off', async () => {
+  it('resumes from every step, even after agent reloads, and isolates no agent', async () => {
     const plan = await planned(await deployCluster(version, NOT_SECURED), topology);
     const whole = inOrder(plan);
     const first = whole.findIndex(({ action }) => action.kind === 'container-restart');

@@ -117,8 +117,8 @@ function stepIn(cluster: Cluster, node = 'node1') {
   return { context, output };
 }
 
-describe('what 0.5.2 says', () => {
-  it('of itself is what it is, and nothing of what it does not say', async () => {
+describe('responses of Consul 0.5.2', () => {
+  it('describe the agent, with nothing assumed for absent fields', async () => {
     expect(await api().self()).toMatchObject({
       nodeName: 'node1',
       datacenter: 'dc1',
@@ -141,7 +141,7 @@ describe('what 0.5.2 says', () => {
     });
   });
 
-  it('of others are leader, peers, members and the catalog', async () => {
+  it('give the leader, peers, members and catalog', async () => {
     expect(await api().leader()).toBe('192.0.2.1:8300');
     expect(await api().peers()).toEqual(['192.0.2.1:8300', '192.0.2.2:8300', '192.0.2.3:8300']);
     expect((await api().members()).map(({ name, version, server }) => [name, version, server])).toEqual([
@@ -157,7 +157,7 @@ describe('what 0.5.2 says', () => {
     expect(await api().registeredServices('node2')).toEqual([]);
   });
 
-  it('is nothing of what came later, and that is no failure', async () => {
+  it('lack later features, which is not an error', async () => {
     expect(await api().raftConfiguration()).toBeNull();
     expect(await api().autopilotHealth()).toBeNull();
     expect(await api().metrics()).toBeNull();
@@ -167,7 +167,7 @@ describe('what 0.5.2 says', () => {
     await expect(api().keyring()).rejects.toMatchObject({ code: 'consul-api' });
   });
 
-  it('has its voters in the Raft peers, and says that those are peers', async () => {
+  it('give the Raft peers as voters, marked as peers', async () => {
     expect(await voterAddresses(api())).toEqual({
       addresses: ['192.0.2.1', '192.0.2.2', '192.0.2.3'],
       known: false,
@@ -175,8 +175,8 @@ describe('what 0.5.2 says', () => {
   });
 });
 
-describe('its cluster', () => {
-  it('is healthy, without a word about what it cannot tell', async () => {
+describe('a Consul 0.5.2 cluster', () => {
+  it('is healthy, with no warnings about data that it cannot report', async () => {
     const found = await statusOf({});
     expect(found.problems).toEqual([]);
     expect(found.healthy).toBe(true);
@@ -192,7 +192,7 @@ describe('its cluster', () => {
     );
   });
 
-  it('that lost a server, or its leader, says that', async () => {
+  it('reports a lost server or leader', async () => {
     const members = MEMBERS.map((one) =>
       one.name === 'node3' ? { ...one, status: 'failed' as const } : one,
     );
@@ -225,7 +225,7 @@ describe('its cluster', () => {
     expect(context.apply.quorum.get('dc1')).toMatchObject({ leader: 'node1' });
   });
 
-  it('can spare each server, and has it back, by what `consul info` says of its log', async () => {
+  it('uses the log position from `consul info` to decide when a server may stop and has recovered', async () => {
     for (const node of ['node1', 'node2', 'node3']) {
       const { context, output } = stepIn({}, node);
       const spared = await prepareToStop(context, node);
@@ -235,7 +235,7 @@ describe('its cluster', () => {
     }
   });
 
-  it('spares none while another one is away, or behind', async () => {
+  it('lets no server stop while another is down or lagging', async () => {
     const why = async (cluster: Cluster) => {
       const { context, output } = stepIn(cluster, 'node2');
       await expect(prepareToStop(context, 'node2')).rejects.toMatchObject({ code: 'cancelled' });
@@ -247,14 +247,14 @@ describe('its cluster', () => {
     expect(await why({ leader: '' })).toBe('waiting: the servers do not agree on a leader');
   });
 
-  it('is not whole again before a server has the log that it had', async () => {
+  it('has not recovered until the server’s log has caught up', async () => {
     const { context, output } = stepIn({ logs: { docker02: 12 } }, 'node2');
     const back = waitForAgentHealthy(context, 'node2', { index: 45_832 }, async () => undefined);
     await expect(back).rejects.toMatchObject({ code: 'cancelled' });
     expect(output).toEqual(['waiting: node2 is at Raft index 12, but was at 45832 before']);
   });
 
-  it('is judged by leader and peers where nothing tells the log', async () => {
+  it('is judged by leader and peers if the log position is unavailable', async () => {
     const { context, output } = stepIn({ logs: null }, 'node2');
     const spared = await prepareToStop(context, 'node2');
     expect(spared).toEqual({ index: null });
@@ -264,7 +264,7 @@ describe('its cluster', () => {
     await expect(prepareToStop(lost.context, 'node2')).rejects.toMatchObject({ code: 'cancelled' });
   });
 
-  it('plans nothing where it is as the document says', async () => {
+  it('plans nothing when it matches the document', async () => {
     const bare = bareFacts(topology);
     const first = planApply(topology, bare);
     // This version has no autopilot to configure.
@@ -282,7 +282,7 @@ describe('its cluster', () => {
   });
 });
 
-describe('an answer that cannot be read', () => {
+describe('an unreadable response', () => {
   /** A server that returns an invalid response at one path. */
   const lying = (path: string) =>
     status(topology, {
@@ -298,7 +298,7 @@ describe('an answer that cannot be read', () => {
       },
     } as unknown as UseCaseContext);
 
-  it('of members is told, and is not taken for ACLs that keep them back', async () => {
+  it('for the member list is reported, and not mistaken for ACL filtering', async () => {
     expect(wordsOf(await lying('/v1/agent/members'))).toEqual(
       ['node1', 'node2', 'node3'].map((name) =>
         expect.stringMatching(
@@ -308,12 +308,12 @@ describe('an answer that cannot be read', () => {
     );
   });
 
-  it('of an agent about itself is told', async () => {
+  it('from an agent about itself is reported', async () => {
     const words = wordsOf(await lying('/v1/agent/self'));
     expect(words.filter((text) => text.includes('/v1/agent/self has an unexpected form'))).toHaveLength(3);
   });
 
-  it('ends a look at it', async () => {
+  it('fails the inspection of the agent', async () => {
     const connection = connectionTo({ name: 'docker01' }, {});
     const http = () => Promise.resolve({ status: 200, headers: {}, body: '{}' });
     const asked = agentFacts(consulApi({ ...connection, http } as unknown as HostConnection), '192.0.2.1');

@@ -119,14 +119,14 @@ class Hosts {
 }
 
 describe("Docker's chains that a firewall flushed", () => {
-  it('are put back without a restart where they were written down', async () => {
+  it('are restored without a restart if they were saved', async () => {
     const hosts = new Hosts();
     hosts.snapshot = true;
     expect(await hosts.restore('node1', 'node2')).toEqual(['done', 'done']);
     expect(hosts.restarted).toEqual([]);
   });
 
-  it('cost one server at a time where only a restart brings them back', async () => {
+  it('are restored one server at a time if a restart is required', async () => {
     const hosts = new Hosts();
     expect(await hosts.restore('node1', 'node2', 'node3')).toEqual(['done', 'done', 'done']);
     expect(hosts.restarted).toHaveLength(3);
@@ -134,7 +134,7 @@ describe("Docker's chains that a firewall flushed", () => {
     expect(hosts.away.size).toBe(0);
   });
 
-  it('restart no engine whose server the others cannot spare', async () => {
+  it('cause no engine restart if its server is needed for quorum', async () => {
     const hosts = new Hosts();
     hosts.away.add('node3');
     expect(await hosts.restore('node1')).toEqual([
@@ -143,7 +143,7 @@ describe("Docker's chains that a firewall flushed", () => {
     expect(hosts.restarted).toEqual([]);
   });
 
-  it('wait for no client that was not well before', async () => {
+  it('cause no wait for a client that was already unhealthy', async () => {
     const hosts = new Hosts();
     hosts.away.add('client1');
     expect(await hosts.restore('client1')).toEqual(['done']);

@@ -46,8 +46,8 @@ function host(start: Readonly<Record<string, string>>) {
 
 const START = { '/a': 'old a', '/c': 'old c' };
 
-describe('the files of a turn', () => {
-  it('are as they were, content, mode and absence, also where one was written twice', async () => {
+describe('the files written for an agent’s restart', () => {
+  it('are rolled back in content, mode and existence, even if one was written twice', async () => {
     const { files, write, remove, context } = host(START);
     const before = new Map(files);
     await write('/a', 'new', 'begins');
@@ -62,7 +62,7 @@ describe('the files of a turn', () => {
     expect(Object.fromEntries(files)).toEqual(Object.fromEntries(before));
   });
 
-  it('stay once the agent is back; those of other steps are not even read', async () => {
+  it('are kept once the agent recovers; files of other steps are not read', async () => {
     const { files, read, write, context } = host(START);
     await write('/a', 'other');
     await restoreBackups(context());

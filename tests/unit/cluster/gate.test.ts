@@ -32,7 +32,7 @@ const words = (text: Text | null): string | null => (text === null ? null : engl
 const first = (states: string, wanted = states.length): string | null =>
   words(whyUnsafeToStop(servers(states), '192.0.2.1', wanted));
 
-describe('a server is spared', () => {
+describe('stopping a server', () => {
   it.each([
     ['HHH'],
     ['HHHHH'],
@@ -47,11 +47,11 @@ describe('a server is spared', () => {
     ['xH'],
     // Not a voter yet, so the others have quorum on their own.
     ['hHHH'],
-  ])('of %s', (states) => {
+  ])('is allowed with %s', (states) => {
     expect(first(states)).toBeNull();
   });
 
-  it('not when quorum would be lost', () => {
+  it('is refused if quorum would be lost', () => {
     expect(first('HHx')).toBe('1 of 3 voters would remain healthy, and quorum needs 2; unhealthy: node3');
     expect(first('HHHxx')).toBe(
       '2 of 5 voters would remain healthy, and quorum needs 3; unhealthy: node4, node5',
@@ -59,17 +59,17 @@ describe('a server is spared', () => {
     expect(first('Hx')).toBe('0 of 2 voters would remain healthy, and quorum needs 1; unhealthy: node2');
   });
 
-  it('not of two that are left of three, nor where nobody is known', () => {
+  it('is refused if only two of three are left, or no voters are known', () => {
     expect(first('HH', 3)).toBe('1 of 2 voters would remain healthy, and quorum needs 2');
     expect(first('')).toBe('no known voters');
     expect(first('h')).toBe('no known voters');
   });
 
-  it('not when it is ill and another one too', () => {
+  it('is refused if it and another server are both unhealthy', () => {
     expect(first('xHHHx')).toBe('unhealthy: node5');
   });
 
-  it('not while its former ID is still a voter: Raft counts both, and waits for neither', () => {
+  it('is refused while its former ID is still a voter, because Raft counts both', () => {
     const [one, ...others] = servers('HHH');
     if (one === undefined) throw new Error('no server');
     expect(words(whyUnsafeToStop([{ ...one, healthy: false }, one, ...others], one.address, 3))).toBe(
@@ -78,7 +78,7 @@ describe('a server is spared', () => {
   });
 });
 
-describe('a server leaves for good', () => {
+describe('removing a server permanently', () => {
   it.each([
     ['HHH', null],
     ['HHHHx', null],
@@ -88,12 +88,12 @@ describe('a server leaves for good', () => {
     ['HHx', '1 of the 2 remaining voters are healthy, and quorum needs 2; unhealthy: node3'],
     ['H', 'no other server is a voter'],
     ['Hh', 'no other server is a voter'],
-  ])('of %s: %s', (states, reason) => {
+  ])('with %s: %s', (states, reason) => {
     expect(words(whyUnsafeToLeave(servers(states), '192.0.2.1'))).toBe(reason);
   });
 });
 
-describe('before the next one is stopped, all servers are well', () => {
+describe('the health check of all servers before the next one is stopped', () => {
   const places = servers('HHH').map(({ name, address }) => ({
     name,
     address,
@@ -110,17 +110,17 @@ describe('before the next one is stopped, all servers are well', () => {
     ['HHh', 'node3 is not a voter'],
     ['HH', 'node3 is not a voter'],
     ['', 'node1 is not a voter'],
-  ])('of %s: %s', (states, reason) => {
+  ])('with %s: %s', (states, reason) => {
     expect(words(whyUnhealthy(servers(states), places))).toBe(reason);
   });
 
-  it('where a former ID of one is still in the list, too', () => {
+  it('handles a former server ID that is still listed', () => {
     const [one, ...others] = servers('HHH');
     if (one === undefined) throw new Error('no server');
     expect(whyUnhealthy([{ ...one, healthy: false }, one, ...others], places)).toBeNull();
   });
 
-  it('as Consul says; those on hosts that are away are not counted, and nobody waits beside a client', async () => {
+  it('follows Consul’s report, ignores unreachable hosts, and is skipped for a client', async () => {
     const health = (healthy: boolean) => ({
       'GET /v1/operator/autopilot/health': {
         status: healthy ? 200 : 429,
@@ -145,7 +145,7 @@ describe('before the next one is stopped, all servers are well', () => {
     expect(await whole(false, [], 'client1')).toBeUndefined();
   });
 
-  it('but for those whose agents are still clients: their turn comes later', async () => {
+  it('skips future servers that still run as clients', async () => {
     const { context, output } = recorded('1.21.4', 'node2');
     const { nodes, apply } = context;
     const client = nodes.get('client1');
@@ -207,7 +207,7 @@ function recorded(
   return { context, output };
 }
 
-it('a server that was just stopped is ill, though autopilot does not know it yet', async () => {
+it('a server that was just stopped counts as unhealthy before autopilot notices', async () => {
   const stopped = { node3: { 'GET /v1/status/leader': { status: 500, body: '' } } };
   const output = async (
     work: typeof prepareToStop | typeof waitForServersHealthy,
@@ -242,22 +242,22 @@ async function missing(
   }
 }
 
-describe.each(['1.8.7', '1.12.9', '1.21.4'])('an agent of Consul %s that was started again', (version) => {
-  it('is back where it is what the plan wanted, or where nobody knows what that is', async () => {
+describe.each(['1.8.7', '1.12.9', '1.21.4'])('a restarted agent of Consul %s', (version) => {
+  it('has recovered if it runs the planned version, or if that version is unknown', async () => {
     const minor = version.replace(/\.\d+$/, '');
     for (const wanted of [version, `v${version}`, `${version}+ent`, minor, 'latest', undefined])
       for (const node of ['node2', 'client1'])
         expect(await missing(version, node, { version: wanted }), `${node}, ${wanted}`).toBeNull();
   });
 
-  it('is not where it is another Consul, and nobody waits for that', async () => {
+  it('fails without waiting if it runs another Consul version', async () => {
     for (const node of ['node2', 'client1'])
       expect(await missing(version, node, { version: '1.20.6' })).toBe(
         `${node} runs Consul ${version}, but the plan expects 1.20.6`,
       );
   });
 
-  it('is not while its log is behind what it had', async () => {
+  it('has not recovered while its log is behind its earlier position', async () => {
     expect(await missing(version, 'node2', { index: 5_000 })).toMatch(
       /^waiting: node2 is at Raft index \d+, but was at 5000 before$/,
     );
@@ -295,19 +295,19 @@ async function handingOver(version: string, node: string, leads: string, takesMs
 describe('a leader that is to be stopped', () => {
   const TRANSFER = 'POST /v1/operator/raft/transfer-leader';
 
-  it('hands over first, and is not spared before another one leads', async () => {
+  it('transfers leadership first, and is not stopped until another server leads', async () => {
     const { asked, leader } = await handingOver('1.21.4', 'node2', '127.0.0.2', 400);
     expect(asked).toEqual([TRANSFER]);
     expect(leader).toBe('127.0.0.3');
   });
 
-  it('does not where its Consul cannot, and nobody waits for it', async () => {
+  it('skips the transfer, without waiting, if its Consul does not support it', async () => {
     const { asked, leader } = await handingOver('1.12.9', 'node2', '127.0.0.2');
     expect(asked).toEqual([TRANSFER]);
     expect(leader).toBe('127.0.0.2');
   });
 
-  it('is asked for at its turn: a server that leads no more hands over nothing', async () => {
+  it('is checked again at its turn, and transfers nothing if it no longer leads', async () => {
     expect((await handingOver('1.21.4', 'node2', '127.0.0.1')).asked).toEqual([]);
   });
 });

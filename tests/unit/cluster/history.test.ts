@@ -39,7 +39,7 @@ function hostWith(content: string | null) {
 }
 
 describe('the history on a host', () => {
-  it('is kept in its state, which stays as it was, and is limited', async () => {
+  it('is stored in the state file without other changes, and is limited in length', async () => {
     const { files, connection } = hostWith(JSON.stringify({ version: 1, clusterId: 'c' }));
     for (let n = 100; n < 140; n += 1) {
       await amendState(Promise.resolve(connection), 'state', runAt(String(n)));
@@ -59,7 +59,7 @@ describe('the history on a host', () => {
     expect(run?.titles?.map(english)).toEqual([english(title)]);
   });
 
-  it('leaves nothing where destroy has removed the state, and survives nonsense', async () => {
+  it('is not written after destroy has removed the state, and tolerates malformed data', async () => {
     const { files, connection } = hostWith(null);
     await amendState(Promise.resolve(connection), 'state', runAt('1'));
     expect(files.state).toBeNull();
@@ -71,12 +71,12 @@ describe('the history on a host', () => {
 });
 
 describe('the history of a cluster', () => {
-  it('has each run once, with its end if anybody knows it, latest first', () => {
+  it('lists each run once, newest first, with its outcome if known', () => {
     const [old, killed] = [runAt('1'), runAt('2')];
     expect(mergedRuns([[old, killed], [{ ...old, end }], [old]])).toEqual([killed, { ...old, end }]);
   });
 
-  it('names the steps that tell what a plan was for', () => {
+  it('names the steps that show the purpose of a plan', () => {
     const topology = threeServers();
     const { what, titles } = mainTitles(planApply(topology, bareFacts(topology)));
     expect(what).toHaveLength(3);
@@ -102,7 +102,7 @@ describe('the last upgrade', () => {
     });
   });
 
-  it('is unknown where no run tells it', () => {
+  it('is unknown if no run records it', () => {
     expect(lastUpgrade([run('1.10.12', 3), run('1.10.12', 3)])).toBeUndefined();
     expect(lastUpgrade([runAt('1', { end })])).toBeUndefined();
     // The last agent only: the others were upgraded by the run that failed.
@@ -110,7 +110,7 @@ describe('the last upgrade', () => {
   });
 });
 
-it('the last run that did the same tells how long a plan takes; none tells it of a plan that does nothing', () => {
+it('estimates a plan’s duration from the last similar run, except for an empty plan', () => {
   const topology = threeServers();
   const plan = planApply(topology, bareFacts(topology));
   const took = (at: string, more: Partial<PastRun>) =>

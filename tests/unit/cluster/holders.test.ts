@@ -79,7 +79,7 @@ async function applied() {
 }
 
 describe('the secrets of a cluster', () => {
-  it('go to the hosts that a person gave them, run after run', async () => {
+  it('are sent to the hosts that the user approved, on every run', async () => {
     const { store, secrets } = await applied();
     const { connector, tokens } = hostsOf('SHA256:real');
     await look(real, withReadToken({ connector }, await ClusterSecrets.of(real, store)).connector);
@@ -105,7 +105,7 @@ describe('the secrets of a cluster', () => {
     expect(english(issue?.message ?? '')).toContain('198.51.100.66, host key SHA256:evil');
   });
 
-  it('do not go to a host whose host key is not known, also where a person agreed', async () => {
+  it('are not sent to a host with an unknown host key, even with approval', async () => {
     const { store } = await applied();
     const { connector, tokens } = hostsOf('');
     for (let run = 0; run < 2; run += 1) {
@@ -117,7 +117,7 @@ describe('the secrets of a cluster', () => {
     expect(tokens).toEqual([]);
   });
 
-  it('are not for a host without a node, which the plan does not name', async () => {
+  it('are not sent to a host without a node, which the plan does not name', async () => {
     const { store } = await applied();
     const [host] = real.hosts;
     if (host === undefined) throw new Error('no host');
@@ -130,7 +130,7 @@ describe('the secrets of a cluster', () => {
     expect(JSON.parse(store.kept.get(`hosts/${real.id}`) ?? '')).toEqual(['SHA256:real 192.0.2.1']);
   });
 
-  it('of an earlier version go on working for hosts that prove to have one, and for nobody else', async () => {
+  it('from an earlier version keep working only for hosts that prove they hold one', async () => {
     const { store, secrets } = await applied();
     const withoutRecord = async (topology: Topology) => {
       store.kept.delete(`hosts/${real.id}`);
@@ -154,7 +154,7 @@ describe('the secrets of a cluster', () => {
     // The host is recorded, so it is known next time.
     expect(JSON.parse(store.kept.get(`hosts/${real.id}`) ?? '')).toEqual(['SHA256:real 192.0.2.1']);
   });
-  it('are for all hosts that two Raftyards add at the same time', async () => {
+  it('are approved for all hosts that two processes add concurrently', async () => {
     const { store } = await applied();
     const record = `hosts/${real.id}`;
     const other = 'SHA256:other 192.0.2.9';

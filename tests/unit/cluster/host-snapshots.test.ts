@@ -61,7 +61,7 @@ function savedOnHost(): readonly string[] {
   return files;
 }
 
-it('are listed with index, size and time, downloaded with what is known of them, and deleted', async () => {
+it('lists host snapshots with index, size and time, downloads them with metadata, and deletes them', async () => {
   const [first = '', ...others] = topology.hosts.map(({ name }) => name);
   const none = await findSnapshots(topology, context);
   expect(none).toEqual({ snapshots: [], unread: others });
@@ -92,7 +92,7 @@ it('are listed with index, size and time, downloaded with what is known of them,
   expect(statSync(folder).mtimeMs).toBe(0);
 });
 
-it('have beside them what a restore elsewhere needs, once a timer saves them, and take it along', async () => {
+it('stores restore metadata beside scheduled snapshots, and downloads it with them', async () => {
   const [latest = ''] = savedOnHost();
   const { connection } = await context.connector.connect(topology.hosts[0] as HostConnection['host']);
   const nodes = [{ name: 'node1', id: 'id-1', address: '192.0.2.1', server: true }];
@@ -138,7 +138,7 @@ const answering = (exec: HostConnection['exec'], ...lines: readonly string[]) =>
   } as unknown as HostConnector,
 });
 
-it('are not listed with a time or a size that cannot be', async () => {
+it('does not list a snapshot with an impossible time or size', async () => {
   const good = 'archive=2026-12-21T03-04-05Z.snap 9 54';
   const bad = [
     'archive=2026-13-45T99-99-99Z.snap 9 54',
@@ -152,7 +152,7 @@ it('are not listed with a time or a size that cannot be', async () => {
   expect(new Set(snapshots.map(({ takenAt }) => takenAt))).toEqual(new Set(['2026-12-21T03:04:05.000Z']));
 });
 
-it('are not asked for without end, whatever size the host claims', async () => {
+it('bounds a download, whatever size the host claims', async () => {
   let asked = 0;
   const silent = async () => {
     asked += 1;

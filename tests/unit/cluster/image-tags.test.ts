@@ -25,7 +25,7 @@ const asks = (at: string, login: Parameters<typeof listVersions>[2] = none, with
 const me = { username: 'puller', password: 'pässword' };
 
 describe('tags', () => {
-  it('are kept where they are full versions, the newest first, each once', () => {
+  it('are filtered to full versions, deduplicated, and sorted newest first', () => {
     const odd = ['latest', '1.22', '2.0.3-ubi', '../../x', '1.2.3\u202e', '9999.1.1', 7, null, '<b>', ''];
     expect(fullVersions(['1.9.17', '1.22.7', '2.0.3', '1.22.7-ent', '1.22.7', ...odd])).toEqual([
       '2.0.3',
@@ -53,7 +53,7 @@ describe('tags', () => {
 });
 
 describe('a registry', () => {
-  it('that is open is read page by page', async () => {
+  it('without authentication is read page by page', async () => {
     const { at, asked } = await registry(({ url }, response) =>
       url === LIST
         ? sends(response, { tags: ['1.21.4', 'latest'] }, { link: `<${LIST}?last=latest>; rel="next"` })
@@ -63,7 +63,7 @@ describe('a registry', () => {
     expect(asked).toEqual([`${LIST} -`, `${LIST}?last=latest -`]);
   });
 
-  it('that wants a token gets one for pulling this repository, whatever it names, and on every page', async () => {
+  it('that requires a token gets one scoped to pulling this repository, on every page', async () => {
     const { at, asked } = await registry((request, response, own) => {
       if (request.url?.startsWith('/token') === true) return sends(response, { access_token: 'abc.def' });
       const challenge = `Bearer realm="http://${own}/token",service="a b",scope="repository:other/one:push"`;
@@ -82,7 +82,7 @@ describe('a registry', () => {
     ]);
   });
 
-  it('whose token shows nothing without a login is asked for one with it', async () => {
+  it('whose anonymous token shows nothing is asked for a token with credentials', async () => {
     const { at, asked } = await registry((request, response, own) => {
       const { authorization } = request.headers;
       if (request.url?.startsWith('/token') === true)
@@ -96,7 +96,7 @@ describe('a registry', () => {
     ]);
   });
 
-  it('that wants a user and a password gets them when it has said so; wrong ones are told', async () => {
+  it('gets a user and password only after requesting them; wrong ones are reported', async () => {
     const answer = guarded(basic('puller', 'pässword'), () => 'Basic realm="practice"', ['1.21.4']);
     const { at, asked } = await registry(answer);
     expect(await asks(at, async () => me)).toEqual(['1.21.4']);
@@ -111,13 +111,13 @@ describe('a registry', () => {
     });
   });
 
-  it('without tags has none', async () => {
+  it('without tags gives an empty list', async () => {
     const { at } = await registry((_, response) => sends(response, { name: 'x', tags: null }));
     expect(await asks(at)).toEqual([]);
   });
 });
 
-describe('what is no list', () => {
+describe('invalid tag list responses', () => {
   const status =
     (code: number, headers: Record<string, string> = {}): Answer =>
     (_, response) => {
@@ -141,7 +141,7 @@ describe('what is no list', () => {
     ],
     ['no challenge', status(401), /unsupported login method/, false],
     ['a redirect', status(302, { location: 'http://127.0.0.1:1/' }), /redirects to other addresses/, true],
-  ])('%s is an error that says so', async (_, answer, message, retryable) => {
+  ])('%s gives a descriptive error', async (_, answer, message, retryable) => {
     const { at, asked } = await registry(answer);
     await expect(asks(at, async () => me)).rejects.toMatchObject({
       code: 'image-unavailable',
@@ -151,7 +151,7 @@ describe('what is no list', () => {
     expect(asked).toHaveLength(1);
   });
 
-  it('nobody there is an error', async () => {
+  it('an unreachable registry is an error', async () => {
     const { at, close } = await standIn(() => undefined);
     await close();
     await expect(asks(at)).rejects.toMatchObject({
@@ -159,14 +159,14 @@ describe('what is no list', () => {
     });
   });
 
-  it('silence ends', async () => {
+  it('an unresponsive registry times out', async () => {
     const { at } = await registry(() => undefined);
     await expect(asks(at, none, 50)).rejects.toMatchObject({
       message: expect.stringContaining('timed out waiting for a response'),
     });
   });
 
-  it('an answer without an end is read to its limit', async () => {
+  it('an endless response is read only up to the limit', async () => {
     let sent = 0;
     const { at } = await registry((_, response) => {
       const more = (): void => {
@@ -185,7 +185,7 @@ describe('what is no list', () => {
     expect(sent).toBeLessThan(64 * 1024 * 1024);
   });
 
-  it('pages without an end are read to their limit', async () => {
+  it('endless pagination stops at the limit', async () => {
     let page = 0;
     const { at, asked } = await registry((_, response) => {
       page += 1;
@@ -195,7 +195,7 @@ describe('what is no list', () => {
     expect(asked.length).toBeLessThanOrEqual(51);
   });
 
-  it('a next page elsewhere is not fetched, least of all with a login', async () => {
+  it('a next page on another server is not fetched and gets no credentials', async () => {
     const thief = await registry((_, response) => sends(response, { tags: ['6.6.6'] }));
     const wanted = basic('puller', 'pässword');
     const { at } = await registry(({ headers }, response) =>
@@ -222,7 +222,7 @@ describe('what is no list', () => {
     },
   );
 
-  it('a token that would be more than a token is not passed on', async () => {
+  it('a malformed token is not forwarded', async () => {
     const { at, asked } = await registry((request, response, own) =>
       request.url?.startsWith('/token') === true
         ? sends(response, { token: 'a\r\nx-admin: 1' })
@@ -271,7 +271,7 @@ describe('the document’s versions', () => {
     });
   const locked = guarded(basic('puller', 'pässword'), () => 'Basic realm="practice"', ['1.21.4', '2.0.3']);
 
-  it('are asked of its mirror, from this computer', async () => {
+  it('are fetched from its mirror by this computer', async () => {
     const { at } = await registry((_, response) => sends(response, { tags: ['1.21.4', '2.0.3'] }));
     expect(await imageVersions(from(at), {}, context(hostWithCurl([])))).toEqual({
       registry: at,
@@ -280,7 +280,7 @@ describe('the document’s versions', () => {
     });
   });
 
-  it('are few enough to choose from; a registry without one says so', async () => {
+  it('are limited to a short list; a registry with none is reported', async () => {
     const many = Array.from({ length: 900 }, (_, i) => `1.${i % 30}.${i}`);
     const { at } = await registry((_, response) => sends(response, { tags: many }));
     expect((await imageVersions(from(at), {}, context(hostWithCurl([])))).versions).toHaveLength(100);
@@ -290,7 +290,7 @@ describe('the document’s versions', () => {
     );
   });
 
-  it('wait with the question for a password until the person wants it', async () => {
+  it('prompt for a password only on the user’s request', async () => {
     const { at } = await registry(locked);
     const topology = from(at, 'puller');
     await expect(imageVersions(topology, {}, context(hostWithCurl([])))).rejects.toMatchObject({
@@ -300,7 +300,7 @@ describe('the document’s versions', () => {
     expect(reported.versions).toEqual(['2.0.3', '1.21.4']);
   });
 
-  it('are asked through a host where this computer gets no list, with no secret among the arguments', async () => {
+  it('are fetched through a host if the local request fails, with no secret in the arguments', async () => {
     let first = true;
     const { at } = await registry((request, response, own) => {
       // Simulates a captive portal in front of this computer.
@@ -316,7 +316,7 @@ describe('the document’s versions', () => {
     for (const { argv } of ran) expect(argv.join(' ')).not.toMatch(/Basic|cHVsbGVy|authorization|http:\/\//);
   });
 
-  it('go through no host unasked', async () => {
+  it('are fetched through a host only on request', async () => {
     const { at, close } = await standIn(() => undefined);
     await close();
     const ran: { argv: readonly string[]; stdin: string }[] = [];

@@ -57,7 +57,7 @@ const nodesOf = ({ topology }: Read): readonly string[] =>
 
 const SERVERS = ['dc1 c1 server bootstrap', 'dc1 c2 server', 'dc1 c3 server'];
 
-it('says once what holds for all of many agents, and of the others each by name', async () => {
+it('reports a finding common to all agents once, and other findings by agent name', async () => {
   const { notes } = await read(
     [1, 2, 3, 4, 5, 6, 7].map((n) => ({
       address: address(n),
@@ -70,7 +70,7 @@ it('says once what holds for all of many agents, and of the others each by name'
   expect(notes.match(/, client$/gm)).toHaveLength(4);
 });
 
-describe('three servers are three servers, configured by', () => {
+describe('import recognizes three servers configured by', () => {
   const plain = { name: 'consul', hostname: 'localhost.localdomain' };
   const ways: Readonly<Record<string, (n: number) => Omit<MadeContainer, 'agent' | 'name'>>> = {
     CONSUL_LOCAL_CONFIG: (n) => ({
@@ -144,13 +144,13 @@ describe('the document', () => {
     expect(nodesOf(found).map((node) => node.split(' ')[1])).toEqual(names.slice(1));
   });
 
-  it('leaves to ~/.ssh/config what was not given for a host', async () => {
+  it('leaves unspecified host settings to ~/.ssh/config', async () => {
     const { hosts, context } = madeByHand(one({}));
     const { text } = await importCluster(hosts, context);
     expect(text).not.toMatch(/ssh:|port:|user:/);
   });
 
-  it('says where two agents really have the same name', async () => {
+  it('reports two agents with the same name', async () => {
     const found = await read(
       three((n) => ({
         name: 'consul',
@@ -224,7 +224,7 @@ describe('the document', () => {
     expect(notes.map(english).join()).toMatch(/-encrypt|-atlas-token/);
   });
 
-  it('says what the container was created with, and not the values of variables', async () => {
+  it('reports the container’s creation options, but not the values of variables', async () => {
     const found = await read(
       one({
         env: ['CONSUL_LICENSE=02MV4UU43BK5'],
@@ -270,7 +270,7 @@ describe('the document', () => {
       'anonymous',
       'is lost with its container',
     ],
-  ] as const)('knows data in %s', async (_where, mount, data, output) => {
+  ] as const)('recognizes data in %s', async (_where, mount, data, output) => {
     const found = await read(one({ mounts: [mount] }));
     expect(found.topology?.data).toBe(data);
     expect(found.notes).toContain(output);
@@ -278,7 +278,7 @@ describe('the document', () => {
 });
 
 describe('two clusters', () => {
-  it('are not made one document, whatever their datacenters are called', async () => {
+  it('are not merged into one document, whatever their datacenters are called', async () => {
     const made = three((n) => ({
       name: 'consul',
       command: ['agent'],
@@ -291,7 +291,7 @@ describe('two clusters', () => {
   });
 });
 
-describe('import says', () => {
+describe('import reports', () => {
   it.each([
     [{ 'com.docker.swarm.service.name': 'consul_server' }, 'Docker Swarm'],
     [{ 'com.docker.compose.project': 'shop' }, 'Docker Compose'],
@@ -306,14 +306,14 @@ describe('import says', () => {
     expect(found.notes).toContain('dc1 also has c2 (192.0.2.12), web (192.0.2.40)');
   });
 
-  it('that a container ends with its command, and passes over those that ended meanwhile', async () => {
+  it('that a container ends with its command, and skips containers that exited meanwhile', async () => {
     const [host] = one({ config: { AutoRemove: true } });
     if (host === undefined) throw new Error('no host');
     expect((await read([{ ...host, vanishing: 2 }])).notes).toContain('was started with --rm');
   });
 });
 
-describe('an API elsewhere', () => {
+describe('an API on a non-default address', () => {
   const LAN = { name: 's1', command: ['agent', '-server', '-client', address(1)] };
   it.each([
     ['on the address of the LAN', LAN, `${address(1)}:8500`, `${address(1)}:8500`],
@@ -328,7 +328,7 @@ describe('an API elsewhere', () => {
       '0.0.0.0:8500',
       `${address(1)}:8700`,
     ],
-  ] as const)('%s is where status and the live view ask', async (_where, container, http, httpApi) => {
+  ] as const)('%s is used by status and the live view', async (_where, container, http, httpApi) => {
     const made = one({ ...container, agent: server(1, { expect: 1, http }) });
     const found = await read(made);
     expect(found.errors).toEqual([]);
@@ -341,7 +341,7 @@ describe('an API elsewhere', () => {
     expect(leader).toMatch(/:8300$/);
   });
 
-  it('over HTTPS only is refused with what to do', async () => {
+  it('over HTTPS only is refused with a hint', async () => {
     await expect(
       read(one({ agent: server(1, { http: '127.0.0.1:8501', https: true }) })),
     ).rejects.toMatchObject({
@@ -355,7 +355,7 @@ describe('an API elsewhere', () => {
     ['at 172.17.0.2:8500', '0.0.0.0:8500', undefined],
     // Another interface of the host, of which the document does not know.
     ['at 198.51.100.1:8500', '0.0.0.0:8500', '198.51.100.1'],
-  ])('only %s is refused with what to do', async (where, http, HostIp) => {
+  ])('only %s is refused with a hint', async (where, http, HostIp) => {
     const bindings = HostIp === undefined ? {} : { '8500/tcp': [{ HostIp, HostPort: '8500' }] };
     const refused = read(
       one({
@@ -370,7 +370,7 @@ describe('an API elsewhere', () => {
     });
   });
 
-  it('in several places is asked where the document can say it', async () => {
+  it('with several listeners is queried at one that the document can express', async () => {
     const PortBindings = {
       '8500/tcp': [
         { HostIp: '198.51.100.1', HostPort: '8500' },
@@ -396,7 +396,7 @@ describe('an API elsewhere', () => {
     },
   );
 
-  it('in a container of the bridge without -advertise is known by its own address', async () => {
+  it('in a bridged container without -advertise is identified by the container’s address', async () => {
     const found = await read(
       one({
         bridged: '172.17.0.2',
@@ -477,7 +477,7 @@ describe('adoption', () => {
     return planApply(topology, Object.fromEntries(left)).issues.filter(({ host }) => host === removed[0]);
   }
 
-  it('never lets a successor lack in silence what the container had', async () => {
+  it('blocks a replacement container that would silently lose settings', async () => {
     const made = three((n) => ({
       name: 'consul',
       command: ['agent', '-encrypt=c2VjcmV0'],
@@ -516,7 +516,7 @@ describe('adoption', () => {
   it.each([
     [{ Type: 'volume', Name: 'consul-data', Source: '/x', Destination: '/consul/data' }, 'consul-data'],
     [{ Type: 'bind', Source: '/srv/consul', Destination: '/consul/data' }, '/srv/consul'],
-  ] as const)('does not begin an empty cluster where the data is still in %j', async (mount, place) => {
+  ] as const)('does not start an empty cluster while the data is still in %j', async (mount, place) => {
     const cluster = await adopted(
       three((n) => ({ name: 'consul', command: ['agent', '-server'], mounts: [mount], agent: server(n) })),
     );
@@ -569,7 +569,7 @@ describe('a cluster with ACLs, gossip encryption and TLS', () => {
       expect(found.notes).toContain(what);
   });
 
-  it('has its servers also where only their ports tell, and their hosts are given by name', async () => {
+  it('has its servers detected from ports alone, with hosts given by name', async () => {
     const named = secured.map((host, index) => ({
       address: `node${index + 1}.example.com`,
       containers: host.containers.map((container) => ({ ...container, command: ['agent'] })),
@@ -581,7 +581,7 @@ describe('a cluster with ACLs, gossip encryption and TLS', () => {
     ]);
   });
 
-  it('has its servers also without one, and says how to give it', async () => {
+  it('has its servers detected without a token, with a hint on supplying one', async () => {
     const found = await read(secured);
     expect(found.errors).toEqual([]);
     expect(nodesOf(found)).toEqual(SERVERS);
@@ -648,7 +648,7 @@ describe('import finds agents only', () => {
     },
   );
 
-  it('refuses several on one host with their ports, and does not tell to stop servers', async () => {
+  it('refuses several on one host, lists their ports, and does not advise stopping servers', async () => {
     const containers = [1, 2, 3].map((n) => ({
       name: `s${n}`,
       command: ['agent', '-server'],

@@ -38,7 +38,7 @@ async function joined(absent: readonly string[], answer = (_path: string): numbe
 }
 
 describe('joining', () => {
-  it('asks for every agent that was started', async () => {
+  it('is requested for every agent that was started', async () => {
     const { asked, output } = await joined([]);
     expect(asked.map((path) => path.replace(/\?.*$/, ''))).toEqual(
       ADDRESSES.map((address) => `/v1/agent/join/${address}`),
@@ -57,7 +57,7 @@ describe('joining', () => {
     expect(ms).toBeLessThan(15_000);
   });
 
-  it('asks again where it was refused', async () => {
+  it('retries after a refusal', async () => {
     let refusals = 3;
     const { asked, output } = await joined([], (path) => {
       if (!path.includes('192.0.2.2')) return 200;
@@ -69,7 +69,7 @@ describe('joining', () => {
     expect(output).toBe('');
   });
 
-  it('does not ask again where nobody answered', async () => {
+  it('does not retry when there was no response', async () => {
     let now = performance.now();
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
     try {
@@ -87,7 +87,7 @@ describe('joining', () => {
     }
   });
 
-  it('asks nothing of an agent of its own that was not started', async () => {
+  it('sends no request to a local agent that was not started', async () => {
     const { asked, ms } = await joined(['node1']);
     expect(asked).toEqual([]);
     expect(ms).toBeLessThan(15_000);

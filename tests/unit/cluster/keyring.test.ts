@@ -97,7 +97,7 @@ async function promote(
 }
 
 describe.each(VERSIONS)('the new gossip key, on Consul %s,', (version) => {
-  it('is kept alone once every server says that all agents send with it', async () => {
+  it('becomes the only key once every server reports that all agents use it', async () => {
     const done = await promote(version, (old, next) => [
       [
         { [old]: 4, [next]: 4 },
@@ -110,10 +110,10 @@ describe.each(VERSIONS)('the new gossip key, on Consul %s,', (version) => {
   });
 });
 
-describe('a change of the gossip key', () => {
+describe('a gossip key rotation', () => {
   const complete = (_old: string, next: string): Counts[] => [[{ [next]: 4 }, { [next]: 4 }]];
 
-  it('asks again when the response of an agent is lost', async () => {
+  it('retries when an agent’s response is lost', async () => {
     expect(await promote('1.22.0', complete, { lost: 2 })).toMatchObject({ error: null, kept: true });
   });
 
@@ -132,7 +132,7 @@ describe('a change of the gossip key', () => {
       (old: string, next: string): Counts => [{ [old]: 1, [next]: 4 }, { [next]: 4 }],
     ],
     ['an agent has no new key', (_old: string, next: string): Counts => [{ [next]: 3 }, { [next]: 3 }]],
-  ])('is not at its end while %s: both keys are kept, and it can be tried again', async (_name, output) => {
+  ])('is incomplete while %s: both keys are kept, and it can be retried', async (_name, output) => {
     const { error, ...rest } = await promote('1.21.4', (old, next) => [output(old, next)]);
     expect(error).toMatchObject({
       code: 'consul-api',
@@ -142,7 +142,7 @@ describe('a change of the gossip key', () => {
     expect(rest).toMatchObject({ kept: false, rotating: true });
   });
 
-  it('counts who has the key where Consul does not say who sends with it', async () => {
+  it('counts the agents that have the key if Consul does not report primary keys', async () => {
     const done = await promote('1.8.7', (_old, next) => [[{ [next]: 4 }, {}]], { silent: true });
     expect(done).toMatchObject({ error: null, kept: true });
   });

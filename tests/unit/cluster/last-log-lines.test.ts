@@ -110,7 +110,7 @@ it('reads the logs of agents whose hosts can be reached', async () => {
   expect(found.map(output)).toEqual([STARTING['off-for-ten-days'], undefined]);
 });
 
-it('does not search the endless line of a lying host for long', async () => {
+it('searches an endless line from a hostile host in bounded time', async () => {
   const line = 'refusing to rejoin cluster '.repeat(400_000);
   const container = { logs: async () => Buffer.from(line) } as unknown as Docker.Container;
   const began = performance.now();
@@ -118,7 +118,7 @@ it('does not search the endless line of a lying host for long', async () => {
   expect(performance.now() - began).toBeLessThan(2000);
 });
 
-it('quotes the last words of an agent without the length byte of Docker’s frame, and without the full stop', async () => {
+it('quotes an agent’s last log line without Docker’s frame length byte or the full stop', async () => {
   const line = Buffer.from('==> auto_encrypt.tls can only be used on a client.\n');
   const frame = Buffer.concat([Buffer.from([2, 0, 0, 0, 0, 0, 0, line.length]), line]);
   const container = { logs: async () => frame } as unknown as Docker.Container;

@@ -143,7 +143,7 @@ beforeEach(() => {
 });
 
 describe('a server that leaves', () => {
-  it('is asked to, and Docker does not start it again', async () => {
+  it('is asked to leave, and Docker does not restart it', async () => {
     expect(await leave('docker04')).toBe('done');
     expect(requests).toEqual(['PUT /v1/agent/leave docker04']);
     expect(engine.containers).toEqual(['consul04 exited no']);
@@ -178,7 +178,7 @@ describe('a server that leaves', () => {
     expect(engine.containers).toEqual(['consul04 running always']);
   });
 
-  it('is stopped and removed by the others where it does not answer', async () => {
+  it('is stopped and removed by the others if it does not respond', async () => {
     answers = false;
     const left = leave('docker04', (reason) => {
       if (reason === 'waiting: node4 is alive in the gossip pool') status = 'failed';
@@ -191,13 +191,13 @@ describe('a server that leaves', () => {
     expect(engine.containers).toEqual(['consul04 exited no']);
   }, 60_000);
 
-  it('is removed by the others where it is dead, from gossip first and then from Raft', async () => {
+  it('is removed by the others if it is dead, first from gossip and then from Raft', async () => {
     status = 'failed';
     expect(await leave('docker01')).toBe('done');
     expect(requests.map((request) => request.split(' ')[0])).toEqual(['PUT', 'DELETE']);
   });
 
-  it('keeps its place where it was dead and is alive again', async () => {
+  it('is not removed if it was dead and is alive again', async () => {
     await expect(leave('docker01')).rejects.toMatchObject({ code: 'conflict' });
     expect(requests).toEqual([]);
   });

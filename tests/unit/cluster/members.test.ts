@@ -46,7 +46,7 @@ async function wait(answers: readonly Members[], members: readonly string[], abo
 }
 
 describe('waiting for members', () => {
-  it('ends when all that were started are alive, whatever the others are', async () => {
+  it('ends when all started agents are alive, whatever the state of the others', async () => {
     const { result, output } = await wait(
       [
         [['node1', ALIVE]],
@@ -62,7 +62,7 @@ describe('waiting for members', () => {
     expect(output).toEqual(['waiting: not alive in the LAN gossip pool: client1']);
   });
 
-  it('goes on while one is failed, and ends with a cancel', async () => {
+  it('continues while one is failed, until cancelled', async () => {
     const failed: Members = [
       ['node1', ALIVE],
       ['client1', FAILED],
@@ -70,7 +70,7 @@ describe('waiting for members', () => {
     expect(await wait([failed], ['client1'], 2)).toMatchObject({ result: 'cancelled' });
   });
 
-  it('proves nothing where a server may not tell', async () => {
+  it('succeeds without checking if a server is not allowed to list them', async () => {
     expect((await wait([[]], ['client1'])).result).toBe('done');
   });
 });

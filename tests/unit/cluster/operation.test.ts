@@ -82,12 +82,12 @@ beforeEach(() => {
 });
 
 describe('a server', () => {
-  it('is stopped where the others can spare it', async () => {
+  it('is stopped if the others keep quorum', async () => {
     expect(await operate(second.name, 'stop')).toEqual({ changed: true });
     expect(engine.runs(second.container)).toBe(false);
   });
 
-  it('is not where they cannot, before the person says so once more', async () => {
+  it('needs a second confirmation to stop if quorum would be lost', async () => {
     sick = ['node3'];
     for (const operation of ['stop', 'restart'] as const)
       await expect(operate(second.name, operation)).rejects.toMatchObject({
@@ -101,7 +101,7 @@ describe('a server', () => {
     expect(engine.runs(second.container)).toBe(false);
   }, 30_000);
 
-  it('is back when a restart ends', async () => {
+  it('has recovered by the time a restart finishes', async () => {
     leaderless = 3;
     expect(await operate(second.name, 'restart')).toEqual({ changed: true });
     expect(leaderless).toBe(0);
@@ -120,7 +120,7 @@ describe('two servers that are stopped at once', () => {
     expect(engine.runs(second.container)).toBe(true);
   }, 30_000);
 
-  it('from two computers: the second one is told who is at it', async () => {
+  it('from two computers: the second is told who holds the lock', async () => {
     lock = 'held\n{"who":"ann@there","since":"2026-01-01","pid":1}';
     lockedHosts = ['docker03'];
     await expect(operate(second.name, 'stop')).rejects.toMatchObject({ code: 'lock-held', host: 'docker03' });
@@ -130,7 +130,7 @@ describe('two servers that are stopped at once', () => {
 });
 
 describe('a server that is restarted anyway, without quorum', () => {
-  it('keeps nobody from starting or restarting the others, which it waits for', async () => {
+  it('does not block starting or restarting the servers that it waits for', async () => {
     leaderless = 1_000;
     const waiting = operate(first.name, 'restart', true);
     await expect.poll(() => leaderless).toBeLessThan(1_000);
@@ -154,7 +154,7 @@ describe('a host that somebody else is changing', () => {
 });
 
 describe('a client', () => {
-  it('is stopped whatever the servers are at', async () => {
+  it('is stopped regardless of the servers’ state', async () => {
     sick = ['node2', 'node3'];
     expect(await operate(client.name, 'stop')).toEqual({ changed: true });
   });

@@ -65,7 +65,7 @@ function operations(...answers: readonly (string | null)[]): Promise<ClusterOper
 const APPLY = { kind: 'apply', options: {} } as const;
 
 describe('a snapshot', () => {
-  it('is saved without the keys of the cluster where their store is broken', async () => {
+  it('is saved without the cluster’s keys if their store is broken', async () => {
     const broken = () => Promise.reject(new Error('the keyring is locked'));
     const cluster = await fakeServices({
       createConnector: () => ({ connect: broken, close: async () => undefined }),
@@ -91,7 +91,7 @@ describe('a snapshot', () => {
 });
 
 describe('a change', () => {
-  it('makes the store of its keys when it is applied, and the keys when nothing stops it', async () => {
+  it('creates the key store on apply, and the keys only if nothing blocks it', async () => {
     const cluster = await operations(PASSPHRASE);
     const planned = await cluster.plan(secured, APPLY, { signal });
     expect([planned.applicable, existsSync(vault)]).toEqual([true, false]);
@@ -99,7 +99,7 @@ describe('a change', () => {
     expect(log).toEqual(['look', 'new-vault', 'look', 'apply, gossip key true']);
   });
 
-  it('makes no key where the hosts are no longer as they were shown', async () => {
+  it('creates no key if the hosts changed after the plan was shown', async () => {
     const error = { code: 'host-unreachable', message: 'nobody there', retryable: true } as const;
     const gone = { host: 'docker01', reachable: false, error } as const;
     looks = [bareFacts(secured), { ...bareFacts(secured), docker01: gone }];
@@ -109,7 +109,7 @@ describe('a change', () => {
     expect((await cluster.secrets.of(secured, { create: false }))?.has(GOSSIP_KEY)).toBe(false);
   });
 
-  it('of a key that the document or this computer does not have is refused before a host is asked', async () => {
+  it('of a key that the document or this computer lacks is refused before any host is contacted', async () => {
     const cluster = await operations();
     const rotate = { kind: 'rotate' } as const;
     await expect(cluster.plan(secured, rotate, { signal })).rejects.toMatchObject({ code: 'secrets-needed' });

@@ -13,7 +13,7 @@ const running = (step: string, message?: string, progress?: number): ProgressEve
 });
 
 describe('progress', () => {
-  it('is told when it changes: what a step said last is not said again, by whichever step is between', () => {
+  it('does not repeat a step’s last message, even when other steps report in between', () => {
     const reported: ProgressEvent[] = [];
     const emit = dropRepeatedProgress((event) => reported.push(event));
     const all = [
@@ -30,7 +30,7 @@ describe('progress', () => {
     expect(reported).toEqual([all[0], all[1], all[2], all[5], all[6], all[7]]);
   });
 
-  it('leaves out neither the end of a step nor output that is the same twice', () => {
+  it('drops neither the end of a step nor repeated output', () => {
     const reported: ProgressEvent[] = [];
     const emit = dropRepeatedProgress((event) => reported.push(event));
     const output: ProgressEvent = { type: 'output', step: 'a', host: 'docker01', text: '.' };

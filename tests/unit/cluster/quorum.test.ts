@@ -49,7 +49,7 @@ async function lonely(secondAfterMs: number, retryIntervalMs: number) {
 }
 
 describe('waiting for quorum', () => {
-  it('is given up when servers that all answer stay alone for longer than they take to join again', async () => {
+  it('fails when all servers respond but stay isolated for longer than rejoining takes', async () => {
     const { ms, askedForMembers } = await lonely(1_500, 500);
     expect(ms).toBeGreaterThan(1_500 + 500 + 5_000);
     expect(ms).toBeLessThan(60_000);

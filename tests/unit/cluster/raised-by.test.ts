@@ -38,8 +38,8 @@ const secretsOf = ({ digests }: Recorded) => ({
   digest: (template: string) => digests[sha256Hex(template)] ?? undefined,
 });
 
-describe.each(VERSIONS)('a cluster that %s raised', (version) => {
-  it.each(readdirSync(join(FOLDER, version)))('needs nothing: %s', (form) => {
+describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
+  it.each(readdirSync(join(FOLDER, version)))('plans no changes: %s', (form) => {
     const cluster = recorded(version, form);
     const plan = planApply(cluster.topology, cluster.facts, { secrets: secretsOf(cluster) });
     expect(plan.issues.filter(({ severity }) => severity === 'blocker' || severity === 'conflict')).toEqual(
@@ -48,7 +48,7 @@ describe.each(VERSIONS)('a cluster that %s raised', (version) => {
     expect(changeCount(plan), JSON.stringify(plan.steps.map(({ title }) => title))).toBe(0);
   });
 
-  it.each(readdirSync(join(FOLDER, version)))('is not as another document says: %s', (form) => {
+  it.each(readdirSync(join(FOLDER, version)))('differs from a changed document: %s', (form) => {
     const cluster = recorded(version, form);
     const { topology } = cluster;
     const changed = { ...topology, agentOptions: ['-log-level=debug'] };

@@ -88,7 +88,7 @@ function slowCopy(rest: string) {
 }
 
 describe('the new list of servers', () => {
-  it('lies beside the Raft data, of which there is a copy', async () => {
+  it('is written beside the Raft data, which is backed up', async () => {
     const data = temporaryFolder('raftyard-data-');
     mkdirSync(join(data, 'raft'));
     writeFileSync(join(data, 'raft/peers.info'), 'read me');
@@ -133,7 +133,7 @@ describe('the new list of servers', () => {
     expect([readdirSync(data), readdirSync(join(data, 'raft'))]).toEqual([['raft'], ['peers.info']]);
   });
 
-  it('is written in full where the run is cancelled meanwhile', async () => {
+  it('is written in full if the run is cancelled during the write', async () => {
     const { data, path } = slowCopy('exec /bin/cp "$@"');
     const { context, run, ends } = contextOf(data, { path });
     const { script } = context.connection;

@@ -8,7 +8,7 @@ import { planApply } from '../../../src/shared/plan/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { deployed, fleet, fleetFacts, NETWORKS } from '../plan/fleet.js';
 
-it('runs the checks of a server that only records, without its record', async () => {
+it('runs a server’s checks but skips its record if its lock is refused and it has no other change', async () => {
   const ran: string[] = [];
   // Test files share their modules, so vi.mock would miss an executor that another file has loaded.
   const spy = vi.spyOn(executor, 'executeStep').mockImplementation(async ({ step }) => {

@@ -43,12 +43,12 @@ describe('letting a server start', () => {
     ]);
   });
 
-  it('restarts the one that tries in vain', async () => {
+  it('restarts a server that keeps failing to start', async () => {
     const { result, did } = await run({ data: mounted, restart: true });
     expect([result, did.at(-1)]).toEqual(['done', 'restart c1']);
   });
 
-  it('fails where the file stays, or there is no directory', async () => {
+  it('fails if the file remains or the directory is missing', async () => {
     await expect(run({ data: mounted, restart: true }, 1)).rejects.toThrow(
       'cannot remove /srv/data/server_metadata.json: read-only',
     );

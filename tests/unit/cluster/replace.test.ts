@@ -83,7 +83,7 @@ describe('an agent that does not stay up', () => {
     engine.start(oldId);
   });
 
-  it('is not taken back for an older Consul once it was started: that one may read none of the data', async () => {
+  it('is not rolled back to an older Consul once started, which might not read the data', async () => {
     engine.failing.add(NEW);
     await expect(replace(oldId, NEW)).rejects.toMatchObject({
       message: expect.stringMatching(
@@ -95,14 +95,14 @@ describe('an agent that does not stay up', () => {
     expect(engine.log).toEqual(['start consul02', 'stop consul02', 'start consul02']);
   });
 
-  it('is taken back where the image is the same', async () => {
+  it('is rolled back if the image is the same', async () => {
     engine.nextEnds = true;
     await expect(replace(oldId, OLD)).rejects.toThrow(/; the old container is running again$/);
     expect((await engine.docker.getContainer(oldId).inspect()).Name).toBe('/consul02');
     expect(engine.containers).toEqual(['consul02 running always']);
   });
 
-  it('is taken back, too, where the engine has just restarted it once more', async () => {
+  it('is rolled back even if the engine has just restarted it', async () => {
     engine.nextLoops = true;
     await expect(replace(oldId, OLD)).rejects.toThrow(/; the old container is running again$/);
     expect((await engine.docker.getContainer(oldId).inspect()).Name).toBe('/consul02');
@@ -116,13 +116,13 @@ describe('an engine that fails in the middle of a re-creation', () => {
     engine.start(oldId);
   });
 
-  it('has the old container run again when it answers again, and only then is that said', async () => {
+  it('restarts the old container once it responds, and only then is the rollback reported', async () => {
     engine.awayAtCreate = 4;
     await expect(replace(oldId, NEW)).rejects.toThrow(/ECONNREFUSED.*; the old container is running again$/);
     expect(engine.containers).toEqual(['consul02 running always']);
   });
 
-  it('is not said to run the old container where it does not start it', async () => {
+  it('is not reported as running the old container if it fails to start it', async () => {
     engine.refusesStart = 'no space left on device';
     await expect(replace(oldId, NEW)).rejects.toThrow(
       /; the old container could not be started again: no space left on device$/,
@@ -131,7 +131,7 @@ describe('an engine that fails in the middle of a re-creation', () => {
   });
 });
 
-describe('a container that was put aside', () => {
+describe('an old container kept for rollback', () => {
   let aside: string;
   let successor: string;
   const removal = (): Promise<string> =>
@@ -141,7 +141,7 @@ describe('a container that was put aside', () => {
     successor = put('consul02', NEW);
   });
 
-  it('stays while its successor does not stay up', async () => {
+  it('is kept while its replacement fails to stay up', async () => {
     engine.failing.add(NEW);
     engine.start(successor);
     await expect(removal()).rejects.toThrow(
@@ -150,13 +150,13 @@ describe('a container that was put aside', () => {
     expect(engine.containers).toEqual(['consul02 exited always', 'consul02-before created no']);
   });
 
-  it('goes when its successor is back', async () => {
+  it('is removed when its replacement is healthy', async () => {
     engine.start(successor);
     expect(await removal()).toBe('done');
     expect(engine.containers).toEqual(['consul02 running always']);
   });
 
-  it('goes when another successor is back, in place of the one that did not stay up', async () => {
+  it('is removed when a second replacement succeeds after the first failed', async () => {
     engine.failing.add(NEW);
     engine.start(successor);
     await expect(replace(successor, 'consul:other')).resolves.toBe('done');
@@ -164,7 +164,7 @@ describe('a container that was put aside', () => {
     expect(engine.log.at(-1)).toBe('remove consul02-before');
   });
 
-  it('is kept through another try that fails, whatever that was', async () => {
+  it('is kept through another failed attempt, whatever the cause', async () => {
     engine.failing.add(NEW);
     engine.start(successor);
     // Same image as the old container, but a newer one was started in between.
@@ -173,7 +173,7 @@ describe('a container that was put aside', () => {
     expect(engine.containers).toEqual(['consul02 exited always', 'consul02-before created no']);
   });
 
-  it('makes room where its successor is back: that one is put aside now', async () => {
+  it('is removed when its healthy replacement becomes the next rollback container', async () => {
     engine.start(successor);
     engine.failing.add('consul:other');
     await expect(replace(successor, 'consul:other')).rejects.toThrow(/kept as consul02-before$/);

@@ -58,20 +58,20 @@ function host(states: readonly (State | 404 | 500)[], broken?: string) {
 const running = (StartedAt: string): State => ({ Running: true, StartedAt });
 
 describe('a secret file that waits for a restart', () => {
-  it('is written after the note of what is in force, and the next look reads that', async () => {
+  it('is written after a note of the active settings, which the next inspection reads', async () => {
     const { context, written, note } = host([running('T1')]);
     await writeSecretFile(action, context);
     expect(written.map(([path]) => path)).toEqual([NOTE, SECRET]);
     expect(note()).toEqual({ container: 'c0ffee', startedAt: 'T1', inForce: { gossip: 1, acl: 0 } });
   });
 
-  it('has its note also where the file could not be written', async () => {
+  it('has its note even if the file could not be written', async () => {
     const { context, note } = host([running('T1')], SECRET);
     await expect(writeSecretFile(action, context)).rejects.toMatchObject({ code: 'io' });
     expect(note()).toMatchObject({ startedAt: 'T1' });
   });
 
-  it('is not written where the note cannot be', async () => {
+  it('is not written if the note cannot be written', async () => {
     const { context, written } = host([running('T1')], NOTE);
     await expect(writeSecretFile(action, context)).rejects.toMatchObject({ code: 'io' });
     expect(written).toEqual([]);
@@ -83,13 +83,13 @@ describe('a secret file that waits for a restart', () => {
     expect(sick.written).toEqual([]);
   });
 
-  it('tells of the later start where the container was started again meanwhile', async () => {
+  it('records the later start time if the container restarted meanwhile', async () => {
     const { context, note } = host([running('T1'), running('T2')]);
     await writeSecretFile(action, context);
     expect(note()).toMatchObject({ startedAt: 'T2' });
   });
 
-  it('needs no note where nothing runs, or nothing waits', async () => {
+  it('needs no note if nothing is running or no restart is pending', async () => {
     for (const states of [[404], [{ Running: false, StartedAt: 'T1' }]] as const) {
       const { context, written } = host(states);
       await writeSecretFile(action, context);
@@ -102,9 +102,9 @@ describe('a secret file that waits for a restart', () => {
   });
 });
 
-describe('what is no such note', () => {
+describe('an invalid restart note', () => {
   it.each([undefined, '', 'x', '{}', '{"container":"c","startedAt":"T","inForce":{"gossip":7}}'])(
-    'is none: %s',
+    'is ignored: %s',
     (text) => {
       expect(
         parseRestartDue(text === undefined ? text : Buffer.from(text).toString('base64')),

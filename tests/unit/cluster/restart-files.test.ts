@@ -56,7 +56,7 @@ describe.each(CHANGES)('%s', (_name, version, first, change) => {
   const planned = async (cluster: StandInCluster): Promise<Plan> =>
     planApply(topology, await look(cluster, topology), { secrets: secretsKnown() });
 
-  it('is written on a host when every agent before its own is back, and right before its own is stopped', async () => {
+  it('is written on each host after the previous agents recover, just before its own agent stops', async () => {
     const plan = await planned(await deployCluster(was, version));
     const turns = stopping(plan);
     const [head] = turns;
@@ -78,7 +78,7 @@ describe.each(CHANGES)('%s', (_name, version, first, change) => {
       expect(plan.steps.filter((step) => step.turn === 'begins' && step.host === turn.host)).not.toEqual([]);
   });
 
-  it('is nowhere but on the first host where that one does not come back, and the next apply goes on', async () => {
+  it('reaches only the first host if its agent does not recover, and the next apply resumes', async () => {
     const cluster = await deployCluster(was, version);
     const plan = await planned(cluster);
     const [head] = stopping(plan);
@@ -104,7 +104,7 @@ describe.each(CHANGES)('%s', (_name, version, first, change) => {
 });
 
 describe('a client that is re-created in a cluster with ACLs', () => {
-  it('comes after every server and after the tokens, and begins with its own', async () => {
+  it('comes after all servers and tokens, and starts with its own token', async () => {
     const cluster = await deployCluster(documentOf({ secure: ALL }), '1.10.11');
     const topology = documentOf({ secure: ALL, image: 'hashicorp/consul:1.12.9' });
     const plan = planApply(topology, await look(cluster, topology), { secrets: secretsKnown() });

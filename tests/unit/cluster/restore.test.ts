@@ -202,7 +202,7 @@ describe('a restore', () => {
       onPart: () => undefined,
     });
 
-  it('reads what came back with the read token, and frees names with the write token', async () => {
+  it('reads the restored data with the read token, and frees names with the write token', async () => {
     const secrets = await heldBy('docker01');
     await restoreSecured(secrets);
     expect(hosts.after).toContain(`GET /v1/catalog/services ${secrets.value(READ_TOKEN)}`);

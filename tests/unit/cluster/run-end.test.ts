@@ -16,7 +16,7 @@ vi.mock(import('../../../src/main/lib/wait.js'), async (original) => {
   return { ...wait, inTime: (ms, work) => wait.inTime(ms / 50, work) };
 });
 
-it('is recorded before its lock is released, however long that takes: the next run records there as well', async () => {
+it('records the end of a run before releasing the lock, however long that takes', async () => {
   const topology = threeServers();
   const whole = planApply(topology, bareFacts(topology));
   const steps = whole.steps.filter(({ action }) => action.kind === 'directory').slice(0, 1);
@@ -47,7 +47,7 @@ it('is recorded before its lock is released, however long that takes: the next r
   expect(log).toEqual(['take', 'done', 'free']);
 });
 
-it('has not failed because an adopted container keeps its image: no apply changes that', async () => {
+it('does not fail a run because an adopted container keeps its image', async () => {
   const topology = threeServers();
   const issue = {
     severity: 'warning',

@@ -71,7 +71,7 @@ it.each([
   { sends: true, fails: true, recorded: [['restore', 'failed']] },
   { sends: false, fails: true, recorded: [] },
 ])(
-  'records a restore once it is sent, even if no host takes the record: %j',
+  'records a restore once it is sent, even if no host stores the record: %j',
   async ({ sends, fails, recorded }) => {
     const context: UseCaseContext = {
       journalDir: temporaryFolder('raftyard-journal-'),

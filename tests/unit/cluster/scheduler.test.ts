@@ -45,7 +45,7 @@ describe('runSteps', () => {
     expect(states(outcomes)).toEqual({ a: 'done', b: 'done', c: 'done' });
   });
 
-  it('stops only what needs a failed step, and lets what merely comes after it go on', async () => {
+  it('skips only the steps that depend on a failed step, not those merely ordered after it', async () => {
     const outcomes = await runSteps(
       [step('bad'), step('child', ['bad']), step('later', [], ['bad']), step('free')],
       {
@@ -61,7 +61,7 @@ describe('runSteps', () => {
     expect(outcomes[1]?.error?.message).toContain('bad');
   });
 
-  it('cancels what waits when aborted', async () => {
+  it('cancels pending steps when aborted', async () => {
     const controller = new AbortController();
     const outcomes = await runSteps([step('a'), step('b', ['a'])], {
       signal: controller.signal,
@@ -74,7 +74,7 @@ describe('runSteps', () => {
     expect(states(outcomes)).toEqual({ a: 'done', b: 'cancelled' });
   });
 
-  it('ends even when steps need each other', async () => {
+  it('terminates even with circular dependencies', async () => {
     const outcomes = await runSteps([step('a', ['b']), step('b', ['a'])], {
       signal: new AbortController().signal,
       emit: () => undefined,
@@ -83,7 +83,7 @@ describe('runSteps', () => {
     expect(states(outcomes)).toEqual({ a: 'waiting', b: 'waiting' });
   });
 
-  it('waits for every step that runs, whatever becomes of the report', async () => {
+  it('waits for every running step, even if reporting fails', async () => {
     const ended: string[] = [];
     const outcomes = await runSteps([step('quick'), step('slow'), step('next', ['quick'])], {
       signal: new AbortController().signal,

@@ -13,7 +13,7 @@ const runOf = (plan: string): PastRun => ({
   what: [],
 });
 
-it('keeps the history and the time of the first record when a plan writes the state anew', async () => {
+it('keeps the history and the time of the first record when a plan rewrites the state', async () => {
   let content: string | null = 'no JSON';
   const connection = {
     readFile: async () => (content === null ? null : Buffer.from(content)),

@@ -107,7 +107,7 @@ describe(`the registrar of ${RELEASE}`, () => {
     );
   });
 
-  it('is all that a version with a newer program changes', () => {
+  it('is the only thing changed by a version with a newer registrar program', () => {
     const newer: Facts = Object.fromEntries(
       Object.entries(facts).map(([host, found]) => [
         host,

@@ -31,7 +31,7 @@ async function requests(status: string, address: string): Promise<string[]> {
   return sent;
 }
 
-it('makes a running member join the server that keeps it as leaving', async () => {
+it('makes a running member rejoin the server that still lists it as leaving', async () => {
   expect(await requests('leaving', '192.0.2.2')).toEqual(['docker02 /v1/agent/join/192.0.2.1']);
 });
 

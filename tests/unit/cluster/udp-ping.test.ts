@@ -61,7 +61,7 @@ describe.runIf(process.platform === 'linux')('the port probes', () => {
     expect(stdout).toBe(`${open.port}\ntested\n`);
   });
 
-  it('proves nothing on a host without its programs', async () => {
+  it('is inconclusive on a host without the required programs', async () => {
     expect((await probe(true, { PATH: '/nonexistent' })).stdout).toBe('untested\n');
   });
 });

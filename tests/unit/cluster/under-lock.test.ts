@@ -111,7 +111,7 @@ const someone = { who: 'ann@there', computer: 'there', pid: 1, since: '2026-01-0
 const begin = async () => true;
 
 describe('a run under the lock', () => {
-  it('locks each host before it is looked at, and gives every lock back', async () => {
+  it('locks each host before inspecting it, and releases every lock', async () => {
     const hosts = new Hosts();
     const summary = await applyUnderLock(topology, contextOf(hosts), { plan: look(hosts, empty), begin });
     expect(summary?.result).toBe('done');
@@ -122,7 +122,7 @@ describe('a run under the lock', () => {
     expect([hosts.locked, hosts.open]).toEqual([[], 0]);
   });
 
-  it('stays away from all hosts where someone else is at work on one, and names them', async () => {
+  it('changes no host if someone else holds a lock, and names the holder', async () => {
     const hosts = new Hosts();
     hosts.hold('docker02', someone);
     const begun: Plan[] = [];
@@ -147,7 +147,7 @@ describe('a run under the lock', () => {
     expect((await broken)?.result).toBe('done');
   });
 
-  it('dials a host that cannot be reached no more often than the look does', async () => {
+  it('makes no extra connection attempt to an unreachable host', async () => {
     const hosts = new Hosts();
     hosts.unreachable.add('docker03');
     await applyUnderLock(topology, contextOf(hosts), { plan: look(hosts, empty), begin });
@@ -156,7 +156,7 @@ describe('a run under the lock', () => {
     expect([hosts.locked, hosts.open]).toEqual([[], 0]);
   });
 
-  it('runs nothing but what was agreed to, and locks the servers for it', async () => {
+  it('runs only the confirmed plan, and locks the servers for it', async () => {
     const hosts = new Hosts();
     const agreed = planApply(topology, bareFacts(topology));
     const only = { ...agreed, steps: agreed.steps.filter((step) => step.host === 'docker01') };
@@ -174,7 +174,7 @@ describe('a run under the lock', () => {
     expect([hosts.locked, hosts.open]).toEqual([[], 0]);
   });
 
-  it('gives the locks back when it is cancelled during the look, or has nothing to run', async () => {
+  it('releases the locks when cancelled during inspection, or when there is nothing to run', async () => {
     const hosts = new Hosts();
     const controller = new AbortController();
     const run = applyUnderLock(topology, contextOf(hosts, controller.signal), {
@@ -201,7 +201,7 @@ describe('the lock of a host', () => {
   const gone = { ...thisProcess(), pid: spawnSync('true').pid };
   const left = { who: 'me@here', computer: hostname(), pid: gone.pid, since: '2026-01-01', nonce: 'n' };
 
-  it('is taken over by one of many, and only from a process that is proven dead', async () => {
+  it('is taken over by exactly one contender, and only from a process that is proven dead', async () => {
     const hosts = new Hosts();
     hosts.hold('docker01', { ...left, process: gone });
     hosts.hold('docker01', { ...left, process: gone }, HOST_LOCK);
@@ -226,7 +226,7 @@ describe('the lock of a host', () => {
     }
   });
 
-  it('is given back by nobody but its holder', async () => {
+  it('is released only by its holder', async () => {
     const hosts = new Hosts();
     const [first, second] = [lockOf(hosts, 'first'), lockOf(hosts, 'second')];
     await first.take(false);
@@ -239,7 +239,7 @@ describe('the lock of a host', () => {
     expect(hosts.locked).toEqual([]);
   });
 
-  it('is held for every cluster of that host', async () => {
+  it('covers every cluster on that host', async () => {
     const hosts = new Hosts();
     const other = lockOf(hosts, 'ann', '11111111-0000-4000-8000-000000000000');
     await other.take(false);
@@ -247,7 +247,7 @@ describe('the lock of a host', () => {
     await other.release();
   });
 
-  it('is ours where only the answer was lost, and free where a run of this process could not give it back', async () => {
+  it('is acquired if only the response was lost, and reusable if this process failed to release it', async () => {
     const hosts = new Hosts();
     const lock = lockOf(hosts, 'first');
     hosts.lost = 2;
@@ -266,7 +266,7 @@ describe('the lock of a host', () => {
 });
 
 describe('a journal that cannot be written', () => {
-  it('is told once, and ends no run', async () => {
+  it('is reported once, and does not stop the run', async () => {
     const hosts = new Hosts();
     const context = contextOf(hosts);
     symlinkSync('/dev/full', join(context.journalDir, `${topology.id}.jsonl`));

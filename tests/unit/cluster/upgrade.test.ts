@@ -12,7 +12,7 @@ const DIGEST = `sha256:${'a'.repeat(64)}`;
 const pin = async ({ image }: { readonly image: string }): Promise<string> => `${image}@${DIGEST}`;
 
 describe('upgradeTasks', () => {
-  it('keeps a pinned document pinned, at every stop', async () => {
+  it('keeps a pinned document pinned at every intermediate version', async () => {
     const topology = threeServers({ image: `hashicorp/consul:1.8.7@sha256:${'b'.repeat(64)}` });
     const upgradePath = planUpgradePath(topology, ['1.8.7'], '1.12.9');
     const tasks = await upgradeTasks(topology, upgradePath, undefined, pin);
@@ -44,14 +44,14 @@ describe('ACL tokens from before Consul 1.4', () => {
   );
   const ask = async () => ['old app'];
 
-  it('are asked for only on the way to a Consul that does not know them', async () => {
+  it('are queried only when upgrading to a Consul that does not support them', async () => {
     expect(await unsupportedTokens(secured, facts, ask, '1.10.12')).toBeUndefined();
     expect(await unsupportedTokens(old, facts, ask, '1.12.9')).toBeUndefined();
     expect(await unsupportedTokens(secured, facts, ask)).toBeUndefined();
     expect(await unsupportedTokens(secured, facts, ask, '1.12.9')).toEqual({ tokens: ['old app'] });
   });
 
-  it('are unknown where nobody tells, and block the upgrade', async () => {
+  it('block the upgrade if they cannot be listed', async () => {
     const legacy = await unsupportedTokens(
       secured,
       facts,
@@ -73,7 +73,7 @@ describe('ACL tokens from before Consul 1.4', () => {
   });
 });
 
-it('finds no way for a cluster whose token stays locked: its agents would seem to be down', async () => {
+it('refuses to compute an upgrade path while the token is locked, as agents would appear down', async () => {
   const cluster = await clusterToUpgrade(() => '', []).cluster({
     prompts: { hostKey: async () => false, secret: async () => null },
     secrets: { keyring: null, vault: fileURLToPath(import.meta.url), passphrase: async () => null },

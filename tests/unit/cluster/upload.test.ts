@@ -82,7 +82,7 @@ describe('an upload', () => {
     expect([host.sendings, host.sent]).toEqual([4, content.length]);
   });
 
-  it('goes on with what an earlier run left, and with nothing where all is there', async () => {
+  it('resumes from an earlier run’s partial file, and sends nothing if it is complete', async () => {
     const half = new FakeHost([], content.subarray(0, 2_000_000));
     expect((await run(half))[0]).toBe(2_000_000);
     expect(half.sent).toBe(1_000_000);
@@ -92,7 +92,7 @@ describe('an upload', () => {
     expect(whole.sendings).toBe(0);
   });
 
-  it('begins anew where another file lies, shorter or longer', async () => {
+  it('restarts if a different file is there, whether shorter or longer', async () => {
     for (const other of [Buffer.alloc(1_000_000, 1), Buffer.concat([content, Buffer.alloc(1)])]) {
       const host = new FakeHost([], other);
       await run(host);
@@ -101,7 +101,7 @@ describe('an upload', () => {
     }
   });
 
-  it('gives up when not a byte gets through any more, and keeps what did', async () => {
+  it('gives up when it makes no progress, and keeps the partial file', async () => {
     const host = new FakeHost([1_000_000, 0, 0, 0, 0, 0, 0, 0]);
     const lost = run(host, { pausesMs: [5, 10, 20, 40, 80] });
     await expect(lost).rejects.toMatchObject({ code: 'connection-lost' });
@@ -110,7 +110,7 @@ describe('an upload', () => {
     expect(host.sendings).toBe(7);
   });
 
-  it('ends while it waits for the next attempt when it is cancelled', async () => {
+  it('can be cancelled while waiting to retry', async () => {
     const stop = new AbortController();
     const host = new FakeHost([10, 0, 0, 0, 0, 0]);
     setTimeout(() => stop.abort(), 700);

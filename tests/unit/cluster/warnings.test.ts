@@ -42,7 +42,7 @@ describe('a host', () => {
   const answer = (aheadMs: number, freeKiB: number, ...more: readonly string[]): string =>
     [`clock=${Date.now() + aheadMs}000000`, `df=/dev/sda1 100000000 1 ${freeKiB} 1% /`, ...more].join('\n');
 
-  it('warns of a clock that is apart, a disk that fills, and snapshots that fail or are old', async () => {
+  it('warns about clock skew, low disk space, and failed or old snapshots', async () => {
     const now = Math.round(Date.now() / 1000);
     expect(await hostProblems(answer(0, 5_000_000, 'snapshot=success', `snapshots=${now}`))).toEqual([]);
     expect(await hostProblems(answer(-90_000, 100_000))).toEqual([
@@ -55,7 +55,7 @@ describe('a host', () => {
     expect(await hostProblems('nonsense')).toEqual([]);
   });
 
-  it('warns of APIs that listen beyond the loopback, unless the document exposes that of Consul', async () => {
+  it('warns about APIs that listen beyond loopback, unless the document exposes Consul’s API', async () => {
     const listening = (...places: string[]) =>
       answer(0, 5_000_000, ...places.map((place) => `ss=tcp LISTEN 0 4096 ${place} *:*`));
     expect(await hostProblems(listening('127.0.0.1:8500', '[::1]:2375', '*:8301'))).toEqual([]);
@@ -73,7 +73,7 @@ describe('a host', () => {
     for (const place of ['*:8500', '192.0.2.1:8500']) expect(await openWith(place)).toEqual([8500]);
   });
 
-  it('tells by one script what it has recorded, and when it saved a snapshot', async () => {
+  it('reports its recorded state and last snapshot time in one script', async () => {
     const gone = [{ node: 'node3', id: 'old-3', since: '2026-01-01' }];
     mkdirSync(join(workdir, '.raftyard'));
     mkdirSync(join(workdir, 'snapshots'));
@@ -157,7 +157,7 @@ describe('agents', () => {
     expect(none.map(found)).toEqual([[], [], []]);
   });
 
-  it('whose version has no support are one warning', () => {
+  it('with an unsupported version share one warning', () => {
     const members = ['1.8.7', '1.8.7', '2.0.3', ''].map((version, index) => ({
       ...{ name: `node${index}`, address: '', status: 'alive', server: true, since: 0, version },
     })) as ObservedDatacenter['servers'][number]['members'];
@@ -166,7 +166,7 @@ describe('agents', () => {
     ).toEqual(['warning Consul 1.8.7 is no longer supported and receives no fixes']);
   });
 
-  it('count with their version after an upgrade, also where one server was not asked again', () => {
+  it('are judged by their upgraded version, even if one server was not queried again', () => {
     const member = (version: string): ObservedMember => ({
       name: 'node3',
       address: '192.0.2.3',
@@ -185,7 +185,7 @@ describe('agents', () => {
     ).toEqual([]);
   });
 
-  it('that a recovery gave up must not run with their old data', () => {
+  it('removed by a recovery must not run with their old data', () => {
     const gone = [{ node: 'node3', id: 'old-3', since: '2026-01-01' }];
     const hostHealth = [{ host: 'docker01', vitals: null, gone }];
     const found = (change: Partial<ObservedDatacenter['servers'][number]>) =>

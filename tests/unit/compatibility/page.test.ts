@@ -24,12 +24,12 @@ const rows = (page: string): string[][] =>
     .map((line) => line.slice(2, -2).split(' | '));
 
 describe('docs/compatibility.md', () => {
-  it('is what its results say (npm run compatibility)', () => {
+  it('matches the recorded results (npm run compatibility)', () => {
     const results = JSON.parse(readFileSync('docs/compatibility.json', 'utf8')) as Results;
     expect(readFileSync('docs/compatibility.md', 'utf8')).toBe(compatibilityPage(results));
   });
 
-  it('has raised no version that people are told nobody has run (UNTRIED_SINCE)', () => {
+  it('has no passing deployment for a version marked as untested (UNTRIED_SINCE)', () => {
     const results = JSON.parse(readFileSync('docs/compatibility.json', 'utf8')) as Results;
     const stale = (all: Results): string[] =>
       Object.keys(all).filter((version) => all[version]?.['raise']?.passed === true && isUntried(version));
@@ -40,13 +40,13 @@ describe('docs/compatibility.md', () => {
     expect(stale({ ...results, [next]: { raise: failed } })).toEqual([]);
   });
 
-  it('has a row for every story there is', () => {
+  it('has a row for every story', () => {
     const files = readdirSync('tests/compatibility').filter((name) => name.endsWith('.test.ts'));
     expect(STORIES.map(({ name }) => `${name}.test.ts`).toSorted()).toEqual(files.toSorted());
     expect(existsSync('tests/compatibility/raise.test.ts')).toBe(true);
   });
 
-  it('keeps the results of other hosts apart, and names all hosts that there are', () => {
+  it('lists results for other host types separately, and names every host type', () => {
     expect(Object.keys(HOSTS)).toEqual(Object.keys(SUITES));
     expect([columnOf('1.8.7', 'bookworm'), columnOf('1.8.7', 'trixie')]).toEqual([
       '1.8.7',
@@ -78,11 +78,11 @@ describe('docs/compatibility.md', () => {
   });
 });
 
-describe('a run that was cut off', () => {
+describe('an interrupted run', () => {
   const names = (results: Record<string, typeof passed>, more = {}): string[] =>
     storiesToRun(results, { commit: 'abc', ...more }).map(({ name }) => name);
 
-  it('goes on with what has not passed on this commit', () => {
+  it('resumes with the stories that have not passed on this commit', () => {
     expect(names({})).toEqual(
       STORIES.filter(({ extra, second }) => !extra && !second).map(({ name }) => name),
     );
@@ -91,13 +91,13 @@ describe('a run that was cut off', () => {
     expect(left).toEqual(expect.arrayContaining(['again', 'rotate', 'destroy']));
   });
 
-  it('upgrades where a second version is given, and once to each', () => {
+  it('upgrades only if a second version is given, once per target version', () => {
     expect(names({}, { to: '1.22.1' })).toContain('upgrade');
     expect(names({ 'upgrade to 1.22.1': passed }, { to: '1.22.1' })).not.toContain('upgrade');
     expect(names({ 'upgrade to 1.22.1': passed }, { to: '2.0.1' })).toContain('upgrade');
   });
 
-  it('runs what is asked for by name, and nothing else', () => {
+  it('runs only the stories requested by name', () => {
     expect(names({}, { wanted: ['secure-in-every-order', 'raise'] })).toEqual([
       'raise',
       'secure-in-every-order',

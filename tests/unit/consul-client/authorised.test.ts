@@ -31,7 +31,7 @@ function host(answer: (token: string | undefined, request: HttpRequest) => Parti
 const get = (path = '/v1/agent/self'): HttpRequest => ({ method: 'GET', port: 8500, path });
 
 describe('a connector with a token', () => {
-  it('asks with the token of the moment, or with none', async () => {
+  it('sends the current token, or none', async () => {
     const { asked, connector } = host(() => ({}));
     let token: string | null = null;
     const { connection } = await authorised(connector, () => token).connect(HOST);
@@ -42,7 +42,7 @@ describe('a connector with a token', () => {
     expect(asked).toEqual([undefined, 'one', 'more particular']);
   });
 
-  it('asks once more without where Consul does not know the token, and takes no other refusal for that', async () => {
+  it('retries without a token only if Consul does not know the token', async () => {
     const unknown = host((token) => (token === undefined ? {} : { status: 403, body: 'ACL not found' }));
     const one = await authorised(unknown.connector, () => 'stale').connect(HOST);
     expect((await one.connection.http(get())).status).toBe(200);
@@ -60,7 +60,7 @@ describe('a connector with a token', () => {
     expect(about.asked).toEqual(['good']);
   });
 
-  it('gives the same connection for the same connection', async () => {
+  it('returns the same wrapper for the same connection', async () => {
     const { connector } = host(() => ({}));
     const wrapped = authorised(connector, () => null);
     const [a, b] = [await wrapped.connect(HOST), await wrapped.connect(HOST)];

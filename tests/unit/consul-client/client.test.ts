@@ -18,7 +18,7 @@ function api(answers: Record<string, { status?: number; body: string }>) {
 }
 
 describe('consulApi', () => {
-  it('reads what an old and a new agent say of themselves', async () => {
+  it('reads the self-description of an old and a new agent', async () => {
     const old = {
       Config: { Datacenter: 'dc1', NodeName: 'node1', Server: true, Version: '0.5.2' },
       Member: { Name: 'node1', Addr: '10.0.0.1', Tags: { role: 'consul' } },
@@ -43,7 +43,7 @@ describe('consulApi', () => {
     });
   });
 
-  it("takes the absence of an endpoint as 'this Consul cannot tell'", async () => {
+  it('treats a missing endpoint as unsupported by this Consul', async () => {
     const { consul } = api({ 'GET /v1/operator/autopilot/health': { status: 405, body: '' } });
     expect(await consul.raftConfiguration()).toBeNull();
     expect(await consul.autopilotHealth()).toBeNull();
@@ -52,7 +52,7 @@ describe('consulApi', () => {
     expect(await old.consul.autopilotHealth()).toBeNull();
   });
 
-  it('reads voters, members with their state by name, and no peers at all', async () => {
+  it('reads voters, members with named states, and an empty peer list', async () => {
     const { consul } = api({
       'GET /v1/operator/raft/configuration?stale': {
         body: '{"Index":1,"Servers":[{"ID":"a","Node":"n1","Address":"1.1.1.1:8300","Leader":true,"Voter":true}]}',
@@ -73,7 +73,7 @@ describe('consulApi', () => {
   });
 
   it.each(['<html>', '{"a":1}', '[', '[1]', '""x', '[{"Name":"n2","Status":"x"}]'])(
-    'refuses a hostile or foreign answer: %s',
+    'rejects a hostile or non-Consul response: %s',
     async (body) => {
       const { consul } = api({ 'GET /v1/agent/members': { body }, 'GET /v1/status/leader': { body } });
       await expect(consul.members()).rejects.toMatchObject({ code: 'consul-api', host: 'docker01' });
@@ -81,7 +81,7 @@ describe('consulApi', () => {
     },
   );
 
-  it('keeps keys and addresses inside their part of the path', async () => {
+  it('escapes keys and addresses in the URL path', async () => {
     const { consul, asked } = api({
       'PUT /v1/agent/join/x%2F..%2F': { body: '' },
     });
@@ -90,7 +90,7 @@ describe('consulApi', () => {
     expect(asked.map(({ path }) => path)).toEqual(['/v1/kv/a%20b/%3Fc?stale', '/v1/agent/join/x%2F..%2F']);
   });
 
-  it('reads values back, and tells an absent key from an empty one', async () => {
+  it('reads values back, and distinguishes a missing key from an empty one', async () => {
     const { consul } = api({
       'GET /v1/kv/k?stale': { body: '[{"Value":"w6Q=","Flags":0,"ModifyIndex":1}]' },
       'GET /v1/kv/e?stale': { body: '[{"Value":null,"Flags":0,"ModifyIndex":1}]' },
@@ -111,7 +111,7 @@ describe('consulApi', () => {
     expect((error as Error).message).not.toMatch(/\u001b|more/);
   });
 
-  it('does not hide a refused forwarding where there is no container to ask', async () => {
+  it('reports refused forwarding if there is no container to fall back to', async () => {
     const connection = {
       host: { name: 'docker01' },
       http: () => Promise.reject(new RaftyardError('forwarding-refused', 'no')),
@@ -121,7 +121,7 @@ describe('consulApi', () => {
 });
 
 describe('parseHttp', () => {
-  it('takes an answer apart, past interim heads', () => {
+  it('parses a response, skipping interim headers', () => {
     expect(parseHttp('HTTP/1.1 100 Continue\r\n\r\nHTTP/1.0 200 OK\r\nX-A: b\r\n\r\n"x"')).toEqual({
       status: 200,
       headers: { 'x-a': 'b' },
@@ -164,7 +164,7 @@ describe('the ACL token that a document names for an adopted agent', () => {
     ]);
   });
 
-  it('saves no snapshot where nothing proves who listens', async () => {
+  it('saves no snapshot if the listener cannot be verified', async () => {
     const { consul, recipients } = adopted('10.0.0.1:8500');
     await expect(consul.snapshot({ stale: false })).rejects.toMatchObject({ code: 'consul-api' });
     expect(recipients()).toEqual([]);

@@ -6,7 +6,7 @@ import { consulApi } from '../../../src/main/consul/client.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
 
 it.each([true, false])(
-  'writes 512 KiB as raw bytes with check-and-set, to which Consul says %s',
+  'writes 512 KiB as raw bytes with check-and-set, and Consul returns %s',
   async (done) => {
     const value = Buffer.alloc(512 * 1024, 0xff);
     const sent: unknown[] = [];

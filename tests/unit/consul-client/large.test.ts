@@ -77,7 +77,7 @@ describe('large listings', { timeout: 60_000 }, () => {
     expect((await api.kvTree('')).size).toBe(100_000);
   });
 
-  it('refuses an endless response, and early if it is no listing', async () => {
+  it('refuses an endless response, and sooner if it is not a listing', async () => {
     respond = endlessly;
     await expect(api.leader()).rejects.toThrow('larger than 8 MB');
     await expect(api.kvRead('a?keys')).rejects.toThrow('larger than 8 MB');

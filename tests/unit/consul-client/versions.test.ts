@@ -141,12 +141,12 @@ function without(answered: unknown, [...path]: Path, instead?: object): unknown 
   return copy;
 }
 
-it('every reader is here', () => {
+it('covers every method of the API client', () => {
   const all = Object.keys(api('1.8.7', 'plain')).sort();
   expect([...Object.keys(READERS), ...OTHERS.split(' ')].sort()).toEqual(all);
 });
 
-it('there are answers of the versions that people run', () => {
+it('has recorded responses for the versions in common use', () => {
   expect(VERSIONS).toEqual(['1.8.7', '1.10.11', '1.12.9', '1.15.4', '1.18.2', '1.21.4', '1.22.0']);
 });
 
@@ -154,7 +154,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
   const of = form === 'secured' ? FORMS_OF_SECURED : FORMS_OF_PLAIN;
   const consul = api(version, form);
 
-  it('says how a server protects itself, and how its Raft is', async () => {
+  it('reports a server’s security settings and Raft state', async () => {
     expect(await consul.self()).toMatchObject({
       nodeName: 'node1',
       datacenter: 'dc1',
@@ -172,7 +172,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     expect(await consul.version()).toBe(version);
   });
 
-  it('says how it was set up', async () => {
+  it('reports its configuration', async () => {
     const usual = { dataDir: expect.stringContaining('/data'), serverPort: 8300, gossipPort: 8301 };
     expect(await consul.setup()).toEqual({
       prometheus: false,
@@ -189,7 +189,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     });
   });
 
-  it('says how a client protects itself', async () => {
+  it('reports a client’s security settings', async () => {
     expect(await api(version, form, { agent: 'client' }).self()).toMatchObject({
       nodeName: 'client1',
       server: false,
@@ -201,7 +201,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     });
   });
 
-  it('says how its DNS is set', async () => {
+  it('reports its DNS settings', async () => {
     const usual = {
       domain: 'consul',
       port: 8600,
@@ -217,7 +217,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     });
   });
 
-  it('tells its members, servers of all datacenters, leader and peers', async () => {
+  it('reports its members, the servers of all datacenters, the leader and peers', async () => {
     const members = await consul.members();
     expect(members.map(({ name }) => name).sort()).toEqual(['client1', 'node1', 'node2', 'node3']);
     for (const member of members)
@@ -233,7 +233,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     expect((await consul.peers()).sort()).toEqual(['127.0.0.1:8300', '127.0.0.2:8300', '127.0.0.3:8300']);
   });
 
-  it('tells its voters, and how autopilot finds them', async () => {
+  it('reports its voters and their autopilot health', async () => {
     const raft = await consul.raftConfiguration();
     const leader = await consul.leader();
     expect(raft?.servers).toHaveLength(3);
@@ -263,7 +263,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     }
   });
 
-  it('is not healthy for autopilot when it answers 429 with what it found', async () => {
+  it('is unhealthy when autopilot returns 429 with a health report', async () => {
     const found = jsonOf(version, form, 'autopilot-health') as { Servers: object[] };
     const [first, ...rest] = found.Servers;
     const sick = {
@@ -280,7 +280,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     expect(health?.servers[0]).toMatchObject({ healthy: false, serf: 'failed', voter: true });
   });
 
-  it('tells services, their instances and their checks', async () => {
+  it('reports services, their instances and their checks', async () => {
     expect((await consul.catalogServices()).value).toEqual({ consul: [], web: ['v1'] });
     const instance = {
       node: 'client1',
@@ -309,13 +309,13 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     expect((await consul.coordinates())?.value).toEqual([]);
   });
 
-  it('tells keys and values', async () => {
+  it('returns keys and values', async () => {
     expect(await consul.kvKeys('')).toEqual(['app/name']);
     expect(await consul.kvRead('app/name')).toMatchObject({ flags: '0', base64: 'cmFmdHlhcmQ=' });
     expect(await consul.kvRead('none')).toBeNull();
   });
 
-  it('tells the nodes of the catalog, and what is on them', async () => {
+  it('reports the catalog’s nodes and their services', async () => {
     const nodes = await consul.catalogNodes();
     expect(nodes.map(({ name }) => name).sort()).toEqual(['client1', 'node1', 'node2', 'node3']);
     for (const { id } of nodes) expect(id).toMatch(/^[0-9a-f-]{36}$/);
@@ -333,7 +333,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     expect((await consul.executeQuery('web'))?.entries).toEqual(await consul.serviceHealth('web'));
   });
 
-  it('tells autopilot’s configuration, with MinQuorum', async () => {
+  it('reports the autopilot configuration, including MinQuorum', async () => {
     expect(await consul.autopilotConfiguration()).toMatchObject({
       values: {
         minQuorum: 0,
@@ -347,7 +347,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
   });
 
   it.for(Object.entries(READERS))(
-    'is not believed by %s in another form',
+    '%s rejects a response of an unexpected shape',
     async ([, [ask, path, field]], { skip }) => {
       const output = answer(version, form, { method: 'GET', path });
       skip(output.status !== 200, 'the recorded agent has no keyring, no ACLs, or no metrics yet');
@@ -365,7 +365,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     },
   );
 
-  it('has a keyring where gossip is encrypted, and says so where it is not', async () => {
+  it('returns a keyring if gossip is encrypted, and reports if it is not', async () => {
     if (form === 'plain') {
       await expect(consul.keyring()).rejects.toMatchObject({
         code: 'consul-api',
@@ -409,7 +409,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     );
   });
 
-  it('without quorum names no leader, and tells its voters all the same', async () => {
+  it('reports no leader without quorum, but still lists its voters', async () => {
     const alone = api(version, form, { lost: true });
     expect(await alone.leader()).toBe('');
     const raft = await alone.raftConfiguration();
@@ -428,7 +428,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     expect(await alone.kvRead('app/name')).toMatchObject({ base64: 'cmFmdHlhcmQ=' });
   });
 
-  it('says when it takes no more requests, also where it means autopilot', async () => {
+  it('reports rate limiting, including on the autopilot endpoint', async () => {
     const limited = 'rate limit exceeded, try again later or against a different server';
     for (const status of [429, 503]) {
       const refused = { status, body: limited };
@@ -471,7 +471,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
           ['Stats.serf_lan', 'encrypted'],
           ['Stats.raft', 'applied_index'],
         ];
-  it.each(PLACES)('is not taken for something else where %s has no %s', async (block, key) => {
+  it.each(PLACES)('is rejected rather than misread if %s has no %s', async (block, key) => {
     const answer = structuredClone(jsonOf(version, form, 'self-server')) as Record<string, unknown>;
     const at = block
       .split('.')
@@ -501,7 +501,7 @@ it('names the tokens from before Consul 1.4, as 1.10.11 marks them', async () =>
 
 describe.each(VERSIONS)('ACLs of Consul %s', (version) => {
   const consul = api(version, 'secured');
-  it('tell policies, tokens and who asks', async () => {
+  it('return policies, tokens and the caller’s identity', async () => {
     expect(Object.keys(await consul.aclPolicies())).toContain('global-management');
     expect((await consul.aclTokens()).map(({ description }) => description)).toContain('Anonymous Token');
     expect(await consul.aclSelf()).toMatchObject({
@@ -511,13 +511,13 @@ describe.each(VERSIONS)('ACLs of Consul %s', (version) => {
     });
   });
 
-  it('are set up once', async () => {
+  it('are bootstrapped only once', async () => {
     expect(await consul.aclBootstrap('11111111-2222-4333-8444-555555555555')).toEqual({
       resetIndex: expect.any(Number),
     });
   });
 
-  it('keep back what no token allows, and say so', async () => {
+  it('withhold unauthorized data, and report that', async () => {
     const stranger = api(version, 'secured', { token: 'none' });
     const wrong = { body: bodyOf(recorded(version, 'secured', 'self-wrong-token')), status: 403 };
     expect(await stranger.members()).toEqual([]);
@@ -532,7 +532,7 @@ describe.each(VERSIONS)('ACLs of Consul %s', (version) => {
   });
 });
 
-describe('an answer with more in it than a number of JavaScript holds', () => {
+describe('a response with integers too large for a JavaScript number', () => {
   const kv = (flags: string) =>
     api('1.22.0', 'plain', {
       instead: {
@@ -547,7 +547,7 @@ describe('an answer with more in it than a number of JavaScript holds', () => {
       expect(await kv(flags).kvRead('app/name')).toMatchObject({ flags, modifyIndex: 2 });
     },
   );
-  it('does not take for flags what are none', async () => {
+  it('does not mistake other values for flags', async () => {
     for (const flags of ['-1', '1.5', '"many"', 'null'])
       await expect(kv(flags).kvRead('app/name')).rejects.toBeInstanceOf(Unreadable);
   });
@@ -571,7 +571,7 @@ describe('a service with several ports', () => {
       },
     });
   };
-  it('is at its default one, and has the others', async () => {
+  it('uses its default port, and lists the others', async () => {
     const found = {
       port: 8080,
       ports: [
@@ -584,7 +584,7 @@ describe('a service with several ports', () => {
   });
 });
 
-describe('an agent whose version is none', () => {
+describe('an agent with an unusual version string', () => {
   const named = (version: string, as: string) => {
     const answer = structuredClone(jsonOf(version, 'secured', 'self-server')) as {
       Config: { Version: string };
@@ -592,14 +592,14 @@ describe('an agent whose version is none', () => {
     answer.Config.Version = as;
     return api(version, 'secured', { instead: { 'GET /v1/agent/self': { body: JSON.stringify(answer) } } });
   };
-  it.each(VERSIONS)('but is %s, is read where the field is found', async (version) => {
+  it.each(VERSIONS)('that is really %s is read from whichever fields are present', async (version) => {
     expect(await named(version, 'main-abc').self()).toMatchObject({
       gossip: FORMS_OF_SECURED.gossip,
       tls: FORMS_OF_SECURED.server,
       acl: FORMS_OF_SECURED.acl,
     });
   });
-  it('is read as its numbers say, whatever stands behind them', async () => {
+  it('is read by its version number, ignoring any suffix', async () => {
     for (const [version, as] of [
       ['1.21.4', '1.21.4+ent'],
       ['1.22.0', '1.22.0-dev'],
@@ -608,7 +608,7 @@ describe('an agent whose version is none', () => {
     ] as const)
       expect((await named(version, as).self()).gossip).toEqual(FORMS_OF_SECURED.gossip);
   });
-  it('that says it is another than it is, is not believed', async () => {
+  it('is rejected if its response does not match the version it claims', async () => {
     const error = await named('1.21.4', '1.11.11')
       .self()
       .catch((caught: unknown) => caught);

@@ -33,7 +33,7 @@ describe('imageFamily', () => {
     expect([got.family, got.version]).toEqual([family, version]);
   });
 
-  it('does not take a registry’s port for a tag', () => {
+  it('does not mistake a registry’s port for a tag', () => {
     expect(parseImage('registry.example:5000/a/consul')).toEqual({
       registry: 'registry.example:5000',
       path: 'a/consul',
@@ -70,7 +70,7 @@ describe('the reference that is pulled', () => {
     expect(imageFamily(runReference(`progrium/consul@${digest}`)).version).toBe('0.5.2');
   });
 
-  it('says whose registry it is', () => {
+  it('identifies its registry', () => {
     expect(['consul', 'docker.io/a/b', 'r.example:5000/a'].map(registryOf)).toEqual([
       'docker.io',
       'docker.io',
@@ -97,13 +97,13 @@ describe('agentArguments', () => {
   const line = (change: Partial<Parameters<typeof agentArguments>[0]>): string =>
     agentArguments({ ...question, ...change }).join(' ');
 
-  it('gives every robust server the same options', () => {
+  it('gives every server the same options in the robust style', () => {
     expect(line({ configDirs: ['/opt/consul/config'] })).toBe(
       'agent -server -advertise 10.0.0.1 -bootstrap-expect 3 -retry-join 10.0.0.2 -retry-join 10.0.0.3 -retry-interval 1s -ui -config-dir=/opt/consul/config',
     );
   });
 
-  it('fits the image', () => {
+  it('adapts the options to the image', () => {
     const progrium = imageFamily('progrium/consul');
     expect(line({ family: progrium, datacenter: 'east' })).toBe(
       '-server -advertise 10.0.0.1 -bootstrap-expect 3 -retry-join 10.0.0.2 -retry-join 10.0.0.3 -retry-interval 1s -dc east -client 127.0.0.1',
@@ -143,7 +143,7 @@ describe('agentArguments', () => {
     );
   });
 
-  it('gives progrium nothing that 0.5.2 does not know', () => {
+  it('gives progrium/consul only options that 0.5.2 supports', () => {
     for (const style of ['robust', 'classic'] as const) {
       const args = agentArguments({
         ...question,
@@ -178,7 +178,7 @@ describe('portsFor', () => {
     ]);
   });
 
-  it('knows what listens', () => {
+  it('lists the listening ports', () => {
     expect(CONSUL_PORTS.map(({ port }) => port)).toEqual([
       8300, 8301, 8302, 8400, 8500, 8501, 8502, 8503, 8600,
     ]);
@@ -208,7 +208,7 @@ describe('knowsFlag', () => {
 describe('bootstrapOnlyDifference', () => {
   const robust =
     '-server -advertise 1.1.1.1 -bootstrap-expect 3 -retry-join 2.2.2.2 -retry-interval 1s -ui'.split(' ');
-  it('sees through position, form and number of the bootstrapping options', () => {
+  it('ignores the position, form and number of bootstrap options', () => {
     const other = '-server -advertise 1.1.1.1 --retry-join=9.9.9.9 -retry-join 3.3.3.3 -bootstrap -ui'.split(
       ' ',
     );
@@ -217,7 +217,7 @@ describe('bootstrapOnlyDifference', () => {
     expect(bootstrapOnlyDifference(robust, '-server -advertise 1.1.1.1 -ui'.split(' '))).toBe(true);
   });
 
-  it('is no difference at all for the same command', () => {
+  it('finds no difference between identical commands', () => {
     expect(bootstrapOnlyDifference(robust, [...robust])).toBe(false);
     expect(bootstrapOnlyDifference(['-ui', '-node', 'a'], ['--ui', '-node=a'])).toBe(false);
   });

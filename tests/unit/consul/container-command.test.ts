@@ -49,10 +49,10 @@ describe('agent options of a container', () => {
     ],
     ...['-retry-join', 'provider=aws secret_access_key=x', '-retry-join-wan=192.0.2.9'],
   ]);
-  it('go into the document where it takes them', () => {
+  it('are copied to the document if it accepts them', () => {
     expect(carriedOptions(options)).toEqual(['-log-level=debug', '-rejoin']);
   });
-  it('are named otherwise, without secrets', () => {
+  it('are otherwise reported, without secrets', () => {
     expect(droppedOptions(options, 'hashicorp/consul:1.22')).toEqual([
       '-encrypt',
       '-hcl',

@@ -38,7 +38,7 @@ describe('the version of an image by its configuration', () => {
     expect(versionOfProgram('exec: "consul": not found')).toBeUndefined();
   });
 
-  it('goes before the tag, but for the image that was frozen', () => {
+  it('takes precedence over the tag, except for progrium/consul', () => {
     expect(imageFamily('registry.example/consul:prod', '1.11.11').version).toBe('1.11.11');
     expect(imageFamily('hashicorp/consul:1.22', '1.21.4').version).toBe('1.21.4');
     expect(imageFamily('consul@sha256:01', '0.7.5').datacenterFlag).toBe('-dc');

@@ -24,11 +24,11 @@ it.each<[string, RegistrarStatus | undefined, number, object | undefined]>([
   ],
 ])('judges %s', (_, status, now, expected) => expect(registrarProblem(status, now)).toEqual(expected));
 
-it.each(['', '{', 'null', '[]', '{"startedAt":"1"}'])('does not take %j for a status', (text) => {
+it.each(['', '{', 'null', '[]', '{"startedAt":"1"}'])('rejects %j as a status', (text) => {
   expect(parseRegistrarStatus(text)).toBeUndefined();
 });
 
-it('reads a status, without the reasons that it does not know', () => {
+it('reads a status, and drops unknown reasons', () => {
   const known = { code: 'refused', id: 'a', detail: 'Permission denied' };
   const text = JSON.stringify({
     ...SYNCED,

@@ -180,7 +180,7 @@ describe('containers without a service', () => {
     });
   });
 
-  it('takes the nulls that engines write for empty fields', () => {
+  it('accepts the nulls that engines write for empty fields', () => {
     const empty = {
       Id: 'a',
       Name: '/a',
@@ -399,7 +399,7 @@ describe('tags', () => {
   });
 });
 
-it('gives any labels a service or a reason, and leaves the next container alone', () => {
+it('maps arbitrary labels to a service or a reason, without affecting the next container', () => {
   const key = fc.oneof(
     fc.constantFrom(
       'NAME',

@@ -9,7 +9,7 @@ const valuesOf = (command: readonly string[], flag: string): string[] =>
   command.flatMap((argument, index) => (argument === flag ? [command[index + 1] ?? ''] : []));
 
 describe('desiredNodes', () => {
-  it('is the tutorial’s commands in the classic style', () => {
+  it('matches the tutorial’s commands in the classic style', () => {
     expect(
       desiredNodes(seedTopology()).map((node) => [node.container.name, node.container.command.join(' ')]),
     ).toEqual([
@@ -56,7 +56,7 @@ describe('desiredNodes', () => {
     expect(first?.firewall.sources).toEqual(['193.168.0.96', '193.168.0.97']);
   });
 
-  it('tells agents to leave HashiCorp’s server alone where the document says so, in either style', () => {
+  it('disables update checks if the document says so, in either style', () => {
     const quiet = { disableUpdateCheck: true as const };
     const [robust] = desiredNodes(modernTopology(quiet));
     expect(JSON.parse(robust?.files[1]?.content ?? '')).toMatchObject({ disable_update_check: true });
@@ -76,7 +76,7 @@ describe('desiredNodes', () => {
     expect(JSON.parse(first?.files[1]?.content ?? '')).toEqual({ leave_on_terminate: false });
   });
 
-  it('changes the configuration digest with all that makes the container, and with nothing else', () => {
+  it('changes the configuration digest only for settings that define the container', () => {
     const digest = (change: Parameters<typeof modernTopology>[0]): string | undefined =>
       desiredNodes(modernTopology(change))[0]?.container.labels['raftyard.config'];
     const before = digest({});
@@ -109,7 +109,7 @@ describe('desiredNodes', () => {
     expect(() => desiredNodes(modernTopology({ image: '--privileged' }))).toThrow('not an image reference');
   });
 
-  it('holds its promises for any topology', () => {
+  it('keeps its invariants for any topology', () => {
     fc.assert(
       fc.property(topologyArbitrary, (topology) => {
         const nodes = desiredNodes(topology);

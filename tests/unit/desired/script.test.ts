@@ -69,7 +69,7 @@ describe('consul-start.sh of a cluster with encrypted gossip', () => {
     first(modernTopology({ workdir: workdir(), secure: { ...NOT_SECURED, gossip: true } }));
   const file = (): string => join(workdir(), '.secret', 'agent', 'secret.json');
 
-  it('takes the key once, keeps it where only root can enter, and never holds it', () => {
+  it('reads the key once, stores it in a root-only directory, and never embeds it', () => {
     const node = secured();
     const without = docker.run(script(node));
     expect(without.code).toBe(1);
@@ -90,7 +90,7 @@ describe('consul-start.sh of a cluster with encrypted gossip', () => {
     expect({ code: again.code, stderr: again.stderr }).toEqual({ code: 0, stderr: '' });
   });
 
-  it('takes it from a file that nobody else can read, and no other text than a key', () => {
+  it('reads the key from a private file, and rejects text that is not a key', () => {
     const node = secured();
     const key = join(docker.directory, 'gossip.key');
     writeFileSync(key, `${KEY}\n`, { mode: 0o644 });
@@ -141,7 +141,7 @@ describe('consul-start.sh that finds a file without the secrets', () => {
     }
   });
 
-  it('turns ACLs on, and leaves a whole file with tokens as it is', () => {
+  it('enables ACLs, and leaves a complete file with tokens unchanged', () => {
     const file = left('');
     expect(docker.run(script(node({ acl: true }))).code).toBe(0);
     const fresh = readFileSync(file, 'utf8');
@@ -167,7 +167,7 @@ describe('consul-start.sh that finds a file without the secrets', () => {
     expect(verbs(full.calls)).not.toContain('run');
   });
 
-  it('takes no key of another length', () => {
+  it('rejects a key of the wrong length', () => {
     const run = docker.run(script(node({ gossip: true })), [], { CONSUL_GOSSIP_KEY: KEY.slice(4) });
     expect(run.code).toBe(1);
     expect(verbs(run.calls)).not.toContain('run');
@@ -184,7 +184,7 @@ function certificates(mode = 0o600): string {
 }
 
 describe('consul-start.sh of a cluster with TLS', () => {
-  it('copies the certificates once to where only root can enter, and refuses a key that others can read', () => {
+  it('copies the certificates once to a root-only directory, and refuses a key that others can read', () => {
     const node = first(modernTopology({ workdir: workdir(), secure: { ...NOT_SECURED, tls: true } }));
     const without = docker.run(script(node));
     expect(without.code).toBe(1);
@@ -209,7 +209,7 @@ describe('consul-start.sh of a cluster with TLS', () => {
 const REPLACED = ['inspect', 'inspect', 'update', 'stop', 'rename', 'run', 'rm abc123'];
 
 describe('consul-start.sh', () => {
-  it('makes the container, the volume and the configuration, saying so', () => {
+  it('creates the container, volume and configuration, and reports that', () => {
     const node = first(modernTopology({ workdir: workdir() }));
     const { code, stdout, stderr, calls } = docker.run(script(node));
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
@@ -329,7 +329,7 @@ describe('consul-start.sh', () => {
     ]);
   });
 
-  it('asks for exactly its own name', () => {
+  it('matches its container name exactly', () => {
     const [datacenter] = seedTopology().datacenters;
     const nodes = (datacenter?.nodes ?? []).map((node) => ({ ...node, container: `my.${node.container}` }));
     const { calls } = docker.run(script(first(seedTopology({ datacenters: [{ name: 'dc1', nodes }] }))));
@@ -344,7 +344,7 @@ describe('consul-start.sh', () => {
     expect(verbs(run.calls)).not.toContain('run');
   });
 
-  it('leaves what runs alone when the image does not come', () => {
+  it('leaves the running container alone if the image cannot be pulled', () => {
     const node = first(seedTopology());
     const run = docker.run(script(node), [], {
       FAKE_EXISTING: 'abc123',
@@ -386,7 +386,7 @@ describe('consul-start.sh', () => {
     expect(verbs(down.calls)).toEqual(['version']);
   });
 
-  it('explains itself, and refuses what it does not know', () => {
+  it('prints help, and rejects unknown arguments', () => {
     const content = script(first(seedTopology()));
     expect(docker.run(content, ['--help'])).toMatchObject({
       code: 0,
@@ -417,7 +417,7 @@ describe('consul-start.sh', () => {
     expect(existsSync(marker)).toBe(false);
   });
 
-  it('keeps even names that validation refuses out of the shell', () => {
+  it('prevents shell injection even by names that validation rejects', () => {
     const marker = join(docker.directory, 'pwned');
     const evil = `x\ntouch ${marker}\n$(touch ${marker})'`;
     const topology = seedTopology({ id: evil, image: evil });

@@ -107,7 +107,7 @@ describe('ansible', () => {
     return tasks[0]?.block?.find(({ register }) => register === 'raftyard_health');
   }
 
-  it('goes on where autopilot reports no health, as with Raft protocol 2, and at no other error', () => {
+  it('tolerates missing autopilot health, as with Raft protocol 2, but no other error', () => {
     expect(healthIn('Configure DNS, one host at a time')).toMatchObject({
       'ansible.builtin.uri': { status_code: [200, 403, 404, 500], return_content: true },
       until:
@@ -115,7 +115,7 @@ describe('ansible', () => {
     });
   });
 
-  it('does not end at a server that is down where the user replaces the others anyway', () => {
+  it('does not stop for a down server if the user forces replacement of the others', () => {
     expect(healthIn('Replace outdated containers, one host at a time')).toMatchObject({
       ignore_errors: '{{ raftyard_replace | default(false) | bool }}',
     });
@@ -130,7 +130,7 @@ describe('ansible', () => {
     );
   });
 
-  it('keeps templates in values from being read as such', () => {
+  it('prevents template expansion in values', () => {
     const identity = '~/.ssh/{{ lookup("pipe", "id") }}';
     const topology = withSsh({ identity }, { agentOptions: [HOSTILE_OPTION], workdir: '/opt/{% x %}' });
     const text = at(exportTopology(topology, 'ansible'), 'inventory.yaml');
@@ -143,11 +143,11 @@ describe('ansible', () => {
     });
   });
 
-  it('refuses what Ansible would expand and nothing can escape', () => {
+  it('refuses values that Ansible would expand and that cannot be escaped', () => {
     expect(() => exportTopology(modernTopology({ workdir: '/opt/$HOME' }), 'ansible')).toThrow('/opt/$HOME');
   });
 
-  it('names hosts that YAML would take for something else', () => {
+  it('preserves host names that YAML would read as another type', () => {
     const names = ['on', '1e3', '0o17', '12', 'null', 'yes', '1_000', '0x1f', '12.30'];
     const nodes = names.map((name, index) => ({
       name: `n${index}`,
@@ -167,7 +167,7 @@ describe('ansible', () => {
     expect(Object.keys(hostsOf(topology)).sort()).toEqual([...names].sort());
   });
 
-  it('tells where secrets are, and has none', () => {
+  it('references secrets without containing any', () => {
     const topology = withSsh({
       user: 'deploy',
       password: 'env:SSH_PASS',
@@ -188,7 +188,7 @@ describe('ansible', () => {
     expect(at(asking, 'inventory.yaml')).not.toContain('password');
   });
 
-  it('takes pinned host keys and jump hosts along', () => {
+  it('includes pinned host keys and jump hosts', () => {
     const key = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)}`;
     const topology = withSsh({ hostKeys: [key], port: 2222 });
     const jumping = {

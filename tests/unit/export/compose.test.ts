@@ -64,11 +64,11 @@ function check(topology: Topology): void {
 }
 
 describe('compose', () => {
-  it('is the desired container, whatever its values', () => {
+  it('describes the desired container for any values', () => {
     fc.assert(fc.property(fc.oneof(topologyArbitrary, arbitraryTopology()), check));
   });
 
-  it('carries what Compose or YAML would act on', () => {
+  it('escapes characters that are special to Compose or YAML', () => {
     check(modernTopology({ agentOptions: [HOSTILE_OPTION, '-node-meta=a:\u0001\t\r\n', '-domain=no'] }));
   });
 
@@ -88,7 +88,7 @@ describe('compose', () => {
     );
   });
 
-  it('tells what to type', () => {
+  it('lists the commands to run', () => {
     const readme = at(exportTopology(modernTopology(), 'compose'), 'docker01/README.md');
     for (const line of [
       'install -d -m 0755 /opt/consul /opt/consul/config',

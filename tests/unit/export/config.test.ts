@@ -15,7 +15,7 @@ const documentOf = (topology: Topology, host = 'docker01'): Document =>
 const readmeOf = (topology: Topology): string => at(exportTopology(topology, 'config'), 'docker01/README.md');
 
 describe('config', () => {
-  it('is what the container’s agent is told, for the newest Consul', () => {
+  it('matches the container agent’s settings, for the newest Consul', () => {
     expect(documentOf(modernTopology({ raftMultiplier: 2 }), 'docker02')).toEqual({
       node_name: 'node2',
       data_dir: '/consul/data',
@@ -53,7 +53,7 @@ describe('config', () => {
     expect(readmeOf(seedTopology())).toContain('consul configtest -config-file=/opt/consul/consul.json');
   });
 
-  it('says which version it is for where the image names none', () => {
+  it('states its target version if the image names none', () => {
     expect(readmeOf(modernTopology({ image: 'acme/consul:prod' }))).toContain(
       `for Consul ${RELEASES.at(-1)?.line} (the image tag has no version)`,
     );
@@ -110,7 +110,7 @@ describe('config', () => {
     expect(readmeOf(topology)).not.toContain('-grpc-tls-port');
   });
 
-  it('has the keys of the version, as its agents ask for them', () => {
+  it('uses the keys that each Consul version expects', () => {
     const keys = (version: string): Document =>
       documentOf(
         modernTopology({
@@ -126,7 +126,7 @@ describe('config', () => {
     expect(keys('1.15.0')['retry_join']).toContain('192.0.2.77');
   });
 
-  it('says for every topology what its commands say', () => {
+  it('matches the agent commands for every topology', () => {
     fc.assert(
       fc.property(fc.oneof(topologyArbitrary, arbitraryTopology()), (topology) => {
         const files = exportTopology(topology, 'config');

@@ -51,7 +51,7 @@ function example(name: string): Topology {
 const anyTopology = fc.oneof(topologyArbitrary, arbitraryTopology());
 
 describe('exportScripts', () => {
-  it('is the tutorial, command for command', () => {
+  it('matches the tutorial, command for command', () => {
     const files = exportScripts(example('docker-consul-cluster'), { style: 'classic' });
     expect(files.map(({ path, mode }) => `${path} ${mode.toString(8)}`)).toEqual([
       'README.md 644',
@@ -86,7 +86,7 @@ describe('exportScripts', () => {
     }
   });
 
-  it('takes another style than the document’s', () => {
+  it('accepts a style other than the document’s', () => {
     const robust = at(exportScripts(seedTopology(), { style: 'robust' }), 'docker02/consul-start.sh');
     expect(runWords(robust).join(' ')).toContain(
       '-bootstrap-expect 3 -retry-join 193.168.0.95 -retry-join 193.168.0.97 -retry-interval 1s',

@@ -65,7 +65,7 @@ describe.each(['compose', 'config'] as const)('the commands for %s', (format: Ex
     expect(JSON.parse(readFileSync(secret, 'utf8'))).toMatchObject({ encrypt: KEY });
   });
 
-  it('leave no empty key where none could be made', () => {
+  it('leave no empty key file if key generation fails', () => {
     const make = commandsOf(at(exportTopology(secured(), format), 'README.md'));
     expect(make).toContain('keygen');
     expect(docker.run(make, [], { FAKE_NO_RUN: 'yes' }).code).not.toBe(0);
@@ -74,7 +74,7 @@ describe.each(['compose', 'config'] as const)('the commands for %s', (format: Ex
 });
 
 describe('consul-dns.sh', () => {
-  it('leaves the engine’s file whole where the disk is full', () => {
+  it('leaves the engine’s file intact when the disk is full', () => {
     const { topology } = readTopology(
       fromTemplate('services', { name: 'a', addresses: [1, 2, 3, 4, 5].map((last) => `192.0.2.${last}`) }),
     );
@@ -105,7 +105,7 @@ describe('consul-dns.sh', () => {
 });
 
 describe('the playbook', () => {
-  it('takes an empty or cut-off file for no key', () => {
+  it('treats an empty or truncated file as a missing key', () => {
     const files = exportTopology(secured(), 'ansible');
     const test = /raftyard_secret_test: !unsafe (".*")$/m.exec(at(files, 'inventory.yaml'))?.[1] ?? '""';
     const file = join(workdir(), '.secret', 'agent', 'secret.json');
@@ -119,7 +119,7 @@ describe('the playbook', () => {
     expect(at(files, 'playbook.yaml')).toContain('raftyard_secret_found.rc != 0');
   });
 
-  it('gives the registry’s password to no command line', () => {
+  it('never puts the registry password on a command line', () => {
     const plays = readYaml(at(exportTopology(secured(), 'ansible'), 'playbook.yaml')) as {
       tasks: Record<string, unknown>[];
     }[];

@@ -87,7 +87,7 @@ describe.each(EXPORT_FORMATS.filter((format) => format !== 'prometheus'))(
       },
     );
 
-    it('says where services are, how the agent hears of a change, and how names come and go', () => {
+    it('documents the service files, how to reload the agent, and how to set up and remove DNS', () => {
       const { topology } = readTopology(
         fromTemplate('services', { name: 'a', addresses: ADDRESSES, secure: false }),
       );
@@ -105,7 +105,7 @@ describe.each(EXPORT_FORMATS.filter((format) => format !== 'prometheus'))(
       }
     });
 
-    it('says that services are not in it where each is registered with a token', () => {
+    it('notes that services are omitted when each needs a token to register', () => {
       const { topology } = readTopology(fromTemplate('services', { name: 'a', addresses: ADDRESSES }));
       if (topology === undefined) throw new Error('the template is not valid');
       const files = exportTopology(topology, format);
@@ -118,7 +118,7 @@ describe.each(EXPORT_FORMATS.filter((format) => format !== 'prometheus'))(
 );
 
 describe('exportScripts', () => {
-  it('is the format scripts', () => {
+  it('matches the scripts format', () => {
     expect(exportScripts(seedTopology(), { style: 'robust' })).toEqual(
       exportTopology(seedTopology(), 'scripts', { style: 'robust' }),
     );

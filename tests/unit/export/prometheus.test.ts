@@ -16,12 +16,12 @@ const text = (change: Partial<Topology>, path: string): string =>
 const job = (change: Partial<Topology>, folder = '') =>
   parse(text(change, `${folder}prometheus.yml`))?.scrape_configs[0];
 
-it('is written and read', () => {
+it('writes and reads the prometheus setting', () => {
   expect(readTopology(serialiseTopology(on)).topology?.prometheus).toBe(true);
 });
 
 it.each(['robust', 'classic'] as const)(
-  're-creates one server after the other, on and off: %s',
+  're-creates servers one at a time when metrics are enabled or disabled: %s',
   (bootstrap) => {
     const both = [threeServers({ bootstrap }), { ...on, bootstrap }] as const;
     for (const [was, now] of [both, [both[1], both[0]] as const]) {
@@ -40,7 +40,7 @@ it.each(['robust', 'classic'] as const)(
 it.each([
   ['1.0.7', false],
   ['1.1.0', true],
-])('is given to Consul %s: %s', (version, given) => {
+])('passes the setting to Consul %s: %s', (version, given) => {
   const topology = { ...on, image: `consul:${version}` };
   expect(JSON.stringify(desiredNodes(topology)).includes('telemetry')).toBe(given);
   expect(
@@ -81,7 +81,7 @@ it('follows an adopted agent to its own port, and asks for a token of its own', 
   expect(text({ hosts }, 'README.md')).toContain('Create a token');
 });
 
-it('says so while the document has not turned the metrics on', () => {
+it('notes when the document has not enabled metrics', () => {
   expect(exportTopology(threeServers(), 'prometheus')[0]?.content).toContain('do not serve');
   expect(text({}, 'README.md')).not.toContain('do not serve');
 });

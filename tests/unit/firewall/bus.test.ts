@@ -91,11 +91,11 @@ const but = (...other: (readonly [string, string])[]): (readonly [string, string
   ...ANSWERS,
 ];
 
-describe('a whole look at a host', () => {
+describe('a full host inspection', () => {
   it.each([
     ['over D-Bus', ANSWERS, 'Get ss'],
     ['by its program', [], 'firewall-cmd --state'],
-  ])('asks firewalld once whether it runs, also where names are looked at: %s', (_way, answers, question) => {
+  ])('checks only once whether firewalld runs, even when DNS is inspected: %s', (_way, answers, question) => {
     const { stdout, calls } = host(answers).run(
       PREFLIGHT_SCRIPT,
       '/nowhere',
@@ -110,7 +110,7 @@ describe('a whole look at a host', () => {
   });
 });
 
-describe('the look at a firewalld', () => {
+describe('inspecting firewalld', () => {
   /** Host configurations, and the method by which their facts are read. */
   const ROWS: readonly [string, (readonly [string, string])[], 'bus' | 'programs'][] = [
     ['firewalld 0.4 and newer, any busctl', but(), 'bus'],
@@ -163,7 +163,7 @@ describe('the look at a firewalld', () => {
     expect(parseFirewall(stdout).runtime).toEqual(['53/udp', first, RICH, late]);
   });
 
-  it('takes the default zone where the interface is in none', () => {
+  it('uses the default zone if the interface has none', () => {
     const answers = but(
       ['getZoneOfInterface', 's ""'],
       ['.zone getPorts s home', 'aas 0'],
@@ -183,7 +183,7 @@ describe('the look at a firewalld', () => {
   });
 });
 
-describe('a change of a firewalld', () => {
+describe('a firewalld change', () => {
   const rules = [RICH, '8500/tcp'];
   const change = (verb: BusVerb, answers: readonly (readonly [string, string])[], zone = 'public') =>
     host([
@@ -193,7 +193,7 @@ describe('a change of a firewalld', () => {
       ['.zone', 's ""'],
     ]).run(busScript(verb, rules, zone));
 
-  it('is one call a rule, permanent first, for good', () => {
+  it('makes one call per rule, permanent rules first, with no timeout', () => {
     const { status, calls } = change('add', []);
     expect(status).toBe(0);
     expect(calls.slice(2).map((call) => call.replace(/.* call org\.fedoraproject\.FirewallD1 /, ''))).toEqual(
@@ -217,7 +217,7 @@ describe('a change of a firewalld', () => {
     expect(change(verb, [[`${verb}RichRule`, output]])).toMatchObject({ status: code, stderr: words });
   });
 
-  it('ends with the first refusal', () => {
+  it('stops at the first refusal', () => {
     const { status, stderr, calls } = change('remove', [
       ['getZoneByName', 'Call failed: INVALID_ZONE: public'],
     ]);
@@ -225,7 +225,7 @@ describe('a change of a firewalld', () => {
     expect(calls.some((call) => call.includes('remove'))).toBe(false);
   });
 
-  it('changes nothing where firewalld does not run, and takes a zone for what it is', () => {
+  it('changes nothing if firewalld is not running, and passes the zone name literally', () => {
     const stopped = change('add', [
       ['Get ss', 'Call failed: x'],
       ['NameHasOwner', 'b false'],
@@ -235,7 +235,7 @@ describe('a change of a firewalld', () => {
     expect(calls.filter((call) => call.includes('addPort sssi'))[0]).toContain(' $(id) 8500 tcp 0');
   });
 
-  it('is told in one line', () => {
+  it('is described in one line', () => {
     expect(busShown('remove', [RICH, `${RICH} `, '53/udp'])).toBe(
       '# by busctl, over D-Bus to org.fedoraproject.FirewallD1: config.zone.removeRichRule ×2, config.zone.removePort ×1, then zone.removeRichRule ×2, zone.removePort ×1',
     );
@@ -243,7 +243,7 @@ describe('a change of a firewalld', () => {
   });
 });
 
-describe('answers of busctl', () => {
+describe('busctl responses', () => {
   /** As systemd's cescape writes a string. */
   const escaped = (text: string): string =>
     [...Buffer.from(text)]
@@ -255,7 +255,7 @@ describe('answers of busctl', () => {
       })
       .join('');
 
-  it('carry any string through', () => {
+  it('preserve any string', () => {
     fc.assert(
       fc.property(fc.array(fc.string({ unit: 'grapheme' })), (texts) => {
         const answer = `as ${texts.length} ${texts.map((text) => `"${escaped(text)}"`).join(' ')}`;

@@ -29,7 +29,7 @@ describe('openFirewall and closeFirewall', () => {
     ]);
   });
 
-  it("say on which host which program failed, in the program's words", async () => {
+  it('report the host, the failed program and its error message', async () => {
     const { fake } = connection((argv) =>
       argv.includes('--state') ? {} : { code: 112, stderr: 'Error: INVALID_ZONE: x' },
     );
@@ -40,7 +40,7 @@ describe('openFirewall and closeFirewall', () => {
     });
   });
 
-  it('are one script where the plan goes over D-Bus', async () => {
+  it('run as one script when the plan uses D-Bus', async () => {
     const { fake, ran } = connection(() => ({}));
     await openFirewall(fake, 'firewalld', ['8500/tcp'], { zone: 'public', bus: true });
     expect(ran).toEqual([busScript('add', ['8500/tcp'], 'public')]);
@@ -52,7 +52,7 @@ describe('openFirewall and closeFirewall', () => {
     expect(ran.slice(1)).toEqual(['firewall-offline-cmd --zone=public --remove-port=8500/tcp']);
   });
 
-  it("give firewalld's words over D-Bus, and what to type", async () => {
+  it('report firewalld’s D-Bus error, and the command to run', async () => {
     const { fake } = connection(() => ({ code: 1, stderr: 'INVALID_ZONE: x\n' }));
     await expect(
       openFirewall(fake, 'firewalld', ['8500/tcp'], { zone: 'x', bus: true }),
@@ -67,7 +67,7 @@ describe('openFirewall and closeFirewall', () => {
     });
   });
 
-  it('ask nothing when there is nothing to do', async () => {
+  it('run no command when there is nothing to do', async () => {
     const { fake, ran } = connection(() => ({}));
     await openFirewall(fake, 'ufw', []);
     expect(ran).toEqual([]);

@@ -26,7 +26,7 @@ COMMIT
 describe('rules of iptables', () => {
   const rules = firewallRules('iptables', RULES, SOURCES, 'raftyard-1');
 
-  it('read as `iptables -S` prints them, by the version of IP', () => {
+  it('match the output of `iptables -S` for each IP version', () => {
     expect(rules).toEqual([
       'iptables INPUT -s 198.18.0.3/32 -p udp -m udp --dport 8301 -m comment --comment raftyard-1 -j ACCEPT',
       'ip6tables INPUT -s 2001:db8::4/128 -p udp -m udp --dport 8301 -m comment --comment raftyard-1 -j ACCEPT',
@@ -34,7 +34,7 @@ describe('rules of iptables', () => {
     ]);
   });
 
-  it('stand before every other rule of the table filter, and go without a trace', () => {
+  it('precede all other rules in the filter table, and are removed cleanly', () => {
     const four = rules.filter((rule) => rule.startsWith('iptables'));
     const text = withRules('iptables', FILE, four);
     const lines = text.split('\n');
@@ -68,7 +68,7 @@ describe('rules of iptables', () => {
 describe('rules of nftables', () => {
   const rules = firewallRules('nftables', RULES, SOURCES, 'raftyard-1', ['inet filter input', 'ip guard in']);
 
-  it('go into every chain that filters, where the version of IP fits', () => {
+  it('are added to every filtering chain of the matching IP version', () => {
     expect(rules).toEqual([
       'inet filter input ip saddr 198.18.0.3 udp dport 8301 accept comment "raftyard-1"',
       'inet filter input ip6 saddr 2001:db8::4 udp dport 8301 accept comment "raftyard-1"',
@@ -78,7 +78,7 @@ describe('rules of nftables', () => {
     ]);
   });
 
-  it('stand at the end of the file as commands, and go without a trace', () => {
+  it('are appended to the file as commands, and are removed cleanly', () => {
     const file = 'flush ruleset\ntable inet filter {\n}\n';
     const text = withRules('nftables', file, rules.slice(0, 2));
     expect(text).toBe(`${file}insert rule ${rules[0]}\ninsert rule ${rules[1]}\n`);
@@ -95,7 +95,7 @@ describe('rules of nftables', () => {
   });
 });
 
-it('adding and taking away leaves every other line of any file as it was', () => {
+it('adding and removing rules preserves every other line of any file', () => {
   const line = fc.constantFrom(
     '',
     '-A INPUT -j DROP',

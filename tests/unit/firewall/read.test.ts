@@ -108,7 +108,7 @@ iptables=-P INPUT DROP`;
     });
   });
 
-  it('tells hand-made rules from the tables that iptables and Docker keep', () => {
+  it('distinguishes manual rules from the tables of iptables and Docker', () => {
     expect(parseFirewall('iptables=-P INPUT ACCEPT\niptables=-A INPUT -j DROP').kind).toBe('iptables');
     const fail2ban = 'iptables=-P INPUT ACCEPT\niptables=-A INPUT -p tcp --dport 22 -j f2b-sshd';
     expect(parseFirewall(`root=yes\n${fail2ban}`).kind).toBe('none');
@@ -154,7 +154,7 @@ COMMIT
 const MARKS = { bridges: ['docker0'], addresses: ['172.17.0.0/16', '172.17.0.2/32'] };
 
 describe("Docker's chains", () => {
-  it('are put back after a flush, and nothing else is', () => {
+  it('are the only chains restored after a flush', () => {
     const flushed = '*filter\n:FORWARD ACCEPT [0:0]\nCOMMIT\n*nat\n:PREROUTING ACCEPT [1:2]\nCOMMIT\n';
     expect(hasDockerChains(BEFORE)).toBe(true);
     expect(hasDockerChains(flushed)).toBe(false);

@@ -15,7 +15,7 @@ const RULES = [
 ] as const;
 
 describe('a subnet as a source', () => {
-  it('is let in as a whole', () => {
+  it('is allowed as a whole', () => {
     expect(
       firewallRules('nftables', [{ port: 53, protocol: 'udp', from: 'cluster' }], ['172.17.0.0/16'], 'x', [
         'inet filter input',
@@ -25,7 +25,7 @@ describe('a subnet as a source', () => {
 });
 
 describe('firewallRules', () => {
-  it("gives firewalld's own words, one rich rule a source", () => {
+  it('uses firewalld syntax, with one rich rule per source', () => {
     expect(firewallRules('firewalld', RULES, ['198.18.0.3', '2001:DB8::4', '198.18.0.3'], 'x')).toEqual([
       'rule family="ipv4" source address="198.18.0.3" port port="8301" protocol="udp" accept',
       'rule family="ipv6" source address="2001:db8::4" port port="8301" protocol="udp" accept',
@@ -81,7 +81,7 @@ describe('commands', () => {
     ]);
   });
 
-  it('stop and disable as the tutorial does, and bring back only what was asked', () => {
+  it('stop and disable as the tutorial does, and restore only what was requested', () => {
     expect(disableCommands('firewalld').map((argv) => argv.join(' '))).toEqual([
       'systemctl stop firewalld.service',
       'systemctl disable firewalld.service',
@@ -106,7 +106,7 @@ describe('ufw rules as ufw prints them', () => {
     expect(canonicalUfwRule(line)).toBe(canonical);
   });
 
-  it('know a rule by what it lets in, whoever made it', () => {
+  it('identify a rule by the traffic it allows, whoever created it', () => {
     const [first = ''] = firewallRules('ufw', RULES, ['10.0.0.2'], 'ours');
     const foreign = canonicalUfwRule("ufw allow from 10.0.0.2 to any port 8301 proto udp comment 'theirs'");
     expect(hasRule('ufw', [foreign], first)).toBe(true);

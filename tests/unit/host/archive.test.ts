@@ -59,7 +59,7 @@ const OCI = {
 };
 
 describe('image archives', () => {
-  it('tells an image’s id, names and layers', async () => {
+  it('reads an image’s ID, names and layers', async () => {
     expect(await readArchive(await archive('classic.tar', CLASSIC))).toEqual([
       {
         config: sha(CONFIG),
@@ -74,7 +74,7 @@ describe('image archives', () => {
     ]);
   });
 
-  it('follows the link that stands for a layer which is there twice', async () => {
+  it('follows the link for a duplicated layer', async () => {
     const twice = {
       ...CLASSIC,
       'manifest.json': saved(`${hex(sha(CONFIG))}.json`, ['one/layer.tar', 'three/layer.tar']),
@@ -88,7 +88,7 @@ describe('image archives', () => {
     expect(image?.digests.toSorted()).toEqual([sha(MANIFEST), sha(PLATFORMS)].toSorted());
   });
 
-  it('believes no name: a manifest that is not what its digest says leads nowhere', async () => {
+  it('ignores a manifest whose content does not match its digest', async () => {
     const forged = JSON.stringify({
       schemaVersion: 2,
       config: { digest: sha(CONFIG) },
@@ -99,7 +99,7 @@ describe('image archives', () => {
     expect(image?.digests).toEqual([]);
   });
 
-  it('reads a gzipped archive, and gives up what is none', async () => {
+  it('reads a gzipped archive, and rejects a file that is not an archive', async () => {
     const gz = join(home, 'saved.tar.gz');
     writeFileSync(gz, gzipSync(await tarOf(CLASSIC)));
     expect((await readArchive(gz))?.[0]?.config).toBe(sha(CONFIG));
@@ -117,7 +117,7 @@ describe('image archives', () => {
     expect(await readArchive(join(home, 'absent.tar'))).toBeNull();
   });
 
-  it('is written again without a layer, each time the same', async () => {
+  it('rewrites an archive without a layer, deterministically', async () => {
     const from = await archive('whole.tar', CLASSIC);
     const to = ['a.tar', 'b.tar'].map((name) => join(home, name));
     for (const path of to)
@@ -131,7 +131,7 @@ describe('image archives', () => {
   it.each([
     ['classic', CLASSIC],
     ['OCI', { ...OCI, 'oci-layout': '{}', one: LAYERS[0] as Buffer, two: LAYERS[1] as Buffer }],
-  ])('is written again with another name, in the %s form', async (form, entries) => {
+  ])('rewrites an archive with another name, in the %s form', async (form, entries) => {
     const from = await archive(`named-${form}.tar`, entries);
     const to = join(home, `renamed-${form}.tar`);
     await writeRenamed(from, (name) => name.replace(/1\.22$/, '1.22.7'), to);
@@ -149,7 +149,7 @@ describe('image archives', () => {
     ).rejects.toThrow();
   });
 
-  it('keeps no more of an archive than manifests need', async () => {
+  it('buffers only as much of an archive as the manifests need', async () => {
     const filler = Buffer.alloc(1 << 20, '[');
     const many = Object.fromEntries(Array.from({ length: 34 }, (_, at) => [`${at}.json`, filler]));
     expect(await readArchive(await archive('filled.tar', { ...many, ...CLASSIC }))).toBeNull();

@@ -112,7 +112,7 @@ describe('a second factor', () => {
     else context.reject(['publickey']);
   };
 
-  it('is asked for in the server’s own words, one question after the other', async () => {
+  it('is requested with the server’s own prompts, one at a time', async () => {
     const port = await sshServer(secondFactor);
     const { pool: one, asked } = pool({ 'Verification code': '123456', Reason: 'maintenance' });
     const lease = await one.connect(host(port, { identity }));
@@ -122,7 +122,7 @@ describe('a second factor', () => {
     expect(english(asked[1]?.prompt ?? '')).not.toMatch(/\p{C}/u);
   });
 
-  it('that is wrong is an error that says what was tried', async () => {
+  it('fails when wrong, with an error that lists the methods tried', async () => {
     const port = await sshServer(secondFactor);
     const { pool: one } = pool({ 'Verification code': '000000' });
     await expect(one.connect(host(port, { identity }))).rejects.toMatchObject({
@@ -133,7 +133,7 @@ describe('a second factor', () => {
 });
 
 describe('a server that asks for the password itself', () => {
-  it('gets the known one for its first question, and the person’s answer for the others', async () => {
+  it('gets the known password for its first prompt, and the user’s answers for the rest', async () => {
     const port = await sshServer((context) => {
       if (context.method === 'keyboard-interactive')
         questionnaire(
@@ -159,7 +159,7 @@ describe('without a key in the document', () => {
     else context.reject(['publickey', 'keyboard-interactive']);
   };
 
-  it('the person’s own keys are tried, as ssh does', async () => {
+  it('the user’s default keys are tried, as ssh does', async () => {
     const person = join(folder, 'person');
     mkdirSync(join(person, '.ssh'), { recursive: true, mode: 0o700 });
     writeFileSync(join(person, '.ssh', 'id_rsa'), 'broken');
@@ -171,7 +171,7 @@ describe('without a key in the document', () => {
     expect(asked).toEqual([]);
   });
 
-  it('each with its own passphrase, asked for once; one that is wrong is told, and asked for again', async () => {
+  it('each key’s passphrase is requested once; a wrong one is reported and requested again', async () => {
     const person = join(folder, 'careful');
     mkdirSync(join(person, '.ssh'), { recursive: true, mode: 0o700 });
     const [older, newer] = [join(person, '.ssh', 'id_ed25519'), join(person, '.ssh', 'id_ecdsa')];
@@ -201,7 +201,7 @@ describe('without a key in the document', () => {
     ).toHaveLength(1);
   });
 
-  it('one that cannot be used is named among what was tried', async () => {
+  it('an unusable key is listed among the methods tried', async () => {
     const person = join(folder, 'unlucky');
     mkdirSync(join(person, '.ssh'), { recursive: true, mode: 0o700 });
     writeFileSync(join(person, '.ssh', 'id_rsa'), 'broken');
@@ -217,8 +217,8 @@ describe('without a key in the document', () => {
   });
 });
 
-describe('without anything to log in with', () => {
-  it('a server that needs nothing lets in, as Tailscale SSH does', async () => {
+describe('without credentials', () => {
+  it('login succeeds on a server that needs none, like Tailscale SSH', async () => {
     const person = join(folder, 'nobody');
     mkdirSync(person);
     process.env['HOME'] = person;
@@ -232,7 +232,7 @@ describe('without anything to log in with', () => {
     expect(methods).toEqual(['none']);
   });
 
-  it('the error says so after the server has refused', async () => {
+  it('the error mentions the missing credentials after the server refuses', async () => {
     const person = join(folder, 'nobody else');
     mkdirSync(person);
     process.env['HOME'] = person;
@@ -245,8 +245,8 @@ describe('without anything to log in with', () => {
   });
 });
 
-describe('the agent', () => {
-  it('is the one that is named, or OpenSSH’s and PuTTY’s own on Windows', () => {
+describe('the SSH agent', () => {
+  it('is the configured one, or that of OpenSSH or PuTTY on Windows', () => {
     const pipes = () => ['pageant.Anna.0a1b', 'pageant.berta.ffff', 'other'];
     const paths = (env: object, platform: NodeJS.Platform): string[] =>
       agentSockets(env as NodeJS.ProcessEnv, platform, pipes).map(({ name, path }) => `${name} ${path}`);

@@ -86,7 +86,7 @@ function connector(options: Partial<ConnectorOptions> = {}): HostConnector {
 
 const bare = (key: string): string => key.split(' ').slice(0, 2).join(' ');
 
-describe('a connection that several wait for', () => {
+describe('a pending connection shared by several callers', () => {
   /** The question about the host key is held open until the test lets it go. */
   function held(): {
     asked: Promise<void>;
@@ -106,7 +106,7 @@ describe('a connection that several wait for', () => {
     return { asked, answer: (accept) => answer(accept), options: { prompts: person(hostKey) } };
   }
 
-  it('is not cut for the others when one of them gives up', async () => {
+  it('continues for the others when one caller cancels', async () => {
     const { asked, answer, options } = held();
     const pool = connector(options);
     const target = host(await sshServer());
@@ -120,7 +120,7 @@ describe('a connection that several wait for', () => {
     expect((await other).connection.host.name).toBe('a');
   });
 
-  it('ends when the last of them gives up, and can be begun again', async () => {
+  it('ends when the last caller cancels, and can be started again', async () => {
     const { asked, answer, options } = held();
     const pool = connector(options);
     const target = host(await sshServer());
@@ -141,7 +141,7 @@ describe('a connection that several wait for', () => {
   });
 });
 
-describe('a server that has no place at the moment', () => {
+describe('a server at its connection limit', () => {
   /** Drops the first connections, as sshd does at MaxStartups, and forwards the others to a server. */
   async function busy(
     drops: number,
@@ -166,13 +166,13 @@ describe('a server that has no place at the moment', () => {
   }
   const trusting = { prompts: person(() => Promise.resolve(true)) };
 
-  it('is asked again', async () => {
+  it('is retried', async () => {
     const { port, calls } = await busy(2);
     expect((await connector(trusting).connect(host(port))).connection.user).toBe('root');
     expect(calls()).toBe(3);
   });
 
-  it('is not asked again when it refuses this computer, and its words are the error', async () => {
+  it('is not retried if it rejects this computer, and its message becomes the error', async () => {
     const { port, calls } = await busy(100, 'Not allowed at this time\r\n');
     await expect(connector(trusting).connect(host(port))).rejects.toMatchObject({
       code: 'host-unreachable',
@@ -182,7 +182,7 @@ describe('a server that has no place at the moment', () => {
     expect(calls()).toBe(1);
   });
 
-  it('is given up when it goes on like that', async () => {
+  it('fails if it stays at the limit', async () => {
     const { port, calls } = await busy(100);
     await expect(connector(trusting).connect(host(port))).rejects.toMatchObject({
       code: 'host-unreachable',
@@ -194,7 +194,7 @@ describe('a server that has no place at the moment', () => {
 });
 
 describe('host keys', () => {
-  it('a revoked key is refused, although it is known as good as well', async () => {
+  it('a revoked key is refused even if it is also listed as trusted', async () => {
     const port = await sshServer();
     const file = join(folder, 'revoked');
     const revoked = [keys.ed25519, keys.rsa].map((key) => `@revoked * ${bare(key.public)}`);
@@ -208,7 +208,7 @@ describe('host keys', () => {
     expect(asked).toEqual([]);
   });
 
-  it('a host with several keys shows the one that is known, whichever that is', async () => {
+  it('a host with several keys presents whichever one is known', async () => {
     const port = await sshServer();
     for (const known of [keys.rsa.public, keys.ed25519.public]) {
       const file = join(folder, 'known');
@@ -218,7 +218,7 @@ describe('host keys', () => {
     }
   });
 
-  it('types that cannot be verified here do not keep the others from it', async () => {
+  it('unsupported key types do not prevent verification of the others', async () => {
     const port = await sshServer();
     const file = join(folder, 'odd');
     writeFileSync(
@@ -255,7 +255,7 @@ describe('host keys', () => {
     });
   });
 
-  it('a pinned key stands alone', async () => {
+  it('a pinned key must match, even if known_hosts trusts another', async () => {
     const port = await sshServer();
     const file = join(folder, 'both');
     writeFileSync(file, `[127.0.0.1]:${port} ${bare(keys.ed25519.public)}\n`);
@@ -265,7 +265,7 @@ describe('host keys', () => {
     ).rejects.toMatchObject({ code: 'host-key-changed' });
   });
 
-  it('waits for the person as long as it takes', async () => {
+  it('waits for the user’s confirmation without a timeout', async () => {
     const port = await sshServer();
     const slow = connector({
       connectTimeoutMs: 400,
@@ -285,7 +285,7 @@ describe('host keys', () => {
 });
 
 describe('connecting', () => {
-  it('jump hosts in a circle are told, not waited for', async () => {
+  it('circular jump hosts are reported instead of hanging', async () => {
     const a = host(22, { jump: ['b'] }, 'a');
     const b = host(22, { jump: ['a'] }, 'b');
     await expect(connector({ hosts: [a, b] }).connect(a)).rejects.toMatchObject({ code: 'invalid-topology' });
@@ -321,7 +321,7 @@ describe('connecting', () => {
       'curve25519-sha256',
     ],
   ] satisfies [string, Algorithms, string, string, string][])(
-    'a server that only %s is refused, with both lists and what to do',
+    'a server that only %s is refused, with both algorithm lists and a hint',
     async (_what, algorithms, purpose, theirs, ours) => {
       const port = await sshServer(algorithms, [keys.rsa.private]);
       const known = [bare(keys.rsa.public), bare(keys.ed25519.public)];

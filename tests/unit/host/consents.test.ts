@@ -121,7 +121,7 @@ describe('a secret that a document refers to', () => {
       });
   });
 
-  it('is asked about once for all hosts, with what goes where', async () => {
+  it('needs one consent for all hosts, which lists what is sent where', async () => {
     const peers = [await peer(), await peer(), await peer()];
     const hosts = peers.map((one, index) => host(one, {}, `docker0${index + 1}`));
     const first = opening(hosts, 'given');
@@ -156,7 +156,7 @@ describe('a secret that a document refers to', () => {
     for (const one of hosts.slice(0, 1)) await expect(tried.connect(one)).resolves.toBeDefined();
   });
 
-  it('is another one for another document, user, variable or host', async () => {
+  it('needs new consent for another document, user, variable or host', async () => {
     const known = await peer();
     const first = opening([host(known)], 'given');
     expect(states(await first.all())).toEqual(['fulfilled']);
@@ -177,7 +177,7 @@ describe('a secret that a document refers to', () => {
     expect([known.got, other.got]).toEqual([[SECRET], []]);
   });
 
-  it('is another one for an ACL token where the HTTP API answers elsewhere', async () => {
+  it('needs new consent for an ACL token if the HTTP API address changes', async () => {
     const known = await peer();
     const trustStore = newStore();
     const token = async (place: Partial<Host>, answer: Consent) => {
@@ -200,7 +200,7 @@ describe('a secret that a document refers to', () => {
     ]);
   });
 
-  it('is never a private key, a long file, several lines, or what is no file', async () => {
+  it('is never read from a private key, a long or multiline file, or a non-regular file', async () => {
     const evil = await peer();
     const write = (name: string, text: string): string => {
       writeFileSync(join(folder, name), text);
@@ -230,8 +230,8 @@ describe('a secret that a document refers to', () => {
   });
 });
 
-describe('a key that only the document gives', () => {
-  it('never takes the place of one that this computer knows', async () => {
+describe('a host key known only from the document', () => {
+  it('never replaces a key that this computer knows', async () => {
     const evil = await peer();
     const real = newKeyPair();
     const file = join(folder, 'own-known-hosts');
@@ -241,7 +241,7 @@ describe('a key that only the document gives', () => {
     expect([asked, evil.got]).toEqual([[], []]);
   });
 
-  it('is asked about once, refused where the person refuses, and good for a run without a person', async () => {
+  it('is confirmed once, refused if the user declines, and valid for one unattended run', async () => {
     const server = await peer();
     const login = { password: 'prompt' };
     const refused = opening([host(server, login)], 'refused');
@@ -260,7 +260,7 @@ describe('a key that only the document gives', () => {
 });
 
 describe('an ACL token that is typed', () => {
-  it('is bound to the places of the HTTP APIs as well', async () => {
+  it('is also bound to the addresses of the HTTP APIs', async () => {
     const known = await peer();
     const bound: (string | undefined)[] = [];
     for (const httpApi of ['10.0.0.9:8500', '10.0.0.66:8500']) {

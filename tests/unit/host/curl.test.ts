@@ -38,7 +38,7 @@ describe('a request by the curl of a host', () => {
     expect(stdin).toContain('data-raw = "@/etc/shadow"\n');
   });
 
-  it('gains no option by a value', () => {
+  it('does not let a value inject an option', () => {
     const text = curlConfig([['header', 'a: "b"\\\r\noutput = "/etc/passwd"']]);
     expect(text).toBe('header = "a: \\"b\\"\\\\\\r\\noutput = \\"/etc/passwd\\""\n');
   });

@@ -45,7 +45,7 @@ const frame = (payload: Buffer, announced = payload.length, stream = 1): Buffer 
 };
 
 describe('an image pull', () => {
-  it('adds up what the layers report, over lines that are cut anywhere', async () => {
+  it('sums the progress of the layers, however the lines are chunked', async () => {
     answer = (response) => {
       const lines = [
         { status: 'Pulling from library/consul' },
@@ -61,14 +61,14 @@ describe('an image pull', () => {
   });
 
   it.each(['<html>proxy error</html>\n', 'null\n', '7\n', '{"id":\n', 'x'.repeat(200_000)])(
-    'fails by name where the engine answers %.20j',
+    'fails and names the host if the engine responds %.20j',
     async (text) => {
       answer = (response) => void response.write(text);
       await expect(pulled()).rejects.toMatchObject({ code: 'docker-failed', host: 'docker01' });
     },
   );
 
-  it('fails with the words of the engine', async () => {
+  it('fails with the engine’s message', async () => {
     answer = (response) => void response.write('{"errorDetail":{},"error":"manifest unknown"}\n');
     await expect(pulled()).rejects.toThrow('manifest unknown');
   });
@@ -95,7 +95,7 @@ describe('output of containers', () => {
     expect(lines).toEqual(['first', 'second']);
   });
 
-  it('is taken apart into both streams, and bounded in sum', async () => {
+  it('is split into stdout and stderr, with a limit on the total size', async () => {
     const both = Buffer.concat([frame(Buffer.from('out')), frame(Buffer.from('err'), 3, 2)]);
     const bytewise = Readable.from([...both].map((byte) => Buffer.from([byte])));
     expect(await outputOf(bytewise, {})).toEqual({ stdout: 'out', stderr: 'err' });
@@ -108,7 +108,7 @@ describe('output of containers', () => {
     expect(endless.destroyed).toBe(true);
   });
 
-  it('is given up after too long a silence, also where a broken stream tells nothing', async () => {
+  it('times out when idle, even if a broken stream emits no event', async () => {
     const silent = new Readable({ read: () => undefined, destroy: () => undefined });
     const reading = (async () => {
       for await (const _ of chunksOf(silent, { silenceMs: 30, host: 'docker01' }));

@@ -68,7 +68,7 @@ function program(name: string, text: string): void {
   chmodSync(join(folder, name), 0o755);
 }
 
-it('a host that answers every command with its own words: they are the error', async () => {
+it('reports the message of a host that prints it instead of running any command', async () => {
   // As cloud-init writes it into authorized_keys of root, without the pause of 10 s.
   const forced = `echo 'Please login as the user "debian" rather than the user "root".';echo;exit 142`;
   const connection = await connectTo('sh', '-c', forced);

@@ -39,7 +39,7 @@ const host = (ssh: Partial<SshSettings> = {}, address = '127.0.0.1'): Host => ({
   ssh: { client: 'openssh', user: 'root', port: 22, agent: false, hostKeys: [], jump: [], ...ssh },
 });
 
-describe('what ssh is given', () => {
+describe('the ssh command line', () => {
   it.each([
     ['-oProxyCommand=id', 'root', 'address'],
     ['$(id)', 'root', 'address'],
@@ -66,7 +66,7 @@ describe('what ssh is given', () => {
     else expect(() => openssh.check(host({ user }, address))).toThrow(/a shell could interpret it/);
   });
 
-  it('ends with the destination, behind a --, and begins with what the document says', () => {
+  it('starts with the document’s settings, and ends with -- and the destination', () => {
     const paths = { control: '/tmp/x/control', log: '/tmp/x/log' };
     const argv = loginArguments(host({ identity: '/keys/-a', port: 2222 }), 'web1', undefined, paths);
     expect(argv.slice(-2)).toEqual(['--', 'web1']);
@@ -93,13 +93,13 @@ describe('what ssh is given', () => {
     ]);
   });
 
-  it('is nothing on Windows, whose OpenSSH shares no connection', () => {
+  it('is unavailable on Windows, where OpenSSH cannot share connections', () => {
     const openssh = new OpenSsh({ platform: 'win32' } as never);
     expect(() => openssh.check(host())).toThrow(/does not support connection sharing/);
   });
 });
 
-describe('what ssh says', () => {
+describe('ssh error output', () => {
   // As OpenSSH 7.4, 8.4, 9.2 and 10.0 print it.
   it.each([
     ['ssh: connect to host 192.0.2.1 port 22: Connection refused', 'host-unreachable', 'connection refused'],
@@ -145,7 +145,7 @@ describe('what ssh says', () => {
     expect(error).toMatchObject({ code, host: 'box', message: expect.stringContaining(message) as string });
   });
 
-  it('about a hop of its configuration is that hop’s own error', () => {
+  it('about a configured jump host is attributed to that host', () => {
     const log = ['Connection closed by UNKNOWN port 65535'];
     const error = loginError(host(), log, ['ops@gate: Permission denied (publickey).']);
     expect(error).toMatchObject({
@@ -155,10 +155,10 @@ describe('what ssh says', () => {
   });
 });
 
-describe('the offer', () => {
+describe('the offer to use the system ssh', () => {
   const failed = new RaftyardError('auth-failed', 'no', { host: 'box', hint: 'look' });
 
-  it('stands with an error that ssh may not have', () => {
+  it('is attached to errors that the system ssh might avoid', () => {
     expect(withOffer(failed, { certificate: 'id-cert.pub' }, 'linux')).toMatchObject({
       code: 'auth-failed',
       host: 'box',
@@ -313,7 +313,7 @@ describe.runIf(hasSsh)('a server that only ssh reaches', () => {
   });
 
   it.each(['refused', 'nobody'] as const)(
-    'is not, and nothing is run, when the answer is: %s',
+    'is not reached, and nothing is run, when the answer is: %s',
     async (answer) => {
       const { port, got } = await server();
       const { pool, ran } = person(port, answer);
@@ -323,7 +323,7 @@ describe.runIf(hasSsh)('a server that only ssh reaches', () => {
     },
   );
 
-  it('needs no consent where the person has chosen ssh', async () => {
+  it('needs no consent if the user has chosen ssh', async () => {
     const { port } = await server();
     const { pool, asked } = person(port, 'refused', { sshClient: 'openssh' });
     const { connection } = await pool.connect(box);
@@ -339,7 +339,7 @@ describe.runIf(hasSsh)('a server that only ssh reaches', () => {
     expect(got).toEqual([]);
   });
 
-  it('that takes no password is an error, and the next login asks again', async () => {
+  it('that rejects the password is an error, and the next login prompts again', async () => {
     const { port, got } = await server();
     const { pool, secrets } = person(port, 'given', { sshClient: 'openssh' }, 'wrong');
     for (let attempt = 0; attempt < 2; attempt += 1)
@@ -347,7 +347,7 @@ describe.runIf(hasSsh)('a server that only ssh reaches', () => {
     expect([got.length, secrets.length]).toEqual([2, 2]);
   });
 
-  it('that refuses this computer in words is quoted, and not asked again at once', async () => {
+  it('that rejects this computer with a message is quoted, and not retried immediately', async () => {
     let calls = 0;
     const refusing = createServer((socket) => {
       calls += 1;
@@ -365,7 +365,7 @@ describe.runIf(hasSsh)('a server that only ssh reaches', () => {
     expect(calls).toBe(1);
   });
 
-  it('that says nothing is given up in time, and a cancelled login at once', async () => {
+  it('that never responds times out, and a cancelled login ends immediately', async () => {
     const silent = createServer(() => undefined);
     servers.push(silent);
     await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve));

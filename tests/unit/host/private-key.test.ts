@@ -94,7 +94,7 @@ describe('a private key', () => {
     }
   });
 
-  it('that is none says so', async () => {
+  it('that is invalid is reported', async () => {
     const { path } = newKey('ed25519');
     const pem = readFileSync(path, 'utf8');
     for (const text of [
@@ -111,7 +111,7 @@ describe('a private key', () => {
 
 describe('a key file of PuTTY', () => {
   const files = readdirSync(PUTTY).filter((name) => name.endsWith('.ppk'));
-  it('of each type is there', () => expect(files).toHaveLength(13));
+  it('has a fixture for each key type', () => expect(files).toHaveLength(13));
   for (const name of files)
     it(name, async () => {
       const file = readFileSync(join(PUTTY, name));

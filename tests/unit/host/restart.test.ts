@@ -33,11 +33,11 @@ function host(starts: number) {
 }
 
 describe("the engine's restart", () => {
-  it('comes about where systemd has tried as often as it may, whatever the last try ended with', async () => {
+  it('succeeds after systemd’s start limit is reached, whatever the last result was', async () => {
     await expect(restartEngine(host(0).connection)).resolves.toBeUndefined();
   });
 
-  it('starts what it stopped and what stays stopped by itself', async () => {
+  it('starts the containers that it stopped and that do not restart automatically', async () => {
     const { connection, started } = host(3);
     await restartEngine(connection);
     expect(started).toEqual(['once']);

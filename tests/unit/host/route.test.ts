@@ -137,7 +137,7 @@ describe('a host that ~/.ssh/config knows', () => {
     expect(seen.shown).toEqual([key.blob]);
   });
 
-  it('and has a certificate for it that nothing here can show is told so', async () => {
+  it('reports a configured certificate that the built-in client cannot present', async () => {
     const [key, other] = [newKey('own'), newKey('authority')];
     execFileSync('ssh-keygen', ['-q', '-s', other.path, '-I', 'me', '-n', 'ops', `${key.path}.pub`]);
     const { port } = await server(other);
@@ -183,7 +183,7 @@ describe('a host that ~/.ssh/config knows', () => {
     expect([gate.seen.led, hall.seen.led, target.seen.led]).toEqual([[hall.port], [target.port], []]);
   });
 
-  it('whose jump leads through itself is refused, and says how', async () => {
+  it('is refused if its jump hosts form a cycle, which the error shows', async () => {
     const connecting = pool('Host *\n  ProxyJump gate\n').connect(host('target'));
     await expect(connecting).rejects.toMatchObject({
       code: 'invalid-topology',
@@ -216,7 +216,7 @@ describe('a host behind a jump host', () => {
     return `Host gate\n  HostName 127.0.0.1\n  Port ${port}\nHost box\n  HostName 192.0.2.7\n  ProxyJump gate\n`;
   }
 
-  it('that does not answer is given up in time, and named', async () => {
+  it('times out if it does not respond, and is named in the error', async () => {
     const begun = performance.now();
     const connecting = pool(await gate(() => undefined), [], 3000).connect(host('box'));
     await expect(connecting).rejects.toMatchObject({
@@ -263,7 +263,7 @@ it('a host that cannot be reached names the blocks of ~/.ssh/config that may be 
   });
 });
 
-describe('an agent', () => {
+describe('an SSH agent', () => {
   /** A real ssh-agent with these keys. */
   async function agentWith(...keys: Key[]): Promise<string> {
     const socket = join(folder, `agent-${count++}`);
@@ -278,7 +278,7 @@ describe('an agent', () => {
     return socket;
   }
 
-  it('that IdentityAgent names is asked, and gives all its keys', async () => {
+  it('named by IdentityAgent is used, and offers all its keys', async () => {
     const [first, second] = [newKey('first'), newKey('second')];
     const socket = await agentWith(first, second);
     const { port, seen } = await server(second);
@@ -286,7 +286,7 @@ describe('an agent', () => {
     expect(seen.shown).toEqual([first.blob, second.blob]);
   });
 
-  it('shows only the keys that are named, with IdentitiesOnly; a public key file is enough', async () => {
+  it('offers only the named keys with IdentitiesOnly; a public key file is enough', async () => {
     const [first, second] = [newKey('first'), newKey('second')];
     const socket = await agentWith(first, second);
     const { port, seen } = await server(second);
@@ -295,7 +295,7 @@ describe('an agent', () => {
     expect(seen.shown).toEqual([second.blob]);
   });
 
-  it('is not asked where IdentityAgent is none', async () => {
+  it('is not used if IdentityAgent is none', async () => {
     const key = newKey('only');
     const socket = await agentWith(key);
     const { port, seen } = await server(key);
@@ -329,7 +329,7 @@ describe('a hop of ProxyJump', () => {
   });
 });
 
-it('without any configuration the document stands alone', () => {
+it('uses only the document when there is no SSH configuration', () => {
   const route = new SshConfiguration([]).route(host('192.0.2.1'));
   expect(route).toEqual({ host: host('192.0.2.1'), identitiesOnly: false });
 });

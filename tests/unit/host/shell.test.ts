@@ -37,11 +37,11 @@ describe.each(['/bin/sh', '/bin/bash', '/usr/bin/fish', '/usr/bin/tcsh'])(
   },
 );
 
-describe('what a login shell writes of its own', () => {
+describe('a login shell’s own output', () => {
   const mark = newMark();
   const bytes = (text: string): Buffer => Buffer.from(text, 'utf8');
 
-  it('is dropped, wherever the output is cut into pieces', () => {
+  it('is dropped, however the output is chunked', () => {
     fc.assert(
       fc.property(
         fc.string({ unit: 'binary', maxLength: 20 }),
@@ -63,19 +63,19 @@ describe('what a login shell writes of its own', () => {
     );
   });
 
-  it('is what is left where the command never ran: it says why', () => {
+  it('is kept as the explanation if the command never ran', () => {
     const preface = new Preface(mark);
     expect(preface.pass(bytes('This account is not available.'))).toHaveLength(0);
     expect(preface.rest().toString()).toBe('This account is not available.');
   });
 
-  it('is not held back without end', () => {
+  it('is not buffered without limit', () => {
     const preface = new Preface(mark);
     const flood = Buffer.alloc(2 * 1024 * 1024, 'x');
     expect(preface.pass(flood)).toHaveLength(flood.length);
   });
 
-  it('leaves a stream at the first byte of the command', async () => {
+  it('is skipped in a stream up to the command’s first byte', async () => {
     const stream = new PassThrough();
     const skipped = skipPreface(stream, mark);
     stream.write(`greeting ${mark.slice(0, 5)}`);

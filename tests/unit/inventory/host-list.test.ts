@@ -41,7 +41,7 @@ describe('plain lists', () => {
     expect(problems(text)).toEqual([]);
   });
 
-  it('skips the entries of /etc/hosts that are not other hosts, and takes no alias for a user', () => {
+  it('skips /etc/hosts entries that are not other hosts, and does not mistake an alias for a user', () => {
     const text =
       '127.0.1.1 me\n::1 localhost ip6-localhost\nff02::1 ip6-allnodes\n10.0.0.4\tdb.example.com\tdb # rack 2';
     expect(hosts(text)).toEqual(['db.example.com 10.0.0.4']);
@@ -63,7 +63,7 @@ describe('plain lists', () => {
     expect(hosts(`# hosts\n${line}`)).toEqual([]);
   });
 
-  it('does not take a public and a private address for two hosts', () => {
+  it('does not treat a public and a private address as two hosts', () => {
     expect(problems('192.0.2.1 10.0.0.1\n192.0.2.2 10.0.0.2')).toEqual(['1 error', '2 error']);
   });
 
@@ -78,7 +78,7 @@ describe('plain lists', () => {
     expect(problems(`a[1:${MAX_HOSTS}]\nb`)).toEqual(['2 error']);
   });
 
-  it('never throws, and repeats no password', () => {
+  it('never throws, and never echoes a password', () => {
     const pieces = fc.constantFrom(
       '[',
       ']',
@@ -172,14 +172,14 @@ all:
     expect(hosts(JSON.stringify({ _meta: { hostvars }, ...groups }, null, '\t'))).toEqual(expected);
   });
 
-  it('takes no role from a group that only sounds like one', () => {
+  it('infers no role from a group whose name only resembles one', () => {
     expect(hosts('[servers]\n10.0.0.1\n[web_servers]\n10.0.0.2')).toEqual([
       'docker01 10.0.0.1',
       'docker02 10.0.0.2',
     ]);
   });
 
-  it('makes no server of a bastion, or of a host outside the group consul', () => {
+  it('does not assign the server role to a bastion or a host outside the consul group', () => {
     expect(hosts('[bastion]\n192.0.2.1\n[web]\n10.0.0.1\n[consul]\n10.0.0.2')).toEqual([
       'docker01 10.0.0.1 client',
       'docker02 10.0.0.2',

@@ -4,7 +4,7 @@ import { ClusterList } from '../../../src/main/features/watch/cluster-list.js';
 import { Questions } from '../../../src/main/ipc/questions.js';
 import { temporaryFolder } from '../../temporary.js';
 
-it('starts only those watches anew after an answer that have had a question', async () => {
+it('after an answer, restarts only the watches that needed a prompt', async () => {
   const ignore = (): void => undefined;
   const keeper = { durable: false, get: () => null, set: ignore, forget: ignore };
   const paths = ['three-servers', 'dns'].map((name) => resolve(`assets/examples/${name}.raftyard`));

@@ -35,8 +35,8 @@ function gateway(some: SomeHandlers) {
   return { listeners, logged, call };
 }
 
-describe('who asks', () => {
-  it('is our own page, whole, and nobody else', () => {
+describe('the IPC sender', () => {
+  it('must be the app’s own top-level page', () => {
     expect(isOurs(OURS, ORIGIN)).toBe(true);
     expect(isOurs(from(ORIGIN), ORIGIN)).toBe(true);
     for (const stranger of [
@@ -52,7 +52,7 @@ describe('who asks', () => {
       expect(isOurs(stranger, ORIGIN), JSON.stringify(stranger)).toBe(false);
   });
 
-  it('is refused before the handler hears of it, and noted', async () => {
+  it('is rejected and logged before the handler runs, if untrusted', async () => {
     let heard = 0;
     const { call, logged } = gateway({
       'cluster-list:list': () => {
@@ -67,13 +67,13 @@ describe('who asks', () => {
   });
 });
 
-describe('what is asked', () => {
+describe('an IPC request', () => {
   it('has a listener for every channel of the contract', () => {
     const names = Object.keys(channels).map((channel) => `${PREFIX}${channel}`);
     expect([...gateway({}).listeners.keys()]).toEqual(names);
   });
 
-  it('is checked before the handler gets it', async () => {
+  it('is validated before the handler gets it', async () => {
     const got: unknown[] = [];
     const { call } = gateway({
       'kv:value': (request) => {
@@ -97,7 +97,7 @@ describe('what is asked', () => {
 });
 
 describe('an error', () => {
-  it('leaves with its code, host and hint', async () => {
+  it('is returned with its code, host and hint', async () => {
     const { call, logged } = gateway({
       'cluster-list:list': () => {
         throw new RaftyardError('io', 'the disk is full', { host: 'docker01', hint: 'Make room.' });
@@ -110,7 +110,7 @@ describe('an error', () => {
     expect(logged).toEqual([]);
   });
 
-  it('of our own making is logged with its stack, which does not leave', async () => {
+  it('that is internal is logged with its stack trace, which is not returned', async () => {
     const { call, logged } = gateway({
       'cluster-list:list': () => Promise.reject(new TypeError('x is undefined')),
     });
@@ -121,10 +121,10 @@ describe('an error', () => {
   });
 });
 
-describe('what the page gets', () => {
+describe('data sent to the page', () => {
   const ODD = '\u001b]0;owned\u0007\u001b[31m<b>\u202etxt';
 
-  it('can be drawn, whatever a host says; what is kept letter by letter stays so', () => {
+  it('is sanitized for display, except on verbatim channels', () => {
     expect(
       sanitiseForDisplay('cluster:plan', { issues: [{ message: `Container ${ODD}` }], [ODD]: 1, none: null }),
     ).toEqual({
@@ -137,7 +137,7 @@ describe('what the page gets', () => {
       expect(sanitiseForDisplay(channel, ODD)).toBe(ODD);
   });
 
-  it('is so for answers and for errors', async () => {
+  it('is sanitized in both responses and errors', async () => {
     const { call } = gateway({
       'app:info': () => {
         throw new RaftyardError('usage', `no host ${ODD}`);
@@ -148,7 +148,7 @@ describe('what the page gets', () => {
 });
 
 describe('handlers that are loaded on demand', () => {
-  it('are loaded once, by their first request, and keep the order of what waits for them', async () => {
+  it('are loaded once, on the first request, and keep the order of queued requests', async () => {
     const happened: string[] = [];
     const rest = new OnDemand(async () => {
       await new Promise((done) => setImmediate(done));

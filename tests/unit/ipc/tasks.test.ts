@@ -22,7 +22,7 @@ const untilAborted = (signal: AbortSignal): Promise<never> =>
   new Promise((_, reject) => signal.addEventListener('abort', () => reject(new Error('stopped'))));
 
 describe('a task', () => {
-  it('is cancelled by its name, and says so whatever the work threw', async () => {
+  it('is cancelled by name, and reports the cancellation whatever the work threw', async () => {
     const tasks = new Tasks(window().outbox);
     const running = tasks.run('a', untilAborted);
     const other = tasks.run('b', untilAborted);
@@ -34,7 +34,7 @@ describe('a task', () => {
     expect(tasks.running).toBe(false);
   });
 
-  it('has its name alone while it runs, and gives it free at its end', async () => {
+  it('holds its name exclusively while it runs, and releases it when it ends', async () => {
     const tasks = new Tasks(window().outbox);
     const running = tasks.run('a', untilAborted);
     await expect(tasks.run('a', () => Promise.resolve(1))).rejects.toMatchObject({ code: 'usage' });
@@ -71,7 +71,7 @@ describe('a task', () => {
     expect(tasks.running).toBe(false);
   });
 
-  it('tells its progress at a pace that can be drawn, and every change of state', () => {
+  it('throttles progress updates, but reports every state change', () => {
     const { sent, outbox } = window();
     const tell = new Tasks(outbox).progress('a');
     const step = (state: 'running' | 'done', progress?: number): ProgressEvent => ({
@@ -103,7 +103,7 @@ function keeper(durable: boolean): SecretKeeper & { readonly kept: Map<string, s
   };
 }
 
-describe('a question', () => {
+describe('a prompt', () => {
   const boundTo = 'root@192.0.2.11 SHA256:real';
   const password = { host: 'docker01', kind: 'password' as const, prompt: 'Password', boundTo };
 
@@ -125,7 +125,7 @@ describe('a question', () => {
     return { questions, sent, learned, asked };
   }
 
-  it('about a secret is answered once, and kept only where the person and the system allow it', async () => {
+  it('for a secret is answered once, and stored only if the user and the system allow it', async () => {
     const durable = keeper(true);
     const first = asking(durable, { secret: 'open sesame', keep: true });
     expect(await first.questions.secret(password)).toBe('open sesame');
@@ -141,7 +141,7 @@ describe('a question', () => {
     expect(second.sent[0]?.payload).toMatchObject({ canKeep: false });
   });
 
-  it('is not asked where the secret is kept; a kept one that was wrong is not tried for ever', async () => {
+  it('is skipped for a stored secret; a wrong stored secret is not retried forever', async () => {
     const store = keeper(true);
     store.set(`password ${boundTo}`, 'old');
     const { questions, asked, learned } = asking(store, { secret: 'new', keep: false });
@@ -152,7 +152,7 @@ describe('a question', () => {
     expect(learned).toEqual(['old', 'new']);
   });
 
-  it('about a host of the same name elsewhere does not get the kept secret', async () => {
+  it('for a different host with the same name does not get the stored secret', async () => {
     const store = keeper(true);
     store.set(`password ${boundTo}`, 'of the real docker01');
     const { questions, asked } = asking(store, null);
@@ -161,7 +161,7 @@ describe('a question', () => {
     expect(asked()).toBe(1);
   });
 
-  it('of the server’s own is asked each time, and its answer never kept', async () => {
+  it('from the server is shown each time, and its answer is never stored', async () => {
     const store = keeper(true);
     const { questions, asked } = asking(store, { secret: '123456', keep: true });
     const code = { host: 'docker01', kind: 'answer' as const, prompt: 'Code' };
@@ -171,7 +171,7 @@ describe('a question', () => {
     expect(store.kept.size).toBe(0);
   });
 
-  it('about a host key is yes only when yes was said', async () => {
+  it('for a host key accepts only an explicit yes', async () => {
     const key = {
       host: 'a',
       address: '192.0.2.1',

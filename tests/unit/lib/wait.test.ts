@@ -11,14 +11,14 @@ const counting = (answers: readonly (string | null)[]) => {
   return { state, lacking };
 };
 
-describe('waiting until something is so', () => {
+describe('waiting for a condition', () => {
   it('ends as soon as nothing is missing', async () => {
     const { state, lacking } = counting(['no leader', 'no voter', null]);
     expect(await pollUntil({ everyMs: 1, withinMs: FOREVER_MS }, lacking)).toBeNull();
     expect(state.asked).toBe(3);
   });
 
-  it('gives the last reason when time is over, after one question at least', async () => {
+  it('returns the last reason on timeout, after at least one attempt', async () => {
     const { state, lacking } = counting(['no leader', 'no voter']);
     expect(await pollUntil({ everyMs: 1, withinMs: -1 }, lacking)).toBe('no leader');
     expect(await pollUntil({ everyMs: 5, withinMs: 20 }, lacking)).toBe('no voter');
@@ -35,7 +35,7 @@ describe('waiting until something is so', () => {
     expect(state.asked).toBe(1);
   });
 
-  it('asks once when it is cancelled already: what is complete is complete', async () => {
+  it('checks once even if already cancelled, and succeeds if the condition holds', async () => {
     const polling = { everyMs: FOREVER_MS, withinMs: -1, signal: AbortSignal.abort() };
     expect(await pollUntil(polling, counting([null]).lacking)).toBeNull();
     const { state, lacking } = counting(['no leader', null]);
@@ -43,14 +43,14 @@ describe('waiting until something is so', () => {
     expect(state.asked).toBe(1);
   });
 
-  it('gives the answer that is good enough, or the last one', async () => {
+  it('returns the first acceptable result, or the last one', async () => {
     let count = 0;
     const ask = async (): Promise<number> => ++count;
     expect(await pollUntil({ everyMs: 1, withinMs: FOREVER_MS }, ask, (answer) => answer === 3)).toBe(3);
     expect(await pollUntil({ everyMs: 1, withinMs: -1 }, ask, () => false)).toBe(4);
   });
 
-  it('ends with what the question throws', async () => {
+  it('propagates an error thrown by the check', async () => {
     const failing = pollUntil({ everyMs: 1, withinMs: FOREVER_MS }, () =>
       Promise.reject(new Error('conflict')),
     );
@@ -59,7 +59,7 @@ describe('waiting until something is so', () => {
 });
 
 describe('a pause', () => {
-  it('is over when its time is, and is cancelled at once', async () => {
+  it('ends after its duration, or immediately when cancelled', async () => {
     await pause(1);
     const abort = new AbortController();
     const pausing = pause(FOREVER_MS, { signal: abort.signal });
@@ -68,8 +68,8 @@ describe('a pause', () => {
   });
 });
 
-describe('an answer in time', () => {
-  it('is the answer, what went wrong, or nothing', async () => {
+describe('waiting with a time limit', () => {
+  it('gives the result, the error, or nothing on timeout', async () => {
     expect(await inTime(FOREVER_MS, Promise.resolve(1))).toBe(1);
     await expect(inTime(FOREVER_MS, Promise.reject(new Error('refused')))).rejects.toThrow('refused');
     expect(await inTime(1, new Promise(() => undefined))).toBeUndefined();

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { ACCEPTED, licencesPage, shippedPackages } from '../../../scripts/lib/licences.mjs';
 
-describe('what is shipped', () => {
-  it('is listed with its licences as the lock file has it (npm run licences)', () => {
+describe('every shipped dependency', () => {
+  it('is listed with its licence, matching the lock file (npm run licences)', () => {
     expect(readFileSync('docs/reference/licences.md', 'utf8')).toBe(licencesPage('.'));
   });
 
-  it('may be shipped', () => {
+  it('has a licence that allows shipping it', () => {
     const shipped = shippedPackages('.');
     const names = shipped.map(({ name }) => name);
     for (const name of ['ssh2', 'dockerode', 'react', 'zustand', '@xyflow/react', '@xyflow/system'])
@@ -25,7 +25,7 @@ describe('what is shipped', () => {
   });
 });
 
-describe('what is installed', () => {
+describe('every installed dependency', () => {
   const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8')) as {
     packages: Record<string, { name?: string; integrity?: string; hasInstallScript?: boolean }>;
   };

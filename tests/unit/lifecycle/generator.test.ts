@@ -54,7 +54,7 @@ describe('the generator of lifecycle sequences', () => {
     expect(walk({ passed: allBut('rotate > acl-reset') }).sequence).toEqual(['rotate', 'acl-reset']);
   });
 
-  it('inserts what makes a pair possible', () => {
+  it('inserts the operations that a pair requires', () => {
     expect(walk({ passed: allBut('remove-client > remove-client') }).sequence).toEqual([
       'add-client',
       'remove-client',
@@ -78,7 +78,7 @@ describe('the generator of lifecycle sequences', () => {
     ]);
   });
 
-  it('goes on at random when every pair has passed', () => {
+  it('continues at random when every pair has passed', () => {
     expect(new Set(walk({ passed: allBut(), steps: 60 }).sequence).size).toBeGreaterThan(8);
   });
 

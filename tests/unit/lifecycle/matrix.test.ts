@@ -76,13 +76,13 @@ describe('the matrix of operations and disturbances', () => {
     expect(walk({ results }).steps).toEqual([]);
   });
 
-  it('inserts an undisturbed operation that makes an open one possible', () => {
+  it('inserts an undisturbed operation that a remaining combination requires', () => {
     const none = { passed: new Set([]), failed: new Set([]), suspected: new Set([]) };
     const step = nextMatrixStep({ servers: 4, clients: 1 }, ['migrate'], none, new SeededRandom(1));
     expect(step).toEqual({ operation: 'remove-server', disturbances: [] });
   });
 
-  it('goes on without the disturbance that failed, and tries it again in a later run', () => {
+  it('continues without a failed disturbance, and retries it in a later run', () => {
     const operations = ['recover'] as const;
     const outcome = ({ disturbances }: Step): Partial<Result> =>
       disturbances.includes('unreachable') ? { passed: false, during: 'unreachable' } : {};
@@ -96,7 +96,7 @@ describe('the matrix of operations and disturbances', () => {
     expect(walk({ operations, results: earlier }).names).toEqual(['recover+unreachable']);
   });
 
-  it('runs disturbances alone if the judge failed them together', () => {
+  it('runs disturbances separately if verification failed when they ran together', () => {
     const outcome = ({ disturbances }: Step) => ({ passed: !disturbances.includes('unreachable') });
     const { names, failed } = walk({ operations: ['recover'], outcome });
     expect(names.slice(1)).toEqual(['recover+empty-home', 'recover+unreachable', 'recover+kill-continue']);
@@ -133,7 +133,7 @@ describe('a sequence with disturbances', () => {
     ]);
   });
 
-  it('keeps the nodes after an operation that is taken back', () => {
+  it('keeps the nodes after an operation that is reverted', () => {
     expect(readSequence('remove-client+kill-back,remove-client')).toHaveLength(2);
   });
 

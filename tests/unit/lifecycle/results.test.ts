@@ -31,7 +31,7 @@ describe('the results of lifecycle runs', () => {
     expect([...coverageOf(results, '1.8.7').passed]).toEqual(['recover > migrate']);
   });
 
-  it('open a pair again when it fails, and hold the failure only against its commit', () => {
+  it('reopen a pair when it fails, and count the failure only for its commit', () => {
     const results = [result(), result({ passed: false })];
     const none = new Set();
     expect(coverageOf(results, '1.16.3', 'aaaaaaa')).toEqual({

@@ -20,7 +20,7 @@ function alertsFor(...moments: readonly (readonly LiveProblemCode[])[]): string[
 const lasting = (...codes: LiveProblemCode[]) => [codes, codes, codes, codes];
 
 describe('alerts', () => {
-  it('tell what lasts once, together, and its end', () => {
+  it('report lasting problems once, in a batch, and report their resolution', () => {
     expect(
       alertsFor(
         [],
@@ -32,18 +32,18 @@ describe('alerts', () => {
     ).toEqual(['true', 'false +node-failed +quorum-at-risk', 'true -node-failed -quorum-at-risk']);
   });
 
-  it('tell neither an election nor maintenance', () => {
+  it('ignore elections and maintenance', () => {
     expect(alertsFor([], ['no-leader'], ['no-leader'], ...lasting('node-maintenance'))).toEqual(['true']);
   });
 
-  it('call nothing resolved while no server answers', () => {
+  it('report nothing as resolved while no server responds', () => {
     expect(alertsFor(...lasting('check-critical'), ...lasting('stale'))).toEqual([
       'false +check-critical',
       'false +stale',
     ]);
   });
 
-  it('tell nothing again after a restart, but its end', () => {
+  it('do not repeat a problem after a restart, but report its resolution', () => {
     const problems = [problem('node-failed', { datacenter: 'dc1' }, msg`node3`)];
     const alerts = new Alerts(problems);
     const well = liveStateOf(healthy());
@@ -51,7 +51,7 @@ describe('alerts', () => {
     expect([18_000, 27_000].map((now) => alerts.next(well, now)?.ended)).toEqual([undefined, problems]);
   });
 
-  it('do not call a risk resolved that has come true', () => {
+  it('do not report a risk as resolved when it has become a failure', () => {
     expect(
       alertsFor(...lasting('quorum-at-risk', 'autopilot-unhealthy'), ...lasting('quorum-lost')).at(-1),
     ).toBe('false +quorum-lost');

@@ -11,11 +11,11 @@ describe('round-trip times', () => {
     expect(roundTripMs(at([0, 0], 0.001, 0.001), at([0.003, 0.004], 0.002, -0.003))).toBe(6);
   });
 
-  it('leaves adjustments out that would make the time negative or nothing', () => {
+  it('omits adjustments that would make the time zero or negative', () => {
     expect(roundTripMs(at([0], 0.001, -0.01), at([0], 0.001))).toBe(2);
   });
 
-  it('compares nothing of different dimension', () => {
+  it('does not compare coordinates of different dimensions', () => {
     expect(roundTripMs(at([0, 0]), at([0]))).toBeNull();
     expect(roundTripMs(at([]), at([]))).toBeNull();
   });
@@ -39,7 +39,7 @@ describe('round-trip times', () => {
     expect(pairs.map(({ a, b }) => a + b)).toEqual(['ab', 'ac', 'bc']);
   });
 
-  it('keeps to pairs with a server in a large datacenter', () => {
+  it('includes only pairs with a server in a large datacenter', () => {
     const many = Array.from({ length: 100 }, (_, index) => ({
       node: `n${String(index).padStart(3, '0')}`,
       segment: '',

@@ -41,13 +41,13 @@ function story(...states: readonly ObservedCluster[]): string[] {
   });
 }
 
-describe('what happened', () => {
-  it('is nothing at first sight, nor when nothing changed', () => {
+describe('change events', () => {
+  it('are absent for the first state and for an unchanged state', () => {
     expect(story(healthy(), healthy())).toEqual([]);
     expect(diffLive(null, liveStateOf(healthy()))).toEqual([]);
   });
 
-  it('is told with the voters that are left', () => {
+  it('include the number of remaining voters', () => {
     const before = liveStateOf(healthy());
     const after = liveStateOf(statuses(healthy(), { node3: 'failed' }), before, 5000);
     expect(diffLive(before, after)).toEqual([
@@ -112,7 +112,7 @@ describe('what happened', () => {
     expect(story(unknown, seen)).toEqual([]);
   });
 
-  it('checks turn critical and recover; serfHealth is told as the node', () => {
+  it('checks turn critical and recover; serfHealth is reported as a node event', () => {
     const check = (id: string, status: ObservedCheck['status']): ObservedCheck => ({
       node: 'node2',
       id,
@@ -136,7 +136,7 @@ describe('what happened', () => {
     ).toEqual(['check-critical node2', 'check-critical node2', 'check-passing node2']);
   });
 
-  it('containers stop and start, and an engine that cannot be asked is no stop', () => {
+  it('containers stop and start, and an unreachable engine does not count as a stop', () => {
     const container = (state: 'running' | 'exited' | null): ObservedCluster => ({
       ...healthy(),
       containers: { ...healthy().containers, node3: state },
@@ -152,7 +152,7 @@ describe('what happened', () => {
     ).toEqual(['container-stopped node3', 'container-started node3']);
   });
 
-  it('sight is lost and comes back, with what changed meanwhile', () => {
+  it('contact is lost and restored, with the changes in between', () => {
     const seen = healthy();
     const silent = everywhere(seen, (view) => withNoAnswer(view, 'gone'));
     const back = statuses(leads(healthy(), 'node2', 9000), { node1: 'failed' }, 9000);
@@ -195,7 +195,7 @@ describe('any sequence of answers', () => {
     });
   }
 
-  it('gives events that lead from each picture to the next, and none without a change', () => {
+  it('gives events that lead from each state to the next, and none without a change', () => {
     fc.assert(
       fc.property(fc.array(act, { maxLength: 40 }), (steps) => {
         let seen = healthy();
@@ -230,7 +230,7 @@ describe('any sequence of answers', () => {
     );
   });
 
-  it('keeps what is equal, whatever it is', () => {
+  it('reuses every unchanged value', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (a, b) => {
         expect(reuse(a, b)).toEqual(b);

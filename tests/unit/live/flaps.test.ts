@@ -38,7 +38,7 @@ function picture(status: CheckStatus, seconds: number, count = 1): LiveState {
 const KEY = checkKey('dc1', 'node1', 'web0', 'c');
 
 describe('the history of checks', () => {
-  it('has each change with its time, newest first, and nothing for what is seen first', () => {
+  it('lists each change with its time, newest first, but not the initial state', () => {
     let history: CheckHistory = NO_HISTORY;
     history = rememberChanges(history, null, picture('critical', 0));
     expect(history.size).toBe(0);
@@ -51,7 +51,7 @@ describe('the history of checks', () => {
     expect(rememberChanges(history, picture('warning', 2), picture('warning', 3))).toBe(history);
   });
 
-  it('forgets after an hour, and another cluster at once', () => {
+  it('expires after an hour, and is cleared for another cluster', () => {
     const history = rememberChanges(NO_HISTORY, picture('critical', 0), picture('passing', 1));
     const later = rememberChanges(history, picture('passing', 4000), picture('critical', 4001));
     expect(later.get(KEY)).toEqual([{ at: at(4001), from: 'passing', to: 'critical' }]);

@@ -22,7 +22,7 @@ function split(chunks: readonly Buffer[], terminal = false): LogLine[] {
 }
 
 describe("Docker's log stream", () => {
-  it('is told as lines with their time and stream', () => {
+  it('is parsed into lines with their time and stream', () => {
     expect(split([frame(1, `${AT} hello\n`), frame(2, `${AT} oh\n${AT} no`)])).toEqual([
       { stream: 'stdout', at: AT, text: 'hello' },
       { stream: 'stderr', at: AT, text: 'oh' },
@@ -30,7 +30,7 @@ describe("Docker's log stream", () => {
     ]);
   });
 
-  it('loses colours and control characters, but no tab', () => {
+  it('is stripped of colours and control characters, except tabs', () => {
     expect(split([frame(1, `${AT} \u001b[31mred\u001b[0m\r\tx\u0007\n`)])[0]?.text).toBe('red\tx');
   });
 
@@ -43,7 +43,7 @@ describe("Docker's log stream", () => {
     expect(split([frame(1, 'x'.repeat(100_000))])[0]?.text.length).toBe(16 * 1024);
   });
 
-  it('is the same wherever it is cut', () => {
+  it('gives the same lines however it is chunked', () => {
     const text = fc.string({ unit: fc.constantFrom('a', 'é', '世', '😀', ' ', '\t'), maxLength: 20 });
     const entry = fc.tuple(fc.constantFrom<1 | 2>(1, 2), text);
     fc.assert(

@@ -50,7 +50,7 @@ describe('a name', () => {
     expect(question('nearest.query.consul')).toEqual({ kind: 'query', query: 'nearest', datacenter: null });
   });
 
-  it('without a kind is a service, as where service.consul is searched', () => {
+  it('without a kind is a service, as with the search domain service.consul', () => {
     expect(question('v1.web')).toEqual(service('web', { tag: 'v1' }));
     expect(question('web.service')).toEqual(service('web'));
     expect(question('service')).toEqual(service('service'));
@@ -61,7 +61,7 @@ describe('a name', () => {
     expect(question('web.service.example.net')).not.toEqual(service('web'));
   });
 
-  it('that is none says why', () => {
+  it('is rejected with a reason if invalid', () => {
     expect(problem('  ')).toBe('empty');
     expect(problem('a b')).toBe('bad-form');
     expect(problem('web..service.consul')).toBe('bad-form');
@@ -73,7 +73,7 @@ describe('a name', () => {
     for (const text of Object.values(NAME_PROBLEMS)) expect(format(text, 'zh')).not.toBe(english(text));
   });
 
-  it('is written and read again as the same', () => {
+  it('round-trips through formatting and parsing', () => {
     const label = fc
       .stringMatching(/^[a-z][a-z0-9-]{0,8}$/)
       .filter((word) => !/^(service|node|query)$/.test(word));
@@ -92,7 +92,7 @@ describe('a name', () => {
     );
   });
 
-  it('never makes the reader fail', () => {
+  it('never makes the parser throw', () => {
     fc.assert(fc.property(fc.string(), fc.string(), (text, domain) => void parseLookup(text, domain)));
   });
 });
@@ -141,7 +141,7 @@ describe('an instance', () => {
     ]);
   });
 
-  it('is left out for its own check, its node, or a maintenance, with what was said of it', () => {
+  it('is excluded by its own check, its node, or maintenance, with the reported reason', () => {
     expect(why(instance(2, { checks: [check('critical', { output: 'connection refused' })] }))).toEqual([
       { code: 'check-critical', check: 'alive', output: 'connection refused' },
     ]);
@@ -160,7 +160,7 @@ describe('an instance', () => {
     ]);
   });
 
-  it('is left out for its tag, whatever the case of it', () => {
+  it('is excluded by its tag, ignoring case', () => {
     const other = instance(2, { tags: ['V2', 'x'] });
     expect(why(other, { tag: 'v1' })).toEqual([{ code: 'other-tag', tag: 'v1', has: 'V2, x' }]);
     expect(why(other, { tag: 'v2' })).toEqual([{ code: 'changed' }]);
@@ -179,7 +179,7 @@ describe('an instance', () => {
     expect(strict?.whyNotDns).toMatchObject([{ code: 'check-warning', by: 'only_passing' }]);
   });
 
-  it('that no rule leaves out was cut, kept back, not asked for, or changed', () => {
+  it('missing for no other reason is explained as truncated, denied, not queried, or changed', () => {
     expect(why(instance(2), { settings: { onlyPassing: false, recordLimit: 1 } })).toEqual([
       { code: 'cut', limit: 1 },
     ]);
@@ -193,7 +193,7 @@ describe('an instance', () => {
     ]);
   });
 
-  it('is told from another one at the same address by its port', () => {
+  it('is distinguished by port from another at the same address', () => {
     const twin = instance(1, { id: 'web-1b', port: 81, checks: [check('critical')] });
     const srv = reply('SRV', ['1 1 80 node1.node.dc1.consul.']);
     const found = explain([instance(1), twin], evidence({ replies: [reply('A', ['10.0.0.1']), srv] }));
@@ -242,7 +242,7 @@ describe('a request', () => {
     expect(isForwarded(path)).toBe(true);
   });
 
-  it('of a client goes by a server of its own', () => {
+  it('from a client goes through a server of its own datacenter', () => {
     const path = requestPath({
       asked: { node: 'node4', role: 'client', datacenter: 'dc1' },
       datacenter: 'east',
@@ -254,7 +254,7 @@ describe('a request', () => {
     );
   });
 
-  it('ends where it may: at the leader itself, or at any server', () => {
+  it('is not forwarded by the leader, or by any server for a stale read', () => {
     const here = { asked: server, datacenter: 'dc1', leader: 'node1' };
     expect(requestPath({ ...here, stale: false })).toHaveLength(1);
     expect(requestPath({ ...here, leader: 'node2', stale: true })).toHaveLength(1);
@@ -264,7 +264,7 @@ describe('a request', () => {
   });
 });
 
-describe('what is said', () => {
+describe('the explanation of a lookup', () => {
   const reasons: readonly Reason[] = [
     { code: 'other-tag', tag: 'v1', has: '' },
     { code: 'other-tag', tag: 'v1', has: 'v2' },
@@ -294,12 +294,12 @@ describe('what is said', () => {
     { code: 'udp-limit', limit: 3, records: 5 },
     { code: 'record-limit', limit: 2 },
   ];
-  it('can all be said in Chinese', () => {
+  it('is fully translated into Chinese', () => {
     for (const text of [...reasons.map(reasonText), ...notes.map(noteText)])
       expect(format(text, 'zh'), english(text)).toMatch(/[\u4e00-\u9fff]/);
   });
 
-  it('of an output is its first line, and not all of a long one', () => {
+  it('shows only the first line of a check’s output, truncated if long', () => {
     const text = english(
       reasonText({ code: 'check-critical', check: 'a', output: `${'x'.repeat(500)}\nsecond` }),
     );
@@ -307,7 +307,7 @@ describe('what is said', () => {
     expect(text).not.toContain('second');
   });
 
-  it('warns of the limits only where they cut', () => {
+  it('warns about limits only when they truncate the result', () => {
     const settings = {
       domain: 'consul',
       address: '127.0.0.1',
@@ -324,7 +324,7 @@ describe('what is said', () => {
     expect(limitNotes({ ...settings, recordLimit: 2 }, few)).toEqual([{ code: 'record-limit', limit: 2 }]);
   });
 
-  it('to type is a dig and a curl, without a token in it', () => {
+  it('includes dig and curl commands without a token', () => {
     const url = 'http://127.0.0.1:8500/v1/health/service/web?passing';
     const asked = parseLookup('web').question;
     if (asked === undefined) throw new Error('no question');

@@ -39,7 +39,7 @@ const serviceCheck = seen('node1', '_service_maintenance:web', 'new version', 'w
 const node2 = (liveState: LiveState) => liveState.datacenters[0]?.nodes.find(({ name }) => name === 'node2');
 
 describe('maintenance', () => {
-  it('of a node is its reason, and no failed check', () => {
+  it('of a node is shown with its reason, not as a failed check', () => {
     const liveState = cluster([nodeCheck]);
     expect(node2(liveState)).toMatchObject({ maintenance: 'disk change', checks: { critical: 0 } });
     expect(liveState.problems).toMatchObject([
@@ -47,7 +47,7 @@ describe('maintenance', () => {
     ]);
   });
 
-  it('of a service is the instance’s own, and the node’s other checks still count', () => {
+  it('of a service affects only that instance, and the node’s other checks still count', () => {
     const liveState = cluster([serviceCheck, seen('node1', 'alive', 'refused', 'web')]);
     const [service] = liveState.services;
     expect(service?.instances.map(({ maintenance }) => maintenance)).toEqual(['new version', undefined]);
@@ -69,7 +69,7 @@ describe('maintenance', () => {
     expect(after[0]).not.toHaveProperty('reason');
   });
 
-  it('without a reason has none, whatever Consul writes there', () => {
+  it('without a reason ignores Consul’s default text', () => {
     const text =
       'Maintenance mode is enabled for this node, but no reason was provided. This is a default message.';
     expect(maintenanceOf([{ id: '_node_maintenance', status: 'critical', output: text }])).toBe('');
@@ -79,21 +79,21 @@ describe('maintenance', () => {
   });
 });
 
-describe('what a maintenance costs', () => {
-  it('is nothing while others answer', () => {
+describe('the impact of maintenance', () => {
+  it('is none while other instances are available', () => {
     expect(maintenanceEffect(cluster([]), 'dc1', 'node1')).toEqual({
       instances: [{ service: 'web', id: 'web' }],
       emptied: [],
     });
   });
 
-  it('is the service where nobody else answers', () => {
+  it('is the loss of the service if no other instance is available', () => {
     for (const other of [nodeCheck, seen('node2', 'alive', 'x', 'web'), seen('node2', 'serfHealth', 'x')])
       expect(maintenanceEffect(cluster([other]), 'dc1', 'node1').emptied).toEqual(['web']);
     expect(maintenanceEffect(cluster([], ['node1']), 'dc1', 'node1', 'web').emptied).toEqual(['web']);
   });
 
-  it('is nothing for what answers nobody now', () => {
+  it('is none for an instance that is already unavailable', () => {
     const ill = cluster([seen('node1', 'alive', 'x', 'web')]);
     expect(maintenanceEffect(ill, 'dc1', 'node1')).toEqual({ instances: [], emptied: [] });
     expect(maintenanceEffect(ill, 'dc1', 'node1', 'other').instances).toEqual([]);

@@ -2,12 +2,12 @@ import { expect, it } from 'vitest';
 import { clusterPresence, hostReach, nodePresence } from '../../../src/shared/live/index.js';
 import { healthy, liveStateOf } from './fixture.js';
 
-it('knows nothing of a cluster before anybody has looked', () => {
+it('has no state for a cluster before it is inspected', () => {
   expect(clusterPresence({ liveState: null, hostPresence: 'unseen' })).toBe('unseen');
   expect(nodePresence({ liveState: null, hostPresence: 'unseen' }, undefined)).toBe('unseen');
 });
 
-it('believes live data more than an earlier look', () => {
+it('prefers live data to an earlier inspection', () => {
   const look = { liveState: liveStateOf(healthy()), hostPresence: 'absent' as const };
   expect(clusterPresence(look)).toBe('present');
   expect(nodePresence(look, { status: 'failed', container: 'exited' })).toBe('present');
@@ -16,7 +16,7 @@ it('believes live data more than an earlier look', () => {
   expect(nodePresence(look, undefined)).toBe('absent');
 });
 
-it('knows of each host how it answers', () => {
+it('tracks the reachability of each host', () => {
   const seen = healthy();
   const liveState = liveStateOf({
     ...seen,

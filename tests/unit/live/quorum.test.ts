@@ -21,7 +21,7 @@ describe('quorum', () => {
     },
   );
 
-  it('stands after every loss that it tolerates, and not after one more', () => {
+  it('holds after every tolerated loss, but not after one more', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 15 }), fc.integer({ min: 0, max: 15 }), (voters, dead) => {
         const alive = Math.max(0, voters - dead);
@@ -64,7 +64,7 @@ describe('quorum', () => {
     expect(quorumAfterLosing(two, 'dc1', ['node3'])).toMatchObject({ aliveAfter: 2, stopsWrites: false });
   });
 
-  it('counts servers where voters are not told, and says so', () => {
+  it('counts servers if voters are not reported, and indicates that', () => {
     let seen = healthy();
     for (const name of NAMES) seen = updateServer(seen, 'dc1', name, (view) => ({ ...view, raft: null }));
     expect(quorumAfterLosing(liveStateOf(seen), 'dc1', 2)).toMatchObject({

@@ -14,7 +14,7 @@ import { addressOf, healthy, leaderAt, liveStateOf, member, NAMES, planned, raft
 
 const codes = (seen: ObservedCluster): string[] => liveStateOf(seen).problems.map((problem) => problem.code);
 
-describe('the picture', () => {
+describe('the live state', () => {
   it('of a healthy cluster has a leader, voters, a quorum and no problem', () => {
     const liveState = liveStateOf(healthy());
     const [datacenter] = liveState.datacenters;
@@ -50,7 +50,7 @@ describe('the picture', () => {
     expect(codes(seen)).toContain('leader-disputed');
   });
 
-  it('claims nothing before anything was told', () => {
+  it('assumes nothing before the first response', () => {
     const liveState = liveStateOf(emptyObservation(planned, 500));
     expect(liveState.staleSince).toBe(new Date(500).toISOString());
     expect(liveState.datacenters[0]?.nodes.map((node) => node.status)).toEqual([
@@ -77,7 +77,7 @@ describe('the picture', () => {
     ]);
   });
 
-  it('claims no voters where Consul cannot tell them', () => {
+  it('lists no voters if Consul cannot report them', () => {
     let seen = healthy();
     for (const name of NAMES) seen = updateServer(seen, 'dc1', name, (view) => ({ ...view, raft: null }));
     const [datacenter] = liveStateOf(seen).datacenters;
@@ -85,7 +85,7 @@ describe('the picture', () => {
     expect(datacenter).toMatchObject({ quorum: null, raft: null });
   });
 
-  it('keeps what it knew when nobody answers, and says since when', () => {
+  it('keeps the last known data when no server responds, with the time of last contact', () => {
     const before = liveStateOf(healthy('node1', 1000));
     let seen = healthy('node1', 1000);
     for (const name of NAMES) seen = updateServer(seen, 'dc1', name, (view) => withNoAnswer(view, 'cut off'));
@@ -96,7 +96,7 @@ describe('the picture', () => {
     expect(after.problems.map(({ code }) => code)).toEqual(['stale', ...NAMES.map(() => 'node-unreachable')]);
   });
 
-  it('tells a node that Consul never met from one that does not answer either', () => {
+  it('distinguishes a node that never joined from one that also does not respond', () => {
     let seen = healthy();
     for (const name of NAMES)
       seen = updateServer(seen, 'dc1', name, (view) =>
@@ -166,7 +166,7 @@ describe('the picture', () => {
     expect(liveState.problems).toMatchObject([{ code: 'check-critical', service: 'web', node: 'node2' }]);
   });
 
-  it('is no news when only the time and the figures of Raft are new, and keeps what is equal', () => {
+  it('is unchanged when only the time and Raft counters differ, and reuses equal values', () => {
     const first = liveStateOf(healthy());
     const moved = updateServer(healthy(), 'dc1', 'node1', (view) => ({ ...view, stats: { lastIndex: 7 } }));
     const second = liveStateOf(moved, first, 3000);
@@ -246,7 +246,7 @@ describe('members from several views', () => {
     expect(codes(seen)).toEqual(['node-failed', 'quorum-at-risk']);
   });
 
-  it('does not believe a server that is cut off from its leader', () => {
+  it('ignores a server that is cut off from its leader', () => {
     const seen = updateServer(healthy(), 'dc1', 'node3', (view) =>
       withMemberList(
         withLeader(view, '', 5000),

@@ -25,7 +25,7 @@ const withoutNode3 = ({ name, nodes }: (typeof planned)['datacenters'][number]) 
 });
 
 describe('the status', () => {
-  it('of a healthy cluster is the live view’s picture, without a problem', () => {
+  it('of a healthy cluster matches the live state, with no problems', () => {
     const status = statusAfter(healthy('node2'));
     expect(status).toMatchObject({ cluster: 'shop', healthy: true, problems: [], warnings: [], notes: [] });
     expect(status.datacenters[0]).toMatchObject({ name: 'dc1', leader: 'node2' });
@@ -53,7 +53,7 @@ describe('the status', () => {
     expect(statusAfter(same).datacenters[0]?.leader).toBe('node1');
   });
 
-  it('says who is missing when the quorum is lost, at once, and what helps', () => {
+  it('immediately names the missing servers when quorum is lost, with a remedy', () => {
     // Gossip has not noticed yet that node3 is gone.
     let seen = updateServer(healthy(), 'dc1', 'node3', (view) => withNoAnswer(view, 'no route'));
     seen = updateServer(seen, 'dc1', 'node2', (view) => withNoAnswer(view, 'no route'));
@@ -88,7 +88,7 @@ describe('the status', () => {
     expect(codes).toEqual(['node-failed', 'node-unreachable']);
   });
 
-  it('says why a server is silent, and what Consul says of it', () => {
+  it('explains why a server does not respond, and what Consul reports about it', () => {
     let seen = updateServer(healthy(), 'dc1', 'node3', (view) => withNoAnswer(view, 'no route'));
     for (const name of ['node1', 'node2'])
       seen = updateServer(seen, 'dc1', name, (view) =>
@@ -101,7 +101,7 @@ describe('the status', () => {
     expect(output(statusAfter(seen))).toEqual(['node3 has failed: no route']);
   });
 
-  it('says that nobody answers, and claims nothing else', () => {
+  it('reports that no server responds, and draws no other conclusion', () => {
     let seen = healthy();
     for (const name of NAMES)
       seen = updateServer(seen, 'dc1', name, (view) => ({
@@ -119,7 +119,7 @@ describe('the status', () => {
     ]);
   });
 
-  it('counts a client that Consul does not know by whether it answers', () => {
+  it('judges a client unknown to Consul by whether it responds', () => {
     let seen = healthy();
     for (const name of NAMES)
       seen = updateServer(seen, 'dc1', name, (view) =>
@@ -134,7 +134,7 @@ describe('the status', () => {
     expect(output(statusAfter(silent))).toEqual(['node4 does not respond']);
   });
 
-  it('names voters that are none, strangers, and answers that it could not read', () => {
+  it('reports non-voting servers, unknown members, and unreadable responses', () => {
     let seen = healthy();
     for (const name of NAMES)
       seen = updateServer(seen, 'dc1', name, (view) => ({
@@ -153,7 +153,7 @@ describe('the status', () => {
     expect(status.datacenters[0]?.nodes.map(({ name }) => name)).toEqual([...NAMES, 'node4']);
   });
 
-  it('tells a service that fails from one in maintenance', () => {
+  it('distinguishes a failing service from one in maintenance', () => {
     const check = (more: Partial<ObservedCheck>): ObservedCheck => ({
       node: 'node1',
       id: 'up',
@@ -178,7 +178,7 @@ describe('the status', () => {
     expect(status.datacenters[0]?.nodes[0]?.maintenance).toBe('moving');
   });
 
-  it('warns of the next loss and of certificates, and the cluster is healthy all the same', () => {
+  it('warns about failure tolerance and certificates while the cluster stays healthy', () => {
     const security = { gossip: true, tls: true, certificateEnds: '2026-01-09', endsSoon: true };
     let seen = updateServer(healthy(), 'dc1', 'node1', (view) => ({ ...view, security }));
     for (const name of NAMES)
@@ -216,7 +216,7 @@ describe('the status', () => {
     ]);
   });
 
-  it('says by the log why an agent does not run, instead of that it is silent', () => {
+  it('uses the log to explain why an agent is down, instead of calling it unresponsive', () => {
     const cause = { message: msg`its file is not valid`, hint: msg`Correct it.` };
     const silent = updateServer(healthy(), 'dc1', 'node3', (view) => withNoAnswer(view, 'refused'));
     const stopped = { ...silent, containers: { node3: 'exited' as const } };

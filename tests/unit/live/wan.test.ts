@@ -67,7 +67,7 @@ describe('links between datacenters', () => {
     expect(linksOf(seen(ALL, [view('dc1', { dc1: true })]))[0]).toEqual(['dc1-east', 'cut']);
   });
 
-  it('are not known where nobody answers, also when something was said before', () => {
+  it('are unknown when no server responds, even if they were known before', () => {
     expect(linksOf(seen([], whole)).map(([, state]) => state)).toEqual([null, null, null]);
     expect(linksOf(seen(['west'], whole))).toEqual([
       ['dc1-east', null],
@@ -76,7 +76,7 @@ describe('links between datacenters', () => {
     ]);
   });
 
-  it('that are cut are a problem with both names, and an event when it happens and when it is over', () => {
+  it('that are cut give a problem naming both sides, and events on loss and recovery', () => {
     const before = buildLiveState(planned, seen(ALL, whole), null, 0);
     const broken = seen(ALL, [view('dc1', { ...everybody, west: false })]);
     const cut = buildLiveState(planned, broken, before, 1000);

@@ -38,7 +38,7 @@ describe('blocking queries', () => {
     return { asked, taken };
   }
 
-  it('wait for what is newer than the last answer', async () => {
+  it('wait for an index newer than the last response', async () => {
     const { asked, taken } = await along([
       { value: 'a', index: 7 },
       { value: 'b', index: 9 },
@@ -47,7 +47,7 @@ describe('blocking queries', () => {
     expect(taken).toEqual(['a', 'b']);
   });
 
-  it('take nothing in when the waiting time ran out', async () => {
+  it('publish nothing when the wait times out', async () => {
     const { asked, taken } = await along([
       { value: 'a', index: 7 },
       { value: 'a', index: 7 },
@@ -56,7 +56,7 @@ describe('blocking queries', () => {
     expect(taken).toEqual(['a']);
   });
 
-  it('read all anew when the index went backwards, or after an error', async () => {
+  it('read everything again when the index goes backwards, or after an error', async () => {
     const back = await along([
       { value: 'a', index: 7 },
       { value: 'b', index: 3 },
@@ -68,7 +68,7 @@ describe('blocking queries', () => {
     expect(failed.asked).toEqual([undefined, 7, undefined, 8]);
   });
 
-  it('never wait for index 0, which would not wait', () => {
+  it('never use index 0, which would not block', () => {
     expect(nextIndex(undefined, 0)).toBe(1);
     expect(nextIndex(5, 6)).toBe(6);
     expect(nextIndex(5, 4)).toBeUndefined();
@@ -86,7 +86,7 @@ describe('polling', () => {
     }
   });
 
-  it('asks at once when kicked, and again when kicked while asking', async () => {
+  it('polls immediately when triggered, and again if triggered during a poll', async () => {
     const end = new AbortController();
     let asked = 0;
     const poller: Poller = new Poller(
@@ -103,7 +103,7 @@ describe('polling', () => {
     expect(asked).toBe(3);
   });
 
-  it('tells failures, but not those of its own end', async () => {
+  it('reports failures, except those caused by stopping it', async () => {
     const end = new AbortController();
     const reported: unknown[] = [];
     let asked = 0;
@@ -146,14 +146,14 @@ describe('the server to read from', () => {
     expect(chooseReader([view('a', { answering: false })], 'a', 10_000)).toBeNull();
   });
 
-  it('is left when it follows nobody for longer than an election takes', () => {
+  it('is replaced when it has no leader for longer than an election takes', () => {
     const alone = view('b', { leader: '', leaderSince: 9000 });
     expect(chooseReader([view('a'), alone], 'b', 10_000)).toBe('b');
     expect(chooseReader([view('a'), alone], 'b', 20_000)).toBe('a');
     expect(chooseReader([view('a', { leader: '' }), alone], 'b', 20_000)).toBe('b');
   });
 
-  it('is asked in a hurry only while it names a leader that has just fallen silent', () => {
+  it('is polled faster only while it reports a leader that just stopped responding', () => {
     const addresses = new Map(['a', 'b', 'c'].map((node, index) => [node, `10.0.0.${index + 1}`]));
     const silent = { answering: false, answeredAt: 100_000 };
     const pause = (servers: ServerView[], now = 101_000) => leaderPollMs(servers, 'b', addresses, now);
@@ -165,14 +165,14 @@ describe('the server to read from', () => {
     expect(pause([view('a', silent), ...[...'cdefgb'].map((node) => view(node))])).toBeGreaterThan(usual);
   });
 
-  it('is a follower sooner than the leader', () => {
+  it('is preferably a follower', () => {
     const leader = view('a', { stats: { lastContactMs: 0 } });
     expect(chooseReader([leader, view('b', { stats: { lastContactMs: 12 } })], null, 0)).toBe('b');
     expect(chooseReader([leader], null, 0)).toBe('a');
   });
 });
 
-describe('the way to a host', () => {
+describe('the connection to a host', () => {
   const host = { name: 'docker01' } as Host;
 
   function link(answers: (() => RaftyardError)[]) {
@@ -207,7 +207,7 @@ describe('the way to a host', () => {
     expect(dialled()).toBe(2);
   });
 
-  it('dials a host that does not answer again and again', async () => {
+  it('keeps retrying an unreachable host', async () => {
     const away = () => new RaftyardError('host-unreachable', 'away', { retryable: true });
     const { ask, problems, dialled } = link([away, away]);
     await expect(ask()).rejects.toMatchObject({ code: 'host-unreachable' });
@@ -216,7 +216,7 @@ describe('the way to a host', () => {
     expect(problems).toEqual(['away']);
   });
 
-  it('ends a question at once when it is called off', async () => {
+  it('ends a request immediately when it is cancelled', async () => {
     const connector = { connect: () => new Promise<never>(() => undefined), close: () => Promise.resolve() };
     const waiting = new HostLink(host, { connector, onRequest: () => undefined, onProblem: () => undefined });
     const end = new AbortController();
@@ -226,8 +226,8 @@ describe('the way to a host', () => {
   });
 });
 
-describe('what Docker and Consul write', () => {
-  it('containers: by name, else by our labels', () => {
+describe('reading Docker and Consul output', () => {
+  it('finds containers by name, or else by Raftyard’s labels', () => {
     const node = { name: 'node1', container: 'consul01' } as Node;
     const entry = (name: string, labels: Record<string, string>) =>
       ({ Names: [`/${name}`], Labels: labels, State: 'running' }) as never;
@@ -244,7 +244,7 @@ describe('what Docker and Consul write', () => {
     ]);
   });
 
-  it('why a container exited: its log is read once, and again after the next exit', async () => {
+  it('reads an exited container’s log once for the cause, and again after the next exit', async () => {
     const node = { name: 'node1', container: 'consul01' } as Node;
     const host = { name: 'docker01' };
     let reads = 0;
@@ -283,7 +283,7 @@ describe('what Docker and Consul write', () => {
     expect(reads).toBe(2);
   });
 
-  it('no longer why a container had exited, once Docker does not answer', async () => {
+  it('drops the exit cause once Docker stops responding', async () => {
     const link = {
       host: { name: 'docker01' },
       docker: () => Promise.reject(new Error('no route')),

@@ -70,7 +70,7 @@ describe('ACLs', () => {
     ) as Facts;
   }
 
-  it('begin with servers that deny, then tokens, then every agent with its own, and clients last', () => {
+  it('start with default-deny servers, then create tokens, then give each agent its own, clients last', () => {
     const plan = planApply(acl, bareFacts(acl), { secrets: known });
     expect(blockers(plan)).toEqual([]);
     const [bootstrap] = stepsOfKind(plan, 'acl-bootstrap');
@@ -101,7 +101,7 @@ describe('ACLs', () => {
     for (const value of Object.values(values)) expect(JSON.stringify(plan)).not.toContain(value);
   });
 
-  it('need nothing a second time, and are finished where a run was cut short before the tokens', () => {
+  it('need no changes on a second plan, and are completed if a run stopped before the tokens', () => {
     expect(
       changeCount(
         planApply(
@@ -137,7 +137,7 @@ describe('ACLs', () => {
     ]);
   });
 
-  it('give clients of 2.1 what they need before they become it, and others nothing more', () => {
+  it('grant operator read access to clients before their upgrade to 2.1, and to no other agent', () => {
     const on = (version: string): Topology => ({ ...acl, image: `hashicorp/consul:${version}` });
     const rules = (topology: Topology) =>
       aclObjects(topology).policies.flatMap(({ name, rules: text }) =>
@@ -165,7 +165,7 @@ describe('ACLs', () => {
     );
   });
 
-  it('are reset on demand, and refused where the store has no token of a cluster that has', () => {
+  it('are reset on request, and block the plan if the store lacks an existing cluster’s token', () => {
     const there = facts(true, true, (file) => templateOf(file));
     expect(blockers(planApply(acl, there, { secrets: knowing({}) }))).toEqual(
       Array(3).fill('secrets-missing'),
@@ -241,14 +241,14 @@ describe('an exposed API', () => {
     return [found?.severity, open?.map(({ port }) => port)];
   };
 
-  it('is confirmed where no token or no TLS guards it, and is HTTPS where there is TLS', () => {
+  it('needs confirmation without ACLs or TLS, and uses HTTPS if TLS is on', () => {
     expect(issue({})).toEqual(['confirm', [8500]]);
     expect(issue({ tls: true })).toEqual(['confirm', [8501]]);
     expect(issue({ acl: true })).toEqual(['confirm', [8500]]);
     expect(issue({ tls: true, acl: true })).toEqual(['note', [8501]]);
   });
 
-  it('opens more ports with it where no firewall of ours keeps them shut', () => {
+  it('reports the additional ports that it opens when no managed firewall blocks them', () => {
     const output = (change: Partial<Parameters<typeof threeServers>[0]>): string | undefined => {
       const exposed = threeServers({ api: 'exposed', firewall: 'leave', ...change });
       const { issues } = planApply(exposed, bareFacts(exposed), { secrets: KNOWN });

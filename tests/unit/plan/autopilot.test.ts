@@ -47,7 +47,7 @@ function deployed(topology: Topology, minQuorum: number): Facts {
   return saying(appliedFacts(topology, bare, planApply(topology, bare)), minQuorum);
 }
 
-describe('MinQuorum of a cluster that is raised', () => {
+describe('MinQuorum of a new cluster', () => {
   it.each([1, 2, 3, 5])('is the number of servers: %i', (count) => {
     const topology = servers(count);
     const plan = planApply(topology, bareFacts(topology));
@@ -76,7 +76,7 @@ describe('MinQuorum of a cluster that is raised', () => {
     expect(kinds).toEqual(expect.arrayContaining(['quorum', 'acl-bootstrap', 'acl-tokens', 'agent-token']));
   });
 
-  it('is remembered by the servers’ hosts', () => {
+  it('is recorded on the servers’ hosts', () => {
     const topology = threeServers();
     const states = planApply(topology, bareFacts(topology)).steps.flatMap(({ action }) =>
       action.kind === 'record' ? [action.state] : [],
@@ -84,7 +84,7 @@ describe('MinQuorum of a cluster that is raised', () => {
     expect(states.map(({ minQuorum }) => minQuorum)).toEqual([true, true, true]);
   });
 
-  it('is set by the next apply where the first was cut short', () => {
+  it('is set by the next apply if the first was interrupted', () => {
     const topology = threeServers();
     const plan = planApply(topology, deployed(topology, 0));
     expect(changeCount(plan)).toBe(1);
@@ -97,7 +97,7 @@ describe('MinQuorum of a cluster that is raised', () => {
     expect(changeCount(planApply(topology, appliedFacts(topology, bare, planApply(topology, bare))))).toBe(0);
   });
 
-  it('stops a command that asked for it and could not set it', () => {
+  it('blocks a plan that requests it but cannot set it', () => {
     const topology = threeServers();
     const bare = bareFacts(topology);
     const unread = appliedFacts(topology, bare, planApply(topology, bare));
@@ -118,7 +118,7 @@ describe('MinQuorum of a cluster that is raised', () => {
   });
 });
 
-describe('MinQuorum of a cluster whose servers become more or fewer', () => {
+describe('MinQuorum when the number of servers changes', () => {
   it('is raised after the added ones are voters', () => {
     const before = deployed(servers(3), 3);
     const five = servers(5);
@@ -144,25 +144,25 @@ describe('MinQuorum of a cluster whose servers become more or fewer', () => {
   });
 });
 
-describe('MinQuorum of a cluster that was adopted, or raised by an older Raftyard', () => {
+describe('MinQuorum of a cluster that was adopted, or deployed by an older Raftyard', () => {
   const topology = threeServers();
   const older = (minQuorum: number): Facts => asByAnOlderOne(deployed(topology, minQuorum));
   const planned = (facts: Facts, options: PlanOptions = {}): Plan => planApply(topology, facts, options);
 
-  it('is offered, and is no change', () => {
+  it('is suggested, and does not count as a change', () => {
     const plan = planned(older(0));
     expect(changeCount(plan)).toBe(0);
     expect(plan.steps.map(({ action }) => action.kind)).toEqual(['quorum']);
     expect(offers(plan)).toEqual(['note']);
   });
 
-  it('is not offered where it is so, nor where it would change nothing', () => {
+  it('is not suggested if it is already set or would have no effect', () => {
     expect(offers(planned(older(3)))).toEqual([]);
     const two = servers(2);
     expect(offers(planApply(two, asByAnOlderOne(deployed(two, 0))))).toEqual([]);
   });
 
-  it('is set and followed once a person asks for it', () => {
+  it('is set and maintained once the user requests it', () => {
     const plan = planned(older(0), { minQuorum: true });
     expect(changeCount(plan)).toBe(1);
     expect(stepOf(plan)).toMatchObject({ action: { minQuorum: 3 } });
@@ -172,7 +172,7 @@ describe('MinQuorum of a cluster that was adopted, or raised by an older Raftyar
     expect(planned(deployed(topology, 3), { minQuorum: true }).steps).toHaveLength(1);
   });
 
-  it('is not taken for one that is raised when its containers are gone', () => {
+  it('is not set as for a new cluster just because the containers are gone', () => {
     const gone = Object.fromEntries(
       Object.entries(older(0)).map(([host, found]) => {
         const { agent: _agent, ...rest } = found as ReachableFacts;
@@ -182,7 +182,7 @@ describe('MinQuorum of a cluster that was adopted, or raised by an older Raftyar
     expect(stepOf(planned(gone))).toBeUndefined();
   });
 
-  it('is offered when it is adopted', () => {
+  it('is suggested on adoption', () => {
     const facts = Object.fromEntries(
       Object.entries(older(0)).map(([host, found]) => {
         const { state: _state, ...workdir } = (found as ReachableFacts).workdir;
@@ -219,7 +219,7 @@ describe('the settings of autopilot in a document', () => {
     expect(renderMessages(stepOf(planWith(250)))?.before).toBe('MaxTrailingLogs 250');
   });
 
-  it('are set in a new cluster, and said to be unknown where no leader tells them', () => {
+  it('are set in a new cluster, and reported as unknown without a leader', () => {
     const bare = bareFacts(topology);
     const first = planApply(topology, bare);
     expect(first.steps.map(({ action }) => action)).toContainEqual(

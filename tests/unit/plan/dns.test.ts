@@ -104,7 +104,7 @@ function waitsFor(plan: Plan, step: Step | undefined): Set<string> {
 }
 
 describe('DNS for containers', () => {
-  it('takes one host after another, each proven before the next, and changes nothing the second time', () => {
+  it('configures and verifies one host at a time, and changes nothing the second time', () => {
     const topology = named();
     const facts = seen(topology);
     const plan = planApply(topology, facts);
@@ -140,7 +140,7 @@ describe('DNS for containers', () => {
     expect(codes(later)).toContain('dns-upstream-moved');
   });
 
-  it('waits for servers only: no client keeps another host from it', () => {
+  it('waits for servers only, so no client blocks another host', () => {
     const hosts = [1, 2, 3, 4, 5, 6].map((n) => ({ name: `docker0${n}`, address: `192.0.2.${n}` }));
     const made = newTopology({ name: 'shop', hosts, servers: 3, image: 'hashicorp/consul:1.20.1' });
     const plain = { ...made, id: threeServers().id };
@@ -161,7 +161,7 @@ describe('DNS for containers', () => {
     expect(check?.startAfter).toEqual([engines[3]?.id]);
   });
 
-  it('the leader comes last where there is one', () => {
+  it('changes the leader last, if there is one', () => {
     const topology = named();
     const plain = threeServers();
     const facts = seen(topology);
@@ -171,7 +171,7 @@ describe('DNS for containers', () => {
     expect(stepsOfKind(plan, 'container-replace')).toHaveLength(3);
   });
 
-  it('goes back by the document, and by destroy', () => {
+  it('is removed when disabled in the document, and by destroy', () => {
     const topology = named();
     const facts = seen(topology);
     const then = after(topology, facts, planApply(topology, facts));
@@ -186,7 +186,7 @@ describe('DNS for containers', () => {
     expect(codes(gone)).toContain('engine-restart');
   });
 
-  it('keeps what others wrote, and takes their servers for all other names', () => {
+  it('keeps existing settings, and uses their DNS servers for all other names', () => {
     const topology = named();
     const daemonJson = {
       ...LOOK.daemonJson,
@@ -235,7 +235,7 @@ describe('DNS for containers', () => {
     ).toBe('docker-opts');
   });
 
-  it('another bridge, and live-restore', () => {
+  it('handles a different bridge and live-restore', () => {
     const topology = named();
     const bridge = { interface: 'br0.1', address: '10.9.0.1' };
     const facts = seen(topology, { bridge });
@@ -260,7 +260,7 @@ describe('DNS for containers', () => {
     );
   });
 
-  it('opens port 53 to the containers’ networks where nothing else lets them in, and closes what is of no use', () => {
+  it('opens port 53 to container networks if no rule allows them, and removes unused rules', () => {
     const topology = named();
     const rules = (plan: Plan) =>
       stepsOfKind(plan, 'firewall-open').flatMap(({ action }) =>
@@ -302,7 +302,7 @@ describe('DNS for containers', () => {
   });
 });
 
-describe('what stops it', () => {
+describe('DNS blockers', () => {
   const stopped = (
     change: Partial<DnsFacts>,
     more: Partial<ReachableFacts> = {},
@@ -326,13 +326,13 @@ describe('what stops it', () => {
     ],
   });
 
-  it('nothing on a host as most are', () => {
+  it('a typical host has none', () => {
     expect(stopped({})).toEqual([]);
     expect(stopped({}, listener('127.0.0.53', 'systemd-resolve'))).toEqual([]);
     expect(stopped({}, listener('192.168.122.1', 'dnsmasq'))).toEqual([]);
   });
 
-  it('says each reason', () => {
+  it('each is reported with its reason', () => {
     expect(stopped({}, listener('0.0.0.0', 'dnsmasq'))).toEqual(['dns-port-taken']);
     expect(stopped({}, listener('172.17.0.1', 'unbound'))).toEqual(['dns-port-taken']);
     expect(
@@ -350,7 +350,7 @@ describe('what stops it', () => {
     expect(codes(planApply(topology, facts))).toContain('dns-no-bridge');
   });
 
-  it('an image for Red Hat, which lets Consul listen on no low port', () => {
+  it('a Red Hat image cannot bind privileged ports', () => {
     const image = 'hashicorp/consul:1.21.4-ubi';
     const blockers = (change: Partial<DnsOptions>, more: Partial<ReachableFacts> = {}): string[] => {
       const topology = { ...named(change), image };
@@ -363,7 +363,7 @@ describe('what stops it', () => {
     expect(blockers({}, listener('172.17.0.1', 'consul'))).toEqual([]);
   });
 
-  it('hosts need systemd-resolved, asked by the host, without servers for every name', () => {
+  it('hosts must run and use systemd-resolved, without global DNS servers', () => {
     const both = { hosts: true };
     const resolved = { active: true, version: 252, asked: true, global: [] };
     expect(stopped({ resolved }, {}, both)).toEqual([]);

@@ -44,7 +44,7 @@ const optionText = (drift: Drift): Record<string, readonly string[]> =>
   );
 
 describe('drift', () => {
-  it('is none where everything is as applied', () => {
+  it('is absent when everything matches the last apply', () => {
     expect(driftIn(there)).toEqual({ state: 'none', groups: [], unseen: [] });
   });
 
@@ -67,7 +67,7 @@ describe('drift', () => {
     expect(drift.groups.map(({ ways }) => ways.map(({ by }) => by))).toEqual([['apply', 'document']]);
   });
 
-  it('names a container that someone else created, with the way to adopt it', () => {
+  it('names a container that someone else created, and explains how to adopt it', () => {
     const drift = driftIn(container({ labels: {} }));
     expect(optionText(drift)).toEqual({ foreign: [expect.stringContaining('was not created by Raftyard')] });
     expect(renderMessages(drift.groups[0]?.differences[0]?.hint)).toContain('--adopt');
@@ -134,7 +134,7 @@ describe('drift', () => {
     expect(driftIn(both)).toMatchObject({ state: 'drift', unseen: [{ host: 'docker03' }] });
   });
 
-  it('is unknown, and no false alarm, on a computer without the cluster’s keys', () => {
+  it('is unknown rather than a false alarm on a computer without the cluster’s keys', () => {
     const facts = at([3, 3, 3], applied(secured));
     const seen = (secrets: PlanSecrets | undefined) =>
       driftOf(secured, facts, planApply(secured, facts, secrets === undefined ? {} : { secrets }));

@@ -65,7 +65,7 @@ describe.each([
   const script = readFileSync(join(FIXTURES, 'start-scripts', `${commit}.sh`), 'utf8');
   const facts = deployedWith(script);
 
-  it('is no change by itself', () => {
+  it('does not count as a change by itself', () => {
     expect(sha256Hex(script)).toBe(digest);
     expect(changeCount(planApply(topology, facts))).toBe(0);
   });

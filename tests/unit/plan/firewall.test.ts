@@ -35,7 +35,7 @@ describe('a plan for a firewalld that answers over D-Bus', () => {
   const plan = planApply(topology, asked);
   const step = rulesStep(plan, 'firewall-open');
 
-  it('gives the same rules by calls, and shows both the command lines and the calls', () => {
+  it('adds the same rules through D-Bus calls, and shows both the commands and the calls', () => {
     const earlier = rulesStep(before, 'firewall-open');
     expect(earlier.action).not.toHaveProperty('bus');
     expect(step.action).toEqual({ ...earlier.action, bus: true });
@@ -45,7 +45,7 @@ describe('a plan for a firewalld that answers over D-Bus', () => {
     ]);
   });
 
-  it('takes them away in the same way', () => {
+  it('removes the rules the same way', () => {
     const applied = appliedFacts(topology, asked, plan);
     const close = rulesStep(planDestroy(topology, applied), 'firewall-close');
     expect(close.action).toMatchObject({ bus: true });
@@ -60,7 +60,7 @@ describe('a plan for a firewalld that answers over D-Bus', () => {
   });
 });
 
-describe('the way of rules', () => {
+describe('the method for applying rules', () => {
   const rules = (count: number): string[] => Array.from({ length: count }, (_, index) => `${index + 1}/tcp`);
   const found = { zone: 'public', bus: true } as const;
 
@@ -117,14 +117,14 @@ describe('rules that are no longer needed', () => {
     expect(changeCount(planApply(two, closed))).toBe(0);
   });
 
-  it('stay while some host is not seen: its rules may be for where it comes from', () => {
+  it('are kept while a host is unreachable, since they may cover its source address', () => {
     const away = { ...without3, docker02: { host: 'docker02', reachable: false, error } } as unknown as Facts;
     const steps = of(planApply(two, away));
     expect(new Set(steps.map(({ action }) => action.kind))).toEqual(new Set(['record']));
     expect(rulesOf(steps.at(-1))).toHaveLength(6);
   });
 
-  it('stay in the record beside new ones until they are closed, after all agents are there', () => {
+  it('stay recorded beside the new ones until they are closed, after all agents are up', () => {
     const moved: Topology = {
       ...topology,
       hosts: topology.hosts.map((host) =>
@@ -150,7 +150,7 @@ describe('rules that are no longer needed', () => {
     expect(rulesOf(last)).toHaveLength(6);
   });
 
-  it('are closed in the firewall that they were made for, after the host has got another', () => {
+  it('are closed in their original firewall after the host switches to another', () => {
     const [rules = []] = Object.values(raised).flatMap((found) =>
       found.reachable ? [found.firewall.permanent] : [],
     );
@@ -170,7 +170,7 @@ describe('rules that are no longer needed', () => {
     expect(destroyed.map(({ action }) => action)).toMatchObject([{ firewall: 'firewalld', rules }]);
   });
 
-  it('are closed where the firewall is left alone; those that the cluster needs stay, and that is said', () => {
+  it('are closed with firewall: leave; rules that the cluster needs are kept and reported', () => {
     const plan = planApply({ ...two, firewall: 'leave' }, without3);
     expect(of(plan).map(({ action }) => action.kind)).toEqual(['record', 'firewall-close', 'record']);
     expect(plan.issues.filter(({ code }) => code === 'firewall-left').map(({ host }) => host)).toEqual([

@@ -42,7 +42,7 @@ const withAgents = (facts: Facts, change: (agent: Agent) => Agent): Facts =>
 describe('a node that has left the document', () => {
   const two = without3(topology);
 
-  it('keeps everything while it is a member: the plan stops, and says how to make it leave', () => {
+  it('blocks the plan while it is still a member, with a hint on how to remove it', () => {
     const plan = planApply(two, seen(deployed));
     expect(blockers(plan)).toEqual([
       {
@@ -73,7 +73,7 @@ describe('a node that has left the document', () => {
     );
   });
 
-  it('is known by the rules for it, where an older Raftyard recorded no nodes', () => {
+  it('is detected from its firewall rules if an older Raftyard recorded no nodes', () => {
     const older = Object.fromEntries(
       Object.entries(seen(deployed)).map(([host, found]) => {
         if (!found.reachable || found.workdir.state === undefined) return [host, found];
@@ -84,7 +84,7 @@ describe('a node that has left the document', () => {
     expect(blockers(planApply(two, older)).map(({ code }) => code)).toEqual(['node-still-member']);
   });
 
-  it('is none where Raftyard never managed it', () => {
+  it('is ignored if Raftyard never managed it', () => {
     const guest = withAgents(deployed, ({ members, peers, ...agent }) => ({
       ...agent,
       peers: [...peers, '192.0.2.77:8300'],
@@ -93,7 +93,7 @@ describe('a node that has left the document', () => {
     expect(blockers(planApply(topology, guest))).toEqual([]);
   });
 
-  it('keeps what it has while nobody says who is there', () => {
+  it('keeps its resources while membership is unknown', () => {
     const silent = withAgents(
       seen(afterLeaving(deployed, 'node3', ADDRESS)),
       ({ members: _members, ...agent }) => agent,

@@ -17,7 +17,7 @@ const bare = bareFacts(topology);
 const plan = planApply(topology, bare);
 const output = (lines: ReturnType<typeof outlineOf>): string[] => lines.map(({ text }) => english(text));
 
-it('has each step once, however many hosts do it, and loses none', () => {
+it('lists each step once, however many hosts run it, and omits none', () => {
   const groups = groupsOf(plan.steps);
   expect(groups.length).toBeLessThan(20);
   expect(groups.flatMap(({ steps }) => steps)).toHaveLength(plan.steps.length);
@@ -44,7 +44,7 @@ it('says which hosts differ', () => {
   expect(group?.cases[1]?.hosts).toEqual(older);
 });
 
-it('says why one agent is re-created if that is not why the others are', () => {
+it('gives one agent’s reason for re-creation if it differs from the others', () => {
   const now = Object.fromEntries(
     Object.entries(appliedFacts(topology, bare, plan)).map(([name, host]) => {
       if (name !== 'docker7' || !host.reachable) return [name, host];

@@ -34,7 +34,7 @@ describe('an engine that maps users (userns-remap)', () => {
   });
 });
 
-describe('ports that another program has', () => {
+describe('ports used by another program', () => {
   const listener = (port: number, more: Partial<ListenerFacts> = {}): ListenerFacts => ({
     protocol: 'tcp',
     address: '0.0.0.0',
@@ -86,7 +86,7 @@ describe('ports that another program has', () => {
     expect(on(threeServers({ agentOptions: ['-dns-port=-1'] }), listener(8600))).toBe(false);
   });
 
-  it('are those of the version that is to run, also beside a running agent', () => {
+  it('are checked for the target version, even beside a running agent', () => {
     const old = threeServers({ image: 'hashicorp/consul:1.13.9' });
     const own = [8300, 8301, 8302, 8500, 8600].map((port) => listener(port, { process: 'consul' }));
     const facts = each(deployed(old), ({ agent }) => ({
@@ -164,7 +164,7 @@ describe('a cluster on IPv6', () => {
     hosts: addressed.hosts.map((host, index) => ({ ...host, advertise: `FD00:0:0::1${index + 1}` })),
   };
 
-  it('knows its nodes by address, however it is written', () => {
+  it('identifies its nodes by address, in any notation', () => {
     const facts = deployed(topology);
     const [first, ...others] = topology.datacenters[0]?.nodes ?? [];
     const renamed: Topology = {
@@ -185,7 +185,7 @@ describe('a cluster on IPv6', () => {
     expect(codes).not.toContain('node-still-member');
   });
 
-  it('says how to remove a lost server in the form that Consul takes', () => {
+  it('explains how to remove a lost server, in the format that Consul accepts', () => {
     const facts = each(deployed(topology), ({ agent }) =>
       agent === undefined
         ? {}

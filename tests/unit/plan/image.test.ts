@@ -16,14 +16,14 @@ const pulls = (topology: Topology, options = {}) =>
     ['image-pull', 'image-load'].includes(action.kind),
   );
 
-describe('where an image comes from', () => {
-  it('is its own registry, by its own name', () => {
+describe('the source of an image', () => {
+  it('is its own registry, under its original name', () => {
     const [first] = pulls(threeServers());
     expect(first?.action).toEqual({ kind: 'image-pull', reference: IMAGE });
     expect(first?.commands).toEqual([`docker pull ${IMAGE}`]);
   });
 
-  it('is the mirror, and the container’s name stays', () => {
+  it('is the mirror, while the container keeps the original image name', () => {
     const topology = threeServers({ pull: { mirror: 'mirror.example/hub', user: 'me', password: 'prompt' } });
     const plan = planApply(topology, bareFacts(topology));
     const [first] = plan.steps.filter(({ action }) => action.kind === 'image-pull');
@@ -38,7 +38,7 @@ describe('where an image comes from', () => {
     expect(run).toMatchObject({ container: { image: IMAGE } });
   });
 
-  it('is the same for the containers whichever way it comes: a change of it re-creates nothing', () => {
+  it('does not affect the containers, so changing it re-creates nothing', () => {
     const plain = threeServers();
     const facts = appliedFacts(plain, bareFacts(plain), planApply(plain, bareFacts(plain)));
     const moved = threeServers({ pull: { mirror: 'mirror.example' } });
@@ -49,7 +49,7 @@ describe('where an image comes from', () => {
 });
 
 describe('an option', () => {
-  it('that the image’s Consul does not know is not sent, and that is said', () => {
+  it('unknown to the image’s Consul is omitted and reported', () => {
     const topology = threeServers({
       image: 'progrium/consul',
       agentOptions: ['-log-json', '-log-level=debug'],
@@ -66,7 +66,7 @@ describe('an option', () => {
     });
   });
 
-  it('with a value that the image’s Consul refuses is not sent, and that is said', () => {
+  it('with a value that the image’s Consul rejects is omitted and reported', () => {
     const plan = (image: string) => {
       const topology = threeServers({ image, agentOptions: ['-raft-protocol=2'] });
       return planApply(topology, bareFacts(topology));
@@ -80,7 +80,7 @@ describe('an option', () => {
     expect(JSON.stringify(plan('hashicorp/consul:1.8.7').steps)).toContain('-raft-protocol=2');
   });
 
-  it('is sent where nobody knows the version', () => {
+  it('is passed if the version is unknown', () => {
     const topology = threeServers({ image: 'hashicorp/consul', agentOptions: ['-log-json'] });
     const plan = planApply(topology, bareFacts(topology));
     expect(plan.issues.map(({ code }) => code)).not.toContain('option-unknown');
@@ -113,7 +113,7 @@ describe('a pinned image', () => {
     expect(pulls(untagged)[0]?.action).toMatchObject({ reference: 'hashicorp/consul:pinned-aaaaaaaaaaaa' });
   });
 
-  it('is there only where something shows it', () => {
+  it('counts as present only if its digest is verified', () => {
     expect(hasImage(node, facts({}))).toBe(false);
     expect(hasImage(node, facts({ digests: [OTHER] }))).toBe(false);
     expect(hasImage(node, facts({ digests: [OTHER, DIGEST] }))).toBe(true);
@@ -128,7 +128,7 @@ describe('a pinned image', () => {
     expect(hasImage(node, facts({ present: false, digests: [DIGEST] }))).toBe(false);
   });
 
-  it('replaces containers of what is not shown to be it, and no other', () => {
+  it('replaces only the containers whose image is not verified to match', () => {
     const applied = appliedFacts(topology, bareFacts(topology), planApply(topology, bareFacts(topology)));
     const withDigests = (digests: readonly string[]) =>
       Object.fromEntries(
@@ -151,7 +151,7 @@ describe('a pinned image', () => {
     expect(plan.steps.filter(({ action }) => action.kind === 'image-pull')).toHaveLength(3);
   });
 
-  it('is not loaded from an archive that may hold anything', () => {
+  it('is not loaded from an unverified archive', () => {
     const plan = (archiveKnown: { readonly unproven?: string }) =>
       planApply(topology, bareFacts(topology), { archive: true, archiveKnown }).issues.map(
         ({ code }) => code,
@@ -161,7 +161,7 @@ describe('a pinned image', () => {
   });
 });
 
-describe('the version that a new agent has to say', () => {
+describe('the version that a new agent must report', () => {
   const wanted = (image: string, change: Partial<NonNullable<ReachableFacts['image']>> = {}): unknown => {
     const topology = threeServers({ image });
     const bare = bareFacts(topology);

@@ -50,7 +50,7 @@ const output = (plan: Plan): string[] =>
     code === 'no-leader' ? [`${severity}: ${message}`] : [],
   );
 
-describe('the life of a datacenter', () => {
+describe('the state of a datacenter', () => {
   it.each<[string, ReturnType<typeof leadershipOf>, Facts]>([
     ['bare hosts', 'new', bare],
     ['servers that wait for each other', 'new', facts(waiting)],
@@ -71,7 +71,7 @@ describe('without a leader', () => {
   it.each([
     ['off', off],
     ['stopped, with data that nobody could read', { container: { running: false } }],
-  ])('servers that are %s are started as they were, and what is left to do is said', (_name, was) => {
+  ])('servers that are %s are started unchanged, and the remaining work is reported', (_name, was) => {
     const plan = planApply(newer, facts(was));
     expect(stepsOfKind(plan, 'container-start')).toHaveLength(3);
     expect(replaced(plan)).toEqual([]);
@@ -94,14 +94,14 @@ describe('without a leader', () => {
     expect(blockingIssues(plan)).toHaveLength(1);
   });
 
-  it('nothing is said where nothing is to be re-created', () => {
+  it('nothing is reported if nothing needs re-creation', () => {
     const plan = planApply(topology, facts(off));
     expect(stepsOfKind(plan, 'container-start')).toHaveLength(3);
     expect(output(plan)).toEqual([]);
     expect(blockingIssues(plan)).toEqual([]);
   });
 
-  it('keys are not turned on', () => {
+  it('security features are not enabled', () => {
     const found = Object.fromEntries(
       Object.entries(facts(lost)).map(([host, one]) => [
         host,
@@ -122,7 +122,7 @@ describe('without a leader', () => {
     expect(isConverged(plan)).toBe(false);
   });
 
-  it('the cluster’s name lets servers be re-created, one after the other, and no other name does', () => {
+  it('only the correct cluster name allows servers to be re-created, one at a time', () => {
     expect(replaced(planApply(newer, facts(lost), { withoutLeader: 'shop2' }))).toEqual([]);
     const plan = planApply(newer, facts(lost), { withoutLeader: 'shop' });
     expect(output(plan)).toEqual([]);
@@ -134,14 +134,14 @@ describe('without a leader', () => {
     for (const [index, step] of steps.slice(1).entries()) expect(step.needs).toContain(steps[index]?.id);
   });
 
-  it('a leader’s word holds where there is one, whatever was typed', () => {
+  it('the override is ignored if there is a leader after all', () => {
     const plan = planApply(newer, facts({ agent: {} }), { withoutLeader: 'shop' });
     expect(
       stepsOfKind(plan, 'container-replace').map(({ action }) => 'live' in action && action.live),
     ).toEqual([true, true, true]);
   });
 
-  it('a re-creation that was cut short goes on', () => {
+  it('an interrupted re-creation resumes', () => {
     const found = facts(off, { container: { running: false, voted: true, name: 'consul02-before' } }, off);
     const plan = planApply(newer, found);
     expect(replaced(plan)).toEqual(['node2']);
@@ -149,14 +149,14 @@ describe('without a leader', () => {
   });
 });
 
-describe('a first raise that goes on', () => {
+describe('a resumed first deployment', () => {
   const mended = { ...topology, agentOptions: ['-log-level=debug'] };
 
   it.each([
     ['servers that wait for each other', facts(waiting)],
     ['one that never came up', facts(neverUp, waiting)],
     ['servers of which none ever came up', facts(neverUp)],
-  ])('re-creates %s at once when the document is mended, and asks nothing', (_name, found) => {
+  ])('re-creates %s at once without confirmation when the document is fixed', (_name, found) => {
     const plan = planApply(mended, found);
     const steps = stepsOfKind(plan, 'container-replace');
     expect(steps).toHaveLength(3);

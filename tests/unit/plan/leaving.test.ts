@@ -27,8 +27,8 @@ const three = withNodes(five, (nodes) => nodes.slice(0, 3));
 const shrink = (facts: Facts = deployed(five), options: PlanOptions = {}): Plan =>
   planApply(three, facts, options);
 
-describe('servers that the document no longer has', () => {
-  it('leave one after the other; then their hosts are cleared, and MinQuorum follows', () => {
+describe('servers removed from the document', () => {
+  it('leave one at a time; then their hosts are cleaned up and MinQuorum is updated', () => {
     const plan = shrink();
     expect(issuesToResolve(plan)).toEqual(['confirm node-leaves', 'confirm tolerance-falls']);
     const [first, second] = stepsOfKind(plan, 'leave');
@@ -51,11 +51,11 @@ describe('servers that the document no longer has', () => {
     });
   });
 
-  it('are nothing to do any more once they are gone', () => {
+  it('cause no further changes once they are gone', () => {
     expect(changeCount(planApply(three, deployed(three)))).toBe(0);
   });
 
-  it('take no rule from a host without a node that an earlier version allowed', () => {
+  it('do not remove the rule that an earlier version added for a host without a node', () => {
     const facts = deployed(three);
     const found = facts['docker01'];
     if (found?.reachable !== true || found.workdir.state === undefined) throw new Error('no facts');
@@ -82,7 +82,7 @@ describe('servers that the document no longer has', () => {
     expect(nodesThatLeave(planApply(two, led))).toEqual(['node5', 'node4', 'node3']);
   });
 
-  it('are removed by the others where they are dead and their host is out of reach', () => {
+  it('are removed by the others if they are dead and their host is unreachable', () => {
     const plan = shrink(withUnreachable(withDeadMembers(deployed(five), 'node5'), 'docker05'));
     expect(issuesToResolve(plan)).toEqual([
       'confirm node-leaves',
@@ -95,7 +95,7 @@ describe('servers that the document no longer has', () => {
     expect(second?.host).toBe('docker04');
   });
 
-  it('stay while they are alive where the plan cannot reach them', () => {
+  it('stay while they are alive on an unreachable host', () => {
     const plan = shrink(withUnreachable(deployed(five), 'docker05'));
     expect(issuesToResolve(plan)).toContain('blocker node-still-member');
     expect(nodesThatLeave(plan)).toEqual(['node4']);
@@ -109,7 +109,7 @@ describe('servers that the document no longer has', () => {
     expect(issuesToResolve(shrink(facts))).toContain('blocker quorum-at-risk');
   });
 
-  it('stay where nobody leads, and this is said', () => {
+  it('stay if there is no leader, which is reported', () => {
     const plan = shrink(
       withAgents(deployed(five), ({ members: _members, ...agent }) => ({ ...agent, leader: '' })),
     );
@@ -129,7 +129,7 @@ describe('servers that the document no longer has', () => {
   });
 });
 
-describe('a server on another host than before', () => {
+describe('a server moved to another host', () => {
   const before = servers(3);
   const moved = withNodes(before, (nodes) =>
     nodes.map((node) => (node.name === 'node3' ? { ...node, host: 'docker04' } : node)),
@@ -166,7 +166,7 @@ describe('a server on another host than before', () => {
     expect(runsAfter(plan, stepsOfKind(plan, 'container-run')[0], leave)).toBe(true);
   });
 
-  it('is refused while the old one is alive out of reach', () => {
+  it('is refused while the old one is alive but unreachable', () => {
     const plan = planApply(moved, withUnreachable(deployed(before), 'docker03'));
     expect(issuesToResolve(plan)).toEqual(['blocker node-still-member']);
   });
@@ -185,7 +185,7 @@ describe('a server on another host than before', () => {
     expect(stepsOfKind(plan, 'acl-token-remove')).toEqual([]);
   });
 
-  it('is none where only the address of its host changed', () => {
+  it('is not assumed if only its host’s address changed', () => {
     const readdressed = {
       ...before,
       hosts: before.hosts.map((host) =>
@@ -213,7 +213,7 @@ describe('a change of role', () => {
     expect(stepsOfKind(plan, 'autopilot')[0]?.action).toMatchObject({ minQuorum: 2 });
   });
 
-  it('makes servers of clients one by one, and does not expect the vote of the next one before', () => {
+  it('promotes clients to servers one by one, and does not count a vote before the promotion', () => {
     const plan = planApply(before, deployed(as('client', 'node2', 'node3')));
     const replaced = stepsOfKind(plan, 'container-replace').filter(({ host }) => host !== 'docker01');
     expect(replaced.map(({ action }) => action)).toMatchObject([{ promoted: true }, { promoted: true }]);
@@ -256,7 +256,7 @@ describe('a datacenter that the document no longer has', () => {
       }),
     );
 
-  it('leaves as a whole, after a yes', () => {
+  it('is removed as a whole, after confirmation', () => {
     const plan = planApply(without('east'), facts());
     expect(issuesToResolve(plan)).toEqual(['confirm node-leaves', 'confirm datacenter-leaves']);
     expect(stepsOfKind(plan, 'leave')).toMatchObject([
@@ -264,7 +264,7 @@ describe('a datacenter that the document no longer has', () => {
     ]);
   });
 
-  it('stays where the others have their ACLs from it', () => {
+  it('stays if the others get their ACLs from it', () => {
     expect(issuesToResolve(planApply(without('dc1'), facts('dc1')))).toContain('blocker primary-leaves');
   });
 });

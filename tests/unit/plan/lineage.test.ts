@@ -56,7 +56,7 @@ describe('a first deployment', () => {
   const topology = documentOf([1, 2], { dc1: [node('n1', 2)] });
   const facts = withUnreachable(bareFacts(topology), 'docker01');
 
-  it('is blocked by an unreachable listed host, and the blocker names the way on', () => {
+  it('is blocked by an unreachable listed host, with a hint on how to proceed', () => {
     const [blocker] = blockers(topology, facts);
     expect(blocker && english(blocker.message)).toContain('docker01');
     expect(blocker?.hint && english(blocker.hint)).toContain('--start-empty dc1');

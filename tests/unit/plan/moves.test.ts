@@ -116,7 +116,7 @@ describe('another working directory', () => {
     expect(codes(planApply(moved, facts))).toContain('foreign-file');
   });
 
-  it('is only removed if the move is taken back before the agents have left', () => {
+  it('is just removed if the move is reverted before the agents have moved', () => {
     const begun = deployedWith(moved);
     const facts = onEach(deployedWith(named), (here) =>
       duringMove(named, here, begun[here.host] ?? here, [moved.workdir]),

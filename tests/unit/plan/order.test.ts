@@ -94,7 +94,7 @@ const gone = (host: string): Facts[string] => ({
   error: { code: 'host-unreachable', message: 'no route', retryable: true },
 });
 
-describe('the server that is ill goes first', () => {
+describe('an unhealthy server is changed first', () => {
   const topology = documentOf([[5, 0]], { image: IMAGE });
   const facts = deployed(documentOf([[5, 0]]));
   const without = ({ agent: _agent, ...rest }: ReachableFacts): ReachableFacts => rest;
@@ -116,7 +116,7 @@ describe('the server that is ill goes first', () => {
     ],
     ['says nothing', without],
     ['sees no leader', (found) => change(found, ({ agent }) => ({ agent: { ...agent, leader: '' } }))],
-  ])('that %s', (_name, how) => {
+  ])('if it is one that %s', (_name, how) => {
     const s14 = facts['s14'];
     if (s14 === undefined) throw new Error('no s14');
     const plan = planApply(topology, { ...facts, s14: how(s14) });
@@ -192,7 +192,7 @@ describe('clients', () => {
     expect(stepOf(same, 'c12', 'container-run')).toBeDefined();
   });
 
-  it('of which one is dead or cannot be reached keep nobody waiting', () => {
+  it('delay no other node if one is dead or unreachable', () => {
     const was = documentOf([
       [3, 3],
       [3, 0],
@@ -248,7 +248,7 @@ describe('several datacenters', () => {
     expect(inOrder.map(count)).toEqual(order.map((_node, index) => index));
   });
 
-  it('are raised at the same time', () => {
+  it('are deployed in parallel', () => {
     const topology = documentOf(sizes);
     const plan = planApply(topology, bareFacts(topology));
     const starts = stepsOfKind(plan, 'container-run');
@@ -257,7 +257,7 @@ describe('several datacenters', () => {
     for (const step of starts) expect([...before(plan, step)].filter((id) => ids.has(id))).toEqual([]);
   });
 
-  it('whose first raise goes on re-create a client after the tokens', () => {
+  it('re-create a client after the tokens when their first deployment is resumed', () => {
     const topology = documentOf([[1, 1]], { secure: { ...NOT_SECURED, acl: true } });
     const facts = deployed(topology);
     const waiting = ({ agent }: ReachableFacts) => ({ agent: { ...agent, leader: '', peers: [] } });
@@ -271,7 +271,7 @@ describe('several datacenters', () => {
     expect(before(plan, stepOf(plan, 'c11', 'container-replace'))).toContain(tokens?.id);
   });
 
-  it('have clients of 2.1 only after the policies that these need', () => {
+  it('get 2.1 clients only after the policies that those need', () => {
     const was = documentOf(sizes, { secure: { ...NOT_SECURED, acl: true }, image: 'hashicorp/consul:2.0.3' });
     const facts = Object.fromEntries(
       Object.entries(deployed(was)).map(([host, found]) => [
@@ -289,7 +289,7 @@ describe('several datacenters', () => {
   });
 });
 
-describe('writes that stop meanwhile', () => {
+describe('write outages', () => {
   const confirms = (servers: number, changed: boolean): string[] => {
     const was = documentOf([[servers, 1]]);
     const plan = planApply(changed ? { ...was, image: IMAGE } : was, deployed(was));
@@ -298,7 +298,7 @@ describe('writes that stop meanwhile', () => {
     );
   };
 
-  it('are said and agreed to where there are one or two servers', () => {
+  it('are reported and need confirmation with one or two servers', () => {
     expect(confirms(1, true)).toEqual([
       'confirm: dc1 has one server: it accepts no writes while s11 is stopped',
     ]);
@@ -309,7 +309,7 @@ describe('writes that stop meanwhile', () => {
     expect(confirms(1, false)).toEqual([]);
   });
 
-  it('are said where Docker may be restarted, unless that keeps containers running', () => {
+  it('are reported if Docker may restart, unless containers keep running', () => {
     const was = documentOf([[1, 0]]);
     const codes = (liveRestore: boolean): string[] => {
       const facts = Object.fromEntries(
@@ -326,7 +326,7 @@ describe('writes that stop meanwhile', () => {
     expect(codes(true)).not.toContain('writes-stop');
   });
 
-  it('are not told of a cluster that is raised', () => {
+  it('are not reported for a new cluster', () => {
     const topology = documentOf([[1, 0]]);
     expect(planApply(topology, bareFacts(topology)).issues.map(({ code }) => code)).not.toContain(
       'writes-stop',

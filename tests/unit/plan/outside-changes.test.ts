@@ -95,7 +95,7 @@ const grown = withNodes(topology, (nodes) => [
 ]);
 
 describe('gossip keyrings', () => {
-  it('change no plan ID while they are in order', () => {
+  it('change no plan ID while they are correct', () => {
     expect(planned(factsOf()).id).toBe(planned(factsOf({ keyring: null })).id);
   });
 
@@ -124,7 +124,7 @@ describe('gossip keyrings', () => {
     expect(later.filter((step) => !runsAfter(plan, step, repair))).toEqual([]);
   });
 
-  it.each([topology, migrated])('are not taken back to the key of an outdated store', (document) => {
+  it.each([topology, migrated])('are not reverted to the key of an outdated store', (document) => {
     const plan = planned(factsOf({ keyring: { ...REPLACED, configured: THEIRS } }), document);
     expect(blockers(plan)).toContain('other-key');
     expect(stepsOfKind(plan, 'keyring-repair')).toEqual([]);
@@ -157,7 +157,7 @@ describe('gossip keyrings', () => {
     expect(runsAfter(plan, repair, promotion)).toBe(true);
   });
 
-  it('are not foreign for having the key of our own unfinished rotation', () => {
+  it('are not treated as foreign for holding the key of an unfinished Raftyard rotation', () => {
     const plan = planned(
       factsOf({ keyring: REPLACED }),
       topology,

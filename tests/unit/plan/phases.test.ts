@@ -40,12 +40,12 @@ describe('phases of a plan', () => {
     expect(started.ordered.proven).toEqual(['docker01/quorum/1']);
   });
 
-  it('says once, before the first phase, what becomes of how the cluster is secured', () => {
+  it('decides the kind of security change once, before the first phase', () => {
     const changes = Object.values(DRAFTS).map(({ rollOut }) => rollOut.change);
     expect(changes).toEqual(['none', 'none', 'roll-out', 'rotation']);
   });
 
-  it('says what the document risks without looking at the hosts', () => {
+  it('reports the document’s risks without inspecting the hosts', () => {
     const { issues, steps } = APPLY.checkDocument(draftOf(threeServers({ api: 'exposed' }), {}));
     expect(issues.map(({ code }) => code)).toContain('api-exposed');
     expect(steps).toEqual([]);

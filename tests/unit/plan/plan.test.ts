@@ -42,7 +42,7 @@ describe('planApply on bare hosts', () => {
   const topology = threeServers();
   const plan = planApply(topology, bareFacts(topology));
 
-  it('prepares, starts and proves each host in this order', () => {
+  it('prepares, starts and verifies each host, in that order', () => {
     expect(kinds(plan, 'docker02')).toEqual([
       'record',
       'firewall-open',
@@ -58,7 +58,7 @@ describe('planApply on bare hosts', () => {
     expect(kinds(plan, 'docker01')).toContain('join');
   });
 
-  it('says on which hosts the pull may fail, once, unless an archive is at hand', () => {
+  it('warns once about hosts where the pull may fail, unless an archive is supplied', () => {
     const facts = Object.fromEntries(
       Object.entries(bareFacts(topology)).map(([host, found]) => [
         host,
@@ -155,7 +155,7 @@ describe('a second apply', () => {
     expect(second.steps.map((step) => step.action.kind)).toEqual(['quorum']);
   });
 
-  it('is stopped by an agent whose answer cannot be read, and that is not taken for silence', () => {
+  it('is blocked by an agent’s unreadable response, which is not treated as no response', () => {
     const [first] = topology.hosts;
     const found = after[first?.name ?? ''];
     if (found?.reachable !== true) throw new Error('no facts');
@@ -199,7 +199,7 @@ describe('a second apply', () => {
     expect(codes(plan, 'note')).toContain('at-next-re-creation');
   });
 
-  it('re-creates one server at a time, the leader last, and proves the quorum when all are done', () => {
+  it('re-creates one server at a time, the leader last, and verifies quorum at the end', () => {
     const changed = { ...topology, image: 'hashicorp/consul:1.20.2' };
     const plan = planApply(changed, after);
     const replaced = plan.steps.filter((step) => step.action.kind === 'container-replace');
@@ -211,7 +211,7 @@ describe('a second apply', () => {
     expect(waits.map(({ needs }) => needs)).toEqual([replaced.map(({ id }) => id)]);
   });
 
-  it('re-creates what runs with older configuration files, although the new ones are there already', () => {
+  it('re-creates agents that still run with old configuration, although the new files are in place', () => {
     const changed = { ...topology, raftMultiplier: 5 };
     const files = Object.fromEntries(desiredNodes(changed).map((node) => [node.host, node.files]));
     const written = Object.fromEntries(
@@ -231,7 +231,7 @@ describe('a second apply', () => {
     expect(renderMessages(replaced[0])?.after).toContain('configuration file');
   });
 
-  it('goes on with a re-creation that was cut short', () => {
+  it('resumes an interrupted re-creation', () => {
     const facts = after['docker02'];
     if (facts?.reachable !== true) throw new Error('docker02 was reachable');
     const [made] = facts.containers;
@@ -276,13 +276,13 @@ describe('the examples', () => {
   const count = (plan: Plan, kind: StepKind): number =>
     plan.steps.filter((step) => step.action.kind === kind).length;
 
-  it('of one server: nobody is waited for, and nothing joined', () => {
+  it('one server: no waiting for peers and no join', () => {
     const plan = planOf('one-server');
     expect([count(plan, 'container-run'), count(plan, 'join'), count(plan, 'quorum')]).toEqual([1, 0, 1]);
     expect(codes(plan, 'blocker')).toEqual([]);
   });
 
-  it('of clients: they open 8301 and neither 8300 nor 8302', () => {
+  it('clients: they open 8301, but neither 8300 nor 8302', () => {
     const plan = planOf('with-clients');
     const opened = (host: string): string =>
       plan.steps
@@ -295,7 +295,7 @@ describe('the examples', () => {
     expect(count(plan, 'container-run')).toBe(5);
   });
 
-  it('of names: the engines are told one after another, and nothing is left to do where all is told', () => {
+  it('DNS: engines are configured one at a time, and then the plan is empty', () => {
     const topology = example('dns');
     const facts = bareFacts(topology);
     expect(codes(planOf('dns'), 'blocker')).toEqual(['dns-unknown', 'dns-unknown', 'dns-unknown']);
@@ -317,7 +317,7 @@ describe('the examples', () => {
     expect([count(plan, 'engine-dns'), count(plan, 'dns-check'), count(plan, 'quorum')]).toEqual([3, 3, 2]);
   });
 
-  it('of two datacenters: each has its quorum, and both are joined over WAN gossip', () => {
+  it('two datacenters: each has its quorum, and they are joined over WAN gossip', () => {
     const plan = planOf('two-datacenters');
     expect([count(plan, 'quorum'), count(plan, 'federation')]).toEqual([2, 2]);
     const federation = plan.steps.find((step) => step.action.kind === 'federation');
@@ -329,7 +329,7 @@ describe('the examples', () => {
   });
 });
 
-describe('what is not ours', () => {
+describe('a resource that Raftyard does not own', () => {
   const topology = threeServers();
   const facts = bareFacts(topology);
   const at = (change: object): Facts => ({
@@ -337,7 +337,7 @@ describe('what is not ours', () => {
     docker01: { ...facts['docker01'], ...change } as Facts[string],
   });
 
-  it('is a conflict with the choices, and no step touches that host', () => {
+  it('is reported as a conflict with options, and no step touches that host', () => {
     const plan = planApply(topology, at({ containers: [foreign] }));
     expect(codes(plan, 'conflict')).toContain('foreign-container');
     expect(kinds(plan, 'docker01').filter((kind) => kind !== 'quorum')).toEqual([]);
@@ -372,7 +372,7 @@ describe('what is not ours', () => {
     expect(codes(plan, 'conflict').includes('port-taken')).toBe(conflict);
   });
 
-  it('names who has a port', () => {
+  it('names the process that uses a port', () => {
     const plan = planApply(
       topology,
       at({ listeners: [{ protocol: 'tcp', address: '0.0.0.0', port: 8500, process: 'nginx' }] }),
@@ -422,7 +422,7 @@ describe('planDestroy', () => {
   const before = bareFacts(topology);
   const after = appliedFacts(topology, before, planApply(topology, before));
 
-  it('takes away exactly what was made', () => {
+  it('removes exactly what was created', () => {
     const plan = planDestroy(topology, after);
     expect(kinds(plan, 'docker01')).toEqual([
       'snapshot',
@@ -438,13 +438,13 @@ describe('planDestroy', () => {
     ]);
   });
 
-  it('keeps the data where asked', () => {
+  it('keeps the data on request', () => {
     const plan = planDestroy(topology, after, { keepData: true });
     expect(plan.steps.some((step) => step.action.kind === 'volume-remove')).toBe(false);
     expect(codes(plan, 'note')).toContain('data-kept');
   });
 
-  it('asks where data cannot be kept', () => {
+  it('asks for confirmation if the data cannot be kept', () => {
     const found = after['docker01'];
     if (found?.reachable !== true) throw new Error('docker01 is reachable');
     const data = { type: 'volume', source: 'a1'.repeat(32), target: '/consul/data', readOnly: false };

@@ -23,7 +23,7 @@ const asked = (topology: typeof three, facts: Facts, ...gone: readonly string[])
   missingServers(topology, facts, gone).map(({ name }) => name);
 
 describe('a datacenter that lost most of its servers', () => {
-  it('is recovered once each of them is said to be gone for good', () => {
+  it('is recovered once each lost server is confirmed as permanently gone', () => {
     const facts = after(three, 'alone', 'lost', 'lost');
     expect(asked(three, facts)).toEqual(['node2', 'node3']);
     expect(codes(recover(three, facts))).toEqual(['maybe-there', 'maybe-there']);
@@ -101,7 +101,7 @@ describe('a datacenter that lost most of its servers', () => {
     expect(codes(recover(three, after(three, ...seats), ...gone))).toEqual(expected);
   });
 
-  it('gives up the old data of servers that have new disks, without a question', () => {
+  it('abandons the old data of servers with new disks, without confirmation', () => {
     const facts = after(three, 'alone', 'wiped', 'wiped');
     expect(asked(three, facts)).toEqual([]);
     expect(recover(three, facts).steps[1]?.action).toMatchObject({
@@ -117,7 +117,7 @@ describe('a datacenter that lost most of its servers', () => {
   });
 });
 
-describe('a server that was given up', () => {
+describe('a server removed by a recovery', () => {
   const bare = bareFacts(three);
   const led = appliedFacts(three, bare, planApply(three, bare));
   const recorded = (seen: Partial<ReachableFacts>, id: string): Facts =>
@@ -142,7 +142,7 @@ describe('a server that was given up', () => {
       }),
     );
 
-  it('and returns with its old data stops every plan but a destroy, until it is wiped', () => {
+  it('blocks every plan except destroy if it returns with its old data, until it is wiped', () => {
     const facts = recorded({}, idOf(2));
     const plan = planApply(three, facts);
     expect(codes(plan)).toEqual(['returned']);
@@ -174,7 +174,7 @@ describe('a server that was given up', () => {
     expect(codes(recover(three, facts, 'node3'))).toEqual([]);
   });
 
-  it('and returns with new data is welcome, and the record of the old one stays', () => {
+  it('is accepted if it returns with new data, and its old record is kept', () => {
     const facts = recorded({}, idOf(7));
     const plan = planApply(three, facts);
     expect(codes(plan)).toEqual([]);

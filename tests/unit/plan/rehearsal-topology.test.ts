@@ -19,7 +19,7 @@ it.each<Partial<Topology>>([
   { prometheus: true, bootstrap: 'classic' },
   { image: 'hashicorp/consul:1.19.2' },
   { bootstrap: 'classic' },
-])('finds on the hosts what the document no longer says: %j', (was) => {
+])('reads from the hosts the settings that the document no longer has: %j', (was) => {
   const facts = factsOf(threeServers(was));
   const plan = planApply(wanted, facts);
   const { before, after } = rehearsalTopology(wanted, facts, plan);
@@ -29,7 +29,7 @@ it.each<Partial<Topology>>([
   expect(after).not.toHaveProperty('label');
 });
 
-it('begins with nothing where nothing runs, and refuses to guess at a host that does not answer', () => {
+it('starts empty if nothing runs, and refuses to guess for an unreachable host', () => {
   const facts = bareFacts(wanted);
   const plan = planApply(wanted, facts);
   expect(rehearsalTopology(wanted, facts, plan).before).toBeNull();
@@ -37,7 +37,7 @@ it('begins with nothing where nothing runs, and refuses to guess at a host that 
   expect(() => rehearsalTopology(wanted, others, plan)).toThrow('docker02');
 });
 
-it('is of the datacenter that changes, without options for real addresses', () => {
+it('rehearses the datacenter that changes, without options for real addresses', () => {
   const nodes = wanted.datacenters[0]?.nodes ?? [];
   const two = (agentOptions: string[]) => ({
     ...wanted,
@@ -77,7 +77,7 @@ describe('the settings in the configuration file', () => {
   });
 
   it.each<Partial<Topology>>([{}, { raftMultiplier: 4 }, { prometheus: true }])(
-    'are found without a record, which is no change: %j',
+    'are found without a record, which does not count as a change: %j',
     (change) => {
       const facts = withRecords(factsOf(threeServers(change)), { fileSettings: undefined });
       expect(planApply(threeServers(change), facts).steps.map(({ action }) => action.kind)).not.toContain(

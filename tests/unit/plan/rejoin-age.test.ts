@@ -59,7 +59,7 @@ describe('a cluster that was off for ten days', () => {
   const topology = threeServers();
   const plan = planApply(topology, facts(topology, off(10 * DAY, 10 * DAY + 900, 10 * DAY + HOUR)));
 
-  it('is said, and asked about, before anything is started', () => {
+  it('is reported and needs confirmation before anything is started', () => {
     expect(renderMessages(about(plan))).toEqual([
       {
         severity: 'confirm',
@@ -89,7 +89,7 @@ describe('a cluster that was off for ten days', () => {
     expect(planApply(topology, later).id).toBe(plan.id);
   });
 
-  it('starts where its containers loop, and as it was where the document has another image', () => {
+  it('starts if its containers are in a restart loop, and keeps its image if the document has another', () => {
     const looping = off(10 * DAY, 10 * DAY, 10 * DAY).map((one) => ({ ...one, running: true }));
     const kicked = planApply(topology, facts(topology, looping));
     expect(rejoins(kicked)).toHaveLength(3);
@@ -110,7 +110,7 @@ describe('a cluster that was off for ten days', () => {
 });
 
 describe('data that were kept when the cluster was destroyed', () => {
-  it('start ten days later, after the same question', () => {
+  it('can be started ten days later, after the same confirmation', () => {
     const topology = threeServers();
     const kept = Object.fromEntries(
       Object.entries(bareFacts(topology)).map(([host, found], index) => {
@@ -153,7 +153,7 @@ describe('servers that start by themselves', () => {
     expect(plan.steps.filter(({ action }) => action.kind === 'container-start')).toHaveLength(3);
   });
 
-  it('are asked about when the document allows less than Consul does by itself', () => {
+  it('need confirmation if the document allows less downtime than Consul’s default', () => {
     const topology = threeServers({ serverRejoinAgeMax: '24h' });
     expect(rejoins(planApply(topology, facts(topology, off(2 * DAY, 2 * DAY, 2 * DAY))))).toHaveLength(3);
   });
@@ -200,7 +200,7 @@ describe('the setting in the document', () => {
       ]);
   });
 
-  it('is given to servers that know it, in either style', () => {
+  it('is passed to servers that support it, in either style', () => {
     const setting = { serverRejoinAgeMax: '720h' };
     expect(settings(threeServers(setting))).toMatchObject({ server_rejoin_age_max: '720h' });
     const classic = of(threeServers({ ...setting, bootstrap: 'classic' }));
@@ -210,7 +210,7 @@ describe('the setting in the document', () => {
   it.each([
     ['hashicorp/consul:1.15.2', /Consul 1\.15\.2 does not support it/],
     ['hashicorp/consul', /the image’s Consul version is unknown/],
-  ])('is not sent with %s, and that is said', (image, reason) => {
+  ])('is omitted and reported with %s', (image, reason) => {
     const topology = threeServers({ serverRejoinAgeMax: '720h', image });
     expect(settings(topology)).not.toHaveProperty('server_rejoin_age_max');
     const unsent = planApply(topology, bareFacts(topology)).issues.filter(

@@ -106,7 +106,7 @@ describe('a document is current', () => {
     expect(issueOf({ ...latest, agentOptions: ['-log-level=debug'] }, first)).toBeNull();
   });
 
-  it('if it takes back a revision that this computer has seen', () => {
+  it('if it reverts a revision that this computer has seen', () => {
     expect(issueOf(base, third)).toBeNull();
   });
 

@@ -124,7 +124,7 @@ describe('the snapshot before a deletion', () => {
         { snapshotAccess: { token: false, refused: {} } },
       ),
     ],
-  ])('is replaced by a question in the first line if %s', (why, plan) => {
+  ])('is replaced by a confirmation in the first line if %s', (why, plan) => {
     expect(sources(plan)).toEqual([]);
     expect(blockingIssues(plan)).toEqual([]);
     expect(plan.issues[0]).toMatchObject({ severity: 'confirm', code: 'no-snapshot' });
@@ -145,7 +145,7 @@ describe('the snapshot before a deletion', () => {
   });
 });
 
-describe('servers that return after they were given up and replaced', () => {
+describe('servers that return after being abandoned and replaced', () => {
   const three = having(five, (nodes) => nodes.slice(0, 3));
   const places: Readonly<Record<string, string>> = { node2: 'docker04', node3: 'docker05' };
   const replaced = having(three, (nodes) =>

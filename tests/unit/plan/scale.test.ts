@@ -54,7 +54,7 @@ describe('a large cluster', () => {
     ]);
   });
 
-  it('sends the window a part of the rules', () => {
+  it('sends only some of the rules to the renderer', () => {
     const [step] = stepsOfKind(structuredClone(abridged(byPeer)), 'firewall-open');
     expect(toJson(step?.after)).toContain('and 77 more rules');
   });

@@ -25,7 +25,7 @@ import {
 describe('a new cluster with encrypted gossip', () => {
   const plan = planApply(secured, bareFacts(secured), { secrets: KNOWN });
 
-  it('gets its key with the last stage at once, before its container, and the plan has no secret', () => {
+  it('gets its key at the final stage directly, before its container, with no secret in the plan', () => {
     for (const host of secured.hosts) {
       const lane = plan.steps.filter((step) => step.host === host.name).map(({ action }) => action.kind);
       expect(lane.indexOf('secret-file')).toBeGreaterThan(lane.indexOf('record'));
@@ -47,7 +47,7 @@ describe('a new cluster with encrypted gossip', () => {
     expect(planApply(secured, bareFacts(secured), { secrets: nothingYet }).id).toBe(plan.id);
   });
 
-  it('needs nothing a second time, and one file where that was changed', () => {
+  it('plans nothing the second time, or one file if that was changed', () => {
     const done = at([3, 3, 3], applied(secured));
     expect(changeCount(planApply(secured, done, { secrets: KNOWN }))).toBe(0);
     const other = at([3, 3, 3], applied(secured), { 'gossip-key': 'b3RoZXI=' });
@@ -56,7 +56,7 @@ describe('a new cluster with encrypted gossip', () => {
     ).toHaveLength(3);
   });
 
-  it('is refused without a place for the key, and where the hosts have one that is unknown here', () => {
+  it('is refused without a store for the key, or if the hosts have a key unknown to this computer', () => {
     expect(blockers(planApply(secured, bareFacts(secured)))).toEqual(['secrets-needed']);
     const done = at([3, 3, 3], applied(secured));
     expect(blockers(planApply(secured, done, { secrets: knowing({}) }))).toEqual(
@@ -64,7 +64,7 @@ describe('a new cluster with encrypted gossip', () => {
     );
   });
 
-  it('takes its files and directories away with it, and nothing when nothing was recorded', () => {
+  it('has its files and directories removed on destroy, but only if they were recorded', () => {
     const done = at([3, 3, 3], applied(secured));
     const removed = stepsOfKind(planDestroy(secured, done), 'file-remove').flatMap(({ action, host }) =>
       action.kind === 'file-remove' && host === 'docker01' ? [action.path] : [],
@@ -81,10 +81,10 @@ describe('a new cluster with encrypted gossip', () => {
   });
 });
 
-describe('turning encryption on for a cluster that lives', () => {
+describe('enabling encryption on a running cluster', () => {
   const lived = at([0, 0, 0], applied(plain));
 
-  it('makes every agent anew, then restarts each twice, one server at a time and the leader last', () => {
+  it('re-creates every agent, then restarts each twice, one server at a time and the leader last', () => {
     const plan = planApply(secured, lived, { secrets: KNOWN });
     expect(blockers(plan)).toEqual([]);
     expect(stepsOfKind(plan, 'container-replace')).toHaveLength(3);
@@ -111,7 +111,7 @@ describe('turning encryption on for a cluster that lives', () => {
       for (const earlier of restarts.slice(0, 3)) expect(before(plan, step)).toContain(earlier.id);
   });
 
-  it('goes on where it was cut short', () => {
+  it('resumes where it was interrupted', () => {
     const ready = applied(secured);
     const expected: [number[], number][] = [
       [[1, 1, 1], 6],
@@ -129,7 +129,7 @@ describe('turning encryption on for a cluster that lives', () => {
     }
   });
 
-  describe('where an agent was not restarted since its file was written, and shows the file', () => {
+  describe('when an agent reports its new file but has not restarted since it was written', () => {
     const ready = applied(secured);
     const STARTED = '2026-11-30T10:00:00.123456789Z';
     /** A host with the marker of a round, and the container start that it refers to. */
@@ -144,7 +144,7 @@ describe('turning encryption on for a cluster that lives', () => {
     const restarted = (plan: Plan) => stepsOfKind(plan, 'container-restart').map(({ host }) => host);
     const notes = (plan: Plan) => plan.issues.filter(({ code }) => code === 'restart-due');
 
-    it('the round is gone through again', () => {
+    it('the round is repeated', () => {
       // Its file and reported state are at the second stage; the third would disconnect it.
       const plan = planned(noted([1, 2, 1], 'docker02', 1));
       expect(blockers(plan)).toEqual([]);
@@ -159,28 +159,28 @@ describe('turning encryption on for a cluster that lives', () => {
       expect(notes(plan)).toMatchObject([{ host: 'docker02' }]);
     });
 
-    it('the last round is not taken for done', () => {
+    it('the last round does not count as done', () => {
       const plan = planned(noted([3, 3, 3], 'docker03', 2));
       expect(restarted(plan)).toEqual(['docker03']);
       expect(changeCount(plan)).toBeGreaterThan(0);
     });
 
-    it('the first round is not taken for done', () => {
+    it('the first round does not count as done', () => {
       const plan = planned(noted([1, 1, 1], 'docker01', 0));
       expect(restarted(plan).filter((host) => host === 'docker01')).toHaveLength(3);
     });
 
-    it('and once it was started again, by whomever, what it says counts', () => {
+    it('its report is trusted after any restart', () => {
       const plan = planned(noted([3, 3, 3], 'docker03', 2, '2026-11-30T09:00:00Z'));
       expect(changeCount(plan)).toBe(0);
       expect(notes(plan)).toEqual([]);
     });
 
-    it('and a host without such a note, of an older Raftyard, counts as it says', () => {
+    it('its report is trusted if an older Raftyard left no restart note', () => {
       expect(changeCount(planned(at([3, 3, 3], ready)))).toBe(0);
     });
 
-    it('and the note goes with destroy', () => {
+    it('destroy removes the restart note', () => {
       const removed = stepsOfKind(planDestroy(secured, noted([3, 3, 3], 'docker03', 2)), 'file-remove')
         .filter(({ action }) => action.kind === 'file-remove' && action.path.endsWith('/restart-due.json'))
         .map(({ host }) => host);
@@ -188,7 +188,7 @@ describe('turning encryption on for a cluster that lives', () => {
     });
   });
 
-  it('notes what is in force before each file that waits for a restart, and before no other', () => {
+  it('records the active settings only before files that need a restart', () => {
     const inForce = (stages: readonly number[]) =>
       stepsOfKind(planApply(secured, at(stages, applied(secured)), { secrets: KNOWN }), 'secret-file').map(
         ({ action }) => (action.kind === 'secret-file' ? action.due?.inForce : undefined),
@@ -223,16 +223,16 @@ describe('turning encryption on for a cluster that lives', () => {
     expect(blockers(planApply(secured, silent, { secrets: KNOWN }))).toEqual(['everyone-needed']);
   });
 
-  it('is not undone in silence', () => {
+  it('cannot be silently undone', () => {
     const done = at([3, 3, 3], applied(secured));
     expect(blockers(planApply(plain, done))).toEqual(plain.hosts.map(() => 'gossip-off'));
   });
 });
 
-describe('changing the key', () => {
+describe('rotating the key', () => {
   const done = at([3, 3, 3], applied(secured));
 
-  it('gives, uses, writes and takes out, each after the one before, and restarts nothing', () => {
+  it('installs, activates, writes and removes keys in that order, and restarts nothing', () => {
     const plan = planApply(secured, done, { secrets: knowing(VALUES, true) });
     expect(kinds(plan).filter((kind) => kind.startsWith('container-'))).toEqual([]);
     const ops = stepsOfKind(plan, 'keyring').map(({ action, host }) =>
@@ -251,7 +251,7 @@ describe('changing the key', () => {
     expect(stepsOfKind(plan, 'secret-file')).toHaveLength(3);
   });
 
-  it('writes no file twice that holds the new key already', () => {
+  it('does not rewrite a file that already holds the new key', () => {
     const half = { ...done };
     const node = desiredNodes(secured)[0];
     const facts = done['docker01'] as ReachableFacts;
@@ -269,7 +269,7 @@ describe('changing the key', () => {
     expect(stepsOfKind(plan, 'secret-file').map(({ host }) => host)).toEqual(['docker02', 'docker03']);
   });
 
-  it('is put off until encryption is on everywhere', () => {
+  it('is deferred until encryption is on everywhere', () => {
     const plan = planApply(secured, at([3, 2, 3], applied(secured)), { secrets: knowing(VALUES, true) });
     expect(stepsOfKind(plan, 'keyring')).toEqual([]);
   });
@@ -295,13 +295,13 @@ describe('a computer with an older store', () => {
       ]),
     );
 
-  it('does not write a key over the one that took its place', () => {
+  it('does not overwrite a newer key with its old one', () => {
     const older = knowing({ 'gossip-key': VALUES['gossip-key'] });
     const plan = planApply(secured, hostsHave(next), { secrets: older });
     expect(blockers(plan)).toEqual(Array(3).fill('other-key'));
   });
 
-  it('goes on with a change of the key that was cut short, and says that kits are outdated then', () => {
+  it('resumes an interrupted key rotation, and warns that recovery kits will be outdated', () => {
     const plan = planApply(secured, hostsHave(next), { secrets: knowing(VALUES, true) });
     expect(blockers(plan)).toEqual([]);
     expect(plan.issues.map(({ code }) => code)).toContain('kits-outdated');

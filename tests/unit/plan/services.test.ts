@@ -64,7 +64,7 @@ function applied(topology: Topology, found?: readonly RegisteredService[]): Fact
 describe('services of the document', () => {
   const served = withServices(plain, [WEB]);
 
-  it('change nothing that a container is made from', () => {
+  it('do not affect the container definition', () => {
     const labels = (topology: Topology) =>
       desiredNodes(topology).map(({ container }) => [
         container.labels[CONFIG_LABEL],
@@ -73,7 +73,7 @@ describe('services of the document', () => {
     expect(labels(served)).toEqual(labels(plain));
   });
 
-  it('come with a new cluster, and are looked for in the catalog', () => {
+  it('are registered with a new cluster, and verified in the catalog', () => {
     const plan = planApply(served, bareFacts(served));
     const written = steps(plan, 'file').map(({ action }) => (action.kind === 'file' ? action.path : ''));
     expect(written).toContain('/opt/consul/config/services.json');
@@ -82,7 +82,7 @@ describe('services of the document', () => {
     expect(changeCount(planApply(served, applied(served)))).toBe(0);
   });
 
-  it('are added, changed and taken away by a file and a reload', () => {
+  it('are added, changed and removed by a file and a reload', () => {
     const added = planApply(served, applied(plain));
     expect(kinds(added).filter((kind) => kind !== 'quorum')).toEqual([
       'record',
@@ -104,7 +104,7 @@ describe('services of the document', () => {
     expect(record.state.files.map(({ path }) => path)).toContain('/opt/consul/config/services.json');
   });
 
-  it('are read again where a run was cut short, or somebody took them away', () => {
+  it('are reloaded if a run was interrupted or someone deregistered them', () => {
     const plan = planApply(served, applied(served, []));
     expect(kinds(plan).filter((kind) => kind !== 'quorum')).toEqual(['agent-reload', 'services']);
     // Services registered by others are ignored.
@@ -134,7 +134,7 @@ describe('services of the document', () => {
     expect(reload?.needs.some((id) => quorum.has(id))).toBe(false);
   });
 
-  it('go with destroy', () => {
+  it('are removed by destroy', () => {
     const removed = steps(planDestroy(served, applied(served)), 'file-remove').map(({ action }) =>
       action.kind === 'file-remove' ? action.path : '',
     );
@@ -164,7 +164,7 @@ describe('checks that run commands', () => {
   const script = of({ script: ['/bin/true'] });
   const docker = of({ docker: 'web', command: ['/bin/true'] });
 
-  it('take a new start of the one agent, which then takes commands from files alone', () => {
+  it('restart only the affected agent, which then accepts commands only from files', () => {
     const [first, second] = desiredNodes(script);
     expect(first?.files[1]?.content).toContain('"enable_local_script_checks": true');
     expect(JSON.stringify(first?.files)).not.toContain('"enable_script_checks"');
@@ -173,7 +173,7 @@ describe('checks that run commands', () => {
     expect(steps(plan, 'container-replace').map(({ host }) => host)).toEqual([HOST]);
   });
 
-  it('bring the Docker socket only where they need it, ask first, and take it away again', () => {
+  it('mount the Docker socket only if needed and after confirmation, and remove it afterwards', () => {
     const socket = (topology: Topology) =>
       desiredNodes(topology).map(({ container }) =>
         container.mounts.some(({ source }) => source.endsWith('docker.sock')),
@@ -235,7 +235,7 @@ describe('services under ACLs', () => {
     );
   }
 
-  it('name the token of their agent, in a file that only root can reach, and in no plan', () => {
+  it('reference their agent’s token in a root-only file, and never in a plan', () => {
     const plan = planApply(served, locked(acl), { secrets });
     const file = steps(plan, 'secret-file')[0];
     expect(file?.action).toMatchObject({ path: '/opt/consul/.secret/agent/services.json', mode: 0o444 });
@@ -259,7 +259,7 @@ describe('services under ACLs', () => {
     expect(rules('node2')).not.toMatch(/service "|service_prefix "[^"]*" \{ policy = "write"/);
   });
 
-  it('go when the document has none any more', () => {
+  it('are removed when the document has none left', () => {
     const plan = planApply(acl, locked(served), { secrets });
     expect(
       steps(plan, 'file-remove')
@@ -270,7 +270,7 @@ describe('services under ACLs', () => {
     expect(steps(plan, 'services')[0]?.action).toMatchObject({ gone: ['web'] });
   });
 
-  it('move from the open file to the hidden one once ACLs are everywhere', () => {
+  it('move from the public file to the secret one once ACLs are on everywhere', () => {
     const plan = planApply(served, applied(withServices(plain, [WEB])), { secrets });
     const ids = plan.steps.filter(({ host }) => host === HOST).map(({ id }) => id);
     const of = (kind: StepKind, words: string): number =>
@@ -284,8 +284,8 @@ describe('services under ACLs', () => {
   });
 });
 
-describe('what is amiss', () => {
-  it('is what lacks or differs, and what was ours and stays', () => {
+describe('mismatched services', () => {
+  it('are those that are missing, differ, or remain after removal from the document', () => {
     const web: RegisteredService = {
       id: 'w',
       name: 'web',

@@ -53,7 +53,7 @@ function deployed(topology: Topology): Facts {
 }
 
 describe('the timer for daily snapshots', () => {
-  it('is on every server’s host, each at a minute of its own, and is planned once', () => {
+  it('runs on every server’s host at a different minute, and is planned once', () => {
     const plan = planApply(daily, bareFacts(daily));
     expect(timers(plan)).toHaveLength(3);
     const times = desiredNodes(daily).map(({ snapshots }) => snapshots?.at);
@@ -62,7 +62,7 @@ describe('the timer for daily snapshots', () => {
     expect(readTopology(serialiseTopology(daily)).topology).toEqual(daily);
   });
 
-  it('is on no client, not where a snapshot needs a token, and not for a Consul without snapshots', () => {
+  it('is skipped for clients, if a snapshot needs a token, and if Consul has no snapshots', () => {
     const client = {
       ...daily,
       datacenters: daily.datacenters.map((datacenter) => ({
@@ -165,7 +165,7 @@ describe('the timer for daily snapshots', () => {
     expect(issues.filter(({ code }) => code === 'no-snapshot-timer')).toMatchObject([{ host: 'docker01' }]);
   });
 
-  it('is missing where systemd is, and the plan says so', () => {
+  it('is skipped on a host without systemd, which the plan reports', () => {
     const bare = bareFacts(daily);
     const facts = { ...bare, docker01: { ...(bare['docker01'] as ReachableFacts), systemd: false } };
     const plan = planApply(daily, facts);
@@ -202,7 +202,7 @@ describe('the timer for daily snapshots', () => {
     expect(timers(planDestroy(plain, later, { keepData: true }))).toEqual([]);
   });
 
-  it('overwrites no file of others', () => {
+  it('overwrites no file that it does not own', () => {
     const bare = bareFacts(daily);
     const docker01 = bare['docker01'] as ReachableFacts;
     const { script } = snapshotPaths(daily.id, daily.workdir);
@@ -257,14 +257,14 @@ describe('its script', () => {
     },
   );
 
-  it.skipIf(process.platform === 'win32')('deletes its own that are too old', () => {
+  it.skipIf(process.platform === 'win32')('deletes its own expired snapshots', () => {
     const then = Date.now() / 1000 - 11 * 86_400;
     for (const name of readdirSync(folder)) utimesSync(join(folder, name), then, then);
     run('cat "$REAL"');
     expect(readdirSync(folder).sort()).toEqual([expect.not.stringMatching(/^2026-01-0/), 'mine.snap']);
   });
 
-  it.skipIf(process.platform === 'win32')('keeps nothing of a snapshot that fails or is cut short', () => {
+  it.skipIf(process.platform === 'win32')('keeps nothing of a failed or truncated snapshot', () => {
     const before = readdirSync(folder).sort();
     expect(() => run('echo no leader >&2; exit 1')).toThrow(/no leader/);
     expect(() => run('head -c 2000 "$REAL"')).toThrow();
@@ -273,7 +273,7 @@ describe('its script', () => {
   });
 
   it.skipIf(process.platform === 'win32')(
-    'leaves the folder at the time of the last snapshot when it fails',
+    'keeps the folder’s timestamp at the last snapshot when it fails',
     () => {
       for (const name of readdirSync(folder)) utimesSync(join(folder, name), 1_700_000_000, 1_700_000_000);
       expect(() => run('exit 1')).toThrow();

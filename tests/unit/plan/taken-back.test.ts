@@ -64,7 +64,7 @@ function expectOrder(plan: Plan, ...ids: string[]): void {
     expect(runsAfter(plan, step, steps[index]), step?.id).toBe(true);
 }
 
-describe('a move that is taken back', () => {
+describe('a reverted move', () => {
   it.each<Node['role']>(['server', 'client'])(
     'makes the new %s leave before the old one returns with its volume',
     (role) => {

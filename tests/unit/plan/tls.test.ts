@@ -68,7 +68,7 @@ describe('TLS', () => {
     ) as Facts;
   }
 
-  it('comes with the last stage at once in a new cluster, certificates before what names them', () => {
+  it('starts at the final stage in a new cluster, and writes certificates before files that use them', () => {
     const plan = planApply(tls, bareFacts(tls), { secrets: known });
     const paths = plan.steps.flatMap(({ action, host }) =>
       action.kind === 'secret-file' && host === 'docker01' ? [action.path.split('/').at(-1)] : [],
@@ -82,7 +82,7 @@ describe('TLS', () => {
     expect(changeCount(planApply(tls, facts(3, 3), { secrets: known }))).toBe(0);
   });
 
-  it('is turned on in three rounds, and what is on already is never taken back', () => {
+  it('is enabled in three rounds, without reverting settings that are already on', () => {
     const plan = planApply(tls, facts(3, 0), { secrets: known });
     expect(blockers(plan)).toEqual([]);
     const settings = plan.steps.flatMap(({ action, host }) =>
@@ -101,7 +101,7 @@ describe('TLS', () => {
     expect(stepsOfKind(plan, 'container-restart')).toHaveLength(9);
   });
 
-  it('goes on from where it stopped', () => {
+  it('resumes where it stopped', () => {
     const plan = planApply(tls, facts(3, 2), { secrets: known });
     expect(stepsOfKind(plan, 'container-restart')).toHaveLength(3);
     expect(stepsOfKind(plan, 'secret-file')).toHaveLength(3);
@@ -120,7 +120,7 @@ describe('TLS', () => {
     );
   });
 
-  it('refuses a CA that the hosts do not trust, one that is lost here, and being turned off', () => {
+  it('refuses a CA that the hosts do not trust, a CA missing locally, and being turned off', () => {
     const other = knowing({ ...values, 'tls-ca': 'another CA' });
     expect(blockers(planApply(tls, facts(3, 3), { secrets: other }))).toEqual(Array(3).fill('other-ca'));
     const { 'tls-ca': _lost, ...rest } = values;
@@ -132,7 +132,7 @@ describe('TLS', () => {
     );
   });
 
-  it('and a gRPC port without TLS keep a server of 1.14 and later from starting', () => {
+  it('blocks a plaintext gRPC port on servers of 1.14 and later', () => {
     const stopped = (image: string, ...agentOptions: string[]): string[] => {
       const topology = { ...tls, image, agentOptions };
       return blockers(planApply(topology, bareFacts(topology), { secrets: known }));

@@ -11,15 +11,15 @@ const running = (...versions: readonly string[]): readonly string[] => versions;
 
 const stopsOf = ({ stops }: UpgradePath): readonly string[] => stops.map(({ version }) => version);
 
-describe('the way of an upgrade', () => {
-  it('has every stop that Consul asks for, each with the document’s repository', () => {
+describe('the upgrade path', () => {
+  it('includes every intermediate version that Consul requires, from the document’s repository', () => {
     const topology = threeServers({ image: 'registry.example:5000/hashicorp/consul:1.8.7' });
     const upgradePath = planUpgradePath(topology, running('1.8.7'), '1.14.11');
     expect(stopsOf(upgradePath)).toEqual(['1.10.12', '1.12.9', '1.14.11']);
     expect(upgradePath.stops[1]?.image).toBe('registry.example:5000/hashicorp/consul:1.12.9');
   });
 
-  it('says what changes for this cluster, at the stop that crosses it', () => {
+  it('lists the changes that affect this cluster at the version that introduces them', () => {
     const topology = threeServers({
       image: 'hashicorp/consul:1.8.7',
       agentOptions: ['-join=192.0.2.1', '-log-level=debug'],
@@ -39,7 +39,7 @@ describe('the way of an upgrade', () => {
     }
   });
 
-  it('continues an interrupted one, and has no stop where all is done', () => {
+  it('continues an interrupted upgrade, and is empty when it is complete', () => {
     const between = threeServers({ image: 'hashicorp/consul:1.10.12' });
     expect(stopsOf(planUpgradePath(between, running('1.10.12', '1.8.7', '1.8.7'), '1.12.9'))).toEqual([
       '1.10.12',
@@ -65,12 +65,12 @@ describe('the way of an upgrade', () => {
     expect(() => planUpgradePath(threeServers({ image }), running('1.20.1'), to)).toThrow(why);
   });
 
-  it('refuses a Consul whose data no later one reads', () => {
+  it('refuses a Consul whose data no later version can read', () => {
     const old = threeServers({ image: 'progrium/consul' });
     expect(() => planUpgradePath(old, running('0.5.2'), '1.8.19')).toThrow('create a new cluster');
   });
 
-  it('keeps what the tag says beside the version', () => {
+  it('keeps the rest of the tag around the version', () => {
     expect(imageAt('hashicorp/consul-enterprise:1.18.1-ent', '1.21.7')).toBe(
       'hashicorp/consul-enterprise:1.21.7-ent',
     );

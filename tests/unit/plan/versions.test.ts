@@ -32,7 +32,7 @@ const template = (topology: Topology, facts: Facts): string => {
 describe('a tag without a version', () => {
   const topology = threeServers({ image: PROD, secure: tls });
 
-  it('is read from the image: TLS is configured as that Consul wants it', () => {
+  it('gets its version from the image, and TLS is configured for that version', () => {
     expect(template(topology, having(topology, { consulVersion: '1.11.11' }))).toContain(
       '"verify_incoming_rpc"',
     );
@@ -40,7 +40,7 @@ describe('a tag without a version', () => {
     expect(template(topology, having(topology, { consulVersion: '1.21.4' }))).toContain('"tls": {');
   });
 
-  it('stops where TLS depends on it and nobody knows it; elsewhere it is said', () => {
+  it('blocks the plan if TLS depends on the unknown version, and is otherwise only reported', () => {
     const plan = planApply(topology, bareFacts(topology), { secrets: KNOWN });
     expect(blockers(plan)).toEqual(expect.arrayContaining(Array(3).fill('version-unknown')));
     expect(kinds(plan)).not.toContain('container-run');
@@ -56,14 +56,14 @@ describe('a tag without a version', () => {
     );
   });
 
-  it('is that of the other hosts, where one has not got the image yet', () => {
+  it('gets its version from the other hosts if one does not have the image yet', () => {
     const facts = { ...bareFacts(topology) };
     const [first] = Object.values(having(topology, { consulVersion: '1.11.11' }));
     const found = discoveredSettings(topology, { ...facts, docker01: first } as Facts);
     expect([...found.values()].map(({ version }) => version)).toEqual(Array(3).fill('1.11.11'));
   });
 
-  it('is that of the agent that runs it, and not of another one that is to be replaced', () => {
+  it('gets its version from an agent that runs it, not from one that will be replaced', () => {
     const open = threeServers({ image: PROD });
     const bare = bareFacts(open);
     const done = appliedFacts(open, bare, planApply(open, bare));
@@ -94,13 +94,13 @@ describe('an upgrade', () => {
   const done = appliedFacts(from, bareFacts(from), planApply(from, bareFacts(from)));
   const upgraded = (image: string, facts: Facts = done): Plan => planApply({ ...from, image }, facts);
 
-  it('to the same image under a mirror’s path is no other form', () => {
+  it('to the same image under a mirror’s path is not blocked as another image family', () => {
     const plan = upgraded('registry.example/mirror/consul:1.20.6');
     expect(blockers(plan)).toEqual([]);
     expect(kinds(plan)).toContain('container-replace');
   });
 
-  it('has no way back, which is said once; no other change says so', () => {
+  it('is reported once as irreversible, unlike other changes', () => {
     const notes = (plan: Plan) =>
       plan.issues.filter(({ code }) => code === 'upgrade').map((issue) => renderMessages(issue));
     expect(notes(upgraded('hashicorp/consul:1.21.4'))).toEqual([
@@ -114,7 +114,7 @@ describe('an upgrade', () => {
     expect(notes(planApply(from, bareFacts(from)))).toEqual([]);
   });
 
-  it('stops no agent before a snapshot is saved, unless that is not wanted', () => {
+  it('stops no agent before a snapshot is saved, unless the snapshot is declined', () => {
     const image = 'hashicorp/consul:1.21.4';
     const plan = upgraded(image);
     const saved = plan.steps.find(({ action }) => action.kind === 'snapshot');
@@ -128,7 +128,7 @@ describe('an upgrade', () => {
     expect(kinds(planApply({ ...from, raftMultiplier: 3 }, done))).not.toContain('snapshot');
   });
 
-  it('to a version that nobody knows wants a yes', () => {
+  it('to an unknown version needs confirmation', () => {
     const plan = upgraded(PROD);
     expect(plan.issues.find(({ code }) => code === 'upgrade-unknown')).toMatchObject({ severity: 'confirm' });
     const there = Object.fromEntries(
@@ -140,7 +140,7 @@ describe('an upgrade', () => {
     expect(blockers(upgraded(PROD, there))).toEqual(Array(3).fill('unsupported-upgrade'));
   });
 
-  it('by another digest under the same tag is one, too', () => {
+  it('is detected from a different digest under the same tag', () => {
     const digest = `sha256:${'b'.repeat(64)}`;
     const to = (tag: string, consulVersion?: string): Plan => {
       const topology = { ...from, image: `hashicorp/consul:${tag}` };
@@ -161,7 +161,7 @@ describe('an upgrade', () => {
     expect(codes(to('latest'))).toContain('upgrade-unknown');
   });
 
-  it('by a tag that was pulled again is one, as soon as something else re-creates the container', () => {
+  it('is detected from a re-pulled tag once another change re-creates the container', () => {
     const again = Object.fromEntries(
       Object.entries(done).map(([host, facts]) => [
         host,
@@ -178,7 +178,7 @@ describe('an upgrade', () => {
     );
   });
 
-  it('reaches a client that missed several, at once; no server', () => {
+  it('may skip versions for a client, but not for a server', () => {
     const behind = (role: 'server' | 'client'): Plan => {
       const topology = {
         ...from,
@@ -201,7 +201,7 @@ describe('an upgrade', () => {
     expect(blockers(behind('server'))).toEqual(['unsupported-upgrade']);
   });
 
-  it('that is refused shows every stop', () => {
+  it('that is refused lists every intermediate version', () => {
     const old = Object.fromEntries(
       Object.entries(done).map(([host, facts]) => [
         host,
@@ -220,7 +220,7 @@ describe('an upgrade', () => {
   });
 });
 
-describe('data that Consul 1.20 or later began', () => {
+describe('data created by Consul 1.20 or later', () => {
   const plan = (image: string, change: (facts: ReachableFacts) => ReachableFacts): Plan => {
     const topology = threeServers({ image });
     const bare = bareFacts(topology);
@@ -234,7 +234,7 @@ describe('data that Consul 1.20 or later began', () => {
     volume: { name: 'consul-data', labels: { 'raftyard.cluster': threeServers().id }, wal: true },
   });
 
-  it('is not given to an older one, which would begin with an empty log', () => {
+  it('is not given to an older version, which would start with an empty log', () => {
     const refused = plan('hashicorp/consul:1.18.2', kept);
     expect(blockers(refused)).toEqual(Array(3).fill('data-of-newer'));
     expect(kinds(refused)).not.toContain('container-run');
@@ -242,7 +242,7 @@ describe('data that Consul 1.20 or later began', () => {
     expect(blockers(plan('hashicorp/consul:1.18.2', (facts) => facts))).toEqual([]);
   });
 
-  it('nor that of a server that is stopped, whatever its image is called', () => {
+  it('is also protected on a stopped server, whatever its image is called', () => {
     const was = threeServers({ image: PROD });
     const bare = bareFacts(was);
     const stopped = Object.fromEntries(
@@ -263,13 +263,13 @@ describe('data that Consul 1.20 or later began', () => {
   });
 });
 
-describe('of the version is said', () => {
+describe('known problems of a version', () => {
   const issues = (version: string, image = `hashicorp/consul:${version}`): string[] => {
     const topology = threeServers({ image });
     return codes(planApply(topology, bareFacts(topology))).filter((code) => code.startsWith('version-'));
   };
 
-  it('what is wrong with it, once', () => {
+  it('are reported once', () => {
     expect(issues('1.19.0')).toEqual(['version-fault', 'version-support']);
     expect(issues('1.22.7')).toEqual(['version-support']);
     expect(issues('2.0.3')).toEqual(['version-untried']);
@@ -278,7 +278,7 @@ describe('of the version is said', () => {
   });
 });
 
-describe('a tag that moves', () => {
+describe('a floating tag', () => {
   const noted = (image: string): Plan['issues'] => {
     const topology = threeServers({ image });
     return planApply(topology, bareFacts(topology)).issues.filter(({ code }) => code === 'floating-tag');
@@ -290,7 +290,7 @@ describe('a tag that moves', () => {
     'hashicorp/consul:1.22',
     'registry.example:5000/consul',
     'hashicorp/consul-enterprise:1.21-ent',
-  ])('%s is noted once, with what to do', (image) => {
+  ])('%s is noted once, with a hint', (image) => {
     expect(renderMessages(noted(image))).toEqual([
       expect.objectContaining({
         severity: 'note',
@@ -307,11 +307,11 @@ describe('a tag that moves', () => {
     'progrium/consul',
     'docker.io/progrium/consul:latest',
     'registry.example/consul:prod',
-  ])('%s is not', (image) => {
+  ])('%s is not noted', (image) => {
     expect(noted(image)).toEqual([]);
   });
 
-  it('stops nothing, and is no change', () => {
+  it('blocks nothing, and does not count as a change', () => {
     const topology = threeServers({ image: 'hashicorp/consul:1.20' });
     const bare = bareFacts(topology);
     const first = planApply(topology, bare);
@@ -322,9 +322,9 @@ describe('a tag that moves', () => {
   });
 });
 
-describe('a tag of someone’s own numbering', () => {
+describe('a tag with custom numbering', () => {
   it.each(['7.3', '2024.1', '1.99.0'])(
-    '%s is no Consul version, and the plan says that it is unknown',
+    '%s is not a Consul version, and the plan reports the version as unknown',
     (tag) => {
       const topology = threeServers({ image: `registry.example/team/consul:${tag}` });
       const plan = planApply(topology, bareFacts(topology));
@@ -333,7 +333,7 @@ describe('a tag of someone’s own numbering', () => {
     },
   );
 
-  it('that looks like an old Consul refuses no secured cluster once a host has the image', () => {
+  it('that looks like an old Consul does not block a secured cluster once a host has the image', () => {
     const topology = threeServers({ image: 'registry.example/team/consul:1.3', secure: tls });
     expect(readTopology(serialiseTopology(topology)).findings.map(({ code }) => code)).not.toContain(
       'secure-version',
@@ -357,7 +357,7 @@ describe('DNS on port 53 of an image under a mirror’s path', () => {
     desiredNodes(topology, discoveredSettings(topology, facts))[0]?.container.env ?? [];
 
   it.each([{ official: true as const }, {}])(
-    'is allowed from the first apply on, which pulls the image; nothing is left to do then: %j',
+    'is allowed from the first apply, which pulls the image, and the next plan is empty: %j',
     (official) => {
       const bare = bareFacts(topology);
       expect(env(bare)).toEqual(['CONSUL_ALLOW_PRIVILEGED_PORTS=yes']);
@@ -372,11 +372,11 @@ describe('DNS on port 53 of an image under a mirror’s path', () => {
     },
   );
 
-  it('is not asked for where the image has another entrypoint', () => {
+  it('is not requested if the image has another entrypoint', () => {
     expect(env(having(topology, {}))).toEqual([]);
   });
 
-  it('is allowed by the entrypoint that it has; a container that was made without is left as it is', () => {
+  it('is allowed based on the image’s entrypoint; an existing container without it is left unchanged', () => {
     expect(env(having(topology, { official: true }))).toEqual(['CONSUL_ALLOW_PRIVILEGED_PORTS=yes']);
     // As an earlier Raftyard created it, which did not know the image before it was pulled.
     const done = appliedFacts(topology, bareFacts(topology), planApply(topology, bareFacts(topology)));
@@ -404,7 +404,7 @@ describe('DNS on port 53 of an image under a mirror’s path', () => {
   });
 });
 
-it('checks of ports know the version that the image says', () => {
+it('port checks use the version that the image reports', () => {
   const topology = threeServers({ image: PROD });
   const taken = (consulVersion: string): boolean => {
     const facts = Object.fromEntries(

@@ -33,7 +33,7 @@ const changeable = (path: string): string =>
   execFileSync('sh', ['-c', `${CHANGEABLE}changeable "$1"`, 'sh', path], { encoding: 'utf8' }).trim();
 
 describe('a path that another user can change', () => {
-  it('is found by mode, in whatever part, through links, and before it is made', () => {
+  it('is detected by mode in any path component, through links, and before it is created', () => {
     const open = join(folder, 'open');
     mkdirSync(join(open, 'consul'), { recursive: true });
     mkdirSync(join(folder, 'closed'));
@@ -62,7 +62,7 @@ describe('a path that another user can change', () => {
   const blockersOf = ({ issues }: Plan) =>
     issues.flatMap(({ severity, host, code }) => (severity === 'blocker' ? [[host, code]] : []));
 
-  it('stops check and plan of its host', () => {
+  it('blocks the check and the plan for its host', () => {
     const facts = opened(bare);
     const checks = checkHosts(topology, facts).filter(({ severity }) => severity === 'blocker');
     expect(checks.map(({ host, check }) => [host, check])).toEqual([['docker01', 'workdir']]);
@@ -74,7 +74,7 @@ describe('a path that another user can change', () => {
     expect(blockersOf(planRecover(topology, lost, gone))).toEqual(blockers);
   });
 
-  it('is left alone by destroy, with all that its record says', () => {
+  it('is left alone by destroy, along with everything its record lists', () => {
     const raised = appliedFacts(topology, bare, planApply(topology, bare));
     const { steps, issues } = planDestroy(topology, opened(raised));
     const kinds = steps.flatMap(({ host, action }) => (host === 'docker01' ? [action.kind] : []));
@@ -86,7 +86,7 @@ describe('a path that another user can change', () => {
 });
 
 describe('a file that root writes', () => {
-  it('does not go through a link that waits under the name of the moment, nor one in its place', () => {
+  it('does not follow a symbolic link at its temporary or final path', () => {
     const victim = join(folder, 'victim');
     const file = join(folder, 'state.json');
     writeFileSync(victim, 'not yours', { mode: 0o600 });

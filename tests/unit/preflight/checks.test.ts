@@ -191,7 +191,7 @@ describe('checkHosts', () => {
     if (expected.some((finding) => finding.endsWith('blocker'))) expect(blockingIssues(plan)).not.toEqual([]);
   });
 
-  it('takes an adopted container, and its data, for what they are', () => {
+  it('does not report an adopted container or its data as a conflict', () => {
     const state = {
       clusterId: TOPOLOGY.id,
       clusterName: 'test',
@@ -216,7 +216,7 @@ describe('checkHosts', () => {
     expect(rows.filter(({ severity }) => severity === 'blocker' || severity === 'warning')).toEqual([]);
   });
 
-  it("takes our own agent's ports for ours, and another program's not", () => {
+  it('accepts ports used by Raftyard’s own agent, but not by another program', () => {
     const ours = { ...CONTAINER, labels: { 'raftyard.cluster': TOPOLOGY.id } };
     const consul = { protocol: 'tcp', address: '*', port: 8301, process: 'consul' } as const;
     expect(findings({ containers: [ours], listeners: [consul] })).toEqual([]);
@@ -225,7 +225,7 @@ describe('checkHosts', () => {
     ]);
   });
 
-  it('shows why Docker cannot be used, with what to do', () => {
+  it('shows why Docker cannot be used, with a hint', () => {
     const problem = { code: 'docker-denied', message: 'denied', hint: 'usermod', retryable: false } as const;
     const rows = checkHosts(TOPOLOGY, { h1: { ...WITHOUT_DOCKER, dockerProblem: problem } });
     expect(renderMessages(rows).find((row) => row.check === 'docker')).toEqual({
@@ -237,7 +237,7 @@ describe('checkHosts', () => {
     });
   });
 
-  it('shows an unreachable host, and asks nothing of Docker on a host that is only jumped through', () => {
+  it('shows an unreachable host, and does not require Docker on a jump-only host', () => {
     const topology = {
       ...TOPOLOGY,
       hosts: [...TOPOLOGY.hosts, { ...TOPOLOGY.hosts[0], name: 'jump', address: 'j', advertise: '', ssh }],

@@ -12,7 +12,7 @@ afterEach(() => {
 });
 
 describe('the clock of a host', () => {
-  it('is told by the quicker of two answers, each measured from its own question', () => {
+  it('is read from the faster of two responses, each timed from its own request', () => {
     const watch = new ClockWatch();
     watch.begin();
     vi.advanceTimersByTime(300);
@@ -29,7 +29,7 @@ describe('the clock of a host', () => {
     expect(watch.best.clockOffsetMs).toBe(2000);
   });
 
-  it('keeps the first answer where the second is slower, and forgets both where the command is sent anew', () => {
+  it('keeps the first response if the second is slower, and discards both if the command is resent', () => {
     const watch = new ClockWatch();
     watch.begin();
     vi.advanceTimersByTime(10);
@@ -45,7 +45,7 @@ describe('the clock of a host', () => {
     expect(watch.best).toEqual({ latencyMs: 4, clockOffsetMs: 0 });
   });
 
-  it('is not off where the host says something else, or nothing', () => {
+  it('has no offset if the host’s output is unexpected or empty', () => {
     const watch = new ClockWatch();
     expect(watch.best).toEqual({ latencyMs: 0, clockOffsetMs: 0 });
     watch.begin();

@@ -50,7 +50,7 @@ const look = async (image: string, docker: Docker) => {
 };
 
 describe('the version of an image', () => {
-  it('is what its environment says; no program is run', async () => {
+  it('is read from its environment, without running a program', async () => {
     const made: Made[] = [];
     const env = {
       Env: ['PRODUCT_NAME=consul', 'PRODUCT_VERSION=1.21.4'],
@@ -61,7 +61,7 @@ describe('the version of an image', () => {
     expect(made).toEqual([]);
   });
 
-  it('is asked of the program where neither configuration nor tag has one, and nothing of it stays', async () => {
+  it('is read by running Consul if neither configuration nor tag has it, leaving nothing behind', async () => {
     const made: Made[] = [];
     const found = await look('registry.example/consul:prod', engine({}, 'Consul v1.18.2\r\n', made));
     expect(found?.consulVersion).toBe('1.18.2');
@@ -70,7 +70,7 @@ describe('the version of an image', () => {
     expect(made[0]?.removed).toEqual({ force: true, v: true });
   });
 
-  it('is not known where the program does not run, and the container goes all the same', async () => {
+  it('is unknown if Consul does not run, and the container is still removed', async () => {
     const made: Made[] = [];
     const found = await look('registry.example/consul:prod', engine({}, new Error('no such file'), made));
     expect(found).not.toHaveProperty('consulVersion');
@@ -78,12 +78,12 @@ describe('the version of an image', () => {
     expect(made[0]?.removed).toBeDefined();
   });
 
-  it('is asked of the program, too, where another repository’s tag looks like one', async () => {
+  it('is also read by running Consul if an unofficial repository’s tag looks like a version', async () => {
     const found = await look('registry.example/consul:1.21.4', engine({}, 'Consul v1.18.2'));
     expect(found?.consulVersion).toBe('1.18.2');
   });
 
-  it('is left to the tag in the official repositories: it is no word of the image', async () => {
+  it('is left to the tag in official repositories, and not reported as coming from the image', async () => {
     const made: Made[] = [];
     for (const image of [
       'hashicorp/consul:1.21.4',

@@ -33,7 +33,7 @@ describe('the containers of a host', () => {
     expect(seen).toEqual({ open: 0, most: 8, all: 200 });
   });
 
-  it('are not inspected if there are endlessly many', async () => {
+  it('are not inspected if there are too many', async () => {
     const { docker, seen } = engine(1001);
     await expect(agentContainers(docker)).rejects.toMatchObject({ code: 'docker-failed' });
     expect(seen.all).toBe(0);

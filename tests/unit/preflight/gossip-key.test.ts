@@ -11,8 +11,8 @@ import { temporaryFolder } from '../../temporary.js';
 
 const TOOLS = 'sh sed head cat stat sha256sum grep awk base64 tr find date uname df id'.split(' ');
 
-describe('a look at files with secrets', () => {
-  it('tells the key apart from the rest of its file, and shows neither', () => {
+describe('inspecting files with secrets', () => {
+  it('distinguishes the key from the rest of its file, and reveals neither', () => {
     const folder = temporaryFolder('gossip-key-');
     mkdirSync(join(folder, 'bin'));
     for (const tool of TOOLS) {

@@ -56,7 +56,7 @@ describe('when a server was last seen', () => {
     expect(asked).toEqual(['/consul/data/server_metadata.json']);
   });
 
-  it('is not known where there is no such file, or something else', async () => {
+  it('is unknown if the file is missing or invalid', async () => {
     const none = (): never => {
       throw Object.assign(new Error('Could not find the file'), { statusCode: 404 });
     };
@@ -68,7 +68,7 @@ describe('when a server was last seen', () => {
       expect(lastSeen(text), text).toBeUndefined();
   });
 
-  it('is read of a volume that no container has', async () => {
+  it('is read from a volume that no container uses', async () => {
     const asked: (readonly string[])[] = [];
     let logs = 'peers.info\nraft.db\nsnapshots\n';
     const connection = {
@@ -112,7 +112,7 @@ describe('the Raft log of a server that does not run', () => {
     (await withLastSeen(nothing, docker(none, logs).engine, { containers: [container] }, NOW)).containers[0]
       ?.wal;
 
-  it('is one that an older Consul does not see, unless the older one is there, which Consul then uses', async () => {
+  it('counts as WAL, which an older Consul cannot read, only if there is no raft.db', async () => {
     expect(await walOf('wal')).toBe(true);
     expect(await walOf('raft.db')).toBeUndefined();
     expect(await walOf('wal', 'raft.db')).toBeUndefined();

@@ -50,7 +50,7 @@ describe('listeners', () => {
     expect(listenersWith({ netstat })).toEqual([{ protocol: 'udp', address: '::', port: 8301 }]);
   });
 
-  it('come from the kernel, where there is neither', () => {
+  it('come from the kernel if neither ss nor netstat is installed', () => {
     const lines = [
       'proc-tcp=   0: 0100007F:2198 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 1 1',
       'proc-tcp=   1: 0100007F:2198 0100007F:C001 01 00000000:00000000 00:00000000 00000000     0        0 2 1',

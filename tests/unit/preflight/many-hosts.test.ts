@@ -24,7 +24,7 @@ function look(signal: AbortSignal) {
   return { logins, facts: preflight(topologyOf(documentOf(150)), context) };
 }
 
-it('looks at every host, but not at all at once', async () => {
+it('inspects every host, with limited concurrency', async () => {
   const { logins, facts } = look(new AbortController().signal);
   expect(Object.keys(await facts)).toHaveLength(150);
   expect(logins.most).toBe(64);

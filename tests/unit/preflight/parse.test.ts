@@ -4,8 +4,8 @@ import * as parse from '../../../src/main/cluster/preflight/parse.js';
 import { parseState } from '../../../src/main/cluster/state-file.js';
 import { sections } from '../../../src/main/host/firewall/sections.js';
 
-describe('what a host printed', () => {
-  it('is told by section; an answer cannot pass for another section', () => {
+describe('host output', () => {
+  it('is split into sections, and one section cannot spoof another', () => {
     const all = sections('os=ID=debian\nos=PRETTY_NAME="Debian \u001b[31m12"\nkernel=6.1=x\nnoise\n=y');
     expect(parse.parseOs(all)).toEqual({
       id: 'debian',
@@ -81,7 +81,7 @@ describe('what a host printed', () => {
     expect(parse.parseSources().size).toBe(0);
   });
 
-  it('gives the recorded state only where it is what we write', () => {
+  it('gives the recorded state only if it is in Raftyard’s format', () => {
     const state = {
       version: 1,
       clusterId: 'c',
@@ -104,7 +104,7 @@ describe('what a host printed', () => {
     expect(parseState(undefined)).toBeUndefined();
   });
 
-  it('knows Consul containers by image or by what they start', () => {
+  it('identifies Consul containers by image or command', () => {
     expect(looksLikeConsul('progrium/consul', '/bin/start -server')).toBe(true);
     expect(looksLikeConsul('registry.example:5000/x/consul:1.2@sha256:aa', '')).toBe(true);
     expect(looksLikeConsul('alpine', 'consul agent -server')).toBe(true);

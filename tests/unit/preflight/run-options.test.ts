@@ -44,12 +44,12 @@ const UNASKED = {
   'a container from before Docker 19.03': { IpcMode: 'shareable', MemorySwappiness: -1, PidsLimit: 0 },
 };
 
-describe('nothing is beyond the document', () => {
-  it.each(Object.entries(UNASKED))('of what %s sets by itself', (_engine, host) => {
+describe('no extra run options are reported', () => {
+  it.each(Object.entries(UNASKED))('for the defaults of %s', (_engine, host) => {
     expect(beyond({ host })).toEqual([]);
   });
 
-  it('of what the image says', () => {
+  it('for the image’s own settings', () => {
     const own = {
       WorkingDir: '/opt/consul',
       StopSignal: 'SIGINT',
@@ -62,7 +62,7 @@ describe('nothing is beyond the document', () => {
   });
 });
 
-describe('named is', () => {
+describe('the reported run options include', () => {
   it.each<[string, Given]>([
     ['--memory 1000, --memory-swap -1', { host: { Memory: 1000, MemorySwap: -1 } }],
     ['--memory 1000', { host: { Memory: 1000, MemorySwap: 2000 } }],
@@ -147,7 +147,7 @@ it('data in memory is lost with its container', () => {
 });
 
 describe('variables and mounts', () => {
-  it('are named in one order, whichever Docker has', () => {
+  it('are listed in a stable order, whatever order Docker uses', () => {
     const info = inspected({ name: 'consul', command: ['agent', '-server'], agent: null }, 1);
     const Mounts = ['/b', '/a'].map((path) => ({ Type: 'bind', Source: path, Destination: path, RW: true }));
     const shuffled = { ...info, Mounts, Config: { ...info.Config, Env: ['B=1', 'A=1'] } } as Info;

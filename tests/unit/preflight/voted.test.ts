@@ -59,12 +59,12 @@ describe('whether a server ever voted', () => {
     expect(await voted(stores)).toBe(expected);
   });
 
-  it('is asked again where Docker is just restarting it', async () => {
+  it('is checked again if Docker is restarting the server', async () => {
     expect(await voted({ [BOLT]: store('CurrentTerm') }, 3)).toBe(false);
   });
 });
 
-describe('a look at an agent', () => {
+describe('inspecting an agent', () => {
   /** A real agent's responses, with a leader only after some number of requests. */
   function agent(ledFrom: number) {
     let asked = 0;

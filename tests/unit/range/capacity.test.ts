@@ -12,7 +12,7 @@ const DEFAULTS: Capacity = {
 };
 const fresh = (hosts: number, others: number[] = []) => ({ hosts, starting: hosts, others });
 
-describe('room for practice hosts', () => {
+describe('capacity for practice hosts', () => {
   it('fits eight hosts into the defaults of Linux, and counts other ranges', () => {
     expect(shortage(fresh(8), DEFAULTS)).toBeNull();
     expect(shortage(fresh(3, [3, 3]), DEFAULTS)?.message).toContain('is 128 and must be 135');

@@ -42,7 +42,7 @@ describe('hashicorp/consul’s entrypoint', () => {
     expect(entry(['agent', '-server', value]).called).toEqual(['consul', 'agent', ...dirs, '-server', value]);
   });
 
-  it('fails on -server without agent as Consul does: no agent command is made of it', () => {
+  it('fails on -server without agent, as Consul does', () => {
     expect(entry(['-server']).called).toEqual(['consul', '-server']);
   });
 
@@ -63,7 +63,7 @@ describe('hashicorp/consul’s entrypoint', () => {
 describe('progrium/consul’s entrypoint', () => {
   const entry = (argv: string[]) => start('progrium-start.sh', argv);
 
-  it('starts what the seed document starts', () => {
+  it('runs the tutorial’s agent command', () => {
     const argv = ['-server', '-advertise', '193.168.0.95', '-bootstrap-expect', '3'];
     const { code, called, err } = entry(argv);
     expect(code).toBe(0);
@@ -90,7 +90,7 @@ describe('progrium/consul’s entrypoint', () => {
     expect(at(['-client', '10.0.0.1', '--http-port', '8600'])).toBe('10.0.0.1:8600');
   });
 
-  it('takes a value for a value, also one that looks like a flag', () => {
+  it('treats an option’s value as a value, even if it looks like a flag', () => {
     expect(entry(['-node', '-ui', '-dc=x']).code).toBe(0);
   });
 });

@@ -33,12 +33,12 @@ function elf({ machine = MACHINE[ARCHITECTURE] ?? 0, type = 2, end = 500, bits =
 }
 
 describe('elfProblem', () => {
-  it('takes a whole program of the hosts’ architecture', () => {
+  it('accepts a complete binary for the hosts’ architecture', () => {
     expect(elfProblem('consul', elf(), 500)).toBeNull();
     expect(elfProblem('consul', elf({ type: 3, machine: 183 }), 500, 'arm64')).toBeNull();
   });
 
-  it('says why another cannot run there', () => {
+  it('explains why another binary cannot run on the hosts', () => {
     expect(english(elfProblem('consul', elf({ machine: 183 }), 500, 'amd64') ?? '')).toBe(
       'consul is built for arm64, but the practice hosts are amd64',
     );
@@ -86,7 +86,7 @@ describe('readGiven', () => {
     expect(two).toEqual({ kind: 'program', file: program });
   });
 
-  it('refuses what no host can run, by name and reason', async () => {
+  it('rejects a file that no host can run, with its name and the reason', async () => {
     expect(await refusal(file('other', elf({ machine: 8 })))).toContain('other is not built for');
     expect(await refusal(file('short', elf({ end: 501 })))).toBe('short is truncated');
     expect(await refusal(file('empty', ''))).toContain('neither');
@@ -100,7 +100,7 @@ describe('readGiven', () => {
     expect(await refusal(file('cut.tar', readFileSync(whole).subarray(0, 1200)))).toContain('neither');
   });
 
-  it('says when a file may not be read', async () => {
+  it('reports a file without read permission', async () => {
     const path = file('closed', elf());
     chmodSync(path, 0);
     // Root reads everything.
@@ -121,7 +121,7 @@ describe('parseConsulVersion', () => {
 });
 
 describe('versionedName', () => {
-  it('keeps a full version, and names everything else by it', () => {
+  it('keeps a name that has a full version, and names other images by their version', () => {
     expect(versionedName('hashicorp/consul:1.21.4', '1.21.4')).toBe('hashicorp/consul:1.21.4');
     expect(versionedName('hashicorp/consul:latest', '2.0.3')).toBe('hashicorp/consul:2.0.3');
     expect(versionedName('registry:5000/hashicorp/consul', '1.21.4+ent')).toBe(

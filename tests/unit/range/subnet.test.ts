@@ -71,7 +71,7 @@ describe('freeSubnet', () => {
     expect(freeSubnet('a', [parse('198.18.0.0/15')])).toBeNull();
   });
 
-  it('spreads names out', () => {
+  it('spreads different names across subnets', () => {
     expect(freeSubnet('one', [])).not.toBe(freeSubnet('two', []));
   });
 });

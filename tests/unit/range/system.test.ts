@@ -6,7 +6,7 @@ import { isDebianLike } from '../../../src/main/range/packages.js';
 import { checkName } from '../../../src/main/range/paths.js';
 
 describe('isDebianLike', () => {
-  it('knows Debian and its children', () => {
+  it('recognizes Debian and its derivatives', () => {
     expect(isDebianLike('NAME="x"\nID=debian\n')).toBe(true);
     expect(isDebianLike('ID=linuxmint\nID_LIKE="ubuntu debian"\n')).toBe(true);
     expect(isDebianLike('ID="fedora"\nHOME_URL="https://debian.example"\n')).toBe(false);
@@ -56,7 +56,7 @@ describe('deletions', () => {
 });
 
 describe('mountsBelow', () => {
-  it('gives the deepest first and no neighbour', () => {
+  it('lists the deepest mounts first, and none of a sibling directory', () => {
     const info = ['/', '/a/engine', '/a/engine/data\\040x', '/a/engine2', '/b']
       .map((path, index) => `${index} 1 8:1 / ${path} rw - ext4 /dev/x rw`)
       .join('\n');
@@ -65,7 +65,7 @@ describe('mountsBelow', () => {
 });
 
 describe('checkName', () => {
-  it('lets no name leave its folder or reach a command line', () => {
+  it('rejects names that could escape their folder or inject into a command line', () => {
     for (const name of ['', '..', 'a/b', '-x', 'x-', 'A', 'a b', 'é', 'x'.repeat(33)]) {
       expect(() => checkName(name), name).toThrow(/not a valid name/);
     }

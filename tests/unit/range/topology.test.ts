@@ -43,7 +43,7 @@ const state = (count: number): RangeState => ({
 });
 
 describe('rangeTopology', () => {
-  it('lets agents leave HashiCorp’s server alone, as new documents do', async () => {
+  it('disables update checks, as new documents do', async () => {
     await writeState(state(3));
     expect(parse(rangeTopology('t'))).toHaveProperty('disableUpdateCheck', true);
     expect(parse(rangeTopology('t', { bootstrap: 'classic' }))).not.toHaveProperty('disableUpdateCheck');
@@ -106,7 +106,7 @@ describe('rangeTopology', () => {
     expect(document.hosts[0]?.ssh.password).toMatch(/^file:\//);
   });
 
-  it('refuses what the range cannot give', async () => {
+  it('refuses a topology that the range cannot provide', async () => {
     expect(() => rangeTopology('t')).toThrow(/no practice range/);
     await writeState(state(2));
     expect(() => rangeTopology('t', { servers: 3 })).toThrow(/2 hosts, not 3/);

@@ -78,7 +78,7 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
     expect(status()).toMatchObject({ services: 1, containers: {} });
   });
 
-  it('removes what died while it was away, and replaces a successor’s checks', async () => {
+  it('deregisters containers that died while it was down, and replaces a successor’s checks', async () => {
     engine.put(web('a'));
     engine.put(web('b', { labels: { SERVICE_CHECK_TCP: '1' } }));
     await start();
@@ -90,7 +90,7 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
     expect(agent.services.get('b')?.Meta?.['raftyard-container']).toBe(idOf('c'));
   });
 
-  it('withdraws on the stop signal and not on SIGHUP, also across its own restart', async () => {
+  it('deregisters on the stop signal but not on SIGHUP, even across its own restart', async () => {
     engine.put(web('a', { stopSignal: 'SIGQUIT' }));
     engine.put(web('b'));
     await start();
@@ -158,7 +158,7 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
     ]);
   });
 
-  it('goes on while the engine hangs on one container, and keeps that one’s service', async () => {
+  it('continues while the engine hangs on one container, and keeps that container’s service', async () => {
     engine.put(web('a'));
     await start();
     engine.hanging.add(idOf('a'));
@@ -177,7 +177,7 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
     await eventually(() => [ids(), status()?.failure]).toEqual([['a'], undefined]);
   });
 
-  it('changes nothing while the engine is away, and catches up afterwards', async () => {
+  it('changes nothing while the engine is down, and catches up afterwards', async () => {
     engine.put(web('a'));
     await start();
     await engine.stop();

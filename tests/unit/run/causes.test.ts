@@ -39,7 +39,7 @@ const noImage = ({ action, host }: Step): RaftyardError | undefined =>
       )
     : undefined;
 
-it('names one cause with its hosts and with what did not begin, however many steps waited', async () => {
+it('reports one cause with its hosts and skipped work, however many steps waited', async () => {
   const failed = await failedWith(noImage);
   expect(failed.length).toBeGreaterThan(6);
   const causes = causesOf(steps, failed);
@@ -54,7 +54,7 @@ it('names one cause with its hosts and with what did not begin, however many ste
   expect(lines.join('\n')).toContain('(docker01, docker02, docker03) — Check the name.');
 });
 
-it('keeps causes apart that are not the same', async () => {
+it('lists different causes separately', async () => {
   const failed = await failedWith((step) =>
     step.host === 'docker03' && step.action.kind === 'file'
       ? new RaftyardError('io', msg`the disk is full`, { host: step.host })
@@ -67,7 +67,7 @@ it('keeps causes apart that are not the same', async () => {
   ]);
 });
 
-it('says once how hosts ended that ended alike', () => {
+it('groups hosts with the same outcome', () => {
   const hosts = Object.fromEntries(
     [1, 2, 3].map((n) => [`docker0${n}`, msg`stopped before “${msg`Start server ${`node${n}`}`}”`]),
   );

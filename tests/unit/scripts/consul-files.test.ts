@@ -9,12 +9,12 @@ describe('--consul of the scripts', () => {
     expect(rangeConsul(['--cli', '--consul', HERE, '--apply'])).toEqual(['--consul', HERE]);
   });
 
-  it('leaves a range what it has where it is not given', () => {
+  it('leaves the range unchanged if omitted', () => {
     expect(filesOf(['--cli'], '--consul')).toBeUndefined();
     expect(rangeConsul(['--cli'])).toEqual([]);
   });
 
-  it('refuses what is not there, and no file at all', () => {
+  it('rejects a missing file and an empty list', () => {
     expect(() => rangeConsul(['--consul', `${HERE}.none`])).toThrow('does not exist');
     expect(() => rangeConsul(['--consul', '--cli'])).toThrow('requires a file');
   });

@@ -6,7 +6,7 @@ const WORDS = 'Node 20.19 or a later 20.x, or Node 22.12 or later';
 const enginesOf = (file: string): string =>
   (JSON.parse(readFileSync(file, 'utf8')) as { engines: { node: string } }).engines.node;
 
-it('set-up takes the Node that Vite runs on, and every page says which one', () => {
+it('setup requires the Node version that Vite needs, and every page states it', () => {
   expect(enginesOf('node_modules/vite/package.json').replaceAll('.0 ', ' ').replace(/\.0$/, '')).toBe(
     enginesOf('package.json'),
   );

@@ -19,7 +19,7 @@ const whole = (steps: readonly [number, string][]): string =>
     .join('');
 
 describe('the phases of an apply', () => {
-  it('are the times in which at least one host was at them', () => {
+  it('cover the time during which at least one host was in them', () => {
     const journal = whole([
       ...step('docker01/firewall-open/1', 10, 110),
       ...step('docker02/firewall-open/1', 60, 160),
@@ -43,7 +43,7 @@ describe('the phases of an apply', () => {
     });
   });
 
-  it('are not made up where the journal has no such run', () => {
+  it('are absent if the journal has no such run', () => {
     expect(() => phasesOf(whole([]), START + 2000, START + 3000)).toThrow('no such run');
   });
 

@@ -20,8 +20,8 @@ const fails = (error: unknown) => async (): Promise<never> => {
   throw error;
 };
 
-describe('the account of a test run', () => {
-  it('ends with the counts where all is well', async () => {
+describe('the report of a test run', () => {
+  it('ends with the counts when everything passes', async () => {
     const report = new TestReport();
     expect(await report.run('all', () => report.part('one', good))).toBe(0);
     expect(output.at(-1)).toBe('0 passed, 0 failed');
@@ -30,7 +30,7 @@ describe('the account of a test run', () => {
   it.each([
     ['a part cannot do what it is for', new Stop('no Docker'), '\nno Docker'],
     ['a part throws', new TypeError('x is no function'), expect.any(TypeError)],
-  ])('ends with them where %s, and with what it said', async (_name, error, reported) => {
+  ])('ends with the counts and the error output when %s', async (_name, error, reported) => {
     const report = new TestReport();
     const after = vi.fn(good);
     const code = await report.run('all', async () => {
@@ -44,7 +44,7 @@ describe('the account of a test run', () => {
     expect(output.at(-1)).toBe('0 passed, 1 failed');
   });
 
-  it('ends with them where something fails between the parts, or the times cannot be kept', async () => {
+  it('ends with the counts if something fails between parts, or the timings cannot be saved', async () => {
     vi.stubEnv('RAFTYARD_TEST_TIMES', '/nowhere/at/all');
     const report = new TestReport();
     expect(await report.run('all', fails(new Error('out of order')))).toBe(1);
@@ -52,7 +52,7 @@ describe('the account of a test run', () => {
     expect(output.at(-1)).toBe('0 passed, 1 failed');
   });
 
-  it('counts a clean-up that fails beside what failed before it', async () => {
+  it('counts a failed cleanup in addition to earlier failures', async () => {
     const report = new TestReport();
     const code = await report.run('all', async () => {
       try {

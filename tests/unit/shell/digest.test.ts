@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { digestOf, sha256Hex } from '../../../src/shared/digest.js';
 
 describe('sha256Hex', () => {
-  it('is what Node computes', () => {
+  it('matches Node’s result', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         expect(sha256Hex(text)).toBe(createHash('sha256').update(text, 'utf8').digest('hex'));
@@ -20,7 +20,7 @@ describe('digestOf', () => {
     );
   });
 
-  it('tells apart what differs', () => {
+  it('differs for different values', () => {
     const values = [
       null,
       0,
@@ -38,7 +38,7 @@ describe('digestOf', () => {
     expect(new Set(values.map(digestOf)).size).toBe(values.length);
   });
 
-  it('refuses what has no JSON form', () => {
+  it('rejects values that JSON cannot represent', () => {
     expect(() => digestOf(undefined)).toThrow(TypeError);
     expect(() => digestOf(1n)).toThrow(TypeError);
   });

@@ -25,7 +25,7 @@ describe('daemon.json', () => {
     });
   });
 
-  it('is begun where it is absent or empty, and is no more than it was without ours', () => {
+  it('is created if absent or empty, and becomes an empty object without Raftyard’s entries', () => {
     for (const text of ['', ' \n']) {
       const after = withEngineDns('daemon-json', text, OURS);
       expect(JSON.parse(after)).toEqual({ dns: OURS.dns, 'dns-search': OURS.search });
@@ -33,7 +33,7 @@ describe('daemon.json', () => {
     }
   });
 
-  it('says what is wrong with it, and quotes nothing of it', () => {
+  it('is reported if invalid, without quoting its content', () => {
     for (const text of [
       '{ "proxies": "http://u:secret@p" "dns"',
       '[]',
@@ -48,7 +48,7 @@ describe('daemon.json', () => {
     }
   });
 
-  it('loses exactly our entries, whatever others are in it', () => {
+  it('loses only Raftyard’s entries, whatever else it contains', () => {
     const names = fc.uniqueArray(fc.constantFrom('8.8.8.8', '1.1.1.1', '10.0.0.1'), { maxLength: 3 });
     const rest = fc.dictionary(
       fc.string().filter((key) => !['dns', 'dns-search', '__proto__'].includes(key)),
@@ -76,7 +76,7 @@ describe('DOCKER_OPTS', () => {
     });
   });
 
-  it('keeps its other options and its other lines, and comes back as it was', () => {
+  it('keeps its other options and lines, and is restored exactly', () => {
     const dns = ['172.17.0.1', '10.0.0.1', '192.0.2.53'];
     const after = withEngineDns('docker-opts', OPTS, { dns, search: OURS.search });
     expect(after.split('\n')[2]).toBe(
@@ -86,7 +86,7 @@ describe('DOCKER_OPTS', () => {
     expect(withEngineDns('docker-opts', 'X=1\n', OURS)).toMatch(/^X=1\nDOCKER_OPTS="--dns 172/);
   });
 
-  it('refuses what a shell would read in another way', () => {
+  it('is refused if a shell would interpret it differently', () => {
     for (const value of ['"--label a=\'b\'"', '"$OTHER --mtu 1"', '"a # b"', '`id`'])
       expect(readEngineFile('docker-opts', `DOCKER_OPTS=${value}\n`).good).toBe(false);
   });

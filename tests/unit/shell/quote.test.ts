@@ -13,7 +13,7 @@ function throughShell(args: readonly string[]): string[] {
 }
 
 describe('quote', () => {
-  it('leaves what needs no quotes', () => {
+  it('leaves safe text unquoted', () => {
     for (const plain of [
       '-server',
       '193.168.0.95',
@@ -26,7 +26,7 @@ describe('quote', () => {
     }
   });
 
-  it('quotes what a shell would act on', () => {
+  it('quotes shell metacharacters', () => {
     expect(quote('')).toBe("''");
     expect(quote("it's")).toBe(`'it'\\''s'`);
     expect(quote('~')).toBe("'~'");
@@ -35,7 +35,7 @@ describe('quote', () => {
     expect(quote('a\nb')).toBe("'a\nb'");
   });
 
-  it('refuses what no argument can hold', () => {
+  it('rejects text that an argument cannot contain', () => {
     expect(() => quote('a\0b')).toThrow(TypeError);
   });
 
@@ -55,7 +55,7 @@ describe('quote', () => {
 });
 
 describe('commandLine', () => {
-  it('keeps the first word a program', () => {
+  it('ensures that the first word is read as a program', () => {
     expect(commandLine(['A=b', 'c=d'])).toBe("'A=b' c=d");
     expect(commandLine(['if', 'then'])).toBe("'if' then");
     expect(() => commandLine([])).toThrow(TypeError);

@@ -14,7 +14,7 @@ beforeEach(() => {
 afterEach(() => rmSync(join(file, '..', '..'), { recursive: true, force: true }));
 
 describe('withLock', () => {
-  it('lets one in at a time', async () => {
+  it('allows one holder at a time', async () => {
     let inside = 0;
     let most = 0;
     const work = async () => {
@@ -46,7 +46,7 @@ describe('withLock', () => {
     expect(await withLock(file, () => Promise.resolve('in'), { timeoutMs: 2_000 })).toBe('in');
   });
 
-  it('is taken over by one of many that find its holder dead', async () => {
+  it('is taken over by exactly one contender when its holder is dead', async () => {
     await withLock(file, () => Promise.resolve());
     const gone = spawnSync(process.execPath, ['-e', '']).pid;
     for (let round = 0; round < 3; round += 1) {
@@ -63,7 +63,7 @@ describe('withLock', () => {
     }
   });
 
-  it('says who is in the way when it waits in vain, and stops waiting when cancelled', async () => {
+  it('names the holder on timeout, and stops waiting when cancelled', async () => {
     await withLock(file, async () => {
       await expect(withLock(file, () => Promise.resolve(), { timeoutMs: 200 })).rejects.toMatchObject({
         code: 'lock-held',
@@ -90,7 +90,7 @@ describe('a process', () => {
     expect(isProvenDead({ ...gone, namespace: 'pid:[1]' })).toBe(false);
   });
 
-  it('is dead when its id was given to another one, or the computer was started again', () => {
+  it('is dead if its ID was reused or the computer has restarted', () => {
     expect(isProvenDead({ ...self, started: '1' })).toBe(true);
     expect(isProvenDead({ ...self, boot: 'another' })).toBe(true);
   });

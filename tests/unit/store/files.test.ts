@@ -21,7 +21,7 @@ import { GOOD } from '../topology/documents.js';
 const folder = (): string => temporaryFolder('store-');
 
 describe('a file that is written', () => {
-  it('is there whole or as it was, and nothing lies beside it', async () => {
+  it('is either complete or unchanged, with no temporary file left', async () => {
     const home = folder();
     const path = join(home, 'deep', 'a.txt');
     await writeFileAtomic(path, 'first');
@@ -32,7 +32,7 @@ describe('a file that is written', () => {
     expect(readdirSync(join(home, 'deep')).sort()).toEqual(['a.txt', 'taken']);
   });
 
-  it('at once by two ends as one of both', async () => {
+  it('by two writers at once has the content of one of them', async () => {
     const path = join(folder(), 'a.txt');
     const texts = Array.from({ length: 20 }, (_, n) => `${n}`.repeat(20_000));
     await Promise.all(texts.map((text) => writeFileAtomic(path, text)));
@@ -51,7 +51,7 @@ describe('a topology file', () => {
     expect(await readTopologyFile(path)).toBe(`${GOOD}# more\n`);
   });
 
-  it('that is none is refused, with what is wrong', async () => {
+  it('is refused with a reason if it is invalid', async () => {
     const home = folder();
     const at = (name: string): string => join(home, name);
     writeFileSync(at('notes.txt'), GOOD);
@@ -79,7 +79,7 @@ describe('a topology file', () => {
 });
 
 describe('copies', () => {
-  it('are known by the cluster’s id, whatever else is different', async () => {
+  it('are detected by the cluster ID, whatever else differs', async () => {
     const home = folder();
     const [one, two, other] = ['one.raftyard', 'two.yaml', 'other.raftyard'].map((name) => join(home, name));
     if (one === undefined || two === undefined || other === undefined) throw new Error('three paths');
@@ -114,7 +114,7 @@ describe('settings', () => {
     });
   });
 
-  it('that are broken are put aside, and unknown values are the default', () => {
+  it('are set aside if corrupt, and unknown values fall back to the default', () => {
     const home = folder();
     writeFileSync(join(home, 'settings.json'), '{"theme":"purple","language":"zh","later":1}');
     expect(new SettingsStore(home).current).toMatchObject({ theme: 'system', language: 'zh' });
@@ -141,7 +141,7 @@ describe('recent files', () => {
 describe('drafts', () => {
   const draft = { path: '/a/x.raftyard', text: GOOD, layout: { 'dc:dc1': { x: 1, y: 2 } } };
 
-  it('are there after the app is gone, with where cards lay', async () => {
+  it('persist after the app exits, with the card positions', async () => {
     const home = folder();
     await new DraftStore(home).write('one', draft);
     const after = new DraftStore(home);
@@ -152,7 +152,7 @@ describe('drafts', () => {
     expect(after.take('one')).toBeNull();
   });
 
-  it('have names that lead nowhere else', async () => {
+  it('have names that cannot escape their folder', async () => {
     const store = new DraftStore(folder());
     for (const key of ['../x', 'a/b', '', '.', 'x'.repeat(65), 'a\u0000'])
       await expect(store.write(key, draft)).rejects.toThrow('invalid draft name');
@@ -168,7 +168,7 @@ describe('drafts', () => {
     expect(readdirSync(join(home, 'drafts'))).toContain('bad.json.broken');
   });
 
-  it('and layouts are read by their owner alone', async () => {
+  it('and layouts are readable only by their owner', async () => {
     const home = folder();
     await new DraftStore(home).write('one', draft);
     const layouts = new LayoutStore(home);

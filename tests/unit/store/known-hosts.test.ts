@@ -33,7 +33,7 @@ describe('known_hosts', () => {
     expect(readKnownHosts([file], 'other.org', 22)).toEqual([]);
   });
 
-  it('knows wildcards, exclusions, revoked keys and certificate authorities', () => {
+  it('supports wildcards, exclusions, revoked keys and certificate authorities', () => {
     const text = [
       `*.example.org,!bad.example.org ${type} ${blob}`,
       `@revoked * ${type} AAAA`,
@@ -48,7 +48,7 @@ describe('known_hosts', () => {
     expect(parseKnownHosts(text, 'bad.example.org', 'f').map((entry) => entry.key)).toEqual(['AAAA']);
   });
 
-  it('takes no meaning from pattern characters other than * and ?', () => {
+  it('treats pattern characters other than * and ? literally', () => {
     expect(parseKnownHosts(`a.b ${type} ${blob}`, 'aXb', 'f')).toEqual([]);
     expect(parseKnownHosts(`a?b ${type} ${blob}`, 'aXb', 'f')).toHaveLength(1);
   });

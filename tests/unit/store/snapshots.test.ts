@@ -57,7 +57,7 @@ describe('an archive', () => {
     expect(records).toMatchObject({ KVS: 40, Session: 1, Autopilot: 1 });
   });
 
-  it('that is cut short or changed anywhere is refused', async () => {
+  it('is refused if it is truncated or modified anywhere', async () => {
     const path = join(home, 'broken.snap');
     await fc.assert(
       fc.asyncProperty(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), async (at, change) => {
@@ -75,7 +75,7 @@ describe('an archive', () => {
     );
   });
 
-  it('that unpacks without end is refused, and reading one can be cancelled', async () => {
+  it('is refused if it decompresses without limit, and reading can be cancelled', async () => {
     const path = join(home, 'bomb.snap');
     const files = pack();
     files.entry({ name: 'state.bin' }, Buffer.alloc(65 << 20));
@@ -91,7 +91,7 @@ describe('an archive', () => {
   });
 });
 
-it('a host cannot send a snapshot without end', async () => {
+it('a host cannot send a snapshot of unlimited size', async () => {
   // Only the length counts.
   const endless = Readable.from([{ length: 17 * 1024 ** 3 }]);
   const connection = {
@@ -123,7 +123,7 @@ describe('the store', () => {
     expect(readdirSync(dirname(path))).toHaveLength(2);
   });
 
-  it('keeps the latest ones, whatever a wrong clock has dated', async () => {
+  it('keeps the latest snapshots even if a wrong clock misdated some', async () => {
     const cluster = { id: '3f6e1b9a-0000-4000-8000-000000000000', name: 'shop' };
     const before = (hours: number) => new Date(Date.now() - hours * 3600_000).toISOString();
     for (const takenAt of ['2099-01-01T00:00:00.000Z', before(1), before(2)]) {
@@ -173,7 +173,7 @@ describe('the store', () => {
 });
 
 describe('records', () => {
-  it('are counted whatever the pieces are, and not at all where the form is unknown', () => {
+  it('are counted however the stream is chunked, and not at all in an unknown format', () => {
     // A header, a service, a key whose value is a long text with a nested map and an array, and a type of a later Consul.
     const text = Buffer.concat([Buffer.from([0xda, 0x01, 0x00]), Buffer.alloc(256, 0xc1)]);
     const state = Buffer.concat([

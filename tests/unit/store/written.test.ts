@@ -51,7 +51,7 @@ beforeEach(() => {
 });
 
 describe('a file that is written', () => {
-  it('is on the disk before its name is, and its name before the write is reported', async () => {
+  it('is synced before the rename, and the rename is synced before the write returns', async () => {
     const folder = temporaryFolder('written-');
     const path = join(folder, 'keys.json');
     await writeFileAtomic(path, 'key');
@@ -63,7 +63,7 @@ describe('a file that is written', () => {
 });
 
 describe('a folder with private keys', () => {
-  it('has none that others can read, not even while it is written', async () => {
+  it('never has a key that others can read, even during the write', async () => {
     const out = join(temporaryFolder('written-'), 'certificates');
     const files = [{ path: 'docker01/agent-key.pem', mode: 0o600, content: 'key' }];
     await writeFolder(out, files, { force: false, zip: false });

@@ -26,12 +26,12 @@ const TEMPLATES = readdirSync(source, { recursive: true, encoding: 'utf8' })
 const CHINESE = new Map(zh);
 
 describe('messages', () => {
-  it('all have Chinese', () => {
+  it('all have a Chinese translation', () => {
     expect(TEMPLATES.length).toBeGreaterThan(0);
     expect([...new Set(TEMPLATES)].filter((one) => hasWords(one) && !CHINESE.has(one))).toEqual([]);
   });
 
-  it('have Chinese for what the sources say, once, and for nothing else', () => {
+  it('have exactly one Chinese entry per source message, and no unused entries', () => {
     const used = new Set(TEMPLATES);
     expect(zh.map(([template]) => template).filter((template) => !used.has(template))).toEqual([]);
   });
@@ -40,7 +40,7 @@ describe('messages', () => {
     for (const [template, words] of zh) expect(valuesOf(words), template).toEqual(valuesOf(template));
   });
 
-  it('are English wherever they meet a string', () => {
+  it('are English when converted to a string', () => {
     const message = msg`${'root'} could not log in; tried: ${['key a', msg`password`]}`;
     expect(message).toEqual({
       template: '{0} could not log in; tried: {1}',
@@ -50,7 +50,7 @@ describe('messages', () => {
     expect(english('as it is')).toBe('as it is');
   });
 
-  it('name everything that they speak of once they are one', () => {
+  it('list all their subjects when merged', () => {
     const reported = ['node1', 'node2'].map((own) => ({
       text: msg`this restarts ${[own, 'web']}`,
       own: [own],
@@ -58,7 +58,7 @@ describe('messages', () => {
     expect(english(mergeTexts(reported))).toBe('this restarts node1, node2, web');
   });
 
-  it('stay messages on their way to another process', () => {
+  it('remain translatable when sent to another process', () => {
     const message = structuredClone(msg`${2} of ${3}`);
     expect(english(message)).toBe('2 of 3');
     expect(renderMessages({ hosts: [{ message }], at: 1, none: null })).toEqual({
@@ -87,14 +87,14 @@ describe('messages', () => {
     expect(english(msg`${strong('node1')} joined`)).toBe('node1 joined');
   });
 
-  it('stay English where a language does not have them', () => {
+  it('fall back to English without a translation', () => {
     expect(format({ template: 'a sentence of tomorrow about {0}', values: ['node1'] }, 'zh')).toBe(
       'a sentence of tomorrow about node1',
     );
     expect(format({ template: 'constructor', values: [] }, 'zh')).toBe('constructor');
   });
 
-  it('leave alone what looks like a place for a value in a value', () => {
+  it('do not expand placeholders inside a value', () => {
     expect(format(msg`${'{1}'} and ${'{0}'}`, 'en')).toBe('{1} and {0}');
   });
 });

@@ -7,7 +7,7 @@ const groupsOf = (value: (n: number) => string | number): number =>
     causeOf,
   ).length;
 
-it('folds findings that differ in their addresses, but hides no other number', () => {
+it('groups findings that differ only in addresses, but hides no other number', () => {
   expect(groupsOf((n) => `10.0.0.${n}`)).toBe(1);
   expect(groupsOf((n) => n * 100)).toBe(4);
 });

@@ -51,8 +51,8 @@ describe('a new topology', () => {
   });
 });
 
-describe('small parts', () => {
-  it('suggestions are near or none', () => {
+describe('helpers', () => {
+  it('suggest only close matches', () => {
     expect(suggest('hsots', ['hosts', 'name'])).toBe('hosts');
     expect(suggest('nam', ['hosts', 'name'])).toBe('name');
     expect(suggest('firewallmode', ['firewall', 'name'])).toBeUndefined();

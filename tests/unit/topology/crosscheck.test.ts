@@ -20,14 +20,14 @@ describe('names', () => {
     expect(only(spoil([...NODES, 1, 'name'], 'NODE1'), 'duplicate-node').path).toEqual([...NODES, 1, 'name']);
   });
 
-  it('and once across datacenters', () => {
+  it('a node name is unique across datacenters', () => {
     const second = { name: 'dc2', nodes: [{ name: 'node1', host: 'c' }] };
     const text = spoil(['datacenters', 1], second);
     expect(only(text, 'duplicate-node').path).toEqual(['datacenters', 1, 'nodes', 0, 'name']);
     expect(only(text, 'host-shared').path).toEqual(['datacenters', 1, 'nodes', 0, 'host']);
   });
 
-  it('datacenters and hosts have names of their own', () => {
+  it('datacenters and hosts have unique names', () => {
     const text = spoil(['datacenters', 1], { name: 'dc1', nodes: [{ name: 'n', host: 'c' }] });
     expect(only(text, 'duplicate-datacenter').path).toEqual(['datacenters', 1, 'name']);
     expect(only(spoil(['hosts', 2, 'name'], 'a'), 'duplicate-host').path).toEqual(['hosts', 2, 'name']);
@@ -46,7 +46,7 @@ describe('hosts', () => {
     expect(only(spoil([...NODES, 2, 'host'], 'a'), 'host-shared').path).toEqual([...NODES, 2, 'host']);
   });
 
-  it('must be there, with a suggestion where one is near', () => {
+  it('must exist, with a suggestion for a close match', () => {
     const text = GOOD.replaceAll('name: a\n', 'name: docker01\n').replace('host: a', 'host: docker1');
     expect(only(text, 'unknown-host').message).toContain('did you mean "docker01"');
     expect(only(spoil([...NODES, 0, 'host'], 'zzzzzz'), 'unknown-host').message).not.toContain(
@@ -54,7 +54,7 @@ describe('hosts', () => {
     );
   });
 
-  it('that nobody uses are a warning, jump hosts are used', () => {
+  it('get a warning if unused; jump hosts count as used', () => {
     const spare = { name: 'spare', address: 'spare.example' };
     expect(only(spoil(['hosts', 3], spare), 'unused-host')).toMatchObject({
       severity: 'warning',
@@ -66,7 +66,7 @@ describe('hosts', () => {
     expect(readTopology(jumping).topology?.hosts[3]?.advertise).toBe('');
   });
 
-  it('have an address and port of their own, however written', () => {
+  it('have a unique address and port, in any notation', () => {
     expect(only(spoil(['hosts', 1, 'address'], '192.0.2.1'), 'duplicate-address').path).toEqual([
       'hosts',
       1,
@@ -89,7 +89,7 @@ describe('hosts', () => {
     expect(codes(api)).toEqual([]);
   });
 
-  it('have a WAN address of their own, where one is given', () => {
+  it('have a unique WAN address, if one is given', () => {
     const wan = (first: string, second: string) =>
       GOOD.replace('address: 192.0.2.1\n', `address: 192.0.2.1\n    advertiseWan: ${first}\n`).replace(
         'address: 192.0.2.2\n',
@@ -110,7 +110,7 @@ describe('hosts', () => {
     expect(topology?.hosts.map((h) => h.advertiseWan)).toEqual(['203.0.113.1', '203.0.113.2', undefined]);
   });
 
-  it('with a name for an address must say what Consul advertises', () => {
+  it('need an advertise address if their address is a host name', () => {
     expect(only(spoil(['hosts', 0, 'address'], 'a.example'), 'advertise-missing').path).toEqual([
       'hosts',
       0,
@@ -149,12 +149,12 @@ describe('jump hosts', () => {
     ['each other', jump(['b'], ['a']), 2],
     ['three in a circle', jump(['b'], ['c'], ['a']), 3],
     ['one behind a circle', jump(['b'], ['c'], ['b']), 3],
-  ])('must not lead back: %s', (_, text, n) => {
+  ])('must not form a cycle: %s', (_, text, n) => {
     expect(codes(text).filter((c) => c === 'jump-cycle')).toHaveLength(n);
     expect(readTopology(text).topology).toBeUndefined();
   });
 
-  it('are named once in a way', () => {
+  it('appear only once in a route', () => {
     expect(only(jump(['b', 'b']), 'duplicate-jump').path).toEqual(['hosts', 0, 'ssh', 'jump', 1]);
   });
 });
@@ -238,7 +238,7 @@ describe('risks are warnings', () => {
 });
 
 describe('a new document', () => {
-  it('has its agents leave HashiCorp’s server alone; one without the field says nothing of it', () => {
+  it('disables update checks; a document without the field leaves them unset', () => {
     const text = cluster(3);
     expect(text).toContain('disableUpdateCheck: true');
     expect(readTopology(text).topology?.disableUpdateCheck).toBe(true);
@@ -277,7 +277,7 @@ describe('the examples', () => {
     });
   });
 
-  it('the modern one has nothing to say', () => {
+  it('the modern example has no findings', () => {
     const { topology, findings } = read('three-servers');
     expect(findings).toEqual([]);
     expect(topology).toMatchObject({

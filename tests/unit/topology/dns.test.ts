@@ -30,7 +30,7 @@ describe('DNS beside docker checks', () => {
       expect(refused(image, containers, docker)).toEqual(['dns-docker-check dns.containers']);
   });
 
-  it('goes with what does not need port 53, the socket, or another user', () => {
+  it('is accepted if port 53, the socket or another user is not needed', () => {
     expect(refused('hashicorp/consul:1.22', { hosts: true }, docker)).toEqual([]);
     expect(refused('hashicorp/consul:1.22', { containers: true }, script)).toEqual([]);
     expect(refused('example.org/own-consul:1.22', { containers: true }, docker)).toEqual([]);

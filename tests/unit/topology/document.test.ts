@@ -70,7 +70,7 @@ describe('a document that is edited', () => {
     expect(document.toString()).toBe('a: 5 # x\r\nb: 2\r\nc: 3\r\n');
   });
 
-  it('that is broken or has no such place is refused, and stays', () => {
+  it('is refused and left unchanged if it is invalid or lacks the path', () => {
     const broken = TopologyDocument.open('a: [1');
     expect(() => broken.set(['a'], 1)).toThrow(RaftyardError);
     const document = TopologyDocument.open('a: 1\n');
@@ -109,7 +109,7 @@ function scalarAt(text: string, path: readonly (string | number)[]): unknown {
 }
 
 describe('a new id', () => {
-  it('is all that changes', () => {
+  it('is the only change', () => {
     const copy = withNewId(EXAMPLE);
     const id = readTopology(copy).topology?.id ?? '';
     expect(id).toMatch(/^[0-9a-f-]{36}$/);
@@ -118,7 +118,7 @@ describe('a new id', () => {
     expect(withNewId(EXAMPLE)).not.toBe(copy);
   });
 
-  it('is added where there was none, and not to what is no document', () => {
+  it('is added if missing, but not to text that is not a document', () => {
     expect(readTopology(withNewId(GOOD.replace(/^id:.*\n/m, ''))).topology).toBeDefined();
     expect(() => withNewId('- a')).toThrow(/not a mapping/);
     expect(() => withNewId('a: [')).toThrow(RaftyardError);

@@ -31,7 +31,7 @@ const errors = (text: string) => readModel(text).findings.filter((f) => f.severi
 const flags = (text: string) => draft(text).datacenters.map((d) => d.nodes.map((n) => n.bootstrap));
 
 describe('edits', () => {
-  it('add a client on a placeholder host, and take a real one instead of it', () => {
+  it('add a client on a placeholder host, and replace that with a real host', () => {
     const added = addNode(three, { role: 'client' });
     expect(names(added.text)).toEqual([['node1', 'node2', 'node3', 'client1']]);
     expect(draft(added.text).hosts.at(-1)).toMatchObject({ name: 'docker04', address: '' });
@@ -51,7 +51,7 @@ describe('edits', () => {
     expect(assignHost(added.text, added.ref, 'docker04')).toBe(added.text);
   });
 
-  it('keep one bootstrap flag in a datacenter, whoever goes or changes', () => {
+  it('keep one bootstrap flag per datacenter, whichever node is removed or changed', () => {
     expect(flags(setBootstrap(three, { datacenter: 0, node: 2 }))).toEqual([[false, false, true]]);
     expect(flags(removeNodes(three, [{ datacenter: 0, node: 0 }]))).toEqual([[true, false]]);
     expect(flags(setRole(three, [{ datacenter: 0, node: 0 }], 'client'))).toEqual([[false, true, false]]);

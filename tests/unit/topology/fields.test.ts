@@ -168,13 +168,16 @@ describe('a single value', () => {
 
 describe('secrets', () => {
   const SECRET = 'hunter2 SENSITIVE';
-  it.each(['password', 'passphrase', 'sudoPassword'])('%s given as its value is refused, unshown', (key) => {
-    for (const value of [SECRET, 'env:', 'env:1X', 'file:', 'env:hunter2 SENSITIVE', `prompt ${SECRET}`]) {
-      const text = spoil(['hosts', 0, 'ssh'], { [key]: value });
-      expect(only(text, 'secret-value').path).toEqual(['hosts', 0, 'ssh', key]);
-      expect(JSON.stringify(readTopology(text))).not.toContain('SENSITIVE');
-    }
-  });
+  it.each(['password', 'passphrase', 'sudoPassword'])(
+    '%s given as a literal value is refused without being shown',
+    (key) => {
+      for (const value of [SECRET, 'env:', 'env:1X', 'file:', 'env:hunter2 SENSITIVE', `prompt ${SECRET}`]) {
+        const text = spoil(['hosts', 0, 'ssh'], { [key]: value });
+        expect(only(text, 'secret-value').path).toEqual(['hosts', 0, 'ssh', key]);
+        expect(JSON.stringify(readTopology(text))).not.toContain('SENSITIVE');
+      }
+    },
+  );
 
   it('shows no secret however it is misplaced', () => {
     const texts = [

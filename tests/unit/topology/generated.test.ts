@@ -104,7 +104,7 @@ describe('hostile values', () => {
   for (const key of ['identity', 'password', 'passphrase', 'sudoPassword'])
     paths.push(['hosts', 0, 'ssh', key]);
 
-  it('in any field are refused or carried as they are; never an exception', () => {
+  it('in any field are rejected or preserved, and never throw', () => {
     expect(paths.length).toBeGreaterThan(25);
     let carried = 0;
     fc.assert(
@@ -128,7 +128,7 @@ describe('hostile values', () => {
     expect(carried).toBeGreaterThan(0);
   });
 
-  it('as keys, everywhere', () => {
+  it('are handled as keys at every level', () => {
     fc.assert(
       fc.property(
         // A plain word may be a key of the format, as “name” is.
@@ -145,7 +145,7 @@ describe('hostile values', () => {
   });
 });
 
-describe('junk', () => {
+describe('malformed input', () => {
   it('text never throws', () => {
     const bits = fc.constantFrom(
       'raftyard: 1\n',
@@ -189,7 +189,7 @@ describe('junk', () => {
     );
   });
 
-  it('objects of the right outline never throw', () => {
+  it('objects of roughly the right shape never throw', () => {
     const any = fc.anything({ maxDepth: 3, withNullPrototype: false });
     const entry = fc.dictionary(
       fc.constantFrom(
@@ -237,7 +237,7 @@ describe('junk', () => {
     );
   });
 
-  it('ends in time: 64 KiB of the worst', () => {
+  it('of 64 KiB in the worst case is handled in bounded time', () => {
     for (const unit of [
       '[],',
       '"',
@@ -262,7 +262,7 @@ describe('junk', () => {
     }
   }, 300_000);
 
-  it('with a thousand faults names two hundred and counts the rest', () => {
+  it('with a thousand errors lists two hundred and counts the rest', () => {
     const hosts = Array.from(
       { length: 1000 },
       (_, i) => `  - {name: h${i}, address: '', ssh: {jump: [hxst${i}]}}`,

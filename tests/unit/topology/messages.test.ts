@@ -12,7 +12,7 @@ function both(text: string, code: string): readonly string[] {
   return found.flatMap(({ message }) => [format(message, 'en'), format(message, 'zh')]);
 }
 
-describe('what findings say', () => {
+describe('the message of a finding', () => {
   it('has the names and numbers of the document, in the quotes of each language', () => {
     expect(both(spoil([...NODES, 1, 'host'], 'a'), 'host-shared')).toEqual([
       '"a" already runs "node1": two agents cannot use the same ports',
@@ -33,7 +33,7 @@ describe('what findings say', () => {
     ]);
   });
 
-  it('ends with what was probably meant', () => {
+  it('ends with a suggested correction', () => {
     expect(both(`${GOOD}firewal: open\n`, 'unknown-key')).toEqual([
       'unknown key "firewal" (did you mean "firewall"?)',
       '未知的键“firewal”（是否指“firewall”？）',

@@ -3,7 +3,7 @@ import { english } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import { codes, GOOD, only, textAt } from './documents.js';
 
-describe('places', () => {
+describe('finding locations', () => {
   it('point at the value, the key, or the parent of what is missing', () => {
     const text = `raftyard: 1
 id: nonsense
@@ -64,7 +64,7 @@ describe('keys', () => {
     expect(({} as Record<string, unknown>)['polluted']).toBeUndefined();
   });
 
-  it('given twice are found, at the second', () => {
+  it('are reported at the second occurrence if duplicated', () => {
     const text = GOOD.replace('name: good', 'name: good\nname: again');
     expect(only(text, 'duplicate-key')).toMatchObject({ line: 4, column: 1, path: ['name'] });
     expect(readTopology(text).topology).toBeUndefined();
@@ -77,14 +77,14 @@ describe('keys', () => {
 });
 
 describe('the version', () => {
-  it('of the future is refused by one finding and nothing else', () => {
+  it('gives a single finding if it is newer than supported', () => {
     const result = readTopology('raftyard: 2\nnonsense: true\nhosts: 5\n');
     expect(result.findings.map((f) => f.code)).toEqual(['future-version']);
     expect(result.findings[0]).toMatchObject({ line: 1, column: 11 });
     expect(result.topology).toBeUndefined();
   });
 
-  it.each(['"one"', '0', '-1', '1.5x', 'true', '[1]'])('%s is none', (version) => {
+  it.each(['"one"', '0', '-1', '1.5x', 'true', '[1]'])('%s is invalid', (version) => {
     expect(codes(GOOD.replace('raftyard: 1', `raftyard: ${version}`))).toEqual(['bad-version']);
   });
 
@@ -116,7 +116,7 @@ describe('YAML', () => {
     expect(result.topology).toBeUndefined();
   });
 
-  it('aliases cannot multiply: the billion laughs stay small', () => {
+  it('aliases cannot expand into a billion laughs attack', () => {
     const laughs = Array.from({ length: 9 }, (_, i) => `l${i + 1}: &l${i + 1} [${`*l${i},`.repeat(9)}]`);
     const result = readTopology(`l0: &l0 [ha]\n${laughs.join('\n')}\n`);
     expect(result.findings.length).toBeGreaterThan(80);

@@ -28,7 +28,7 @@ const SERVICE = ['datacenters', 0, 'nodes', 0, 'services', 0];
 const services = (text: string) => readTopology(text).topology?.datacenters[0]?.nodes[0]?.services;
 
 describe('edits of services', () => {
-  it('add one with a name of its own, and take the list away with the last', () => {
+  it('add a service with a unique name, and remove the list with the last one', () => {
     const one = addService(TEXT, REF);
     const two = addService(one, REF);
     expect(services(two)?.map(({ name }) => name)).toEqual(['service1', 'service2']);
@@ -40,13 +40,13 @@ describe('edits of services', () => {
     expect(none).not.toContain('services');
   });
 
-  it('add checks for the port that is there, and take them away', () => {
+  it('add checks for the service’s port, and remove them', () => {
     const text = addCheck(setField(addService(TEXT, REF), [...SERVICE, 'port'], 8080), SERVICE);
     expect(services(text)?.[0]?.checks).toEqual([{ http: 'http://127.0.0.1:8080/', interval: '10s' }]);
     expect(services(removeCheck(text, SERVICE, 0))?.[0]?.checks).toEqual([]);
   });
 
-  it('make a check look in every other way, with nothing left of the former that is wrong there', () => {
+  it('switch a check between all kinds, leaving no invalid field behind', () => {
     const base = addCheck(addService(setField(TEXT, ['scriptChecks'], true), REF), SERVICE);
     const timed = setField(base, [...SERVICE, 'checks', 0, 'timeout'], '2s');
     for (const first of ALL_CHECK_KINDS)

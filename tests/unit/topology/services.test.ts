@@ -56,7 +56,7 @@ describe('services of a node', () => {
     expect(readTopology(serialiseTopology(topology)).topology).toEqual(topology);
   });
 
-  it('need an id of their own, a name that can be carried, a port that there is', () => {
+  it('need a unique ID, a valid name and a valid port', () => {
     expect(found([{ name: 'web' }, { name: 'web' }])).toEqual(['duplicate-service 1']);
     expect(found([{ name: 'web' }, { name: 'api', id: 'web' }])).toEqual(['duplicate-service 1']);
     expect(found([{ name: 'consul' }])).toEqual(['reserved-service 0.name']);
@@ -77,7 +77,7 @@ describe('services of a node', () => {
     ).toContain('did you mean "port"?');
   });
 
-  it('have checks of exactly one kind, with an interval where there is one', () => {
+  it('have checks of exactly one kind, with an interval where it applies', () => {
     expect(found(web({ http: 'http://127.0.0.1/', interval: '10s' }))).toEqual([]);
     expect(found(web({ interval: '10s' }))).toEqual(['check-kind 0.checks.0']);
     expect(found(web({ http: 'http://127.0.0.1/', tcp: '127.0.0.1:80', interval: '10s' }))).toEqual([
@@ -102,7 +102,7 @@ describe('services of a node', () => {
     );
   });
 
-  it('run commands only with consent, which says what it gives', () => {
+  it('run commands only with consent, which explains what it grants', () => {
     const script = web({ script: ['/bin/true'], interval: '10s' });
     const docker = web({ docker: 'web', command: ['/bin/true'], interval: '10s' });
     expect(found(script)).toEqual(['script-checks 0.checks.0']);

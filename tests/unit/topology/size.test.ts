@@ -28,7 +28,7 @@ describe('a large document', { timeout: 120_000 }, () => {
     expect(findings.map(({ code }) => code)).toEqual(['too-many']);
   });
 
-  it('gives findings also for more faults than a call has arguments', () => {
+  it('gives findings even with more errors than a function call can take as arguments', () => {
     const node = `  - services: [${'0,'.repeat(32)}]\n`;
     expect(
       readModel(`raftyard: 1\ndatacenters:\n- nodes:\n${node.repeat(4500)}`).findings.map(({ code }) => code),

@@ -30,7 +30,7 @@ describe.each(TEMPLATES)('template %s', (template) => {
     expect(topology?.hosts.every((host) => host.ssh.user === 'op')).toBe(true);
   });
 
-  it('plans without a warning that its reader has not chosen', () => {
+  it('plans without warnings, except for risks that the user chose', () => {
     const text = fromTemplate(template, { name: 'shop', addresses: addresses(hostsOf(template)) });
     const warned = readTopology(text).findings.map(({ code }) => code);
     const chosen: Partial<Record<typeof template, string>> = {
@@ -40,7 +40,7 @@ describe.each(TEMPLATES)('template %s', (template) => {
     expect(warned).toEqual([chosen[template] ?? []].flat());
   });
 
-  it('is secured from the start unless it is told not to be, or cannot be', () => {
+  it('is secured by default, unless that is disabled or unsupported', () => {
     const addressed = { name: 'shop', addresses: addresses(hostsOf(template)) };
     const secure = (text: string) => readTopology(text).topology?.secure;
     const possible = canBeSecure(template);
@@ -54,13 +54,13 @@ describe.each(TEMPLATES)('template %s', (template) => {
     expect(readTopology(text).topology?.disableUpdateCheck).toBe(true);
   });
 
-  it('says which addresses are still to be given', () => {
+  it('reports which addresses are still missing', () => {
     const { findings } = readTopology(fromTemplate(template, { name: 'shop', addresses: [] }));
     const missing = findings.filter((f) => f.severity === 'error' && f.path.at(-1) === 'address');
     expect(missing).toHaveLength(hostsOf(template));
   });
 
-  it('has an identity of its own each time', () => {
+  it('gets a new ID each time', () => {
     const id = () =>
       readTopology(fromTemplate(template, { name: 'a', addresses: addresses(9) })).topology?.id;
     expect(id()).not.toBe(id());
@@ -68,7 +68,7 @@ describe.each(TEMPLATES)('template %s', (template) => {
 });
 
 describe('the template of services', () => {
-  it('has a web service with its check beside each client, and names for containers', () => {
+  it('has a web service with a check on each client, and DNS for containers', () => {
     const text = fromTemplate('services', { name: 'shop', addresses: addresses(hostsOf('services')) });
     const { topology } = readTopology(text);
     expect(topology?.dns).toEqual({

@@ -23,7 +23,7 @@ describe.each([...EXPERIMENTS])('%s', (_name, { steps, answers, right }) => {
     expect(answers[right]).toBeDefined();
   });
 
-  it('has commands that bash reads, and no claim that a command without an answer would prove', () => {
+  it('has valid bash commands, and no claim that passes on a command that got no response', () => {
     expect(
       spawnSync('bash', ['-n'], { input: all.map(({ command }) => command).join('\n'), encoding: 'utf8' })
         .stderr,
@@ -34,6 +34,6 @@ describe.each([...EXPERIMENTS])('%s', (_name, { steps, answers, right }) => {
   });
 });
 
-it('refuses a name that it does not have', () => {
+it('rejects an unknown experiment name', () => {
   expect(() => experimentNamed('constructor')).toThrow('no experiment constructor');
 });

@@ -43,8 +43,8 @@ describe('addresses', () => {
     '::1%lo',
     '1.2.3.4::',
     '::1.2.3.4:5',
-  ])('%j is none', (ip) => expect(isIpAddress(ip)).toBe(false));
-  it('are what Node takes for one, but for zones', () => {
+  ])('%j is not an IP', (ip) => expect(isIpAddress(ip)).toBe(false));
+  it('match what Node accepts, except for zones', () => {
     const part = fc.constantFrom(
       '::',
       ':',
@@ -64,7 +64,7 @@ describe('addresses', () => {
       { examples: [['::01.2.3.4'], ['1:2:3:4:5:6:7::'], ['::2:3:4:5:6:7:8']] },
     );
   });
-  it('have one form, as Consul prints it', () => {
+  it('are normalized to the form that Consul prints', () => {
     expect(
       ['FD00:0::11', '2001:DB8:0:0::1', '1:0:3:4:5:6:7:8', '::ffff:192.0.2.1', 'Host.Example.', ''].map(
         canonicalAddress,
@@ -73,7 +73,7 @@ describe('addresses', () => {
     expect(sameAddress('fd00:0:0:0:0:0:0:11', 'FD00::11')).toBe(true);
     expect(sameAddress('fd00::11', 'fd00::1')).toBe(false);
   });
-  it('are private, of one link, of many hosts, or none of it', () => {
+  it('are classified as private, link-local, multicast or broadcast, or none of these', () => {
     const all =
       '10.0.0.1 172.31.9.9 172.32.0.1 100.64.0.1 198.18.0.11 198.20.0.1 fd00::1 2001:db8::1 x'.split(' ');
     expect(all.filter(isPrivateAddress)).toEqual([
@@ -89,7 +89,7 @@ describe('addresses', () => {
     expect(['0.0.0.0', '::', '0:0::0'].every(isUnspecified)).toBe(true);
     expect(['127.8.0.1', '::1', '::ffff:127.0.0.1'].every(isLoopback)).toBe(true);
   });
-  it('of a subnet lose the bits of the host', () => {
+  it('of a subnet have their host bits cleared', () => {
     expect(
       ['172.28.5.1/16', '10.1.2.3/22', '1.2.3.4/32', '1.2.3.4/0', '1.2.3.4/33', '1.2.3/8', '256.0.0.0/8'].map(
         ipv4Network,

@@ -20,7 +20,7 @@ import {
 } from '../../../src/shared/values/index.js';
 
 describe('an endpoint', () => {
-  it('gives back its address, of whichever family', () => {
+  it('returns its address, for IPv4 and IPv6', () => {
     for (const address of ['10.0.0.1', 'fd00::11', 'consul.example'])
       expect(addressOf(endpoint(address, 8300))).toBe(address);
     expect(['[FD00:0::11]:8300', 'fd00::11', '10.0.0.1', ''].map(addressOf)).toEqual([
@@ -31,7 +31,7 @@ describe('an endpoint', () => {
     ]);
   });
 
-  it('is refused where a port cannot be told from the address', () => {
+  it('is refused if the port cannot be distinguished from the address', () => {
     expect(['::1', 'a b', '[web]', '[::1]x', 'h:', ''].map(parseEndpoint)).toEqual(Array(6).fill(undefined));
     expect(['1', '65535', '0', '65536', '-1', '1e3', ''].map(isPort)).toEqual([
       true,
@@ -59,12 +59,12 @@ describe('a login', () => {
     );
   });
 
-  it('has a user as Linux or a directory names one', () => {
+  it('accepts Linux and directory service user names', () => {
     expect(['root', 'ACME\\bob', 'bob@acme', 'svc$', '_x', 'ops@web1#22', 'a'].every(isUserName)).toBe(true);
     expect(['', '-x', '#x', 'a b', 'a;b', 'root:pw', 'a$(id)', 'a\\', '%h'].some(isUserName)).toBe(false);
   });
 
-  it('leads to an address, a name, or an alias as people write them into ~/.ssh/config', () => {
+  it('accepts an address, a host name, or an alias from ~/.ssh/config', () => {
     const aliases = [
       'host_a',
       'diag-pv_navi21_001',
@@ -96,7 +96,7 @@ describe('a login', () => {
 describe('an image reference', () => {
   const digest = `sha256:${'a'.repeat(64)}`;
 
-  it('is taken apart as Docker does', () => {
+  it('is parsed as Docker parses it', () => {
     expect(parseImage('localhost:5000/a/b:1.2')).toEqual({
       registry: 'localhost:5000',
       path: 'a/b',
@@ -136,7 +136,7 @@ describe('a version', () => {
     return one === undefined || other === undefined ? undefined : Math.sign(compareVersions(one, other));
   };
 
-  it('of a build of one’s own is the release that it was built from', () => {
+  it('of a custom build is the release that it was built from', () => {
     for (const own of ['1.21.4+ent', '1.21.4-ent', '1.21.4-criteo3', 'v1.21.4', '1.21'])
       expect(compared(own, '1.21.4'), own).toBe(0);
     expect(compared('1.21.4-criteo3', '1.21.5')).toBe(-1);
@@ -156,7 +156,7 @@ describe('a duration', () => {
     expect(['15.3456ms', 'never'].map(measuredMs)).toEqual([15.3, null]);
   });
 
-  it('is written for people', () => {
+  it('is formatted for display', () => {
     expect([4, 949, 950, 2140, 59_499, 59_960, 72_000].map(durationText)).toEqual([
       '4 ms',
       '949 ms',

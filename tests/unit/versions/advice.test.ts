@@ -5,7 +5,7 @@ import { NEWEST_TESTED, RECOMMENDED, RELEASES, versionAdvice } from '../../../sr
 
 const textOf = (version: string): string => english(versionAdvice(version)?.text ?? '');
 
-it('calls exactly those release lines tested that have passed a compatibility story', () => {
+it('marks a release line as tested only if it has passed a compatibility story', () => {
   const results: Record<string, Record<string, { passed: boolean }>> = JSON.parse(
     readFileSync('docs/compatibility.json', 'utf8'),
   );

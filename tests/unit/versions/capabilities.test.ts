@@ -58,7 +58,7 @@ describe.each(recorded)('the table and Consul %s', (version, { debug, grpcTlsPor
     expect(has(version, kind, name)).toBe(debug.includes(field));
   });
 
-  it('agree on keys whose place another took', () => {
+  it('agree on replaced keys', () => {
     expect(currentKey(version, 'ui') === 'ui').toBe(debug.includes('EnableUI'));
     expect(currentKey(version, 'start_join') === 'start_join').toBe(debug.includes('StartJoinAddrsLAN'));
     expect(currentKey(version, 'ca_file') === 'ca_file').toBe(debug.includes('CAFile'));
@@ -99,7 +99,7 @@ describe.each(recorded)('the table and Consul %s', (version, { debug, grpcTlsPor
 describe('the table of capabilities', () => {
   const idOf = ({ kind, name }: Capability): string => `${kind} ${name}`;
 
-  it('has each thing once, and versions that are versions, in order', () => {
+  it('lists each entry once, with valid versions in order', () => {
     expect(new Set(CAPABILITIES.map(idOf)).size).toBe(CAPABILITIES.length);
     for (const row of CAPABILITIES) {
       for (const version of [row.since, row.until, row.deprecated?.since, row.only?.since])
@@ -122,7 +122,7 @@ describe('the table of capabilities', () => {
     expect(neededFor('consul:1.3.1', 'feature', 'secure.tls')).toBe('1.4');
   });
 
-  it('says so where it is asked for what it does not hold', () => {
+  it('throws for an unknown entry', () => {
     expect(() => has('1.22.0', 'key', 'nothing')).toThrow('not in the table');
   });
 

@@ -18,7 +18,7 @@ import {
 const WAY = ['1.10.12', '1.12.9', '1.14.11', '1.16.6', '1.18.2', '1.20.6'];
 
 describe('the table of releases', () => {
-  it('is in order, and stops at no patch with a fault', () => {
+  it('is sorted, and uses no patch with a known fault as an upgrade step', () => {
     const versions = RELEASES.flatMap(({ patch }) => parseVersion(patch) ?? []);
     expect(versions).toHaveLength(RELEASES.length);
     for (const [index, version] of versions.entries())
@@ -30,7 +30,7 @@ describe('the table of releases', () => {
       }
   });
 
-  it('gives a reason for each fault, at both ends and not beyond', () => {
+  it('gives a reason for each fault at both ends of its version range, and not beyond', () => {
     for (const fault of FAULTS) {
       expect(english(fault.reason).length).toBeGreaterThan(10);
       for (const version of [fault.from, fault.to]) expect(faultsOf(version, true)).toContain(fault);
@@ -43,7 +43,7 @@ describe('the table of releases', () => {
     for (const unknown of [undefined, '', 'latest', '1.22']) expect(faultsOf(unknown)).toEqual([]);
   });
 
-  it('knows what is in support', () => {
+  it('knows which releases are supported', () => {
     expect(['1.8.7', '1.22', '1.22.7', '0.5.2', '1.7.0'].map(isOutOfSupport)).toEqual(Array(5).fill(true));
     expect(isOutOfSupport('2.0.1')).toBe(false);
     expect(isOutOfSupport('2.1.0')).toBe(false);
@@ -51,7 +51,7 @@ describe('the table of releases', () => {
     expect(['1.22.7', '2.0.3', '2.1', undefined].map(isUntried)).toEqual([false, true, true, false]);
   });
 
-  it('begins new documents with a full version in support and without a fault', () => {
+  it('gives new documents a full, supported version without a known fault', () => {
     expect(DEFAULT_IMAGE).toBe(`hashicorp/consul:${RECOMMENDED}`);
     expect(parseVersion(RECOMMENDED)?.patch).toBeDefined();
     expect(isOutOfSupport(RECOMMENDED)).toBe(false);
@@ -74,7 +74,7 @@ describe('the images that are offered', () => {
   });
 });
 
-describe('the way between two versions', () => {
+describe('the upgrade path between two versions', () => {
   it.each([
     ['1.8.7', '1.22', WAY],
     ['1.8.7', '2.0.3', [...WAY, '1.22.7']],
@@ -97,20 +97,23 @@ describe('the way between two versions', () => {
   it.each([
     ['the free edition', false],
     ['Enterprise', true],
-  ])('of %s is made of jumps that Consul takes, from every line to every later one', (_name, enterprise) => {
-    for (const { patch: from } of RELEASES)
-      for (const { patch: to } of RELEASES) {
-        if (compareVersions(parseVersion(from) ?? never(), parseVersion(to) ?? never()) >= 0) continue;
-        const pathText = [from, ...(intermediateVersions(from, to, enterprise) ?? never()), to];
-        for (const [index, stop] of pathText.slice(1).entries())
-          expect(
-            upgradeProblem(pathText[index] ?? '', stop, enterprise),
-            `${from} → ${to} at ${stop}`,
-          ).toBeNull();
-      }
-  });
+  ])(
+    'of %s uses only steps that Consul supports, from every release line to every later one',
+    (_name, enterprise) => {
+      for (const { patch: from } of RELEASES)
+        for (const { patch: to } of RELEASES) {
+          if (compareVersions(parseVersion(from) ?? never(), parseVersion(to) ?? never()) >= 0) continue;
+          const pathText = [from, ...(intermediateVersions(from, to, enterprise) ?? never()), to];
+          for (const [index, stop] of pathText.slice(1).entries())
+            expect(
+              upgradeProblem(pathText[index] ?? '', stop, enterprise),
+              `${from} → ${to} at ${stop}`,
+            ).toBeNull();
+        }
+    },
+  );
 
-  it('is another one for Enterprise', () => {
+  it('differs for Enterprise', () => {
     expect(intermediateVersions('1.15.11', '2.0.3', true)).toEqual(['1.18.2', '1.21.7']);
     expect(upgradeProblem('1.15.4', '1.18.2', true)).toBeNull();
     const pathText = (from: string, to: string): string => english(upgradeProblem(from, to, true) ?? '');

@@ -31,7 +31,7 @@ describe('config', () => {
     expect(topologyOf({ config: {} }, { config: {} })).toStrictEqual(topologyOf());
   });
 
-  it('takes what does not weaken the cluster', () => {
+  it('accepts settings that do not weaken the cluster', () => {
     expect(
       codes({
         connect: { enabled: true },
@@ -86,7 +86,7 @@ describe('config', () => {
     { addresses: { grpc: '0.0.0.0' } },
     { ui_config: [{ DIR: '/opt/consul/.secret/agent' }] },
     { non_voting_server: true },
-  ])('refuses %j for what it means', (config) => {
+  ])('refuses %j because of its effect', (config) => {
     expect(codes(config)).toContainEqual(expect.stringMatching(/^(owned|unsafe)-key$/));
   });
 
@@ -122,7 +122,7 @@ describe('config', () => {
     { checks: [{ name: 'a', args: ['/bin/true'], interval: '1s' }] },
     { check: [{ name: 'a', ScriptArgs: ['/bin/true'], interval: '1s' }] },
     { checks: [{ name: 'a', DockerContainerID: 'web', interval: '1s' }] },
-  ])('takes %j only with scriptChecks', (config) => {
+  ])('accepts %j only with scriptChecks', (config) => {
     expect(codes(config)).toEqual(['script-checks']);
     const { findings } = readTopology(documentOf({ config, scriptChecks: true }));
     expect(findings.filter(({ code }) => code !== 'docker-check')).toEqual([]);

@@ -23,7 +23,7 @@ watches = [{ type = "nodes", args = ["/bin/true",] }]
 `;
 
 describe('configuration files', () => {
-  it('are carried without secrets, commands and what Raftyard sets', () => {
+  it('are imported without secrets, commands or keys that Raftyard sets', () => {
     const json =
       '{"Limits": {"rpc_rate": 9}, "checks": [{"name": "disk", "args": ["df"], "interval": "1m"}]}';
     const carried = carriedConfig([HCL, json].map(parseConsulFile).filter(isMapping));

@@ -87,7 +87,7 @@ describe('a change of config', () => {
     ]);
   });
 
-  it('reloads the agents that it concerns if Consul can', () => {
+  it('reloads the affected agents if Consul supports it', () => {
     expect(effect(from(plain, limited))).toEqual([4, 0]);
     expect(
       effect(from(limited, topologyOf({ config: LIMIT, clientConfig: { log_level: 'debug' } }))),
@@ -151,7 +151,7 @@ describe('a change of config', () => {
     ]);
   });
 
-  it('is made in a rehearsal too, without what names real hosts', () => {
+  it('also applies in a rehearsal, without settings that name real hosts', () => {
     const now = topologyOf({
       config: { ...LIMIT, disable_coordinates: true, telemetry: { statsd_address: '192.0.2.9:8125' } },
     });
@@ -189,7 +189,7 @@ describe('config', () => {
     expect(classic.notes).toEqual([expect.stringContaining('`config` are not included')]);
   });
 
-  it('is what the hint for too many connections offers', () => {
+  it('is suggested by the hint for too many connections', () => {
     const hint = (body: string): string =>
       english(refusalOf('docker01', '/v1/agent/self', { status: 429, headers: {}, body }).hint ?? '');
     expect(

@@ -61,7 +61,7 @@ describe('validation', () => {
     ['{ name: a, group: docker }', ['warning unused-group 0.group']],
   ])('of %s', (entry, expected) => expect(findings(entry)).toEqual(expected));
 
-  it('refuses two applications of one name', () => {
+  it('refuses two applications with the same name', () => {
     expect(findings('name: a', 'name: a')).toEqual(['error duplicate-application 1.name']);
   });
 
@@ -96,7 +96,7 @@ describe('edits', () => {
 });
 
 describe('the policy', () => {
-  it('has exactly the grants, and no read prefix takes a right to write away', () => {
+  it('has exactly the grants, and no read prefix overrides write access', () => {
     const keys = { read: ['config/', 'shop/settings/'], write: ['shop/'] };
     const rules = applicationRules({ ...shop, services: ['worker', 'shop', 'shop'], keys, locks: true });
     expect(rules.split('\n')).toEqual([

@@ -207,7 +207,7 @@ describe('a removed application', () => {
     );
   });
 
-  it('is like one that loses a service: the policy changes after the deregistration', () => {
+  it('is handled like a revoked service: the policy changes after deregistration', () => {
     const plan = planned({ applications: [{ ...shop, services: [] }], registrations });
     expect(waits(plan, 'acl-tokens', 'application-deregister')).toBe(true);
     expect(changes(plan)).toHaveLength(2);
@@ -268,7 +268,7 @@ describe('a rotation', () => {
     expect(written(planApply(topology, bare, { secrets: inOverlap }))).toEqual([PREVIOUS, TOKEN]);
   });
 
-  it('is not opened again by a store from before its end', () => {
+  it('is not reopened by a store that predates its completion', () => {
     expect(changes(planned({ secrets: inOverlap }))).toEqual(['application-revoke']);
   });
 

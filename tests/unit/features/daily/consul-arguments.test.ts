@@ -15,7 +15,7 @@ describe('consulCall', () => {
     'maint',
     'watch -type=key -key=a',
     'watch -stale -type key -key a',
-  ])('takes %j for read-only', (line) => {
+  ])('treats %j as read-only', (line) => {
     expect(call(line).readOnly).toBe(true);
   });
 
@@ -33,11 +33,11 @@ describe('consulCall', () => {
     'resource apply -f -',
     'kv later-subcommand',
     '-v kv put a b',
-  ])('does not take %j for read-only', (line) => {
+  ])('does not treat %j as read-only', (line) => {
     expect(call(line).readOnly).toBe(false);
   });
 
-  it('does not take one argument for two words', () => {
+  it('does not split one argument into two words', () => {
     expect(consulCall(['kv get', 'a'])).toMatchObject({ name: '', readOnly: false });
   });
 

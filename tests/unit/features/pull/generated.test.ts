@@ -36,7 +36,7 @@ const LAYOUTS: readonly ((value: object) => string)[] = [
 ];
 
 describe('rewrite', () => {
-  it('gives any text any values, in any layout', () => {
+  it('writes arbitrary values into any document, in any layout', () => {
     fc.assert(
       fc.property(mapping, mapping, fc.constantFrom(...LAYOUTS), (before, after, layout) => {
         const text = layout({ top: 1, ...before });

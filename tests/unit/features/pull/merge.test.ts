@@ -72,7 +72,7 @@ describe.each([
     expect(text).toContain('["192.0.2.[11:17]", 192.0.2.40, 192.0.2.18]');
   });
 
-  it('stops at a conflict with both values, and goes on with a choice', () => {
+  it('stops at a conflict with both values, and continues once one is chosen', () => {
     const ours: Edits = [['consul:1.21', 'consul:1.20']];
     const theirs = [UPGRADE, ADD_NODE, ADD_HOST];
     expect(merge(theirs, ours)).toMatchObject({

@@ -47,7 +47,7 @@ describe('registerContainers', () => {
     expect(findings('false', { hosts })).toEqual([]);
   });
 
-  it.each(['true', '{ services: [web] }'])('gets a pinned image into %s, and loses it again', (value) => {
+  it.each(['true', '{ services: [web] }'])('adds a pinned image to %s, and removes it again', (value) => {
     const pinned = `${REGISTRAR_IMAGE}@sha256:${'a'.repeat(64)}`;
     const edit = (from: string, image: string): string =>
       setRegistrarImage(from, readTopology(from).topology ?? threeServers(), image);

@@ -44,7 +44,7 @@ describe('a listed container', () => {
     expect(JSON.stringify(found)).not.toContain('hunter2');
   });
 
-  it('has the reasons of the mapping, of the running registrar, and of the document', () => {
+  it('shows reasons from the mapping, the running registrar, and the document', () => {
     const script = container('bad', { SERVICE_NAME: 'web', SERVICE_CHECK_SCRIPT: 'id' });
     expect(renderMessages(listed(script, agent({}), undefined))).toMatchObject({
       services: [],

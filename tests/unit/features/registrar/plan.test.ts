@@ -210,7 +210,7 @@ describe('removing registrars', () => {
       expect([...before(plan, step)]).toEqual(expect.arrayContaining(removals.map(({ id }) => id)));
   });
 
-  it.each([true, false])('goes with a node that leaves (data kept: %s)', (keepData) => {
+  it.each([true, false])('happens when a node leaves (data kept: %s)', (keepData) => {
     const two = {
       ...on,
       datacenters: on.datacenters.map((one) => ({ ...one, nodes: one.nodes.slice(0, 2) })),
@@ -221,7 +221,7 @@ describe('removing registrars', () => {
     expect(leave && before(plan, leave).has('docker03/registrar-remove/1')).toBe(keepData);
   });
 
-  it('leaves the folder where another user could redirect it', () => {
+  it('leaves the folder in place if another user could redirect its path', () => {
     const facts = changed(STARTED, ({ workdir }) => ({ workdir: { ...workdir, changeable: '/opt' } }));
     expect(stepsOfKind(planDestroy(on, facts), 'registrar-remove')[0]?.action).toEqual({
       kind: 'registrar-remove',

@@ -41,11 +41,11 @@ const secured = changed(running(on), ({ host, agent, workdir }) => {
 });
 const started = withRegistrars(secured, planned(on, secured), values);
 
-it('keeps them while the document has registrars', () => {
+it('keeps registrar tokens while the document has registrars', () => {
   expect(changeCount(planned(on, started))).toBe(0);
 });
 
-it('revokes them once their services are deregistered, except on a host that is out of reach', () => {
+it('revokes registrar tokens after their services are deregistered, except on an unreachable host', () => {
   const error = { code: 'host-unreachable', message: msg`absent`, retryable: true } as const;
   const plan = planned(off, { ...started, docker03: { host: 'docker03', reachable: false, error } });
   const [revoke] = stepsOfKind(plan, 'acl-token-remove');

@@ -6,7 +6,7 @@ import { healthy, liveStateOf, NAMES, planned } from '../../live/fixture.js';
 
 const sayOf = (live: Parameters<typeof healthOf>[0]): string => healthOf(live, english, (at) => at).text;
 
-it('calls no cluster healthy that has an error among its problems', () => {
+it('never reports a cluster with an error as healthy', () => {
   const after = (...found: readonly LiveProblem[]): string =>
     sayOf({ liveState: liveStateOf({ ...healthy(), found }), watching: true, hostPresence: 'present' });
   const place = { datacenter: 'dc1', node: 'node3' };
@@ -19,7 +19,7 @@ it('calls no cluster healthy that has an error among its problems', () => {
   expect(after(problem('returned', place, msg`back`))).toBe(english(msg`1 error`));
 });
 
-it('tells a cluster that nobody has looked at from one that does not run', () => {
+it('distinguishes an uninspected cluster from one that is not running', () => {
   const nothing = { liveState: null, watching: false };
   expect(sayOf({ ...nothing, hostPresence: 'unseen' })).toBe(english(msg`not connected yet`));
   expect(sayOf({ ...nothing, hostPresence: 'absent' })).toBe(english(msg`not running`));

@@ -51,6 +51,6 @@ it('keeps the state of an update', async () => {
   expect(await startWith('app:update-state', update)).toEqual({ update, path: 'first.raftyard' });
 });
 
-it('keeps a document that was requested later than its own', async () => {
+it('prefers a document requested during startup to the initial one', async () => {
   expect((await startWith('document:open-requested', opened('later.raftyard'))).path).toBe('later.raftyard');
 });

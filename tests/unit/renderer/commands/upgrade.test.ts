@@ -73,7 +73,7 @@ const ALL = [
   '1.12.9 with 1.12.9 in the document',
 ];
 
-it('shows the whole way, and then does what the command line does', async () => {
+it('shows the full upgrade path, and then runs the same steps as the CLI', async () => {
   await showUpgrade('1.12.9');
   expect([done, state()]).toEqual([[], ['planned', 'planned', 'planned']]);
   await startUpgrade();
@@ -84,7 +84,7 @@ it('shows the whole way, and then does what the command line does', async () => 
   expect(savedText).toBe(text);
 });
 
-it('ends at the first stop that fails, and continues from there', async () => {
+it('stops at the first version that fails, and continues from there', async () => {
   odd.failing = 'hashicorp/consul:1.12.9';
   await showUpgrade('1.12.9');
   await startUpgrade();
@@ -127,7 +127,7 @@ async function editDuringUpgrade(): Promise<{ readonly upgrading: Promise<void> 
   return { upgrading };
 }
 
-it('waits with what was edited since it began, and goes on once that is applied', async () => {
+it('pauses if the document was edited during the upgrade, and continues once the edit is applied', async () => {
   const { upgrading } = await editDuringUpgrade();
   await useRun.getState().apply();
   await upgrading;
@@ -170,7 +170,7 @@ it('changes no agent while the document cannot be saved', async () => {
   expect(done).toEqual(ALL.slice(0, 2));
 });
 
-it('says why there is no way', async () => {
+it('explains why there is no upgrade path', async () => {
   await showUpgrade('1.8.6');
   expect(useRun.getState().error).toMatchObject({ code: 'usage' });
   expect(done).toEqual([]);

@@ -34,7 +34,7 @@ async function after(found: Facts): Promise<string> {
   return useLive.getState().hostPresence;
 }
 
-it('says that nothing runs only after every host was looked at, and had nothing', async () => {
+it('reports that nothing runs only after every host was inspected and found empty', async () => {
   startLivePolicy();
   expect(useLive.getState().hostPresence).toBe('unseen');
   const away = {
@@ -47,7 +47,7 @@ it('says that nothing runs only after every host was looked at, and had nothing'
   expect(await after({ ...applied, docker02: away })).toBe('present');
 });
 
-it('does not take stopped agents, or a Docker that does not answer, for nothing', async () => {
+it('does not treat stopped agents or an unresponsive Docker as an empty host', async () => {
   startLivePolicy();
   const changed = (change: (found: (typeof bare)[string]) => object): Facts =>
     Object.fromEntries(
@@ -63,7 +63,7 @@ it('does not take stopped agents, or a Docker that does not answer, for nothing'
   expect(await after(changed(() => ({ docker: undefined, containers: [] })))).toBe('unseen');
 });
 
-it('knows nothing of a document that was opened during the check of another one', async () => {
+it('does not apply a check’s result to another document opened meanwhile', async () => {
   startLivePolicy();
   facts = bare;
   const checking = useRun.getState().check();
@@ -74,7 +74,7 @@ it('knows nothing of a document that was opened during the check of another one'
   expect(useLive.getState().hostPresence).toBe('unseen');
 });
 
-it('forgets a cluster for good, whatever was still on its way', async () => {
+it('forgets a cluster permanently, ignoring updates still in flight', async () => {
   const listeners = new Map<string, (payload: unknown) => void>();
   const on = (event: string, listener: (payload: unknown) => void) => listeners.set(event, listener);
   vi.stubGlobal('window', { raftyard: { invoke: async () => ({ ok: true }), on } });

@@ -15,8 +15,8 @@ import { type Finding, fromTemplate, readModel, setField } from '../../../../src
 const text = fromTemplate('three', { name: 'x', addresses: ['192.0.2.1', '192.0.2.2', '192.0.2.3'] });
 const { draft } = readModel(setField(text, ['hosts', 2, 'name'], ''));
 
-describe('places of the document', () => {
-  it('are told by the names that a person gave', () => {
+describe('locations in the document', () => {
+  it('are described by the names that the user chose', () => {
     expect(pathLabel(draft, ['datacenters', 0, 'nodes', 1, 'host'])).toBe('node2 · host');
     expect(pathLabel(draft, ['datacenters', 0, 'nodes'])).toBe('dc1 · nodes');
     expect(pathLabel(draft, ['hosts', 0, 'ssh', 'port'])).toBe('docker01 · ssh.port');
@@ -66,7 +66,7 @@ describe('the timeline', () => {
   const event = (at: string): LiveEvent => ({ at, kind: 'fresh', datacenter: 'dc1' });
   const milestone = (at: string): Milestone => ({ at, key: 'done', tone: 'good', values: {} });
 
-  it('mixes both, newest first, and an entry keeps its name when newer ones come', () => {
+  it('merges both sources, newest first, and keeps an entry’s key when newer ones arrive', () => {
     const before = entriesOf([event('2026-01-01T00:00:01Z')], [milestone('2026-01-01T00:00:02Z')]);
     expect(before.map(({ id }) => id)).toEqual(['run-1', 'event-1']);
     const after = entriesOf(

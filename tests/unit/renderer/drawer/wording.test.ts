@@ -10,8 +10,8 @@ const event = (kind: LiveEventKind, more: Partial<LiveEvent> = {}): LiveEvent =>
   ...more,
 });
 
-describe('events in words', () => {
-  it('say what a failure leaves', () => {
+describe('event descriptions', () => {
+  it('state the quorum that remains after a failure', () => {
     const failed = (votersAlive: number, voters: number) =>
       eventLine(event('node-failed', { votersAlive, voters })).key;
     expect(failed(4, 5)).toBe('node-failed-safe');
@@ -21,7 +21,7 @@ describe('events in words', () => {
     expect(eventLine(event('node-failed')).key).toBe('node-failed');
   });
 
-  it('call a departure grave only where it is', () => {
+  it('mark a departure as serious only when it is', () => {
     const left = (votersAlive: number) => eventLine(event('node-left', { votersAlive, voters: 3 }));
     expect(left(3)).toEqual({ key: 'node-left', tone: 'muted' });
     expect(left(2)).toEqual({ key: 'node-left-risk', tone: 'warn' });

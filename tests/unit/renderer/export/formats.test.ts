@@ -8,7 +8,7 @@ describe('export preview', () => {
     expect(firstFile([])).toBeUndefined();
   });
 
-  it('knows files by their names', () => {
+  it('detects file types by name', () => {
     expect(['a/consul-start.sh', 'compose.yaml', 'x.json', 'README.md', 'LICENSE'].map(languageOf)).toEqual([
       'bash',
       'yaml',
@@ -18,7 +18,7 @@ describe('export preview', () => {
     ]);
   });
 
-  it('escapes whatever it colours', () => {
+  it('escapes all highlighted text', () => {
     for (const language of ['bash', 'yaml', 'json', 'markdown', 'ini', 'plaintext'] as const)
       expect(highlight('x: <img src=x onerror=alert(1)>', language)).not.toContain('<img');
   });

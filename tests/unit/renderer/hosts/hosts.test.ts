@@ -31,7 +31,7 @@ describe('the form for one host', () => {
     expect(hostOfForm(fields, read)).toEqual({ name: 'docker04', address: '10.0.0.9' });
   });
 
-  it('takes user and port from the address, and the fields before them', () => {
+  it('takes user and port from the address, but prefers their own fields', () => {
     expect(form({ address: 'ops@web.example.com:2222' }).host).toMatchObject({
       name: 'web',
       address: 'web.example.com',
@@ -44,7 +44,7 @@ describe('the form for one host', () => {
     });
   });
 
-  it('says what is wrong at its field, and makes no host of it', () => {
+  it('shows each error at its field, and creates no host', () => {
     const cases = [
       [{ address: '10.0.0' }, { address: 'address' }],
       [{ address: '127.0.0.1' }, { address: 'loopback' }],
@@ -61,7 +61,7 @@ describe('the form for one host', () => {
     expect(form({ address: '10.0.0.2', port: '2222' }).host).not.toBeNull();
   });
 
-  it('makes hosts that the document takes', () => {
+  it('creates hosts that are valid in the document', () => {
     const { host } = form({
       address: '10.0.0.9',
       identity: '~/.ssh/id',
@@ -74,14 +74,14 @@ describe('the form for one host', () => {
   });
 });
 
-describe('the way into a host', () => {
+describe('the route to a host', () => {
   const host = (name: string, ...jump: string[]) => ({ name, address: '10.0.0.1', jump });
-  it('names every host between, once, nearest first', () => {
+  it('lists every jump host once, nearest first', () => {
     const all = [host('a', 'b', 'c'), host('b', 'd'), host('c', 'd'), host('d', 'a'), host('e')];
     expect(jumpsOf(host('a', 'b', 'c'), all).map(({ name }) => name)).toEqual(['b', 'c', 'd']);
     expect(jumpsOf(host('x', 'nowhere'), all)).toEqual([]);
   });
-  it('is told without what SSH does not need', () => {
+  it('omits the fields that SSH does not need', () => {
     expect(inputOf({ name: 'a', address: '10.0.0.1', advertise: '10.1.0.1', user: '', jump: [] })).toEqual({
       name: 'a',
       address: '10.0.0.1',
@@ -92,7 +92,7 @@ describe('the way into a host', () => {
 });
 
 describe('work on many hosts', () => {
-  it('is done for each once, in order, never for more at once than allowed', async () => {
+  it('runs once per host, in order, within the concurrency limit', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.nat(5), { maxLength: 20 }),

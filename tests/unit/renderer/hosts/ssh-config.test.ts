@@ -11,7 +11,7 @@ const config: readonly SshConfigHost[] = [
 const [web1, inner, gate, far] = config as [SshConfigHost, SshConfigHost, SshConfigHost, SshConfigHost];
 
 describe('hosts of the SSH configuration', () => {
-  it('are taken over as they are, also 1,500 of them', () => {
+  it('are imported unchanged, even 1,500 of them', () => {
     const many = Array.from({ length: 1500 }, (_, i) => ({
       alias: `host-${i}`,
       address: `10.0.${i >> 8}.${i & 255}`,
@@ -20,7 +20,7 @@ describe('hosts of the SSH configuration', () => {
     expect(new Set(fieldsOf(many, []).map(({ name }) => name)).size).toBe(1500);
   });
 
-  it('bring those along that the way leads through', () => {
+  it('are imported with their jump hosts', () => {
     const { chosen, jumps } = withJumps([web1], config, []);
     expect(chosen).toEqual([web1]);
     expect(jumps).toEqual([inner, { ...gate, user: 'admin', port: 2222 }]);
@@ -31,7 +31,7 @@ describe('hosts of the SSH configuration', () => {
     ]);
   });
 
-  it('do not bring what is there already, or chosen', () => {
+  it('do not add jump hosts that already exist or are selected', () => {
     expect(withJumps([web1], config, ['inner']).jumps).toEqual([]);
     expect(fieldsOf([web1], ['inner'])[0]?.jump).toEqual(['inner']);
     expect(withJumps([web1, inner, gate], config, []).jumps).toEqual([]);
@@ -53,7 +53,7 @@ describe('hosts of the SSH configuration', () => {
     expect(fieldsOf(odd, ['web1']).map(({ name }) => name)).toEqual(['web1-1', 'docker01']);
   });
 
-  it('that lead in a circle end', () => {
+  it('do not loop on circular jump hosts', () => {
     const ring = [
       { alias: 'a', address: '10.0.0.1', jump: ['b'] },
       { alias: 'b', address: '10.0.0.2', jump: ['a'] },

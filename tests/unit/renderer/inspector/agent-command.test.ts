@@ -5,7 +5,7 @@ import { readTopology } from '../../../../src/shared/topology/index.js';
 import { documentOf } from '../../../bench/lib/documents.mjs';
 
 it.each(['', 'secure: {gossip: true, tls: true, acl: true}\n', 'dns: {hosts: true}\napi: containers\n'])(
-  'is the command of the plan, with the settings %j',
+  'shows the same command as the plan, with the settings %j',
   (settings) => {
     const { topology, findings } = readTopology(documentOf(12, 2) + settings);
     if (topology === undefined) throw new Error(JSON.stringify(findings));

@@ -52,13 +52,13 @@ function render(component: ReactNode, text = GOOD): string {
   return renderToStaticMarkup(createElement(MantineProvider, null, component));
 }
 
-it('gives the topology its type', () => {
+it('a declared setting adds its type to the topology', () => {
   expectTypeOf<Values<typeof added>>().toExtend<{ readonly spareServers?: number }>();
   expectTypeOf<Values<typeof added>['spareServers']>().toEqualTypeOf<number | undefined>();
   expect(readTopology(GOOD).topology).not.toHaveProperty('spareServers');
 });
 
-it('is read and written', () => {
+it('a declared setting is read and written', () => {
   const { topology } = readTopology(`${GOOD}spareServers: 7\n`);
   expect(topology).toMatchObject({ spareServers: 7 });
   expect(topology && serialiseTopology(topology)).toContain('\nspareServers: 7\ndatacenters:');
@@ -69,12 +69,12 @@ it.each([
   ['spareServers: 10', 'out-of-range', [9]],
   ['spareServers: many', 'wrong-type', []],
   ['spareServer: 3', 'unknown-key', [expect.anything(), 'spareServers']],
-])('is validated: %s', (line, code, values) => {
+])('a declared setting is validated: %s', (line, code, values) => {
   const errors = readTopology(`${GOOD}${line}\n`).findings.filter(({ severity }) => severity === 'error');
   expect(errors).toMatchObject([{ code, message: { values } }]);
 });
 
-it('has a field in its section of the inspector, which shows the value or the default', () => {
+it('a declared setting has a field in its inspector section, with the value or the default', () => {
   const section = (text: string) =>
     /data-testid="section-network".*?<\/details>/s.exec(render(createElement(ClusterPanel), text))?.[0];
   expect(section(GOOD)).toMatch(
@@ -84,7 +84,7 @@ it('has a field in its section of the inspector, which shows the value or the de
   expect([4, 7].map((spareServers) => isChanged({ spareServers }, ['spareServers']))).toEqual([false, true]);
 });
 
-it('is found by its label, help and key', () => {
+it('a declared setting is found by its label, help and key', () => {
   const found = (words: string): string[] => {
     const children = createElement(SettingFields, { section: 'network' });
     const html = render(createElement(Settings, { words, onSearch: vi.fn(), children }));
@@ -95,7 +95,7 @@ it('is found by its label, help and key', () => {
   expect(found('firewall')).toEqual(['firewall', 'networks']);
 });
 
-it('is in the reference page and the JSON Schema', () => {
+it('a declared setting is in the reference page and the JSON Schema', () => {
   const files = referenceOf(documentSchema);
   expect(files['docs/reference/document.md']).toContain(
     '| `spareServers` | 2–9 | `4` | restart | Servers to keep in reserve. |',

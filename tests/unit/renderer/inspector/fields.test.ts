@@ -31,18 +31,18 @@ describe('findings of a field', () => {
     finding('hosts'),
   ];
 
-  it('takes those of the field itself and of what is in it, not its neighbours', () => {
+  it('include those of the field and its children, but not its siblings', () => {
     expect(findingsFor(all, ['hosts', 0, 'address'])).toEqual([all[0]]);
     expect(findingsFor(all, ['hosts', 0, 'ssh', 'jump'])).toEqual([all[1]]);
     expect(findingsFor(all, ['hosts', 1, 'name'])).toEqual([]);
   });
 
-  it('does not take 1 for the beginning of 10, nor a list above for the entry', () => {
+  it('do not match index 1 to 10, or a parent list to its entry', () => {
     expect(findingsFor([finding('hosts', 10, 'address')], ['hosts', 1])).toEqual([]);
     expect(findingsFor([finding('hosts')], ['hosts', 0])).toEqual([]);
   });
 
-  it('leaves over what no field shows', () => {
+  it('are left over if no field shows them', () => {
     const fields = [
       ['hosts', 0, 'address'],
       ['hosts', 0, 'ssh', 'jump'],
@@ -51,10 +51,10 @@ describe('findings of a field', () => {
   });
 });
 
-describe('the field to put the cursor into', () => {
+describe('the field to focus', () => {
   const keys = ['hosts.0.name', 'hosts.0.address', 'hosts.0.ssh.jump', 'hosts.0.ssh.user'];
 
-  it('is the one of that path, or the one around it, or the first in it', () => {
+  it('is the exact match, its parent, or its first child', () => {
     expect(nearestField(keys, 'hosts.0.address')).toBe('hosts.0.address');
     expect(nearestField(keys, 'hosts.0.ssh.jump.2')).toBe('hosts.0.ssh.jump');
     expect(nearestField(keys, 'hosts.0.ssh')).toBe('hosts.0.ssh.jump');
@@ -72,7 +72,7 @@ describe('written values', () => {
     expect(writtenAt(value, ['constructor'])).toBeUndefined();
   });
 
-  it('are shown also where they are not of the type that they should be', () => {
+  it('are shown even if they have the wrong type', () => {
     expect(asText(42)).toBe('42');
     expect(asText(true)).toBe('true');
     expect(asText({ a: 1 })).toBe('');
@@ -82,12 +82,12 @@ describe('written values', () => {
 });
 
 describe('lines and lists', () => {
-  it('gives one entry a line, whatever blanks are around', () => {
+  it('gives one entry per line, ignoring surrounding whitespace', () => {
     expect(linesToList('  -log-level=debug \r\n\n-syslog\n')).toEqual(['-log-level=debug', '-syslog']);
     expect(linesToList('  \n')).toEqual([]);
   });
 
-  it('comes back as it was', () => {
+  it('round-trips unchanged', () => {
     const list = ['-a', '-b value'];
     expect(linesToList(listToLines(list))).toEqual(list);
   });
@@ -101,7 +101,7 @@ describe('a command', () => {
   });
 });
 
-describe('what a number of servers survives', () => {
+describe('the failure tolerance of a set of servers', () => {
   it('is less than half of them', () => {
     expect([0, 1, 2, 3, 4, 5, 7].map((n) => toleranceOf(n).count)).toEqual([0, 0, 0, 1, 1, 2, 3]);
     expect([0, 1, 2, 3].map((n) => toleranceOf(n).kind)).toEqual(['none', 'one', 'two', 'more']);
@@ -109,8 +109,8 @@ describe('what a number of servers survives', () => {
   });
 });
 
-describe('a name to give', () => {
-  it('is not empty, and no other has it in whatever case', () => {
+describe('a new name', () => {
+  it('must be non-empty and unique, ignoring case', () => {
     expect(isFreeName('docker10', ['docker1', undefined])).toBe(true);
     expect(isFreeName('Docker1', ['docker1'])).toBe(false);
     expect(isFreeName('', [])).toBe(false);

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { hostInputOf } from '../../../../src/renderer/features/topology/inspector/fields.js';
 import { channels } from '../../../../src/shared/ipc/index.js';
 
-describe('a written host as the test of a connection takes it', () => {
-  it('has what is written, and passes the check of the request', () => {
+describe('the connection test input for a host', () => {
+  it('has the document’s values, and passes request validation', () => {
     const ssh = {
       client: 'openssh',
       user: 'admin',
@@ -21,7 +21,7 @@ describe('a written host as the test of a connection takes it', () => {
     expect(channels['hosts:test'].request.safeParse({ task: 'test-1', host: made }).success).toBe(true);
   });
 
-  it('is nothing without name or address, and leaves out a port that is none', () => {
+  it('is absent without a name or address, and omits an invalid port', () => {
     expect(hostInputOf({ name: 'a', address: '' })).toBeUndefined();
     expect(hostInputOf({ address: 'a' })).toBeUndefined();
     expect(hostInputOf('docker01')).toBeUndefined();

@@ -2,17 +2,17 @@ import { describe, expect, it } from 'vitest';
 import { offersOf, sourceKey } from '../../../../src/renderer/features/topology/inspector/image-offers.js';
 import { offeredImages } from '../../../../src/shared/versions/index.js';
 
-describe('the offers', () => {
+describe('the suggested images', () => {
   const table = offeredImages().map(({ image }) => image);
 
-  it('are the table until the registry has said what it has', () => {
+  it('come from the built-in table until the registry responds', () => {
     expect(offersOf('hashicorp/consul:1.22', undefined)).toEqual({
       listed: [],
       known: [...table, 'progrium/consul'],
     });
   });
 
-  it('are what it has then, under the document’s own name, and other images after them', () => {
+  it('then list the registry’s versions under the document’s image name, followed by other images', () => {
     const digest = `@sha256:${'a'.repeat(64)}`;
     expect(offersOf(`hashicorp/consul:1.22${digest}`, ['2.0.3', '1.8.7'])).toEqual({
       listed: ['hashicorp/consul:2.0.3', 'hashicorp/consul:1.8.7'],
@@ -23,7 +23,7 @@ describe('the offers', () => {
     expect(own.known).toEqual(expect.arrayContaining(table));
   });
 
-  it('are narrowed by what is typed, and never to nothing', () => {
+  it('are filtered by the typed text, but never to an empty list', () => {
     const versions = ['2.0.3', '1.22.7', '1.21.4'];
     expect(offersOf('hashicorp/consul:1.2', versions, 'hashicorp/consul:1.2').listed).toEqual([
       'hashicorp/consul:1.22.7',
@@ -34,7 +34,7 @@ describe('the offers', () => {
 });
 
 describe('a list of versions', () => {
-  it('is of a repository, a mirror and a user, whatever the tag', () => {
+  it('is keyed by repository, mirror and user, but not by tag', () => {
     const place = sourceKey('hashicorp/consul:1.22', '', '');
     expect(sourceKey('docker.io/hashicorp/consul:2.0.3', '', '')).toBe(place);
     for (const other of [

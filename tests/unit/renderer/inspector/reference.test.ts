@@ -11,12 +11,12 @@ describe('a reference to a secret', () => {
     expect(parseReference('file:C:\\keys:x')).toEqual({ kind: 'file', target: 'C:\\keys:x' });
   });
 
-  it('is nothing where nothing is written', () => {
+  it('is absent if the field is empty', () => {
     expect(parseReference(undefined)).toEqual({ kind: 'none', target: '' });
     expect(formatReference({ kind: 'none', target: 'left over' })).toBeUndefined();
   });
 
-  it('does not carry a value that stands there by mistake', () => {
+  it('does not keep a literal secret entered by mistake', () => {
     for (const written of ['hunter2', 'Prompt', 'environment:X', 42, ['prompt']]) {
       expect(parseReference(written)).toEqual({ kind: 'unclear', target: '' });
     }

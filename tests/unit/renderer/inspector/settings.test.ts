@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { isChanged } from '../../../../src/renderer/features/topology/inspector/settings.js';
 
-it('marks what differs from the default, and nothing that only writes it down', () => {
+it('marks settings that differ from the default, but not explicit defaults', () => {
   const document = {
     image: 'x',
     bootstrap: 'robust',

@@ -26,7 +26,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-it('a registry is asked once for a document, whatever it said', async () => {
+it('a registry is queried once per document, whatever it returns', async () => {
   invoke.mockResolvedValueOnce({ ok: true, value: LIST }).mockResolvedValueOnce(refusal('image-unavailable'));
   const first = ask('a');
   expect(queryClient.isFetching(versionsQuery('a'))).toBe(1);
@@ -39,7 +39,7 @@ it('a registry is asked once for a document, whatever it said', async () => {
   expect(invoke).toHaveBeenCalledTimes(2);
 });
 
-it('and again when the person wants it, in earnest', async () => {
+it('a registry is queried again, thoroughly, on the user’s request', async () => {
   invoke.mockResolvedValueOnce(refusal('secrets-needed')).mockResolvedValueOnce({ ok: true, value: LIST });
   await ask('a');
   await ask('a', true);
@@ -51,7 +51,7 @@ it('and again when the person wants it, in earnest', async () => {
   expect(of('a')).toEqual({ data: LIST });
 });
 
-it('what is cancelled is as it was before', async () => {
+it('a cancelled query restores the previous state', async () => {
   invoke.mockResolvedValueOnce(refusal('image-unavailable'));
   await ask('a');
   const before = of('a');

@@ -4,7 +4,7 @@ import { appendLines, levelOf, MAX_LINES } from '../../../../src/renderer/lib/lo
 const line = (text: string) => ({ stream: 'stdout' as const, at: '', text });
 
 describe('log lines', () => {
-  it('are numbered for good, and bounded', () => {
+  it('have stable numbers, and are limited in count', () => {
     const first = appendLines([], [line('a'), line('b')]);
     const more = appendLines(
       first,

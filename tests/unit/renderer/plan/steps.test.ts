@@ -32,7 +32,7 @@ describe('lanes of a plan', () => {
     ]);
   });
 
-  it('say how they go: a failure first, done only when all is', () => {
+  it('show their state: a failure takes precedence, and done requires every step', () => {
     const lane = lanesOf(plan)[0];
     if (lane === undefined) throw new Error('no lane');
     expect(laneState(lane.steps, {})).toBe('planned');
@@ -48,7 +48,7 @@ describe('lanes of a plan', () => {
     expect(tally).toEqual({ hosts: 2, done: 0, failed: 1, steps: 3, endedSteps: 2, elapsedMs: 5 });
   });
 
-  it('count a running step by what it says of itself', () => {
+  it('count a running step by its reported progress', () => {
     expect(progressOf(plan.steps, {})).toBe(0);
     expect(progressOf(plan.steps, { a1: { state: 'running', progress: 0.5, output: '' } })).toBeCloseTo(
       1 / 6,

@@ -35,13 +35,13 @@ describe('services', () => {
     expect(serviceHealth({ ...service('x', 'dc1', 'passing'), instances: [] })).toBe('none');
   });
 
-  it('that are put aside are in maintenance, and not critical by it', () => {
+  it('in maintenance are shown as such, not as critical', () => {
     const aside = { ...check('critical'), id: '_service_maintenance:x' };
     expect(worst([check('passing'), aside])).toBe('maintenance');
     expect(worst([check('critical'), aside])).toBe('critical');
   });
 
-  it('are listed with the troubled first, found by name, tag and node', () => {
+  it('are listed unhealthy first, and found by name, tag and node', () => {
     const names = (words: string, datacenter = '') =>
       filterServices(liveState, { query: words, datacenter }).map((s) => `${s.datacenter}/${s.name}`);
     expect(names('')).toEqual(['dc1/db', 'dc2/web', 'dc1/web']);
@@ -52,7 +52,7 @@ describe('services', () => {
 });
 
 describe('nodes', () => {
-  it('are shown with all their checks, the troubled first', () => {
+  it('are shown with all their checks, unhealthy first', () => {
     const node = (name: string, status: CheckStatus) => ({ name, nodeChecks: [check(status)] });
     const cluster = {
       services: [service('db', 'dc1', 'critical')],
@@ -75,7 +75,7 @@ describe('nodes', () => {
 });
 
 describe('keys', () => {
-  it('are folders', () => {
+  it('are split into folders', () => {
     expect(crumbs('')).toEqual([]);
     expect(crumbs('a/b/')).toEqual([
       { name: 'a', prefix: 'a/' },
@@ -84,7 +84,7 @@ describe('keys', () => {
     expect([lastPart('a/b/c'), lastPart('a/b/'), lastPart('x')]).toEqual(['c', 'b/', 'x']);
   });
 
-  it('show JSON with indentation and leave the rest', () => {
+  it('show JSON indented and other values unchanged', () => {
     expect(pretty('{"a":1}')).toBe('{\n  "a": 1\n}');
     expect(pretty('{broken')).toBe('{broken');
     expect(pretty('plain')).toBe('plain');

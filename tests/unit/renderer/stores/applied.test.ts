@@ -109,7 +109,7 @@ it('opens a cluster that was deployed from this computer on the Overview', () =>
   expect(open(serialiseTopology(topology), { appliedAt: '2020-01-01T00:00:00.000Z' })).toBe('overview');
 });
 
-it('tells an added service from an applied one', () => {
+it('distinguishes an added service from an applied one', () => {
   const text = serialiseTopology(topology).replace(
     /^( *)- name: node1\n/m,
     '$&$1  services: [{ name: web, port: 80 }]\n',

@@ -68,7 +68,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-it('tries images alone again, and not the whole document', async () => {
+it('retries only the images, not the whole document', async () => {
   const { plan, apply, retry } = useRun.getState();
   await plan({ image: 'hashicorp/consul:1.12.9' });
   await apply();
@@ -77,7 +77,7 @@ it('tries images alone again, and not the whole document', async () => {
   expect(asked).toEqual([images, 'applied', images, 'applied']);
 });
 
-it('applies only what was confirmed before, and waits with anything else', async () => {
+it('retries without asking only if every issue was already confirmed', async () => {
   const { plan, apply, confirm, retry } = useRun.getState();
   issues = [issue('writes-stop')];
   await plan({});
@@ -92,7 +92,7 @@ it('applies only what was confirmed before, and waits with anything else', async
   expect(asked).toEqual([{}]);
 });
 
-it('shows what was edited since before it is applied', async () => {
+it('shows later edits before applying them', async () => {
   const { plan, apply, retry } = useRun.getState();
   await plan({});
   await apply();

@@ -36,7 +36,7 @@ const NOWHERE = { pointed: null, focused: null, target: null, far: false };
 const NAMES = { card: () => 'card', area: () => 'area' };
 
 describe('a crowded canvas', () => {
-  it('paints the clients, and a small one nothing', () => {
+  it('paints its clients as tiles, unlike a small canvas', () => {
     expect(painted.size).toBe(294);
     expect(paintedIds(drawn(documentOf(100)).nodes, [], null).size).toBe(0);
   });
@@ -56,7 +56,7 @@ describe('a crowded canvas', () => {
     }
   });
 
-  it('hands over a large selection without elements for it', () => {
+  it('passes on a large selection as hidden nodes', () => {
     const selection = Array.from({ length: 100 }, (_, i) => ({
       kind: 'node' as const,
       datacenter: 0,
@@ -84,7 +84,7 @@ describe('a crowded canvas', () => {
     expect(changed.map(({ id }) => id).sort()).toEqual(['0/1', '1/1']);
   });
 
-  it('moves only the cards that one placed by hand covers', () => {
+  it('moves only the cards covered by a manually placed card', () => {
     const cards = arrange(draft, { 'node:dc1/server-1': { x: 600, y: 600 } })[0]?.nodes ?? [];
     expect(cards.filter((a) => cards.some((b) => a !== b && overlaps(a, b)))).toEqual([]);
     const before = areas[0]?.nodes ?? [];

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { splitName, unknownStatusLine } from '../../../../src/renderer/features/topology/canvas/card-text.js';
 import { fittedName } from '../../../../src/renderer/features/topology/picture/svg-parts.js';
 
-describe('a name that has no room', () => {
-  it('keeps what tells it from others: its last parts, or its last characters', () => {
+describe('a truncated name', () => {
+  it('keeps its distinguishing last parts or last characters', () => {
     const tails = [
       'client-worker-01',
       'web_east_7',
@@ -26,7 +26,7 @@ describe('a name that has no room', () => {
     }
   });
 
-  it('is cut in its middle in the exported picture too', () => {
+  it('is also shortened in the middle in the exported image', () => {
     const names = Array.from({ length: 60 }, (_, i) => `client-worker-${String(i + 1).padStart(2, '0')}`);
     const drawn = names.map((name) => fittedName(name, 100, 12));
     expect(new Set(drawn).size).toBe(60);
@@ -35,7 +35,7 @@ describe('a name that has no room', () => {
   });
 });
 
-it('says that nobody has looked only until somebody has', () => {
+it('shows the unchecked state only until the first inspection', () => {
   const keyOf = (...known: Parameters<typeof unknownStatusLine>) => unknownStatusLine(...known).key;
   expect(keyOf('unseen', null)).toBe('unseen');
   // Its host does not answer.

@@ -64,7 +64,7 @@ describe('a replaced or removed secret', () => {
     expect((await one.secrets()).value(READ_TOKEN)).toBe(secret);
   });
 
-  it('does not return if it was replaced on purpose: Consul is behind then', async () => {
+  it('is not restored if it was replaced on purpose and Consul is out of date', async () => {
     const one = computer();
     const first = await one.deploy();
     const secret = first.value(READ_TOKEN);

@@ -22,7 +22,7 @@ function keyring(key: string): Encryption {
 describe('secrets in the keyring', () => {
   const path = join(folder, 'cluster-secrets.json');
 
-  it('are there in the next run, encrypted in a file of the owner’s own', async () => {
+  it('persist across runs, encrypted in an owner-only file', async () => {
     await new KeyringStore(path, keyring('one')).write({ 'cluster/a/gossip-key': 'hunter2', other: 'x' });
     const next = new KeyringStore(path, keyring('one'));
     expect(await next.read('cluster/')).toEqual({ 'cluster/a/gossip-key': 'hunter2' });
@@ -32,7 +32,7 @@ describe('secrets in the keyring', () => {
     expect(await next.read('')).toEqual({ 'cluster/a/gossip-key': 'hunter2' });
   });
 
-  it('are not dropped when the keyring does not open them today', async () => {
+  it('are kept when the keyring temporarily cannot decrypt them', async () => {
     const locked = new KeyringStore(path, keyring('two'));
     await expect(locked.read('cluster/')).rejects.toMatchObject({ code: 'secrets-needed' });
     expect(await new KeyringStore(path, keyring('one')).read('cluster/')).toEqual({
@@ -40,12 +40,12 @@ describe('secrets in the keyring', () => {
     });
   });
 
-  it('are told to be lost when they cannot be written', async () => {
+  it('are reported as lost if they cannot be written', async () => {
     const nowhere = new KeyringStore(join(path, 'below-a-file', 'secrets.json'), keyring('one'));
     await expect(nowhere.write({ a: 'b' })).rejects.toMatchObject({ code: 'io' });
   });
 
-  it('are all there when two write at once, and so is what was there before the last change', async () => {
+  it('survive concurrent writes, and the previous version is kept', async () => {
     const shared = join(folder, 'shared.json');
     const writers = [new KeyringStore(shared, keyring('one')), new KeyringStore(shared, keyring('one'))];
     const names = Array.from({ length: 10 }, (_, at) => `cluster/${at}/ca-key`);
@@ -58,7 +58,7 @@ describe('secrets in the keyring', () => {
     expect(readFileSync(`${shared}.previous`, 'utf8')).toBe(before);
   });
 
-  it('are neither missing nor written over where their file is damaged or cannot be read', async () => {
+  it('are neither treated as missing nor overwritten if their file is damaged or unreadable', async () => {
     const damaged = join(folder, 'damaged.json');
     writeFileSync(damaged, '{"cluster/a/ca-key":"c2');
     const unreadable = join(folder, 'unreadable.json');

@@ -11,7 +11,7 @@ async function kitOf(one: ReturnType<typeof computer>): Promise<string[]> {
   return kit === null ? [] : [kit.state, ...kit.reasons.map((reason) => english(reason))];
 }
 
-it('knows nothing while the vault is locked, and does not prompt', async () => {
+it('reports an unknown state while the vault is locked, and does not prompt', async () => {
   const passphrase = vi.fn();
   const access = new SecretAccess({ keyring: null, vault: 'missing.json', passphrase });
   expect(await access.state(topology.id)).toEqual({ kit: null, file: null });
@@ -37,7 +37,7 @@ it('says why a kit is outdated, until a new one is exported', async () => {
   expect(await kitOf(one)).toEqual(['outdated', 'the ACL tokens were reset']);
 });
 
-it('takes a kit from an earlier version for current until a secret changes', async () => {
+it('treats a kit from an earlier version as current until a secret changes', async () => {
   const one = computer();
   await one.keyring.write({ [`cluster/${topology.id}/gossip-key`]: 'a key', [`kits/${topology.id}`]: '{}' });
   expect(await kitOf(one)).toEqual(['current']);

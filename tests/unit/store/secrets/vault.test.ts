@@ -22,7 +22,7 @@ describe('a vault', () => {
     await Vault.create(file, PASSPHRASE, CONTENT);
   });
 
-  it('gives back what was put in, and to its owner alone', async () => {
+  it('returns the stored secrets, and is readable only by its owner', async () => {
     const vault = await Vault.open(file, PASSPHRASE);
     expect(await vault.read('cluster/a/')).toEqual({ 'cluster/a/gossip-key': 'the-first-key' });
     expect(await vault.read('')).toEqual(CONTENT);
@@ -31,7 +31,7 @@ describe('a vault', () => {
     for (const word of ['gossip', 'cluster', 'the-first-key', PASSPHRASE]) expect(text).not.toContain(word);
   });
 
-  it('does not open with another passphrase, and says so in words', async () => {
+  it('rejects a wrong passphrase with a clear message', async () => {
     for (const wrong of ['', 'correct horse battery stapl', `${PASSPHRASE} `])
       await expect(Vault.open(file, wrong)).rejects.toMatchObject({
         code: 'secrets-needed',
@@ -39,7 +39,7 @@ describe('a vault', () => {
       });
   });
 
-  it('keeps what two write at once, and is made by one of two that find none', async () => {
+  it('keeps concurrent writes, and is created by only one of two racing processes', async () => {
     const shared = path();
     const made = await Promise.allSettled([1, 2].map(() => Vault.create(shared, PASSPHRASE)));
     expect(made.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
@@ -61,7 +61,7 @@ describe('a vault', () => {
     expect(await (await Vault.open(other, 'Cafe\u0301 Cafe\u0301 Cafe\u0301')).read('')).toEqual({ a: '1' });
   });
 
-  it('notices a change of any of its parts', async () => {
+  it('detects tampering with any of its parts', async () => {
     const flipped = (text: string): string =>
       text.startsWith('A') ? `B${text.slice(1)}` : `A${text.slice(1)}`;
     for (const part of ['nonce', 'tag', 'data'] as const) {
@@ -78,7 +78,7 @@ describe('a vault', () => {
     }
   });
 
-  it('refuses what is none, or asks for all memory, before it works on it', async () => {
+  it('rejects an invalid file or an excessive memory cost before decrypting', async () => {
     const kdf = read(file)['kdf'] as Record<string, unknown>;
     const bad = [
       '',
@@ -111,7 +111,7 @@ describe('a vault', () => {
     expect(nonces).not.toContain(read(other)['nonce']);
   });
 
-  it('is never made over another, nor under a passphrase that is soon guessed', async () => {
+  it('is never created over an existing one, or with a weak passphrase', async () => {
     await expect(Vault.create(file, PASSPHRASE)).rejects.toMatchObject({ code: 'io' });
     expect(await (await Vault.open(file, PASSPHRASE)).read('')).toEqual(CONTENT);
     await expect(Vault.create(path(), 'x'.repeat(MIN_PASSPHRASE - 1))).rejects.toMatchObject({

@@ -67,7 +67,7 @@ const FILES: readonly (readonly [title: string, text: string])[] = [
   ['Include with wildcards in several parts', `Include ${folder}/*s/[12]0-?.conf\n`],
 ];
 
-describe('a configuration, beside OpenSSH itself', () => {
+describe('a configuration, compared with OpenSSH', () => {
   for (const [title, text] of FILES)
     for (const name of ['web1', 'db1'])
       it(`${title}, for ${name}`, () => {
@@ -93,8 +93,8 @@ describe('a line that ssh rejects', () => {
     });
 });
 
-describe('what is not followed', () => {
-  it('is said: commands are not run', () => {
+describe('a configuration that cannot be fully evaluated', () => {
+  it('is reported, and its commands are not run', () => {
     const marker = join(folder, 'ran');
     const path = written(
       `Match exec "touch ${marker}"\n  User odd\nHost web1\n  HostKeyAlias gate\n  ProxyCommand touch ${marker}\n`,
@@ -108,7 +108,7 @@ describe('what is not followed', () => {
     expect(() => execFileSync('test', ['-e', marker])).toThrow();
   });
 
-  it('is nothing where a file is missing, a folder, or includes itself', () => {
+  it('does not fail on a file that is missing, is a folder, or includes itself', () => {
     expect(readBlocks([join(folder, 'missing'), folder]).blocks.flatMap((b) => [...b.fields])).toEqual([]);
     const path = join(folder, 'self');
     writeFileSync(path, `Include ${path}\nHost web1\n  User ops\n`);
@@ -118,8 +118,8 @@ describe('what is not followed', () => {
   });
 });
 
-describe('names to choose from', () => {
-  it('are those without wildcards, each with what holds for it', () => {
+describe('selectable host names', () => {
+  it('are those without wildcards, each with its effective settings', () => {
     const path = written('Host gate web*\n  Port 2\nHost web1\n  HostName 10.0.0.1\nHost *\n  User ops\n');
     expect(readSshConfig(path).hosts).toEqual([
       { alias: 'gate', address: 'gate', user: 'ops', port: 2 },

@@ -124,7 +124,7 @@ const file = fc
   // Before OpenSSH 10.1, `Match !final` requested the second pass that only `Match final` requests since.
   .map(([lines, end]) => [...lines, ...(lines.join().includes('!final') ? ['Match final'] : [])].join(end));
 
-it('generated files mean what they mean to the real ssh; where it rejects one, the line is named', () => {
+it('generated files evaluate as in the real ssh; if it rejects one, the line is reported', () => {
   const path = join(folder, 'config');
   const seen = { same: 0, rejected: 0 };
   fc.assert(
