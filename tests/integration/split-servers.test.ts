@@ -1,4 +1,5 @@
 /** Two servers that were deployed separately claim one datacenter. Removing one keeps its data, although Consul refuses a snapshot. */
+
 import { readFileSync, rmSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
@@ -11,7 +12,16 @@ import { NOT_SECURED } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { changesLeft, secretsFor } from './secured.js';
 import { afterEarlierTests, more } from './steps.js';
-import { applyTo, bareHosts, CONSUL, onHost, rangeDocument, rootScript, sharedContext } from './support.js';
+import {
+  applyTo,
+  bareHosts,
+  CONSUL,
+  onHost,
+  rangeDocument,
+  rootScript,
+  SHORT_TIMERS,
+  sharedContext,
+} from './support.js';
 
 beforeEach(afterEarlierTests);
 let base: Topology;
@@ -33,7 +43,7 @@ const serverOn = (host: string, listed: readonly string[] = [host]): Topology =>
 const both = (): Topology => serverOn('docker02', ['docker01', 'docker02']);
 
 beforeAll(async () => {
-  base = await rangeDocument({ image: CONSUL, secure: { ...NOT_SECURED, acl: true } });
+  base = await rangeDocument({ ...SHORT_TIMERS, image: CONSUL, secure: { ...NOT_SECURED, acl: true } });
   await bareHosts(base);
   // Each set has its own tokens, and those of the first are lost.
   const lost = await secretsFor(base);
