@@ -47,7 +47,7 @@ export default defineConfig({
         test: {
           name: 'story',
           include: ['tests/story/**/*.test.ts'],
-          globalSetup: ['tests/temporary.ts', 'tests/home.ts', 'tests/e2e/setup.ts'],
+          globalSetup: ['tests/temporary.ts', 'tests/e2e/setup.ts'],
           maxWorkers: WINDOW_LANES,
           retry: RETRIES,
           testTimeout: 300_000,
@@ -58,7 +58,7 @@ export default defineConfig({
         test: {
           name: 'compatibility',
           include: ['tests/compatibility/**/*.test.ts'],
-          globalSetup: ['tests/temporary.ts', 'tests/home.ts', 'tests/integration/setup.ts'],
+          globalSetup: ['tests/temporary.ts', 'tests/integration/setup.ts'],
           fileParallelism: false,
           // A flaky pass does not count as compatible.
           retry: 0,
@@ -70,7 +70,7 @@ export default defineConfig({
         test: {
           name: 'soak',
           include: ['tests/soak/**/*.test.ts'],
-          globalSetup: ['tests/temporary.ts', 'tests/home.ts', 'tests/e2e/setup.ts'],
+          globalSetup: ['tests/temporary.ts', 'tests/e2e/setup.ts'],
           fileParallelism: false,
           retry: 0,
           testTimeout: 900_000,
@@ -81,7 +81,7 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: ['tests/e2e/**/*.test.ts'],
-          globalSetup: ['tests/temporary.ts', 'tests/home.ts', 'tests/e2e/setup.ts'],
+          globalSetup: ['tests/temporary.ts', 'tests/e2e/setup.ts'],
           maxWorkers: WINDOW_LANES,
           retry: RETRIES,
           testTimeout: 180_000,
@@ -103,7 +103,7 @@ export default defineConfig({
         test: {
           name: 'integration',
           include: ['tests/integration/**/*.test.ts'],
-          globalSetup: ['tests/temporary.ts', 'tests/home.ts', 'tests/integration/setup.ts'],
+          globalSetup: ['tests/temporary.ts', 'tests/integration/setup.ts'],
           // Hosts that tests break on purpose: no two files share a range.
           maxWorkers: LANES,
           // For a test that passes on retry, only the error message is kept, so it must show what failed.
