@@ -15,9 +15,11 @@ import {
   compatibilityPage,
   DEFAULT_SUITE,
   keyOf,
+  parseResults,
   STORIES,
   SUITES,
   storiesToRun,
+  storyName,
 } from './lib/compatibility.mjs';
 import { asVariable, filesOf } from './lib/consul-files.mjs';
 import { heading, main, root, run, Stop } from './lib/run.mjs';
@@ -46,7 +48,7 @@ function commitNow() {
 }
 
 /** Starts hosts with the given Consul. @returns the names of their images */
-async function raised(files, suite) {
+async function startHosts(files, suite) {
   const { rangeUp } = await import('../dist/main/range/index.js');
   const onProgress = ({ title, detail }) =>
     console.log(detail === undefined ? `${title}` : `${title}: ${detail}`);
@@ -81,11 +83,11 @@ async function runStory(story, env) {
     const tests = report.testResults.flatMap(({ assertionResults }) => assertionResults);
     const good = tests.filter(({ status }) => status === 'passed');
     if (code === 0 && good.length > 0 && good.length === tests.length) return { passed: true };
-    const said = [
+    const reason = [
       ...tests.flatMap(({ failureMessages }) => failureMessages),
       ...report.testResults.map(({ message }) => message),
     ].find((text) => text !== undefined && text !== '');
-    return { passed: false, failure: oneLine(said ?? `no test came to its end (exit code ${code})`) };
+    return { passed: false, failure: oneLine(reason ?? `no test finished (exit code ${code})`) };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -115,7 +117,7 @@ function write(folder, all) {
 await main(async () => {
   const consul = filesOf(argv, '--consul') ?? [];
   const second = filesOf(argv, '--to') ?? [];
-  const wanted = words('--story');
+  const wanted = words('--story').map(storyName);
   const unknown = wanted.find((each) => !STORIES.some((story) => story.name === each));
   if (unknown !== undefined)
     throw new Stop(
@@ -132,7 +134,7 @@ await main(async () => {
   const { rangeDown } = await import('../dist/main/range/index.js');
   try {
     const files = [...consul, ...second];
-    const images = await raised(files, suite);
+    const images = await startHosts(files, suite);
     // The range's built-in Consul is listed after the supplied ones.
     const stops = images.splice(consul.length, second.length);
     const [first] = images;
@@ -140,7 +142,7 @@ await main(async () => {
     const to = stops.length === 0 ? undefined : (await Promise.all(stops.map(versionOf))).join(' to ');
     const commit = commitNow();
     const stored = join(folder, 'compatibility.json');
-    const read = () => (existsSync(stored) ? JSON.parse(readFileSync(stored, 'utf8')) : {});
+    const read = () => (existsSync(stored) ? parseResults(readFileSync(stored, 'utf8')) : {});
     const column = columnOf(version, suite);
     const before = argv.includes('--again') ? {} : (read()[column] ?? {});
     const stories = storiesToRun(before, { commit, to, wanted });

@@ -14,9 +14,10 @@ export interface StoryResult {
 }
 export type Results = Readonly<Record<string, Readonly<Record<string, StoryResult>>>>;
 export const STORIES: readonly Story[];
-export const RELEASES: readonly string[];
 export const SUITES: Readonly<Record<string, string>>;
 export const DEFAULT_SUITE: string;
+export function storyName(name: string): string;
+export function parseResults(text: string): Results;
 export function columnOf(version: string, suite: string): string;
 export function keyOf(story: Story, to?: string): string;
 export function storiesToRun(

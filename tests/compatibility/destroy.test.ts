@@ -3,7 +3,7 @@ import { FULLY_SECURED } from '../../src/shared/topology/index.js';
 import { run } from '../story/cluster-life.js';
 import { cluster } from './support.js';
 
-const on = cluster({ raise: false, secure: FULLY_SECURED });
+const on = cluster({ deploy: false, secure: FULLY_SECURED });
 
 it('destroys the cluster and restores the hosts to their original state', async () => {
   const before = await on.life.traced();

@@ -1,7 +1,7 @@
 import { it } from 'vitest';
 import { cluster } from './support.js';
 
-const on = cluster({ raise: false, firewall: 'leave' });
+const on = cluster({ deploy: false, firewall: 'leave' });
 
 it('deploys from the exported start scripts and adopts the cluster unchanged', async () => {
   await on.life.runScripts();

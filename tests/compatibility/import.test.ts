@@ -3,7 +3,7 @@ import { RESTART_DOCKER, rootScript } from '../integration/support.js';
 import { run } from '../story/cluster-life.js';
 import { cluster } from './support.js';
 
-const on = cluster({ raise: false });
+const on = cluster({ deploy: false });
 
 it('imports a cluster built by hand from the tutorial and adopts it unchanged', async () => {
   const { plain } = on.life;

@@ -11,10 +11,10 @@ export { NOT_SECURED };
 export const [IMAGE = '', ...STOPS] = process.env['RAFTYARD_TEST_IMAGES']?.split(' ') ?? range.images;
 
 /**
- * Provides a cluster for the tests of a file; deployed before them unless `raise` is false.
+ * Provides a cluster for the tests of a file; deployed before them unless `deploy` is false.
  * @param change overrides for the range's document
  */
-export function cluster({ raise = true, ...change }: Partial<Topology> & { raise?: boolean } = {}): {
+export function cluster({ deploy = true, ...change }: Partial<Topology> & { deploy?: boolean } = {}): {
   readonly life: ClusterLife;
 } {
   let life: ClusterLife | undefined;
@@ -22,7 +22,7 @@ export function cluster({ raise = true, ...change }: Partial<Topology> & { raise
     const plain = await rangeDocument({ image: IMAGE, ...change });
     await bareHosts(plain);
     life = new ClusterLife(plain);
-    if (raise) await life.apply();
+    if (deploy) await life.apply();
   });
   afterAll(async () => {
     if (life !== undefined) await bareHosts(life.plain);

@@ -13,7 +13,7 @@ import { range } from '../integration/support.js';
 import { temporaryFolder } from '../temporary.js';
 import { cluster } from './support.js';
 
-const on = cluster({ secure: FULLY_SECURED, raise: false });
+const on = cluster({ secure: FULLY_SECURED, deploy: false });
 const prefix = temporaryFolder('raftyard-wine-');
 /** The user's folder, as this computer and as Windows name it. */
 const folder = join(prefix, 'drive_c', 'My Clusters 集群');

@@ -4,10 +4,11 @@ import {
   columnOf,
   compatibilityPage,
   SUITES as HOSTS,
-  RELEASES,
+  parseResults,
   type Results,
   STORIES,
   storiesToRun,
+  storyName,
 } from '../../../scripts/lib/compatibility.mjs';
 import { SUITES } from '../../../src/main/range/suites.js';
 import { parseVersion } from '../../../src/shared/values/index.js';
@@ -32,18 +33,18 @@ describe('docs/compatibility.md', () => {
   it('has no passing deployment for a version marked as untested (UNTRIED_SINCE)', () => {
     const results = JSON.parse(readFileSync('docs/compatibility.json', 'utf8')) as Results;
     const stale = (all: Results): string[] =>
-      Object.keys(all).filter((version) => all[version]?.['raise']?.passed === true && isUntried(version));
+      Object.keys(all).filter((version) => all[version]?.['deploy']?.passed === true && isUntried(version));
     expect(Object.keys(results).every((version) => parseVersion(version) !== undefined)).toBe(true);
     expect(stale(results)).toEqual([]);
     const next = `${UNTRIED_SINCE}.9`;
-    expect(stale({ ...results, [next]: { raise: passed } })).toEqual([next]);
-    expect(stale({ ...results, [next]: { raise: failed } })).toEqual([]);
+    expect(stale({ ...results, [next]: { deploy: passed } })).toEqual([next]);
+    expect(stale({ ...results, [next]: { deploy: failed } })).toEqual([]);
   });
 
   it('has a row for every story', () => {
     const files = readdirSync('tests/compatibility').filter((name) => name.endsWith('.test.ts'));
     expect(STORIES.map(({ name }) => `${name}.test.ts`).toSorted()).toEqual(files.toSorted());
-    expect(existsSync('tests/compatibility/raise.test.ts')).toBe(true);
+    expect(existsSync('tests/compatibility/deploy.test.ts')).toBe(true);
   });
 
   it('lists results for other host types separately, and names every host type', () => {
@@ -52,28 +53,27 @@ describe('docs/compatibility.md', () => {
       '1.8.7',
       '1.8.7 on trixie',
     ]);
-    const page = compatibilityPage({ '1.8.7': { raise: passed }, '1.8.7 on trixie': { raise: failed } });
+    const page = compatibilityPage({ '1.8.7': { deploy: passed }, '1.8.7 on trixie': { deploy: failed } });
     const [main = '', hosts = ''] = page.split('## Hosts');
-    expect(rows(main)).toEqual([['1.8.7', 'raise', 'none']]);
-    expect(rows(hosts)).toEqual([['1.8.7 on trixie', 'none', '**raise** (no leader)']]);
+    expect(rows(main)).toEqual([['1.8.7', 'deploy', 'none']]);
+    expect(rows(hosts)).toEqual([['1.8.7 on trixie', 'none', '**deploy** (no leader)']]);
   });
 
-  it('lists the releases without a result as not run', () => {
+  it('has no rows without results, and links to the list of what is untested', () => {
     const page = compatibilityPage({});
     expect(rows(page)).toEqual([]);
-    expect(page).toContain(`Not run: Consul ${RELEASES.join(', ')}.`);
+    expect(page).toContain('(limits.md#not-tested)');
   });
 
   it('lists passed and failed stories in the order of versions, without dates', () => {
     const page = compatibilityPage({
-      '1.21.4': { 'upgrade to 1.22.1': passed, raise: passed, rotate: failed },
-      '1.8.7': { raise: passed },
+      '1.21.4': { 'upgrade to 1.22.1': passed, deploy: passed, rotate: failed },
+      '1.8.7': { deploy: passed },
     });
     expect(rows(page)).toEqual([
-      ['1.8.7', 'raise', 'none'],
-      ['1.21.4', 'raise, upgrade to 1.22.1', '**rotate** (no leader)'],
+      ['1.8.7', 'deploy', 'none'],
+      ['1.21.4', 'deploy, upgrade to 1.22.1', '**rotate** (no leader)'],
     ]);
-    expect(page).toContain('Not run: Consul 1.10, 1.12, 1.15, 1.18, 1.20, 1.22, 2.0, 2.1.');
     expect(page).not.toContain('2026-11-30');
   });
 });
@@ -86,9 +86,9 @@ describe('an interrupted run', () => {
     expect(names({})).toEqual(
       STORIES.filter(({ extra, second }) => !extra && !second).map(({ name }) => name),
     );
-    const left = names({ raise: passed, again: failed, rotate: { ...passed, commit: 'old' } });
-    expect(left).not.toContain('raise');
-    expect(left).toEqual(expect.arrayContaining(['again', 'rotate', 'destroy']));
+    const left = names({ deploy: passed, reapply: failed, rotate: { ...passed, commit: 'old' } });
+    expect(left).not.toContain('deploy');
+    expect(left).toEqual(expect.arrayContaining(['reapply', 'rotate', 'destroy']));
   });
 
   it('upgrades only if a second version is given, once per target version', () => {
@@ -98,9 +98,31 @@ describe('an interrupted run', () => {
   });
 
   it('runs only the stories requested by name', () => {
-    expect(names({}, { wanted: ['secure-in-every-order', 'raise'] })).toEqual([
-      'raise',
-      'secure-in-every-order',
+    expect(names({}, { wanted: ['secure-other-orders', 'deploy'] })).toEqual([
+      'deploy',
+      'secure-other-orders',
     ]);
+  });
+});
+
+describe.each([
+  ['raise', 'deploy'],
+  ['again', 'reapply'],
+  ['secure-at-once', 'secure'],
+  ['secure-in-turn', 'secure-stepwise'],
+  ['secure-in-every-order', 'secure-other-orders'],
+  ['eight-days-off', 'long-downtime'],
+  ['side-load', 'image-archive'],
+])('the earlier story name %s', (earlier, current) => {
+  it(`selects the same story as ${current}`, () => {
+    for (const name of [earlier, current])
+      expect(storiesToRun({}, { commit: 'abc', wanted: [storyName(name)] })).toMatchObject([
+        { name: current },
+      ]);
+  });
+
+  it('keeps its stored result', () => {
+    const stored = JSON.stringify({ '1.8.7': { [earlier]: passed, 'upgrade to 1.10.11': failed } });
+    expect(parseResults(stored)).toEqual({ '1.8.7': { [current]: passed, 'upgrade to 1.10.11': failed } });
   });
 });

@@ -1,7 +1,7 @@
 import { describe } from 'vitest';
 import { type Part, securedInOrder } from './orders.js';
 
-/** The orders that secure-in-turn.test.ts does not cover. */
+/** The orders that secure-stepwise.test.ts does not cover. */
 const ORDERS: readonly (readonly Part[])[] = [
   ['gossip', 'acl', 'tls'],
   ['tls', 'gossip', 'acl'],

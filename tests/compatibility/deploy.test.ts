@@ -3,7 +3,7 @@ import { imageFamily } from '../../src/shared/consul/index.js';
 import { statusOf } from '../integration/support.js';
 import { cluster } from './support.js';
 
-const on = cluster({ raise: false });
+const on = cluster({ deploy: false });
 
 it('deploys three servers of that version, which elect a leader and accept a write', async () => {
   await on.life.apply();

@@ -4,7 +4,7 @@ import { ownImage, saveImage, takeImage } from '../integration/own-engine.js';
 import { rootScript } from '../integration/support.js';
 import { cluster } from './support.js';
 
-const on = cluster({ raise: false });
+const on = cluster({ deploy: false });
 
 it('loads the image from an archive when no registry has it', async () => {
   const own = await ownImage(on.life.plain, 'docker03');
