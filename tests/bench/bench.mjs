@@ -3,7 +3,7 @@
  * npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--keep]: runs the PARTS below,
  * each figure beside its comparison, on a practice range of its own.
  * Five rounds or more write docs/benchmarks.md, unless --sizes replaces the numbers of hosts of `planning` or `fleet`.
- * Exit code 1 when a target is missed.
+ * Targets are printed to the terminal only. Exit code 1 when one is missed.
  */
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,9 +16,10 @@ import { backgroundPart } from './lib/background.mjs';
 import { FLEET_SIZES, fleetPart, measureFleet } from './lib/fleet.mjs';
 import { Hosts, output } from './lib/hosts.mjs';
 import { leaderPart } from './lib/live.mjs';
-import { ansible, apply, floor, scripts, seedScript } from './lib/methods.mjs';
+import { ansible, apply, baseline, classicScript, scripts } from './lib/methods.mjs';
+import { partName } from './lib/part-names.mjs';
 import { registrarPart } from './lib/registrar.mjs';
-import { judge, median, page, spread, withSections } from './lib/report.mjs';
+import { deploySection, median, spread, withSection } from './lib/report.mjs';
 import { startPart } from './lib/starts.mjs';
 
 /** Can be overridden so that two runs share a computer. */
@@ -38,7 +39,8 @@ function options() {
       },
     });
     if (!/^[1-9]\d{0,2}$/.test(values.rounds)) throw new Error('--rounds is a whole number from 1');
-    if (![undefined, ...Object.keys(PARTS)].includes(values.only))
+    const only = partName(values.only);
+    if (![undefined, ...Object.keys(PARTS)].includes(only))
       throw new Error(`--only is one of ${Object.keys(PARTS).join(', ')}`);
     if (
       values.registrator !== undefined &&
@@ -49,11 +51,11 @@ function options() {
       ?.split(',')
       .map(Number)
       .sort((a, b) => a - b);
-    if (sizes !== undefined && !['planning', 'fleet'].includes(values.only))
+    if (sizes !== undefined && !['planning', 'fleet'].includes(only))
       throw new Error('--sizes needs --only planning or --only fleet');
     if (sizes?.some((size) => !Number.isInteger(size) || size < 4))
       throw new Error('--sizes are whole numbers from 4');
-    return { ...values, sizes, rounds: Number(values.rounds), keep: values.keep === true };
+    return { ...values, only, sizes, rounds: Number(values.rounds), keep: values.keep === true };
   } catch (error) {
     throw new Stop(
       `${error.message}\nUsage: npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--keep]`,
@@ -65,14 +67,14 @@ function options() {
 const modernImage = (hosts) =>
   hosts.range.images.filter((name) => name.startsWith('hashicorp/consul')).at(-1);
 
-async function measure(hosts, way) {
+async function measure(hosts, method) {
   await hosts.bare();
-  await way.prepare?.();
+  await method.prepare?.();
   await sleep(1000); // let background work of the previous round finish
   const observer = hosts.observe();
   const began = performance.timeOrigin + performance.now();
   try {
-    const [agreed, own] = await Promise.all([observer.agreed, way.run()]);
+    const [agreed, own] = await Promise.all([observer.agreed, method.run()]);
     const created = await hosts.firstCreated();
     return { quorum: agreed - created, whole: agreed - began, own };
   } finally {
@@ -102,8 +104,8 @@ async function compare(hosts, folder, rounds, rangeTopology) {
   const document = join(folder, 'bench.raftyard');
   writeFileSync(document, rangeTopology(RANGE, { firewall: 'leave', image: modernImage(hosts) }));
   await hosts.bare();
-  const start = await floor(hosts, document);
-  const ways = {
+  const start = await baseline(hosts, document);
+  const methods = {
     scripts: {
       title: 'classic start scripts over SSH, one host at a time',
       run: scripts(hosts, image('progrium/consul')),
@@ -112,23 +114,23 @@ async function compare(hosts, folder, rounds, rangeTopology) {
       title: 'the same scripts by Ansible, all hosts at once',
       run: ansible(
         hosts,
-        hosts.list.map((_, index) => seedScript(hosts.list, index, image('progrium/consul'))),
+        hosts.list.map((_, index) => classicScript(hosts.list, index, image('progrium/consul'))),
         folder,
       ),
     },
-    floor: { title: 'Raftyard’s `docker run` lines in parallel, over open connections', ...start },
+    baseline: { title: 'Raftyard’s `docker run` lines in parallel, over open connections', ...start },
     apply: { title: '**`raftyard apply`**', run: apply(document) },
   };
-  const names = Object.keys(ways);
+  const names = Object.keys(methods);
   const results = Object.fromEntries(
-    names.map((name) => [name, { title: ways[name].title, quorum: [], whole: [], own: [] }]),
+    names.map((name) => [name, { title: methods[name].title, quorum: [], whole: [], own: [] }]),
   );
   let versions;
   for (let round = 0; round < rounds; round++) {
     heading(`Round ${round + 1} of ${rounds}`);
     for (let turn = 0; turn < names.length; turn++) {
       const name = names[(round + turn) % names.length];
-      const { quorum, whole, own } = await measure(hosts, ways[name]);
+      const { quorum, whole, own } = await measure(hosts, methods[name]);
       results[name].quorum.push(quorum);
       results[name].whole.push(whole);
       if (typeof own === 'number') results[name].own.push(own);
@@ -141,10 +143,10 @@ async function compare(hosts, folder, rounds, rangeTopology) {
   return { rounds, results, versions };
 }
 
-/** Each part returns its targets, its sections of docs/benchmarks.md, and perhaps pictures by their path in docs. */
+/** Each part returns its targets, its section of docs/benchmarks.md, and perhaps pictures by their path in docs. */
 const PARTS = {
-  start: (_hostsOf, folder, rounds) => startPart(folder, rounds),
-  async raising(hostsOf, folder, rounds, rangeTopology) {
+  startup: (_hostsOf, folder, rounds) => startPart(folder, rounds),
+  async deploy(hostsOf, folder, rounds, rangeTopology) {
     const hosts = await hostsOf(3);
     heading('Raftyard’s own time');
     const modern = modernImage(hosts);
@@ -157,13 +159,13 @@ const PARTS = {
     heading('Medians');
     for (const { title, quorum } of Object.values(run.results))
       console.log(`${(median(quorum) / 1000).toFixed(2).padStart(6)} s  (${spread(quorum)})  ${title}`);
-    return { verdicts: judge(run.results, speed), text: page(run, speed) };
+    return deploySection(run, speed);
   },
   leader: async (hostsOf, _folder, rounds, rangeTopology) =>
     leaderPart(await hostsOf(3), rangeTopology(RANGE, { firewall: 'leave' }), rounds),
   background: async (hostsOf, _folder, rounds, rangeTopology) =>
     backgroundPart(await hostsOf(3), rangeTopology(RANGE, { firewall: 'leave' }), rounds),
-  async hosts(hostsOf, _folder, rounds) {
+  async 'host-checks'(hostsOf, _folder, rounds) {
     const { hostsPart } = await import('./lib/growth.mjs');
     const hosts = await hostsOf(3);
     return await hostsPart(hosts, modernImage(hosts), rounds);
@@ -177,15 +179,16 @@ const PARTS = {
     return fleetPart(await measureFleet(hosts, textOf, sizes));
   },
   canvas: async (_hostsOf, folder, rounds) => (await import('./lib/nodes.mjs')).canvasPart(folder, rounds),
-  nodes: async (_hostsOf, folder, rounds) => (await import('./lib/nodes.mjs')).nodesPart(folder, rounds),
+  'large-documents': async (_hostsOf, folder, rounds) =>
+    (await import('./lib/nodes.mjs')).nodesPart(folder, rounds),
   async rolling(hostsOf, folder, rounds, rangeTopology) {
-    const { CLIENTS, judgeRolling, measureRolling, rollingSection } = await import('./lib/rolling.mjs');
+    const { CLIENTS, measureRolling, rollingSection } = await import('./lib/rolling.mjs');
     const hosts = await hostsOf(3 + CLIENTS);
     heading('Rolling changes');
     const measured = await measureRolling(hosts, folder, rounds, (clients) =>
       rangeTopology(RANGE, { firewall: 'leave', clients }),
     );
-    return { verdicts: judgeRolling(measured), text: rollingSection(measured) };
+    return rollingSection(measured);
   },
   registrar: async (hostsOf, _folder, rounds, rangeTopology, { registrator }) =>
     registrarPart(await hostsOf(2), rounds, rangeTopology, registrator),
@@ -224,7 +227,7 @@ await main(async () => {
       missed ||= verdicts.some(({ met }) => !met);
       if (rounds >= MINIMUM && sizes === undefined) {
         const path = join(root, 'docs', 'benchmarks.md');
-        writeFileSync(path, withSections(readFileSync(path, 'utf8'), text));
+        writeFileSync(path, withSection(readFileSync(path, 'utf8'), text));
         for (const [name, svg] of Object.entries(pictures)) writeFileSync(join(root, 'docs', name), svg);
         console.log('\nWrote docs/benchmarks.md.');
       } else

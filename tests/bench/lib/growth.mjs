@@ -30,5 +30,5 @@ ${preflightTable(rows.filter(({ size }) => !REPORTED.includes(size)))}
   const pictures = {
     [PICTURE]: plot({ title, x: 'hosts (addresses on three practice hosts)', y: 'seconds', series }),
   };
-  return { ...section('hosts', 'Planning up to 256 hosts', verdicts, body), pictures };
+  return { ...section('host-checks', 'Planning up to 256 hosts', verdicts, body), pictures };
 }

@@ -8,7 +8,7 @@ export const raftyard = (argv, options) =>
   output(process.execPath, [join(root, 'bin', 'raftyard.js'), ...argv], options);
 
 /** Returns the classic-style start script for the host at this index, with its addresses and image. */
-export function seedScript(hosts, index, image) {
+export function classicScript(hosts, index, image) {
   const number = String(index + 1).padStart(2, '0');
   const flags = index === 0 ? '-bootstrap-expect 3' : `-retry-join ${hosts[0].address}`;
   return `docker rm -f consul${number}
@@ -29,7 +29,7 @@ export function scripts(hosts, image) {
       await hosts.ssh(
         host,
         'mkdir -p /opt/consul && cd /opt/consul && cat > consul-start.sh && chmod +x consul-start.sh && sh /opt/consul/consul-start.sh',
-        { input: seedScript(hosts.list, index, image) },
+        { input: classicScript(hosts.list, index, image) },
       );
   };
 }
@@ -86,7 +86,7 @@ export const ansibleIn = (place) => ({
  * The baseline: starts the same containers as Raftyard with `docker run` on all hosts at once; mounted files are written before timing
  * starts. With `shared`, connections are already open; otherwise each logs in first.
  */
-export async function floor(hosts, document, { shared = true } = {}) {
+export async function baseline(hosts, document, { shared = true } = {}) {
   const { plan } = JSON.parse(await raftyard(['plan', document, '--json']));
   const runs = new Map();
   const files = [];

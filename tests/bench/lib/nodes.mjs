@@ -154,7 +154,7 @@ ${blocked.map(([name, time]) => row([name, ms(time)])).join('\n')}`;
     ),
   ];
   return {
-    ...section('nodes', 'Documents of up to 5,000 nodes', verdicts, body),
+    ...section('large-documents', 'Documents of up to 5,000 nodes', verdicts, body),
     pictures: { [PICTURE]: plot({ title, x: 'nodes', y: 'milliseconds', series }) },
   };
 }

@@ -48,15 +48,15 @@ function judgeSpeed({ looks, lives }) {
       ),
     ),
     within('peak memory of these plans', peak, MAX_MIB, 'MiB'),
-    atMost('`apply` until exit ÷ `docker run` over new SSH connections', of('apply'), of('floor'), 1.25),
+    atMost('`apply` until exit ÷ `docker run` over new SSH connections', of('apply'), of('baseline'), 1.25),
     atMost('`apply` again ÷ `plan`', of('again'), of('plan'), 1.2),
     atMost('`destroy` ÷ (`docker stop` + `plan`)', of('destroy'), of('stop') + of('plan'), 1.5),
   ];
 }
 
 /** Evaluates the targets by the medians of one run. */
-export function judge({ scripts, ansible, floor, apply }, speed) {
-  const [a, b, c, d] = [scripts, ansible, floor, apply].map((way) => median(way.quorum));
+function judge({ scripts, ansible, baseline, apply }, speed) {
+  const [a, b, c, d] = [scripts, ansible, baseline, apply].map((method) => median(method.quorum));
   return [
     ...judgeSpeed(speed),
     {
@@ -75,7 +75,7 @@ export function judge({ scripts, ansible, floor, apply }, speed) {
   ];
 }
 
-export function machine() {
+function machine() {
   let os = `${process.platform} ${release()}`;
   try {
     os = /^PRETTY_NAME="?(.*?)"?$/m.exec(readFileSync('/etc/os-release', 'utf8'))?.[1] ?? os;
@@ -88,7 +88,7 @@ export function machine() {
 
 /** The measured operations on a three-server cluster, in order. */
 const LIFE = {
-  floor: 'parallel `docker run` over new SSH connections, until a leader',
+  baseline: 'parallel `docker run` over new SSH connections, until a leader',
   apply: '**`raftyard apply --yes`** until exit',
   plan: '`raftyard plan`',
   again: '**`raftyard apply --yes`** again, without changes',
@@ -96,15 +96,11 @@ const LIFE = {
   destroy: '**`raftyard destroy --yes`** until exit',
 };
 
-/** The table of targets. */
-export const goals = (verdicts) =>
-  [
-    '| Goal | Result |',
-    '|---|---|',
-    ...verdicts.map(
-      ({ what, ratio, target, met }) => `| ${what}: ${target} | ${ratio}${met ? '' : ', **missed**'} |`,
-    ),
-  ].join('\n');
+/** Renders the key figures of a part, without their targets. */
+const summaryTable = (verdicts) =>
+  ['| Summary | Result |', '|---|---|', ...verdicts.map(({ what, ratio }) => `| ${what} | ${ratio} |`)].join(
+    '\n',
+  );
 
 /** Renders the table that compares preflight with Ansible. */
 export const preflightTable = (looks) =>
@@ -122,22 +118,28 @@ export const section = (part, title, verdicts, body) => ({
   verdicts,
   text: `## ${title}
 
-\`npm run bench -- --only ${part}\` on ${machine()}.
+\`npm run bench -- --only ${part}\`
 
 ${body}
 
-${goals(verdicts)}
+${summaryTable(verdicts)}
 `,
 });
 
-/** Returns a page whose sections are replaced by those of the text with the same heading; new ones follow at its end. */
-export function withSections(page, text) {
-  const all = [page, text].flatMap((one) => one.split(/\n(?=## )/));
-  return [...new Map(all.map((one) => [one.split('\n', 1)[0], one])).values()].join('\n');
+/**
+ * Returns the page with `text` in place of the section that has the same heading, or at its end. The page's introduction states the
+ * machine; a section names its own only if it was measured on another one.
+ */
+export function withSection(page, text, measuredOn = machine()) {
+  const sections = page.split(/\n(?=## )/);
+  const added = sections[0].includes(`Machine: ${measuredOn}.`)
+    ? text
+    : `${text}\nMeasured on ${measuredOn}.\n`;
+  return [...new Map([...sections, added].map((one) => [one.split('\n', 1)[0], one])).values()].join('\n');
 }
 
-/** The first sections of docs/benchmarks.md. Holds no host name and no path of the machine. */
-export function page({ rounds, results, versions }, speed) {
+/** The section of docs/benchmarks.md about deploying three servers. Holds no host name and no path of the machine. */
+export function deploySection({ rounds, results, versions }, speed) {
   const rows = Object.values(results).map(
     ({ title, quorum, whole }) =>
       `| ${title} | ${s(median(quorum))} | ${spread(quorum)} | ${s(median(whole))} |`,
@@ -151,15 +153,7 @@ export function page({ rounds, results, versions }, speed) {
     const times = speed.phases.map((each) => each[name]);
     return `| ${title} | ${s(median(times))} | ${spread(times)} |`;
   });
-  return `# Benchmarks
-
-\`npm run bench\` writes this page. All hosts are practice hosts that share one computer's cores, with no network between them. Figures are
-medians unless stated otherwise.
-
-## Deploying three servers
-
-\`npm run bench -- --only raising\` on ${machine()}.
-Consul ${versions.consul}, Docker Engine ${versions.docker}, ansible-core ${versions.ansible} with pipelining; ${rounds} rounds.
+  const body = `Consul ${versions.consul}, Docker Engine ${versions.docker}, ansible-core ${versions.ansible} with pipelining; ${rounds} rounds.
 
 Time to quorum runs from Docker's creation time of the first container until all agents report the same leader, polled every 20 ms. The
 methods take turns on clean hosts that have the image, with firewalld stopped. The first two use the classic style, the others the robust
@@ -187,8 +181,6 @@ ${phases.join('\n')}
 \`raftyard plan\`, including host checks, beside \`ansible -m setup -f 50\`. The addresses share the three hosts. Both log in as root each
 time, after one warm-up run.
 
-${preflightTable(speed.looks)}
-
-${goals(judge(results, speed))}
-`;
+${preflightTable(speed.looks)}`;
+  return section('deploy', 'Deploying three servers', judge(results, speed), body);
 }

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parse, stringify } from 'yaml';
 import { Stop } from '../../../scripts/lib/run.mjs';
 import { ansible, raftyard } from './methods.mjs';
-import { atMost, goals, machine, median, s, spread } from './report.mjs';
+import { atMost, median, s, section, spread } from './report.mjs';
 
 const SERVERS = 3;
 export const CLIENTS = 4;
@@ -121,7 +121,7 @@ async function measureForm(hosts, folder, text, rounds) {
   let leader;
   const onLeader = (command) =>
     hosts.ssh(hosts.list[leader], `docker ${command} ${nodes[leader].container}`, { shared: true });
-  const ways = {
+  const methods = {
     election: () => onLeader('stop'),
     raftyard: async () => {
       write();
@@ -141,8 +141,8 @@ async function measureForm(hosts, folder, text, rounds) {
     ansible: ansible(hosts, starts, folder, 1),
   };
   const results = {};
-  for (const [way, count] of Object.entries(rounds)) {
-    results[way] = [];
+  for (const [method, count] of Object.entries(rounds)) {
+    results[method] = [];
     for (let round = 0; round < count; round++) {
       await until('healthy voters', async () => {
         const health = await hosts.ask(0, 'operator/autopilot/health');
@@ -159,12 +159,12 @@ async function measureForm(hosts, folder, text, rounds) {
       const found = await noticed(
         hosts,
         clients.map(({ name }) => name),
-        ways[way],
+        methods[method],
       );
-      if (way === 'election') await onLeader('start');
-      results[way].push(found);
+      if (method === 'election') await onLeader('start');
+      results[method].push(found);
       console.log(
-        `${way.padEnd(9)} ${nodes.length} agents: longest pause ${s(found.longest)} s, all ${s(found.sum)} s, lost ${found.lost}`,
+        `${method.padEnd(9)} ${nodes.length} agents: longest pause ${s(found.longest)} s, all ${s(found.sum)} s, lost ${found.lost}`,
       );
     }
   }
@@ -193,8 +193,8 @@ const total = (runs, key) => runs.reduce((sum, run) => sum + run[key], 0);
 const none = (what, count) => ({ what, ratio: count, target: 'none', met: count === 0 });
 
 /** The targets. */
-export function judgeRolling({ servers, all }) {
-  const of = (way, key) => median(each(servers[way], key));
+function judgeRolling({ servers, all }) {
+  const of = (method, key) => median(each(servers[method], key));
   return [
     none('acknowledged writes lost', total([...servers.raftyard, ...all.raftyard], 'lost')),
     atMost(
@@ -212,21 +212,20 @@ export function judgeRolling({ servers, all }) {
 /** The section of docs/benchmarks.md for one version of Consul. */
 export function rollingSection(measured) {
   const rows = (results, clients) =>
-    Object.entries(results).map(([way, runs]) => {
+    Object.entries(results).map(([method, runs]) => {
       const cells = ['longest', 'sum'].map(
         (key) => `${s(median(each(runs, key)))} (${spread(each(runs, key))})`,
       );
       const fewest = clients === 0 ? '' : Math.min(...each(runs, 'fewest'));
-      return `| ${[TITLES[way], clients, runs.length, ...cells, s(median(each(runs, 'whole'))), total(runs, 'lost'), fewest].join(' | ')} |`;
+      return `| ${[TITLES[method], clients, runs.length, ...cells, s(median(each(runs, 'whole'))), total(runs, 'lost'), fewest].join(' | ')} |`;
     });
-  return `## Rolling updates on Consul ${measured.consul}
-
-\`npm run bench -- --only rolling --consul FILE\` on ${machine()}.
-
-| Method | Clients | Runs | Longest pause, s | All pauses, s | Total, s | Writes lost | Fewest services |
+  const body = `| Method | Clients | Runs | Longest pause, s | All pauses, s | Total, s | Writes lost | Fewest services |
 |---|---|---|---|---|---|---|---|
-${[...rows(measured.servers, 0), ...rows(measured.all, CLIENTS)].join('\n')}
-
-${goals(judgeRolling(measured))}
-`;
+${[...rows(measured.servers, 0), ...rows(measured.all, CLIENTS)].join('\n')}`;
+  return section(
+    'rolling --consul FILE',
+    `Rolling updates on Consul ${measured.consul}`,
+    judgeRolling(measured),
+    body,
+  );
 }

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { parse, stringify } from 'yaml';
 import { root, Stop } from '../../../scripts/lib/run.mjs';
 import { output } from './hosts.mjs';
-import { ansibleIn, floor } from './methods.mjs';
+import { ansibleIn, baseline } from './methods.mjs';
 import { phasesOf } from './phases.mjs';
 
 /** Numbers of addresses to inspect, all on the range's three hosts. */
@@ -157,7 +157,7 @@ export async function measurePreflight(hosts, folder, image, sizes, roundsAt) {
       ];
       for (const turn of round % 2 === 0 ? turns : turns.reverse()) await turn();
       const [ours, theirs] = [row.look, row.ansible].map((list) => (list.at(-1) / 1000).toFixed(2));
-      console.log(`look at ${size}: ${ours} s, Ansible ${theirs} s, ${row.peak.at(-1).toFixed(0)} MiB`);
+      console.log(`plan of ${size}: ${ours} s, Ansible ${theirs} s, ${row.peak.at(-1).toFixed(0)} MiB`);
     }
     rows.push(row);
   }
@@ -190,7 +190,7 @@ async function life(hosts, document, start, folder) {
   await walled(hosts, true);
   await start.prepare();
   const observer = hosts.observe();
-  const floorMs = await timed(() =>
+  const baselineMs = await timed(() =>
     Promise.all([observer.agreed, start.run()]).finally(() => observer.stop()),
   );
   await walled(hosts, false);
@@ -205,7 +205,7 @@ async function life(hosts, document, start, folder) {
   const back = hosts.observe();
   await back.agreed;
   const destroy = await run('destroy', document, '--yes', '--no-snapshot', '--json');
-  return { times: { floor: floorMs, apply, plan, again, stop, destroy }, phases };
+  return { times: { baseline: baselineMs, apply, plan, again, stop, destroy }, phases };
 }
 
 /**
@@ -215,7 +215,7 @@ async function life(hosts, document, start, folder) {
 export async function measureSpeed(hosts, folder, rounds, { document, image }) {
   const looks = await measurePreflight(hosts, folder, image, SIZES, () => rounds);
   await walled(hosts, false);
-  const start = await floor(hosts, document, { shared: false });
+  const start = await baseline(hosts, document, { shared: false });
   const lives = [];
   const phases = [];
   for (let round = 0; round < rounds; round++) {

@@ -102,5 +102,5 @@ proportional set size (PSS) of all processes a second later.
 | Window | Time, s | Range | First start, s | Memory, MB |
 |---|---|---|---|---|
 ${windowRows.join('\n')}`;
-  return section('start', 'Startup', verdicts, body);
+  return section('startup', 'Startup', verdicts, body);
 }

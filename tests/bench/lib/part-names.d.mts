@@ -1,0 +1,2 @@
+/** Types for tests in TypeScript; the code and its explanations are in part-names.mjs. */
+export function partName(name: string): string;
