@@ -1,6 +1,6 @@
 #!/bin/sh
 # Makes the layers of the practice hosts' Consul images: build.sh ROOT ASSETS OUT
-#   ROOT    a directory with Debian's consul, haproxy and busybox-static unpacked
+#   ROOT    a directory with Debian's consul, haproxy, busybox-static and libcap2-bin unpacked
 #   ASSETS  the directory of this script
 #   OUT     gets base.tar (shell, libraries, consul), hashicorp.tar and progrium.tar
 # Needs no root: owners are given to tar, times are fixed, so that the same input gives the same digest.
@@ -63,6 +63,7 @@ pack "$base" "$out/base.tar"
 hashicorp=$work/hashicorp
 mkdir -p "$hashicorp/usr/local/bin" "$hashicorp/consul/data" "$hashicorp/consul/config"
 install -m 0755 "$assets/docker-entrypoint.sh" "$hashicorp/usr/local/bin/docker-entrypoint.sh"
+take "$hashicorp" "$root/sbin/setcap" bin/setcap
 pack "$hashicorp" "$out/hashicorp.tar" consul
 
 progrium=$work/progrium

@@ -55,6 +55,8 @@ if [ "${1:-}" = consul ] && [ "$(id -u)" = 0 ]; then
     for directory in "$data" "$config"; do
       if [ "$(stat -c %u "$directory")" != "$(id -u consul)" ]; then chown consul:consul "$directory"; fi
     done
+    # As in the official image, an empty value counts too.
+    if [ -n "${CONSUL_ALLOW_PRIVILEGED_PORTS+set}" ]; then setcap cap_net_bind_service=+ep /bin/consul; fi
   fi
   # shellcheck disable=SC2016 # the inner shell expands its own arguments
   exec su -m -s /bin/sh -c 'exec "$0" "$@"' -- consul "$@"

@@ -77,7 +77,7 @@ async function makeConsul(work: string, file: string, options: BuildOptions): Pr
     'mmdebstrap',
     [
       '--variant=extract',
-      '--include=consul,haproxy,busybox-static',
+      '--include=consul,haproxy,busybox-static,libcap2-bin',
       CONSUL_SUITE,
       root,
       ...(await debianMirror()),
