@@ -1,20 +1,25 @@
 /** Verifies on a host that a port belongs to a container, before a token is sent there. */
 
+/** Prints the inodes of the sockets on `$port` in a socket table. */
+const MATCHING = `while read -r _ address _ _ _ _ _ _ _ inode _; do
+      case $address in *0100007F:$port | *7F000001:$port | *00000000:$port) [ "$inode" = 0 ] || printf '%s ' "$inode" ;; esac
+    done`;
+
 /**
  * $1 port, $2 the container's first process; further arguments are run if the check succeeds. Every socket that a connection to 127.0.0.1
  * on this port can reach must belong to a process of the container, which has its own PID namespace. Sockets that are opened or closed
  * while the processes are read (other requests to the same agent) do not count: the connection to verify stays open all the time.
  * Source: https://docs.kernel.org/networking/proc_net_tcp.html
  */
-export const LISTENER_CHECK = `port=$(printf %04X "$1"); space=$(readlink "/proc/$2/ns/pid") || exit 86
+const check = (
+  readList: string,
+): string => `port=$(printf %04X "$1"); space=$(readlink "/proc/$2/ns/pid") || exit 86
 [ "$space" != "$(readlink /proc/self/ns/pid)" ] || exit 86
 number=$(printf %s "$space" | tr -cd 0-9)
 sockets() {
   for list in /proc/net/tcp /proc/net/tcp6; do
     [ -r "$list" ] || continue
-    while read -r _ address _ _ _ _ _ _ _ inode _; do
-      case $address in *0100007F:$port | *7F000001:$port | *00000000:$port) [ "$inode" = 0 ] || printf '%s ' "$inode" ;; esac
-    done < "$list"
+    ${readList}
   done
 }
 before=$(sockets)
@@ -29,5 +34,14 @@ done
 [ -n "$found" ] || exit 86
 shift 2; [ $# = 0 ] || exec "$@"`;
 
-/** Exit code of {@link LISTENER_CHECK} if another program has the port. */
+/**
+ * The check before each of Raftyard's own requests. The table is piped: bash seeks back after each line that it reads from a file, and at
+ * each seek the kernel generates the table again.
+ */
+export const REQUEST_LISTENER_CHECK = check(`grep -F ":$port " "$list" | ${MATCHING}`);
+
+/** The check in planned files and commands. It is slow under bash, but existing hosts and saved plans depend on its exact text. */
+export const LISTENER_CHECK = check(`${MATCHING} < "$list"`);
+
+/** Exit code of the check if another program has the port. */
 export const FOREIGN_LISTENER = 86;

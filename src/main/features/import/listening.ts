@@ -9,7 +9,8 @@ export interface Listening {
 }
 
 /**
- * $1 the container's first process. Prints the listening sockets that its processes hold, as the kernel writes them.
+ * $1 the container's first process. Prints the listening sockets that its processes hold, as the kernel writes them (state 0A).
+ * The table is piped, because bash takes quadratic time to read it directly.
  * Source: https://docs.kernel.org/networking/proc_net_tcp.html
  */
 const SCRIPT = `space=$(readlink "/proc/$1/ns/pid" | tr -cd 0-9)
@@ -19,10 +20,9 @@ else held=$(for pid in $(ls -l /proc/[0-9]*/ns/pid 2>/dev/null | sed -n "s|.* /p
   ls -l "/proc/$pid/fd" 2>/dev/null; done); fi
 for list in tcp tcp6; do
   [ -r "/proc/$1/net/$list" ] || continue
-  while read -r _ address _ state _ _ _ _ _ inode _; do
-    [ "$state" = 0A ] || continue
+  grep -F ' 0A ' "/proc/$1/net/$list" | while read -r _ address _ _ _ _ _ _ _ inode _; do
     case $held in *"socket:[$inode]"*) echo "$address" ;; esac
-  done < "/proc/$1/net/$list"
+  done
 done`;
 
 /** `0100007F:2134` → 127.0.0.1 and 8500: words of 32 bits in the processor's byte order, little-endian on amd64 and arm64. */
