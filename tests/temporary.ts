@@ -14,6 +14,8 @@ export function temporaryFolder(prefix: string): string {
 
 /** Set-up of every project of the tests. */
 export default function setup(): () => void {
+  // Inherited by the workers, and by every CLI and app that they start.
+  process.env['RAFTYARD_RANGE_STRICT'] = '1';
   // A run of several projects shares the first one's.
   if (process.env[VARIABLE] !== undefined) return () => undefined;
   const folder = mkdtempSync(join(tmpdir(), 'raftyard-tests-'));

@@ -1,5 +1,6 @@
 import type { TestProject } from 'vitest/node';
 import { type RangeStatus, rangeDown, rangeUp } from '../../src/main/range/index.js';
+import { readState } from '../../src/main/range/state.js';
 import { RaftyardError } from '../../src/shared/errors.js';
 import { renderMessages } from '../../src/shared/text/index.js';
 import { givenConsul, givenSuite } from './given.js';
@@ -19,6 +20,9 @@ const rangeNames = (lanes: number): string[] =>
   Array.from({ length: lanes }, (_, lane) => (lane === 0 ? NAME : `${NAME}-${lane + 1}`));
 
 async function up(name: string): Promise<RangeStatus> {
+  // A range keeps the kind that it was created with.
+  const kept = readState(name);
+  if (kept !== null && kept.strict !== true) await rangeDown(name, { engine: false });
   let last = '';
   return await rangeUp({
     name,

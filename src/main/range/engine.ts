@@ -10,7 +10,7 @@ import { inTime, pollUntil } from '../lib/wait.js';
 import { withLock } from '../store/file-lock.js';
 import { recordForwarding, restoreForwarding, unmountBelow } from './leftovers.js';
 import { canProvide, ENGINE_NEEDS, ensurePrograms } from './packages.js';
-import { enginePath, engineRunPath } from './paths.js';
+import { allEngineRunPaths, enginePath, engineRunPath } from './paths.js';
 import { which } from './process.js';
 import { engineSockets } from './sockets.js';
 
@@ -26,7 +26,8 @@ const START_MS = 60_000;
 const PID_FILE_MS = 4_000;
 const STOP_MS = 30_000;
 
-const ownSocket = () => join(engineRunPath(), 'docker.sock');
+const socketIn = (folder: string) => join(folder, 'docker.sock');
+const ownSocket = () => socketIn(engineRunPath());
 const forwardingNote = () => join(enginePath(), 'ip_forward.before');
 const ownPidFile = () => join(engineRunPath(), 'docker.pid');
 
@@ -58,6 +59,18 @@ export async function findRunningEngine(): Promise<Engine | null> {
   }
   const docker = await answers(ownSocket());
   return docker === null ? null : { docker, socket: ownSocket(), ours: true };
+}
+
+/** Returns every engine that answers: at the given sockets, the user's own, and those that Raftyard started for any data directory. */
+export async function runningEngines(known: readonly string[]): Promise<Docker[]> {
+  const sockets = [...known, ...(await allEngineRunPaths()).map(socketIn)];
+  try {
+    sockets.push(...candidates());
+  } catch {
+    // DOCKER_HOST names another computer, which has no practice hosts.
+  }
+  const engines = await Promise.all([...new Set(sockets)].map(answers));
+  return engines.filter((docker) => docker !== null);
 }
 
 /** Returns the engine that a range was created in; null if it does not answer. */

@@ -11,6 +11,7 @@ import type { ConsulArchive } from './consul-images.js';
 import { execInHost, execInHostOrThrow } from './exec.js';
 import { homeId } from './paths.js';
 import type { Credentials, RangeStateHost } from './state.js';
+import { STRICT_SYSCTLS, strictCommands } from './strict.js';
 import { HOME_LABEL, RANGE_LABEL } from './types.js';
 
 /** Returns the name servers of a resolv.conf that other network namespaces can reach: none on loopback. */
@@ -47,6 +48,8 @@ export interface HostPlan {
   readonly network: string;
   /** Block the hosts' outbound network access. */
   readonly isolated: boolean;
+  /** The range is for tests; see strict.ts. */
+  readonly strict: boolean;
   readonly cgroupVersion: '1' | '2';
   /** The engine runs in a virtual machine. */
   readonly virtual: boolean;
@@ -63,9 +66,39 @@ export const volumeName = (host: RangeStateHost) => host.container;
 const LEGACY = 'SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1';
 
 /**
+ * Removes the default route, which works on every engine. The host can then reach only its own network, including this computer, which logs
+ * in from there. An internal Docker network would have no published SSH port.
+ */
+const WITHOUT_ROUTE =
+  'while ip route del default 2>/dev/null; do :; done; test -z "$(ip route show default)"';
+
+/**
+ * Keeps a route for sshd's replies only. An engine in a virtual machine may forward published ports from an address outside the hosts'
+ * network, which a host without a default route could not answer.
+ */
+const SSH_REPLIES = `gateway=$(ip route show default | sed -n 's/^default via \\([^ ]*\\).*/\\1/p')
+[ -z "$gateway" ] || { ip route replace default via "$gateway" table 22 && ip rule add ipproto tcp sport 22 table 22; }
+`;
+
+const isolation = ({ virtual }: HostPlan): string => `${virtual ? SSH_REPLIES : ''}${WITHOUT_ROUTE}`;
+
+/** Returns the command of a host's container, which runs at every boot. */
+function bootCommand(host: RangeStateHost, plan: HostPlan): string[] {
+  const v1 = plan.cgroupVersion === '1';
+  const init = v1 ? ['/sbin/init', LEGACY] : ['/sbin/init'];
+  const before = [
+    ...(v1 ? [] : ['mount -o remount,rw /sys/fs/cgroup']),
+    ...(plan.strict ? strictCommands(host) : []),
+    // Tests reboot hosts through the engine. A twin is left to startHost, so that its tests see the isolation that users get.
+    ...(plan.strict && !plan.isolated ? [`${isolation(plan)} || exit 1`] : []),
+  ];
+  return before.length === 0 ? init : ['/bin/sh', '-c', [...before, `exec ${init.join(' ')}`].join('; ')];
+}
+
+/**
  * Returns the options of a practice host's container. Its privileges are broad, but not `--privileged`, which fails on machines that lack
  * CAP_SYS_RESOURCE themselves. cgroup v1: systemd needs the machine's hierarchy; v2: a private namespace, which the engine mounts read-only
- * and the command below remounts writable.
+ * and the boot command remounts writable.
  */
 export function containerOptions(host: RangeStateHost, plan: HostPlan): Docker.ContainerCreateOptions {
   const v1 = plan.cgroupVersion === '1';
@@ -91,6 +124,7 @@ export function containerOptions(host: RangeStateHost, plan: HostPlan): Docker.C
     NetworkMode: plan.network,
     PortBindings: { '22/tcp': [{ HostIp: '127.0.0.1', HostPort: String(host.sshPort) }] },
     RestartPolicy: { Name: 'no' },
+    ...(plan.strict ? { Sysctls: STRICT_SYSCTLS } : {}),
   };
   return {
     name: host.container,
@@ -99,9 +133,7 @@ export function containerOptions(host: RangeStateHost, plan: HostPlan): Docker.C
     Labels: labels,
     StopSignal: 'SIGRTMIN+3',
     Env: ['container=docker'],
-    Cmd: v1
-      ? ['/sbin/init', LEGACY]
-      : ['/bin/sh', '-c', 'mount -o remount,rw /sys/fs/cgroup; exec /sbin/init'],
+    Cmd: bootCommand(host, plan),
     ExposedPorts: { '22/tcp': {} },
     HostConfig: hostConfig,
     NetworkingConfig: {
@@ -155,21 +187,6 @@ async function find(
   }
 }
 
-/**
- * Removes the default route, which works on every engine. The host can then reach only its own network, including this computer, which logs
- * in from there. An internal Docker network would have no published SSH port.
- */
-const WITHOUT_ROUTE =
-  'while ip route del default 2>/dev/null; do :; done; test -z "$(ip route show default)"';
-
-/**
- * Keeps a route for sshd's replies only. An engine in a virtual machine may forward published ports from an address outside the hosts'
- * network, which a host without a default route could not answer.
- */
-const SSH_REPLIES = `gateway=$(ip route show default | sed -n 's/^default via \\([^ ]*\\).*/\\1/p')
-[ -z "$gateway" ] || { ip route replace default via "$gateway" table 22 && ip rule add ipproto tcp sport 22 table 22; }
-`;
-
 /** Creates and starts a host, if it is missing or stopped. @throws RaftyardError docker-failed, conflict, command-failed */
 export async function startHost(docker: Docker, host: RangeStateHost, plan: HostPlan): Promise<void> {
   const found = await find(docker, host, plan.range);
@@ -181,9 +198,8 @@ export async function startHost(docker: Docker, host: RangeStateHost, plan: Host
     throw dockerError(host.name, msg`cannot start the host`, error);
   }
   // The engine restores the route whenever it starts the host.
-  const isolate = `${plan.virtual ? SSH_REPLIES : ''}${WITHOUT_ROUTE}`;
   if (plan.isolated)
-    await execInHostOrThrow(host.name, msg`isolating the host`, container, ['sh', '-c', isolate]);
+    await execInHostOrThrow(host.name, msg`isolating the host`, container, ['sh', '-c', isolation(plan)]);
 }
 
 /** Returns whether sshd answers on the published loopback port. */

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -40,6 +41,12 @@ export function enginePath(): string {
 /** Returns the engine's socket directory: socket paths are limited to 108 bytes, so it is independent of the data directory. */
 export function engineRunPath(): string {
   return `/run/raftyard-${homeId()}`;
+}
+
+/** Returns the {@link engineRunPath} of every data directory that has one. */
+export async function allEngineRunPaths(): Promise<string[]> {
+  const names = await readdir('/run').catch(() => []);
+  return names.filter((name) => /^raftyard-[0-9a-f]{8}$/.test(name)).map((name) => `/run/${name}`);
 }
 
 /**

@@ -39,8 +39,10 @@ import {
   type RangeStateHost,
   rangeNames,
   readState,
+  readStateOrNull,
   writeState,
 } from './state.js';
+import { wantsStrict } from './strict.js';
 import { hostAddress } from './subnet.js';
 import { DEFAULT_SUITE, type SuiteName } from './suites.js';
 import {
@@ -129,8 +131,10 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
     ...(suite === DEFAULT_SUITE ? {} : { suite }),
     ...(options.isolated === true ? { isolated: true } : {}),
     ...(options.bare === true ? { bare: true } : {}),
+    ...(wantsStrict() ? { strict: true } : {}),
   };
   const isolated = state.isolated === true;
+  const strict = state.strict === true;
   state.engine = { socket: engine.socket, ours: engine.ours };
   await writeState(state);
 
@@ -155,7 +159,7 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
   emit({ title: msg`Network`, progress: 0.65 });
   state.subnet = await ensureNetwork(engine.docker, name, state.network, signal);
   await raiseInotify(inotifyNote());
-  if (engine.ours) await openBridge(bridgeName(name), state.subnet, isolated);
+  if (engine.ours) await openBridge(bridgeName(name), state.subnet, isolated || strict);
   await addHosts(state, count);
   await writeState(state);
 
@@ -166,6 +170,7 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
     image: hostImage,
     network: state.network,
     isolated,
+    strict,
     cgroupVersion,
     virtual,
     credentials,
@@ -300,6 +305,7 @@ export async function rangeDown(
 ): Promise<boolean> {
   checkName(name);
   return withLock(rangeLock(name), async () => {
+    // If the state is damaged, the range's resources are found by label.
     const state = readStateOrNull(name);
     const engine = await engineOf(state);
     let removed = state !== null;
@@ -329,14 +335,6 @@ async function givenInUse(): Promise<Set<string>> {
 async function tidy(): Promise<void> {
   for (const path of [rangesPath(), dirname(enginePath()), homePath()]) {
     await rmdir(path).catch(() => undefined);
-  }
-}
-
-function readStateOrNull(name: string): RangeState | null {
-  try {
-    return readState(name);
-  } catch {
-    return null; // damaged: the range's resources are found by label
   }
 }
 

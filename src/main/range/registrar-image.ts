@@ -4,20 +4,12 @@ import { REGISTRAR_IMAGE } from '../../shared/features/registrar/image.js';
 import { msg } from '../../shared/text/index.js';
 import { allNodes } from '../../shared/topology/index.js';
 import type { Topology } from '../../shared/topology/types.js';
-import { openEngine } from './engine.js';
+import { findPracticeHosts, type PracticeHosts } from './discovery.js';
 import { execInHost, execInHostOrThrow } from './exec.js';
 import { registryHas } from './images.js';
 import { pulledNodeArchive, standInArchive } from './node-image.js';
-import { type RangeState, type RangeStateHost, rangeNames, readState } from './state.js';
 
-async function load(
-  state: RangeState,
-  hosts: readonly RangeStateHost[],
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const engine = state.engine === null || hosts.length === 0 ? null : await openEngine(state.engine);
-  if (engine === null) return;
-  const { docker } = engine;
+async function load({ docker, hosts }: PracticeHosts, signal: AbortSignal | undefined): Promise<void> {
   const checked = hosts.map(async (host) => {
     const ids = await execInHost(docker.getContainer(host.container), [
       'docker',
@@ -50,22 +42,14 @@ async function load(
 }
 
 /**
- * Loads the registrar's image on those hosts of a document that are practice hosts of this computer, recognized by their host keys: the
- * official image if a registry has it, otherwise a stand-in. Does nothing unless the document runs registrars in the default image.
+ * Loads the registrar's image on those hosts of a document that are practice hosts of this computer: the official image if a registry
+ * has it, otherwise a stand-in. Does nothing unless the document runs registrars in the default image.
  * @throws RaftyardError command-failed, cancelled
  */
 export async function preparePracticeHosts(topology: Topology, signal?: AbortSignal): Promise<void> {
   const { registerContainers } = topology;
   if (registerContainers === undefined || (registerContainers.image ?? REGISTRAR_IMAGE) !== REGISTRAR_IMAGE)
     return;
-  const keys = new Set(allNodes(topology).flatMap(({ host }) => host.ssh.hostKeys));
-  for (const name of await rangeNames()) {
-    // Skip a damaged range, which may be unrelated to the document.
-    const state = await Promise.resolve(name)
-      .then(readState)
-      .catch(() => null);
-    if (state === null) continue;
-    const hosts = state.hosts.filter(({ hostKey }) => keys.has(hostKey));
-    await load(state, hosts, signal);
-  }
+  const hosts = allNodes(topology).map(({ host }) => host);
+  for (const found of await findPracticeHosts(hosts)) await load(found, signal);
 }

@@ -56,6 +56,8 @@ const stateSchema = z.object({
   isolated: z.literal(true).optional(),
   /** The hosts were created without Docker. */
   bare: z.literal(true).optional(),
+  /** The range was created for tests; see strict.ts. */
+  strict: z.literal(true).optional(),
 });
 
 /** State of a range between runs, stored as range.json in its folder. */
@@ -77,6 +79,15 @@ export function readState(name: string): RangeState | null {
       hint: msg`Delete ${path} and run \`raftyard range down\`, which finds the range’s resources by their labels.`,
       cause: error,
     });
+  }
+}
+
+/** Like {@link readState}, but also returns null if the state is damaged. */
+export function readStateOrNull(name: string): RangeState | null {
+  try {
+    return readState(name);
+  } catch {
+    return null;
   }
 }
 

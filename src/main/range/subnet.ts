@@ -18,6 +18,10 @@ export const ipv4Subnets = (cidrs: readonly (string | null | undefined)[]): Subn
     typeof cidr === 'string' && IPv4.isValidCIDRFourPartDecimal(cidr) ? [IPv4.parseCIDR(cidr)] : [],
   );
 
+/** Returns whether a practice host could have this address. */
+export const isRangeAddress = (address: string): boolean =>
+  IPv4.isValidFourPartDecimal(address) && IPv4.parse(address).match(IPv4.parseCIDR('198.18.0.0/15'));
+
 const overlap = ([a, bits]: Subnet, [b, others]: Subnet): boolean => a.match(b, Math.min(bits, others));
 
 /**

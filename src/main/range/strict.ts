@@ -1,0 +1,24 @@
+/** Strict ranges, which the tests use: their hosts lack the conveniences of a container that would hide a fault. */
+import type { RangeStateHost } from './state.js';
+
+/** Returns whether new ranges are strict. A variable also reaches the ranges that a test starts through the CLI or the app. */
+export const wantsStrict = (): boolean => process.env['RAFTYARD_RANGE_STRICT'] === '1';
+
+/** Linux's default. Docker lowers it to 0 in a container, where any user can then bind port 53. */
+export const STRICT_SYSCTLS = { 'net.ipv4.ip_unprivileged_port_start': '1024' };
+
+/** Generates the host keys without RSA's, which takes a third of the processor time of a first boot. */
+const HOST_KEYS = [
+  "sed -i '/ssh-keygen -A/d' /etc/systemd/system/ssh.service.d/raftyard-range.conf",
+  `for type in ed25519 ecdsa; do key=/etc/ssh/ssh_host_"$type"_key; [ -e "$key" ] || ssh-keygen -q -t "$type" -N '' -f "$key"; done`,
+];
+
+/** Does what `loginctl enable-linger` does. Otherwise each login after a pause starts root's service manager again. */
+const LINGER = 'install -D -m 0644 /dev/null /var/lib/systemd/linger/root';
+
+/** Returns the commands that a strict host runs before systemd. The first host gets bash as `sh`, as on RHEL and Fedora. */
+export const strictCommands = ({ name }: RangeStateHost): string[] => [
+  ...(name === 'docker01' ? ['ln -sf bash /bin/sh'] : []),
+  ...HOST_KEYS,
+  LINGER,
+];
