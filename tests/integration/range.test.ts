@@ -155,6 +155,8 @@ describe('a range', () => {
     for (let i = 0; i < 100 && ssh(host, 'root', 'systemctl is-active docker').out !== 'active'; i++)
       await sleep(300);
     expect(ssh(host, 'root', 'hostname -I').out.split(' ')).toContain(host.address);
+    // The engine restores the default route at every start.
+    expect(ssh(host, 'root', 'ip route show default')).toMatchObject({ code: 0, out: '' });
   });
 
   it('starts a host that was stopped, and adds hosts', async () => {

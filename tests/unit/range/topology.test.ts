@@ -123,6 +123,7 @@ describe('containerOptions', () => {
     image: 'i',
     network: 'n',
     isolated: false,
+    strict: false,
     virtual: false,
     credentials: { publicKey: 'k', password: 'p' },
   };
@@ -135,6 +136,17 @@ describe('containerOptions', () => {
     });
     const v2 = containerOptions(host(1), { ...plan, cgroupVersion: '2' });
     expect(v2.HostConfig).toMatchObject({ CgroupnsMode: 'private', Binds: [] });
+  });
+
+  it('changes the boot command and kernel settings only in a strict range', () => {
+    const v1 = containerOptions(host(1), { ...plan, cgroupVersion: '1' });
+    expect(v1.Cmd).toEqual(['/sbin/init', 'SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1']);
+    expect(v1.HostConfig?.Sysctls).toBeUndefined();
+    const v2 = containerOptions(host(1), { ...plan, cgroupVersion: '2' });
+    expect(v2.Cmd).toEqual(['/bin/sh', '-c', 'mount -o remount,rw /sys/fs/cgroup; exec /sbin/init']);
+    const strict = containerOptions(host(1), { ...plan, cgroupVersion: '2', strict: true });
+    expect(strict.Cmd?.[2]).toMatch(/^mount .*ip route del default.*; exec \/sbin\/init$/);
+    expect(strict.HostConfig?.Sysctls).toEqual({ 'net.ipv4.ip_unprivileged_port_start': '1024' });
   });
 
   it('publishes sshd on loopback alone, carries no secret and is not restarted by the engine', () => {
