@@ -1,43 +1,22 @@
 #!/usr/bin/env node
 /**
  * npm test: set-up, lint and types, unit tests, and one story each on real hosts and in the window. npm run test:all (`--all`): also all
- * tests on hosts, in the window and of packages. npm run test:more (`--more`): also the repetitions and combinations that CI omits. `--
- * --consul FILE…`: uses another Consul, given as a binary or a `docker save` archive. The first failed part ends the run. The last line is
- * `N passed, N failed`; exits with 1 on any failure.
+ * tests on hosts, in the window and of packages. npm run test:more (`--more`): also the repetitions and combinations that CI omits.
+ *
+ *   --part NAME[,NAME…]  runs only these parts, and sets up only what they need
+ *   --shard I/N          runs one of N shares of each part's files; lint belongs to the first
+ *   --consul FILE…       uses another Consul, given as a binary or a `docker save` archive
+ *
+ * The first failed part ends the run. The last line is `N passed, N failed`; exits with 1 on any failure.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { asVariable, filesOf } from './lib/consul-files.mjs';
-import { main, root, Stop } from './lib/run.mjs';
+import { asVariable } from './lib/consul-files.mjs';
+import { has, main, npm, root, Stop } from './lib/run.mjs';
+import { needsOf, selectRun, vitestOptions } from './lib/test-parts.mjs';
+import { temporaryDirectoryEnv, unsupportedUnitTests } from './lib/test-platform.mjs';
 import { TestReport } from './lib/test-report.mjs';
 import { setUpTests } from './lib/test-setup.mjs';
-
-const more = process.argv.includes('--more');
-const all = more || process.argv.includes('--all');
-const name = more ? 'npm run test:more' : all ? 'npm run test:all' : 'npm test';
-/** Keeps the ranges between parts; they are removed at the end. */
-const ranges = { RAFTYARD_KEEP_RANGE: '1' };
-/**
- * Number of parallel files, each on its own range. Tuned for two cores: host tests wait a third of the time, window tests are CPU-bound.
- */
-const lanes = (count) => ({ RAFTYARD_TEST_LANES: process.env.RAFTYARD_TEST_LANES ?? String(count) });
-/** tests/integration/steps.ts says which tests these are. */
-const extra = more ? { RAFTYARD_TEST_MORE: '1' } : {};
-
-/** Programs of the tests and the Debian packages that bring them. */
-const PROGRAMS = {
-  ssh: 'openssh-client',
-  shellcheck: 'shellcheck',
-  fish: 'fish',
-  tcsh: 'tcsh',
-  'docker-compose': 'docker-compose',
-  'ansible-playbook': 'ansible-core',
-  'dbus-daemon': 'dbus',
-  dunst: 'dunst',
-  // Also installs the library that Electron uses for notifications.
-  'notify-send': 'libnotify-bin',
-  'gnome-keyring-daemon': 'gnome-keyring',
-};
 
 const rangeName = process.env.RAFTYARD_TEST_RANGE ?? 'test';
 
@@ -66,28 +45,34 @@ async function rangesDown() {
   return true;
 }
 
+async function runPart(report, part, run) {
+  if (part.project === undefined) {
+    await npm('npm run lint', ['run', '--silent', 'lint']);
+    return true;
+  }
+  const { args, env } = vitestOptions(part, run);
+  return await report.vitest(part.project, {
+    args,
+    env: { ...env, ...temporaryDirectoryEnv(process.platform) },
+    unsupported: part.project === 'unit' ? unsupportedUnitTests(process.platform, has) : [],
+  });
+}
+
 await main(async () => {
-  const consul = filesOf(process.argv, '--consul') ?? [];
+  const run = selectRun(process.argv.slice(2));
+  const needs = needsOf(run);
   // Every range of the run gets it, by tests/integration/given.ts.
-  if (consul.length > 0) process.env.RAFTYARD_TEST_CONSUL = asVariable(consul);
+  if (run.consul.length > 0) process.env.RAFTYARD_TEST_CONSUL = asVariable(run.consul);
   const report = new TestReport();
-  return await report.run(name, async () => {
+  return await report.run(run.name, async () => {
     try {
       await report.part('Setup', async () => {
-        await setUpTests(PROGRAMS, () => rangeUp(consul));
+        await setUpTests(needs, () => rangeUp(run.consul));
         return true;
       });
-      await report.program('Lint and types', 'npm', 'run', '--silent', 'lint');
-      await report.part('Unit tests', () => report.vitest('unit'));
-      await report.part('Stories', () => report.vitest('story', { env: { ...ranges, ...lanes(2) } }));
-      if (!all) return;
-      await report.part('Integration tests', () =>
-        report.vitest('integration', { env: { ...ranges, ...lanes(3), ...extra } }),
-      );
-      await report.part('End-to-end tests', () => report.vitest('e2e', { env: { ...ranges, ...lanes(2) } }));
-      await report.part('Packages', () => report.vitest('packaging', { env: extra }));
+      for (const part of run.parts) await report.part(part.title, () => runPart(report, part, run));
     } finally {
-      await report.part('Removing the practice hosts', rangesDown);
+      if (needs.hosts) await report.part('Removing the practice hosts', rangesDown);
     }
   });
 });

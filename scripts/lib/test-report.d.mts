@@ -1,5 +1,6 @@
 /** Types for tests in TypeScript; the code and its explanations are in test-report.mjs. */
 export class TestReport {
   part(title: string, work: () => Promise<boolean>): Promise<void>;
+  addDurations(files: readonly { file: string; took: number }[]): void;
   run(name: string, work: () => Promise<void>): Promise<number>;
 }

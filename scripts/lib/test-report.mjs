@@ -1,14 +1,18 @@
 /** Runs the parts of a test run, and records what passed, failed or needed a retry. */
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { heading, root, run, Stop, seconds } from './run.mjs';
 
 /** A long message is cut to its first and last lines; programs usually print the cause last. */
 const FIRST_LINES = 4;
 const LAST_LINES = 16;
+
+const SLOWEST_FILES = 10;
+const DURATIONS_REPORTER = fileURLToPath(new URL('./test-durations.mjs', import.meta.url));
 
 /** Ends a run early; the failed part has already printed the reason. */
 class PartFailed extends Error {}
@@ -22,6 +26,9 @@ export class TestReport {
   #failures = [];
   /** Tests that passed only on retry, which indicates a bug in the product or the test. */
   #secondTries = [];
+  /** `{ file, took }` of every test file, slowest first. */
+  #files = [];
+  #unsupported = [];
 
   /**
    * Runs one part and records its duration. An exception counts as one failure: a Stop prints its message, anything else its stack.
@@ -53,24 +60,28 @@ export class TestReport {
     console.error(error instanceof Stop ? `\n${error.message}` : error);
   }
 
-  /** Runs one program as a part; it passes if it exits with 0. */
-  program(title, program, ...argv) {
-    return this.part(title, async () => (await run(program, argv)) === 0);
-  }
-
   /**
    * Runs tests with Vitest and adds their counts; a run without a readable report is one failure.
    * @param {string} project of vitest.config.ts
-   * @param {{ files?: string[], env?: Record<string, string> }} [options] files: paths or parts of them; default all
+   * @param {{ args?: string[], env?: Record<string, string>, unsupported?: { file: string, needs: string }[] }} [options] unsupported:
+   * files to leave out, which the summary lists
    * @returns {Promise<boolean>} whether none failed
    */
-  async vitest(project, { files = [], env = {} } = {}) {
+  async vitest(project, { args = [], env = {}, unsupported = [] } = {}) {
     const folder = mkdtempSync(join(tmpdir(), 'raftyard-test-'));
     const output = join(folder, 'report.json');
-    const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${output}`];
-    const argv = ['node_modules/vitest/vitest.mjs', 'run', '--project', project, ...reporters, ...files];
+    const durations = join(folder, 'durations.json');
+    const argv = [
+      ...['node_modules/vitest/vitest.mjs', 'run', '--project', project, ...args],
+      ...['default', 'json', DURATIONS_REPORTER].map((reporter) => `--reporter=${reporter}`),
+      `--outputFile.json=${output}`,
+      `--outputFile.durations=${durations}`,
+      ...unsupported.map(({ file }) => `--exclude=${file}`),
+    ];
+    this.#unsupported.push(...unsupported);
     try {
       const code = await run(process.execPath, argv, { env: { ...process.env, ...env } });
+      if (existsSync(durations)) this.addDurations(JSON.parse(readFileSync(durations, 'utf8')));
       const failed = this.#count(output);
       // Without a failed test it is, for example, an error outside of any test.
       this.#failed += failed === 0 && code !== 0 ? 1 : failed;
@@ -78,6 +89,11 @@ export class TestReport {
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }
+  }
+
+  /** Records how many milliseconds test files took. */
+  addDurations(files) {
+    this.#files = [...this.#files, ...files].sort((a, b) => b.took - a.took);
   }
 
   /** Reads Vitest's report. @returns the number of failures in it */
@@ -118,18 +134,20 @@ export class TestReport {
     } catch (error) {
       if (!(error instanceof PartFailed)) this.#fail('Test runner', error);
     }
-    if (this.#failures.length > 0) {
-      heading('Failures');
-      for (const failure of this.#failures) console.log(failure);
-    }
+    list(
+      'Slowest files',
+      this.#files.slice(0, SLOWEST_FILES).map(({ file, took }) => `${seconds(took).padStart(11)}  ${file}`),
+    );
+    list(
+      'Not run on this computer',
+      this.#unsupported.map(({ file, needs }) => `${file} needs ${needs}`),
+    );
+    list('Failures', this.#failures);
     const took = Date.now() - started;
     heading(`Summary of ${name}`);
     for (const part of [...this.#parts, { title: 'All', good: this.#failed === 0, took }])
       console.log(`${part.good ? 'passed' : 'FAILED'}  ${part.title.padEnd(28)} ${seconds(part.took)}`);
-    if (this.#secondTries.length > 0) {
-      heading('Passed on retry');
-      for (const test of this.#secondTries) console.log(test);
-    }
+    list('Passed on retry', this.#secondTries);
     try {
       this.#keep(name, took);
     } catch (error) {
@@ -150,11 +168,17 @@ export class TestReport {
       failed: this.#failed,
       seconds: Math.round(took / 1000),
       parts: Object.fromEntries(this.#parts.map((part) => [part.title, Math.round(part.took / 1000)])),
+      files: Object.fromEntries(this.#files.map(({ file, took }) => [file, Math.round(took / 1000)])),
       secondTries: this.#secondTries.map((test) => test.split('\n')[0]),
       failures: this.#failures.map((failure) => failure.split('\n')[0]),
     };
     appendFileSync(file, `${JSON.stringify(line)}\n`);
   }
+}
+
+function list(title, lines) {
+  if (lines.length > 0) heading(title);
+  for (const line of lines) console.log(line);
 }
 
 function entry(file, test, message = '') {

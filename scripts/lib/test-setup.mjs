@@ -1,33 +1,47 @@
 /** Test set-up; independent steps run in parallel. */
 import { hasDisplay } from './display.mjs';
 import { electronRuntime } from './electron.mjs';
-import { installTogether } from './electron-packages.mjs';
+import { installElectronPackages, installTogether } from './electron-packages.mjs';
 import { Stop } from './run.mjs';
-import { setUp } from './setup.mjs';
+import { alone, checkNode, dependencies, isDebian, setUp, systemPackages } from './setup.mjs';
+import { OPTIONAL_PROGRAMS } from './test-platform.mjs';
 
 /** Like Promise.all, but waits for all work to settle before it rejects. */
 async function together(...work) {
   const results = await Promise.allSettled(work);
   const failed = results.find(({ status }) => status === 'rejected');
   if (failed !== undefined) throw failed.reason;
-  return results.map(({ value }) => value);
+}
+
+async function installSystemPackages({ hosts, window, programs }) {
+  const display = !hasDisplay();
+  if (hosts && window) return await installTogether(programs, { display, fonts: true });
+  const canInstall = isDebian() && process.getuid?.() === 0;
+  const required = Object.entries(programs).filter(
+    ([name]) => canInstall || !OPTIONAL_PROGRAMS.includes(name),
+  );
+  await systemPackages(Object.fromEntries(required), 'The tests');
+  if (window) await installElectronPackages({ display });
+}
+
+async function downloadElectron() {
+  try {
+    await electronRuntime();
+  } catch (error) {
+    if (!(error instanceof Stop) || error.message === 'Cancelled.') throw error;
+    // Only the window tests need Electron; they fail with their own error.
+    console.log(error.message);
+  }
 }
 
 /**
  * Installs npm packages and builds in parallel with the system packages; then starts the practice range in parallel with the Electron
- * download.
- * @template T
- * @param {Record<string, string>} programs program → Debian package
- * @param {() => Promise<T>} range starts the practice range; called once dist is built
- * @returns {Promise<T>} the result of `range`
+ * download. Steps that the run does not need are skipped.
+ * @param {ReturnType<typeof import('./test-parts.mjs').needsOf>} needs
+ * @param {() => Promise<void>} range starts the practice range; called once dist is built
  */
-export async function setUpTests(programs, range) {
-  await together(setUp(), installTogether(programs, { display: !hasDisplay(), fonts: true }));
-  const runtime = electronRuntime().catch((error) => {
-    if (!(error instanceof Stop) || error.message === 'Cancelled.') throw error;
-    // Only the window tests need Electron; they fail with their own error.
-    console.log(error.message);
-  });
-  const [raised] = await together(range(), runtime);
-  return raised;
+export async function setUpTests(needs, range) {
+  checkNode();
+  await together(needs.build ? setUp() : alone(dependencies), installSystemPackages(needs));
+  await together(needs.hosts && range(), needs.window && downloadElectron());
 }

@@ -1,0 +1,41 @@
+/** Types for tests in TypeScript; the code and its explanations are in test-parts.mjs. */
+
+/** Program → Debian package. */
+type Programs = Readonly<Record<string, string>>;
+
+export interface Part {
+  readonly name: string;
+  readonly title: string;
+  /** The smallest suite that includes it; without one, it runs only by name. */
+  readonly suite?: 'quick' | 'all';
+  /** The project in vitest.config.ts; lint has none. */
+  readonly project?: string;
+  readonly files?: readonly string[];
+  /** Set if it needs practice hosts. */
+  readonly lanes?: number;
+  readonly window?: boolean;
+  readonly programs?: Programs;
+  /** Needed only by `test:more`. */
+  readonly morePrograms?: Programs;
+}
+
+export interface TestRun {
+  readonly name: string;
+  readonly parts: readonly Part[];
+  readonly shard: string | undefined;
+  readonly more: boolean;
+  readonly consul: readonly string[];
+}
+
+export function selectRun(argv: readonly string[]): TestRun;
+export function needsOf(run: TestRun): {
+  build: boolean;
+  hosts: boolean;
+  window: boolean;
+  programs: Programs;
+};
+export function vitestOptions(
+  part: Part,
+  run: TestRun,
+  env?: NodeJS.ProcessEnv,
+): { args: string[]; env: Record<string, string> };

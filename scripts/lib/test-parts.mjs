@@ -1,0 +1,163 @@
+/** The parts of a test run, and the options that select them. */
+import { filesOf } from './consul-files.mjs';
+import { Stop } from './run.mjs';
+
+/**
+ * In running order. `lanes` is the number of files that run at a time, each on its own range. It is tuned for two cores: host tests wait a
+ * third of the time, and app tests are CPU-bound.
+ * @type {import('./test-parts.mjs').Part[]}
+ */
+const PARTS = [
+  { name: 'lint', title: 'Lint and types', suite: 'quick' },
+  {
+    name: 'unit',
+    title: 'Unit tests',
+    suite: 'quick',
+    project: 'unit',
+    programs: { ssh: 'openssh-client', shellcheck: 'shellcheck', fish: 'fish', tcsh: 'tcsh' },
+  },
+  {
+    name: 'story',
+    title: 'Stories',
+    suite: 'quick',
+    project: 'story',
+    lanes: 2,
+    window: true,
+    programs: { ssh: 'openssh-client' },
+  },
+  {
+    name: 'integration',
+    title: 'Integration tests',
+    suite: 'all',
+    project: 'integration',
+    lanes: 3,
+    programs: {
+      ssh: 'openssh-client',
+      'docker-compose': 'docker-compose',
+      'ansible-playbook': 'ansible-core',
+    },
+  },
+  {
+    name: 'e2e',
+    title: 'End-to-end tests',
+    suite: 'all',
+    project: 'e2e',
+    lanes: 2,
+    window: true,
+    programs: {
+      ssh: 'openssh-client',
+      'dbus-daemon': 'dbus',
+      dunst: 'dunst',
+      // Also installs the library that Electron uses for notifications.
+      'notify-send': 'libnotify-bin',
+      'gnome-keyring-daemon': 'gnome-keyring',
+    },
+  },
+  {
+    name: 'packaging',
+    title: 'Packages',
+    suite: 'all',
+    project: 'packaging',
+    window: true,
+    morePrograms: { mmdebstrap: 'mmdebstrap' },
+  },
+  // The subset of `packaging` for every platform. It starts only one build: macOS would ask before a second one reads the first one's
+  // keychain item.
+  {
+    name: 'launch',
+    title: 'Launch of the packaged app',
+    project: 'packaging',
+    files: ['tests/packaging/shipped.test.ts'],
+    window: true,
+  },
+];
+
+const NAMES = PARTS.map(({ name }) => name);
+const FLAGS = ['--all', '--more'];
+const WITH_VALUES = ['--part', '--shard', '--consul'];
+const USAGE = 'The options are --part NAME[,NAME…], --shard I/N and --consul FILE….';
+
+/** Returns the words after each option; those of a repeated option are joined. */
+function wordsByOption(argv) {
+  const found = new Map();
+  let current;
+  for (const word of argv.flatMap((each) => /^(--[^=]+)=(.*)$/.exec(each)?.slice(1) ?? each)) {
+    if (FLAGS.includes(word) || WITH_VALUES.includes(word)) {
+      current = word;
+      found.set(word, found.get(word) ?? []);
+    } else if (word.startsWith('-')) throw new Stop(`Unknown option ${word}. ${USAGE}`);
+    else if (WITH_VALUES.includes(current)) found.get(current).push(word);
+    else throw new Stop(`Unexpected argument "${word}". ${USAGE} With npm, put -- before them.`);
+  }
+  return found;
+}
+
+function partsNamed(words) {
+  const names = words.flatMap((word) => word.split(','));
+  const choices = `The parts are ${NAMES.join(', ')}.`;
+  if (names.length === 0) throw new Stop(`--part requires a name. ${choices}`);
+  const unknown = names.find((name) => !NAMES.includes(name));
+  if (unknown !== undefined) throw new Stop(`Unknown part "${unknown}". ${choices}`);
+  return PARTS.filter(({ name }) => names.includes(name));
+}
+
+function shardOf(words) {
+  const [shard, index, count] = /^([1-9]\d*)\/([1-9]\d*)$/.exec(words.join(' ')) ?? [];
+  if (shard === undefined || Number(index) > Number(count))
+    throw new Stop('--shard requires one value I/N with I from 1 to N, such as 2/3.');
+  return shard;
+}
+
+/**
+ * Returns the run that the arguments of scripts/test.mjs select.
+ * @throws {Stop} if they are invalid, or select nothing
+ */
+export function selectRun(argv) {
+  const given = wordsByOption(argv);
+  const more = given.has('--more');
+  const all = more || given.has('--all');
+  const shard = given.has('--shard') ? shardOf(given.get('--shard')) : undefined;
+  const wanted = given.has('--part')
+    ? partsNamed(given.get('--part'))
+    : PARTS.filter(({ suite }) => suite === 'quick' || (all && suite === 'all'));
+  const parts = wanted.filter(({ project }) => project !== undefined || (shard?.startsWith('1/') ?? true));
+  if (parts.length === 0) throw new Stop('Nothing to run: lint belongs to the first shard.');
+  const script = more ? 'npm run test:more' : all ? 'npm run test:all' : 'npm test';
+  const selection = [
+    ...(given.has('--part') ? ['--part', wanted.map(({ name }) => name).join()] : []),
+    ...(shard === undefined ? [] : ['--shard', shard]),
+  ];
+  return {
+    name: selection.length === 0 ? script : [script, '--', ...selection].join(' '),
+    parts,
+    shard,
+    more,
+    consul: given.has('--consul') ? filesOf(['--consul', ...given.get('--consul')], '--consul') : [],
+  };
+}
+
+/** Returns what has to be set up for a run. */
+export function needsOf({ parts, more }) {
+  return {
+    build: parts.some(({ project }) => project !== undefined),
+    hosts: parts.some(({ lanes }) => lanes !== undefined),
+    window: parts.some(({ window }) => window === true),
+    programs: Object.assign({}, ...parts.flatMap((part) => [part.programs, more ? part.morePrograms : {}])),
+  };
+}
+
+/** Returns Vitest's arguments and additional environment for one part of a run. */
+export function vitestOptions({ files = [], lanes }, { shard, more }, env = process.env) {
+  return {
+    // A part can have fewer files than there are shards.
+    args: [...files, ...(shard === undefined ? [] : [`--shard=${shard}`, '--passWithNoTests'])],
+    env: {
+      // Read by tests/integration/steps.ts.
+      ...(more ? { RAFTYARD_TEST_MORE: '1' } : {}),
+      // The ranges are kept between parts, and removed at the end of the run.
+      ...(lanes === undefined
+        ? {}
+        : { RAFTYARD_KEEP_RANGE: '1', RAFTYARD_TEST_LANES: env.RAFTYARD_TEST_LANES ?? String(lanes) }),
+    },
+  };
+}

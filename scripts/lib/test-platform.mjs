@@ -1,0 +1,85 @@
+/** Adapts the unit tests to a computer that is not Linux, or that lacks some of their programs. */
+import { realpathSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+
+/** These run scripts or read binaries that are meant for Linux hosts, with GNU tools and /proc. */
+const LINUX = [
+  'cluster/data-backup',
+  'cluster/holders',
+  'cluster/host-snapshots',
+  'cluster/recover',
+  'cluster/under-lock',
+  'cluster/warnings',
+  'desired/script',
+  'export/fail-closed',
+  'firewall/bus',
+  'host/exec',
+  'host/shell',
+  'plan/earlier-script',
+  'plan/snapshots',
+  'preflight/changeable',
+  'preflight/gossip-key',
+  'preflight/listeners',
+  'range/archive',
+  'range/entrypoints',
+  'range/given',
+  'range/given-cache',
+];
+
+/** These use /bin/sh, POSIX paths, file modes, symbolic links or Unix sockets. */
+const POSIX = [
+  'app/arguments',
+  'app/platforms',
+  'cli/apply',
+  'cli/computer',
+  'cli/export',
+  'cli/secrets',
+  'cli/usage',
+  'cluster/certificates',
+  'export/export',
+  'features/pull/cli',
+  'host/auth-methods',
+  'host/consents',
+  'host/openssh',
+  'host/private-key',
+  'host/route',
+  'range/sockets',
+  'renderer/stores/file',
+  'shell/quote',
+  'store/files',
+  'store/known-hosts',
+  'store/secrets/keyring',
+  'store/secrets/shared-file',
+  'store/secrets/vault',
+  'store/ssh-config/evaluate',
+  'store/ssh-config/generated',
+  'store/written',
+  'twin/experiments',
+  'twin/leftovers',
+];
+
+const BY_PROGRAM = { shellcheck: ['export/export'], fish: ['host/shell'], tcsh: ['host/shell'] };
+
+/** Programs without which the other unit tests still run. */
+export const OPTIONAL_PROGRAMS = Object.keys(BY_PROGRAM);
+
+/** Returns the unit test files that cannot run, each with the first thing that it lacks. */
+export function unsupportedUnitTests(platform, hasProgram) {
+  const lacking = [
+    ...(platform === 'linux' ? [] : [['Linux', LINUX]]),
+    ...(platform === 'win32' ? [['Linux or macOS', POSIX]] : []),
+    ...Object.entries(BY_PROGRAM).filter(([program]) => !hasProgram(program)),
+  ];
+  return lacking
+    .flatMap(([needs, names]) => names.map((name) => ({ file: `tests/unit/${name}.test.ts`, needs })))
+    .filter(({ file }, index, all) => all.findIndex((other) => other.file === file) === index);
+}
+
+/**
+ * Returns the variables for a temporary directory whose path is canonical. The default of macOS is behind a symbolic link and too long for
+ * Unix sockets; that of Windows can have a short name such as RUNNER~1.
+ */
+export function temporaryDirectoryEnv(platform) {
+  if (platform === 'darwin') return { TMPDIR: '/private/tmp' };
+  return platform === 'win32' ? { TEMP: realpathSync.native(tmpdir()) } : {};
+}

@@ -1,0 +1,107 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { Stop } from '../../../scripts/lib/run.mjs';
+import { needsOf, selectRun, vitestOptions } from '../../../scripts/lib/test-parts.mjs';
+import { unsupportedUnitTests } from '../../../scripts/lib/test-platform.mjs';
+
+const select = (line: string) => selectRun(line.split(' ').filter(Boolean));
+
+function options(line: string, env: NodeJS.ProcessEnv = {}) {
+  const run = select(line);
+  return run.parts.map((part) => vitestOptions(part, run, env));
+}
+
+describe('the options of a test run', () => {
+  it.each([
+    ['', 'lint unit story'],
+    ['--all', 'lint unit story integration e2e packaging'],
+    ['--more', 'lint unit story integration e2e packaging'],
+    ['--part e2e,lint', 'lint e2e'],
+    ['--all --part unit lint --part=launch,unit', 'lint unit launch'],
+    ['--shard 1/12', 'lint unit story'],
+    ['--shard=11/12', 'unit story'],
+  ])('"%s" selects %s', (line, names) => {
+    expect(select(line).parts.map(({ name }) => name)).toEqual(names.split(' '));
+  });
+
+  it.each([
+    ['--parts unit', 'Unknown option --parts.'],
+    ['unit', 'Unexpected argument "unit".'],
+    ['--all unit', 'put -- before them'],
+    ['--part', '--part requires a name.'],
+    ['--part unit,hosts', 'Unknown part "hosts". The parts are lint, unit,'],
+    ['--part=', 'Unknown part "".'],
+    ['--shard', '--shard requires'],
+    ['--shard 2', '--shard requires'],
+    ['--shard 0/2', '--shard requires'],
+    ['--shard 10/9', '--shard requires'],
+    ['--shard 1/2 --shard 2/2', '--shard requires'],
+    ['--part lint --shard 2/2', 'Nothing to run'],
+    ['--consul --all', '--consul requires a file'],
+  ])('"%s" is refused', (line, message) => {
+    expect(() => select(line)).toThrow(Stop);
+    expect(() => select(line)).toThrow(message);
+  });
+
+  it('accept several Consul files before another option', () => {
+    expect(select('--consul LICENSE package.json --part story').consul).toEqual([
+      resolve('LICENSE'),
+      resolve('package.json'),
+    ]);
+  });
+
+  it('appear in the name of a partial run', () => {
+    expect(select('--all').name).toBe('npm run test:all');
+    expect(select('--more --shard 2/3 --part e2e').name).toBe('npm run test:more -- --part e2e --shard 2/3');
+  });
+});
+
+describe('a part', () => {
+  it.each([
+    ['lint', { build: false, hosts: false, window: false }],
+    ['lint,unit', { build: true, hosts: false, window: false }],
+    ['integration', { build: true, hosts: true, window: false }],
+    ['e2e', { build: true, hosts: true, window: true }],
+    ['launch', { build: true, hosts: false, window: true }],
+  ])('sets up only what it needs: %s', (names, needs) => {
+    expect(needsOf(select(`--part ${names}`))).toMatchObject(needs);
+  });
+
+  it('installs the programs of test:more only for that suite', () => {
+    expect(needsOf(select('--part lint,launch,packaging')).programs).toEqual({});
+    expect(needsOf(select('--more --part packaging')).programs).toEqual({ mmdebstrap: 'mmdebstrap' });
+  });
+
+  it.each(['integration', 'e2e', 'packaging'])('runs its additional tests only in test:more: %s', (name) => {
+    expect(options(`--more --part ${name}`)[0]?.env).toHaveProperty('RAFTYARD_TEST_MORE', '1');
+    expect(options(`--all --part ${name}`)[0]?.env).not.toHaveProperty('RAFTYARD_TEST_MORE');
+  });
+
+  it('passes its shard and the number of lanes to Vitest', () => {
+    expect(options('--part integration --shard 2/3', { RAFTYARD_TEST_LANES: '5' })).toEqual([
+      {
+        args: ['--shard=2/3', '--passWithNoTests'],
+        env: { RAFTYARD_KEEP_RANGE: '1', RAFTYARD_TEST_LANES: '5' },
+      },
+    ]);
+  });
+});
+
+describe('unit tests that cannot run', () => {
+  it('are none on Linux with all programs', () => {
+    expect(unsupportedUnitTests('linux', () => true)).toEqual([]);
+  });
+
+  it('are listed once, with the missing program', () => {
+    expect(unsupportedUnitTests('linux', (program) => program === 'shellcheck')).toEqual([
+      { file: 'tests/unit/host/shell.test.ts', needs: 'fish' },
+    ]);
+  });
+
+  it('are files that exist', () => {
+    const files = unsupportedUnitTests('win32', () => false).map(({ file }) => file);
+    expect(files.length).toBeGreaterThan(unsupportedUnitTests('darwin', () => false).length);
+    expect(files.filter((file) => !existsSync(file))).toEqual([]);
+  });
+});
