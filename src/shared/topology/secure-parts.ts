@@ -8,7 +8,7 @@ export interface Secure {
   readonly gossip: boolean;
   /** RPC between agents uses TLS with the cluster's own CA; servers also have an HTTPS API. */
   readonly tls: boolean;
-  /** Every request needs a token; Raftyard creates and stores the tokens. */
+  /** Requests need a token, except for DNS and reading the catalog; Raftyard creates and stores the tokens. */
   readonly acl: boolean;
 }
 
@@ -42,7 +42,7 @@ export const secureSetting = custom({
   schema: z.strictObject({
     gossip: part('Encrypt gossip.'),
     tls: part("Use TLS between agents, with the cluster's own CA."),
-    acl: part('Require an ACL token for every request.'),
+    acl: part('Require an ACL token, except for DNS and for reading nodes, services and their health.'),
   }),
   read: secureFrom,
   write: (secure) => (isSecured(secure) ? writeSecure(secure) : undefined),
