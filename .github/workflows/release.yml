@@ -1,4 +1,4 @@
-# Builds the packages of all platforms. For a version tag, it also drafts a release with them and their checksums.
+# Builds the packages of all platforms. For a version tag whose tests pass, it also drafts a release with them and their checksums.
 name: Release
 
 on:
@@ -14,6 +14,9 @@ defaults:
     shell: bash
 
 jobs:
+  tests:
+    uses: ./.github/workflows/ci.yml
+
   packages:
     strategy:
       fail-fast: false
@@ -67,7 +70,7 @@ jobs:
             release/latest*.yml
 
   release:
-    needs: packages
+    needs: [tests, packages]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

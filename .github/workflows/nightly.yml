@@ -1,0 +1,46 @@
+# Runs the tests that CI leaves out, and the compatibility stories on HashiCorp's images.
+name: Nightly
+
+on:
+  schedule:
+    - cron: "23 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  more:
+    strategy:
+      fail-fast: false
+      matrix:
+        options:
+          - --part lint,unit,story,packaging
+          - --part integration --shard 1/4
+          - --part integration --shard 2/4
+          - --part integration --shard 3/4
+          - --part integration --shard 4/4
+          - --part e2e --shard 1/2
+          - --part e2e --shard 2/2
+    uses: ./.github/workflows/practice-hosts.yml
+    with:
+      script: test:more
+      options: ${{ matrix.options }}
+      minutes: 120
+
+  # A unit test compares these versions with the supported ones in src/shared/versions/releases.ts.
+  compatibility:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - consul: 2.0.3 2.1.0
+            options: --consul /tmp/consul-2.0.3.tar --to /tmp/consul-2.1.0.tar
+          - consul: 2.1.0
+            options: --consul /tmp/consul-2.1.0.tar
+    uses: ./.github/workflows/practice-hosts.yml
+    with:
+      script: compatibility
+      options: ${{ matrix.options }} --out results
+      consul: ${{ matrix.consul }}
+      minutes: 150
