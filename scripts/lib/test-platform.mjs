@@ -2,8 +2,9 @@
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 
-/** These run scripts or read binaries that are meant for Linux hosts, with GNU tools and /proc. */
+/** These use GNU tools, /proc or /dev/full, mostly to run the scripts that are meant for hosts. */
 const LINUX = [
+  'cli/apply',
   'cluster/data-backup',
   'cluster/holders',
   'cluster/host-snapshots',
@@ -22,15 +23,14 @@ const LINUX = [
   'preflight/listeners',
   'range/archive',
   'range/entrypoints',
-  'range/given',
-  'range/given-cache',
+  'store/file-lock',
 ];
 
 /** These use /bin/sh, POSIX paths, file modes, symbolic links or Unix sockets. */
 const POSIX = [
   'app/arguments',
   'app/platforms',
-  'cli/apply',
+  'cli/chinese',
   'cli/computer',
   'cli/export',
   'cli/secrets',
@@ -43,6 +43,7 @@ const POSIX = [
   'host/openssh',
   'host/private-key',
   'host/route',
+  'range/given',
   'range/sockets',
   'renderer/stores/file',
   'shell/quote',

@@ -123,6 +123,8 @@ describe('consul-start.sh that finds a file without the secrets', () => {
     const directory = join(workdir(), '.secret', 'agent');
     mkdirSync(directory, { recursive: true });
     const file = join(directory, 'secret.json');
+    // The script leaves the file read-only, which only root can overwrite.
+    if (existsSync(file)) chmodSync(file, 0o644);
     writeFileSync(file, text);
     return file;
   };
