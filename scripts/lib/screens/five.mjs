@@ -1,18 +1,49 @@
-/** Story of three servers and two clients: deploy, watch, back up, and fail. */
+/** Stories of the cluster `shop`. */
 import { consulUi } from '../pictures.mjs';
 import { topologyOn } from './hosts.mjs';
 
-/** A stand-in for a web server; its check connects to the host's sshd. */
-const WEB = { name: 'web', port: 80, tags: ['v1'], checks: [{ tcp: '127.0.0.1:22', interval: '5s' }] };
+const WEB = {
+  name: 'web',
+  port: 80,
+  tags: ['v1'],
+  checks: [{ http: 'http://127.0.0.1:80/', interval: '5s' }],
+};
 
-export async function five(ui, shoot, hosts) {
+/** Starts a web server on the last two hosts; returns the document. */
+async function shopOn(hosts) {
+  for (const { run } of hosts.slice(-2))
+    await run('systemd-run python3 -m http.server --bind 127.0.0.1 --directory /srv 80');
   const topology = topologyOn(
     'shop',
     hosts[0].image,
     hosts.map(({ entry }) => entry),
   );
-  for (const client of topology.datacenters[0].nodes.slice(3)) client.services = [WEB];
-  await raise(ui, shoot, hosts, topology);
+  for (const node of topology.datacenters[0].nodes.slice(-2)) node.services = [WEB];
+  return topology;
+}
+
+/** Three running servers, for the README. */
+export async function healthy(ui, shoot, hosts) {
+  await ui.open(await shopOn(hosts));
+  await ui.plan();
+  await ui.apply();
+  await ui.part('summary').waitFor();
+  await ui.menu('view-topology');
+  await ui.page.getByRole('button', { name: /^(Hide panel|隐藏面板)$/ }).click();
+  await showNode(ui);
+  await shoot('live', () => ui.showInspector());
+}
+
+async function showNode(ui) {
+  // Serf needs time to compute network coordinates.
+  await ui.part('canvas').getByText(/\d ms/).first().waitFor();
+  await ui.part('node-card-node1').click();
+}
+
+/** Three servers and two clients: deploy, watch, back up, and fail. */
+export async function five(ui, shoot, hosts) {
+  const topology = await shopOn(hosts);
+  await deploy(ui, shoot, hosts, topology);
   await watch(ui, shoot, hosts);
   await keep(ui, shoot, topology);
   await fail(ui, shoot, hosts, topology);
@@ -27,7 +58,7 @@ async function connect(ui, topology) {
     .waitFor();
 }
 
-async function raise(ui, shoot, hosts, topology) {
+async function deploy(ui, shoot, hosts, topology) {
   await ui.open(topology);
   await ui.part('node-card-node1').waitFor();
   await shoot('drawn');
@@ -87,9 +118,7 @@ async function watch(ui, shoot, hosts) {
     await ui.part(tab).waitFor();
     await shoot(tab);
   }
-  // Serf needs time to compute network coordinates.
-  await ui.part('canvas').getByText(/\d ms/).first().waitFor();
-  await ui.part('node-card-node1').click();
+  await showNode(ui);
   await shoot('live', () => ui.showInspector());
   await ui.part('host-docker01').click();
   await shoot('host', () => ui.showInspector());
@@ -146,7 +175,7 @@ async function keep(ui, shoot, topology) {
   await ui.page.getByRole('switch').click();
   await ui.part('known-cluster').getByText('Leader').waitFor();
   await ui.page.getByRole('alert').waitFor({ state: 'detached' });
-  await shoot('yard');
+  await shoot('watched');
   await ui.page.getByRole('switch').click();
 }
 

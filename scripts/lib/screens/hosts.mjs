@@ -8,8 +8,10 @@ import Docker from 'dockerode';
 import { trustKey } from '../../../dist/main/store/known-hosts.js';
 import { root, Stop } from '../run.mjs';
 
+const NAME = process.env.RAFTYARD_TEST_RANGE ?? 'pictures';
+
 async function range(...argv) {
-  const all = [join(root, 'bin', 'raftyard.js'), 'range', ...argv, '--name', 'pictures'];
+  const all = [join(root, 'bin', 'raftyard.js'), 'range', ...argv, '--name', NAME];
   return (await promisify(execFile)(process.execPath, all)).stdout;
 }
 
@@ -20,10 +22,11 @@ export const removeHosts = () => range('down');
  * Starts fresh practice hosts.
  * @param {number} count
  * @param {string} home Raftyard's folder of the app, which learns their keys
+ * @param {string[]} consul options of `raftyard range up` that select the Consul
  */
-export async function startHosts(count, home) {
+export async function startHosts(count, home, consul) {
   await removeHosts();
-  await range('up', '--hosts', String(count), '--yes');
+  await range('up', '--hosts', String(count), '--yes', ...consul);
   const { engine, hosts, identity, images } = JSON.parse(await range('status', '--json'));
   const docker = new Docker({ socketPath: engine.socket });
   const started = [];

@@ -6,7 +6,7 @@ import { display, hasDisplay } from '../display.mjs';
 import { electronRuntime } from '../electron.mjs';
 import { installElectronPackages } from '../electron-packages.mjs';
 import { heading } from '../run.mjs';
-import { five } from './five.mjs';
+import { five, healthy } from './five.mjs';
 import { removeHosts, startHosts } from './hosts.mjs';
 import { adopt, empty, lab, large, one, unreachable } from './stories.mjs';
 import { AppWindow } from './window.mjs';
@@ -15,6 +15,7 @@ export const STORIES = {
   empty: { hosts: 0, play: empty },
   one: { hosts: 1, play: one },
   five: { hosts: 5, play: five },
+  healthy: { hosts: 3, play: healthy },
   adopt: { hosts: 3, play: adopt },
   lab: { hosts: 0, play: lab },
   large: { hosts: 4, play: large },
@@ -27,9 +28,10 @@ export const STORIES = {
  * @param {import('./window.mjs').Look[]} looks
  * @param {(scene: string, look: import('./window.mjs').Look) => string | undefined} pathOf returns the screenshot path of a scene
  * (`five-plan`), or undefined to skip it
+ * @param {string[]} [consul] options of `raftyard range up` that select the Consul
  * @returns {Promise<number>} the exit code
  */
-export async function photograph(stories, looks, pathOf) {
+export async function photograph(stories, looks, pathOf, consul = []) {
   await installElectronPackages({ display: !hasDisplay(), fonts: true });
   const { executable } = await electronRuntime();
   const screen = await display('2700x1600x24');
@@ -51,7 +53,7 @@ export async function photograph(stories, looks, pathOf) {
     };
     try {
       await ui.wear(looks[0]);
-      await play(ui, shoot, hosts === 0 ? [] : await startHosts(hosts, ui.home));
+      await play(ui, shoot, hosts === 0 ? [] : await startHosts(hosts, ui.home, consul));
     } catch (error) {
       code = 1;
       console.error(error);
