@@ -115,6 +115,7 @@ function write(folder, all) {
 }
 
 await main(async () => {
+  process.env.RAFTYARD_RANGE_STRICT = '1';
   const consul = filesOf(argv, '--consul') ?? [];
   const second = filesOf(argv, '--to') ?? [];
   const wanted = words('--story').map(storyName);

@@ -8,6 +8,7 @@ import { main, root, Stop } from './lib/run.mjs';
 import { setUp } from './lib/setup.mjs';
 
 await main(async () => {
+  process.env.RAFTYARD_RANGE_STRICT = '1';
   const args = process.argv.slice(2);
   if (!args.includes('--no-build')) await setUp();
   // Imported late: the set-up installs Vite, which loads TypeScript on every supported Node.

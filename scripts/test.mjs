@@ -59,6 +59,7 @@ async function runPart(report, part, run) {
 }
 
 await main(async () => {
+  process.env.RAFTYARD_RANGE_STRICT = '1';
   const run = selectRun(process.argv.slice(2));
   const needs = needsOf(run);
   // Every range of the run gets it, by tests/integration/given.ts.

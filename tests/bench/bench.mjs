@@ -195,6 +195,7 @@ const PARTS = {
 };
 
 await main(async () => {
+  process.env.RAFTYARD_RANGE_STRICT = '1';
   const { rounds, keep, only, consul, registrator, sizes } = options();
   heading('Set-up');
   await setUp();

@@ -182,6 +182,7 @@ async function runFaults(hosts, pick, total) {
 }
 
 await main(async () => {
+  process.env.RAFTYARD_RANGE_STRICT = '1';
   const { seed, faults, consul, keep } = options();
   heading('Set-up');
   await setUp();

@@ -39,7 +39,12 @@ more.describe('practice hosts from a registry', () => {
       uid: NOBODY,
       gid: NOBODY,
       cwd: folder,
-      env: { HOME: folder, PATH: '/nonexistent', DOCKER_HOST: `unix://${socket()}` },
+      env: {
+        HOME: folder,
+        PATH: '/nonexistent',
+        RAFTYARD_RANGE_STRICT: '1',
+        DOCKER_HOST: `unix://${socket()}`,
+      },
       maxBuffer: 32e6,
     });
 

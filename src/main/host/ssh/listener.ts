@@ -4,7 +4,7 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex, Readable } from 'node:stream';
 import { connect } from 'node:tls';
 import { RaftyardError } from '../../../shared/errors.js';
-import { FOREIGN_LISTENER, LISTENER_CHECK } from '../../../shared/shell/listener.js';
+import { FOREIGN_LISTENER, REQUEST_LISTENER_CHECK } from '../../../shared/shell/listener.js';
 import { msg } from '../../../shared/text/index.js';
 import { dockerError } from '../docker/errors.js';
 import type {
@@ -40,7 +40,7 @@ async function verifiedEndpoint(
   options: ExecOptions,
 ): Promise<ExecResult> {
   const pid = await processOf(connection, container);
-  const command = ['sh', '-c', LISTENER_CHECK, 'sh', String(port), String(pid), ...argv];
+  const command = ['sh', '-c', REQUEST_LISTENER_CHECK, 'sh', String(port), String(pid), ...argv];
   const result = await connection.exec(command, { ...options, root: true });
   if (result.code !== FOREIGN_LISTENER) return result;
   throw new RaftyardError('consul-api', msg`port ${port} does not belong to the container ${container}`, {
