@@ -102,8 +102,8 @@ export function tokenSection(node: DesiredNode): string[] {
   if (!hasPart(node, 'acl')) return [];
   return [
     '## Tokens (令牌)',
-    'ACLs are enabled, so every request requires a token. The cluster elects a leader, but the agents do not appear in the catalog until they have tokens. This command creates the tokens and assigns them to the agents:',
-    '本集群启用了 ACL，所有请求都需要令牌。集群选出 leader 后，用以下命令生成令牌并分发给每个 agent：',
+    'ACLs are enabled, so requests require a token, except DNS and reading the catalog. The cluster elects a leader, but the agents do not appear in the catalog until they have tokens. This command creates the tokens and assigns them to the agents:',
+    '本集群启用了 ACL，除 DNS 查询和读取服务目录外，请求都需要令牌。集群选出 leader 后，用以下命令生成令牌并分发给每个 agent：',
     shellBlock(['raftyard apply FILE.raftyard']),
   ];
 }

@@ -18,7 +18,7 @@ const PATH = ['secure'] as const;
 const TERMS = { gossip: 'gossip-encryption', tls: 'tls', acl: 'acl' } as const;
 
 const SECURE_HELP = {
-  on: msg`Traffic between agents is encrypted, servers prove their identity, and every request needs a token. Keys and tokens are created on this computer and kept in your keyring or vault.`,
+  on: msg`Traffic between agents is encrypted, servers prove their identity, and only DNS and the catalog can be read without a token. Keys and tokens are created on this computer and kept in your keyring or vault.`,
   part: msg`Only some protections are enabled. See the remaining risks below.`,
   off: msg`No encryption or access control: anyone on the same network can read the cluster’s traffic and join it. Use this only for experiments.`,
 };
@@ -31,7 +31,7 @@ const PART_LABELS = {
 
 const PART_HELP = {
   acl: {
-    on: msg`Every request needs a token; only DNS is open to everyone. Raftyard creates the tokens and uses the least privileged one for each request. A running cluster starts to deny requests after three rounds of restarts; programs that use Consul need tokens from then on.`,
+    on: msg`Every request needs a token, except DNS and reading the catalog. Raftyard creates the tokens and uses the least privileged one for each request. A running cluster starts to deny requests after three rounds of restarts; programs that use Consul need tokens from then on.`,
     off: msg`Anyone who can reach port 8500, including every program on the hosts, can read and change everything.`,
   },
   tls: {
