@@ -29,7 +29,7 @@ async function rangeUp(consul) {
     last = `${title}`;
   };
   try {
-    await raise({ name: rangeName, hosts: 3, consul, onProgress });
+    await raise({ name: rangeName, hosts: 3, consul, pull: false, onProgress });
   } catch (error) {
     if (error.name !== 'RaftyardError') throw error;
     throw new Stop([error.message, error.hint].filter(Boolean).join('\n'));

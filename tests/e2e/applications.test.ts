@@ -1,9 +1,8 @@
 /** From a secured document to an application with a token, and a container that registers itself. */
 import { beforeEach, expect } from 'vitest';
-import { preparePracticeHosts, rangeTopology } from '../../src/main/range/index.js';
-import { FULLY_SECURED, readTopology, removeHost, setField } from '../../src/shared/topology/index.js';
+import { FULLY_SECURED, removeHost, setField } from '../../src/shared/topology/index.js';
 import { afterEarlierTests, more } from '../integration/steps.js';
-import { CONSUL, range, rangeDocument, rootScript } from '../integration/support.js';
+import { CONSUL, rangeDocument, rootScript } from '../integration/support.js';
 import { appOnRange } from './fixture.js';
 
 /** Returns the range's document with one secured server and a registrar. */
@@ -12,12 +11,7 @@ function change(text: string): string {
   return setField(setField(oneServer, ['secure'], { ...FULLY_SECURED }), ['registerContainers'], true);
 }
 
-const it = appOnRange(async () => {
-  // The app has a home of its own, and does not know these as its practice hosts.
-  const { topology } = readTopology(change(rangeTopology(range.name)));
-  if (topology !== undefined) await preparePracticeHosts(topology);
-  return { change };
-});
+const it = appOnRange(() => ({ change }));
 beforeEach(afterEarlierTests);
 
 const onHost = async (script: string): Promise<string> =>

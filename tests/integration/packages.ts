@@ -13,10 +13,10 @@ import { onHost } from './support.js';
 
 const run = promisify(execFile);
 
-/** Options with which apt fetches from the hosts' Debian release; none for the usual one, which is this computer's. */
+/** Options with which apt fetches from the hosts' Debian release; none if this computer has the same. */
 async function release(): Promise<readonly string[]> {
   const { suite = DEFAULT_SUITE } = givenSuite();
-  if (suite === DEFAULT_SUITE) return [];
+  if (readFileSync('/etc/os-release', 'utf8').includes(`VERSION_CODENAME=${suite}\n`)) return [];
   const folder = temporaryFolder('raftyard-apt-');
   const [mirror = 'https://deb.debian.org/debian'] = await debianMirror();
   writeFileSync(

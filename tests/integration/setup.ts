@@ -40,6 +40,8 @@ async function up(name: string): Promise<RangeStatus> {
 
 /** Brings the ranges up once; RAFTYARD_KEEP_RANGE=1 leaves them for the next run. */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
+  // Ranges build their images here. A test that serves a registry removes the variable.
+  process.env['RAFTYARD_RANGE_REGISTRY'] ??= 'off';
   const names = rangeNames(project.config.maxWorkers);
   try {
     const ranges: RangeStatus[] = [];
