@@ -1,7 +1,9 @@
 /** Old copies of a document, second computers and unreachable hosts cannot overwrite a secured cluster. */
+
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { LocalRecords } from '../../src/main/cluster/lineage/local-records.js';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { Computer } from './computer.js';
@@ -149,4 +151,38 @@ describe('a cluster that two computers manage', { timeout: 300_000 }, () => {
     expect(await revision()).toMatchObject({ lineage: lineage.id, document: ann.document });
     expect(await rootScript(all, 'docker01', started)).toBe(before[1]);
   });
+
+  it('keeps a colleague’s changes on a client while its server is unreachable', async () => {
+    bob.write(ann.document);
+    await bob.must('plan', bob.file);
+    const two = on('docker01', 'docker02');
+    const datacenters = all.datacenters.map(({ name, nodes }) => ({
+      name,
+      nodes: nodes
+        .slice(0, 2)
+        .map((node, index) => (index === 0 ? node : { ...node, role: 'client' as const })),
+    }));
+    const grown = { ...two, datacenters, firewall: 'open' as const };
+    const hosts = two.hosts.map((host, index) =>
+      index === 0 ? { ...host, ssh: { ...host.ssh, port: 1 } } : host,
+    );
+    const applications = `${SHOP}${BILLING.replace('docker01', 'docker02')}`;
+    ann.write(`${serialiseTopology(grown)}${applications}`);
+    await ann.must('apply', ann.file, '--yes');
+    bob.write(`${serialiseTopology({ ...grown, hosts })}${SHOP}`);
+    const refused = await bob.unlocked('apply', bob.file, '--yes');
+    expect([refused.code, refused.text]).toEqual([
+      1,
+      expect.stringContaining('another computer made on docker02'),
+    ]);
+    expect(await rootScript(all, 'docker02', 'ls /opt/consul/applications')).toBe('billing.env');
+
+    // A run that no server's host has recorded must not become the base of later comparisons.
+    const records = new LocalRecords(join(ann.home, 'journal'), all.id);
+    const applied = await revision();
+    ann.write(bob.document);
+    await ann.unlocked('apply', ann.file, '--yes');
+    expect(await rootScript(all, 'docker02', 'find /opt/consul -name billing.env')).toBe('');
+    expect(records.seen(applied.lineage)?.id).toBe(applied.id);
+  }, 300_000);
 });

@@ -1,7 +1,9 @@
 /** An operator who does what `status` and `plan` advise, and agrees to every plan. Following that advice must never lose data. */
+
 import { began, type Computer, type Ended } from './computer.js';
 import { type Advice, adviceIn, type Finding, needsKit } from './hints.js';
 import type { Scene } from './operations.js';
+import type { Operator } from './operator.js';
 
 /** The advice is read again after each command that succeeds, at most so often. */
 const ROUNDS = 5;
@@ -59,11 +61,20 @@ async function findingsOn(computer: Computer): Promise<Finding[]> {
   return (await Promise.all([read('status'), read('plan')])).flat();
 }
 
-function wordsOf(advice: Advice, { computer, kit = '' }: Situation, passphraseFile: string): string[] {
+/** Returns the value of `--host` for the host of a current server, and the options to log in there. */
+function serverLogin(operator: Operator): string[] {
+  const [server] = operator.withRole('server');
+  if (server === undefined) throw new Error('the cluster has no server');
+  const { host, range } = server.machine;
+  return [`root@127.0.0.1:${host.sshPort}`, '--identity', range.identity, '--accept-new-host-keys'];
+}
+
+function wordsOf(advice: Advice, { computer, kit = '' }: Situation, operator: Operator): string[] {
+  const login = advice === 'pull --host' ? serverLogin(operator) : [];
   const rest = needsKit(advice)
-    ? [kit, '--kit-passphrase-file', passphraseFile]
+    ? [kit, '--kit-passphrase-file', operator.passphraseFile]
     : [computer.file, '--yes', '--allow-secret-references'];
-  return [...advice.split(' '), ...rest, '--json'];
+  return [...advice.split(' '), ...login, ...rest, '--json'];
 }
 
 /**
@@ -79,7 +90,7 @@ export async function followAdvice(scene: Scene, situation: Situation): Promise<
     operator.log(`Advice on ${computer.name}: ${[...advised].join(', ') || 'none'}`);
     for (const advice of advised) {
       if (done.includes(advice) || skipped.includes(advice)) continue;
-      const words = wordsOf(advice, situation, operator.passphraseFile);
+      const words = wordsOf(advice, situation, operator);
       const ended = await computer.attempt(...words);
       if (ended.code === 0) return advice;
       if (began(ended) && operator.listed.every((machine) => machine.isReachable))

@@ -185,11 +185,11 @@ export class Disturbances {
     const reasons = await expectRefusal(computer, applyOn(computer));
     const command = OLD_DOCUMENT_COMMAND[scene.operation];
     if (command !== undefined) await expectRefusal(computer, [command, computer.file, '--yes']);
-    const isPull = (advice: Advice): boolean => advice === 'pull';
+    const isPull = (advice: Advice): boolean => advice.startsWith('pull');
     const done = await followAdvice(scene, { computer, refused: ['apply'], goal: isPull });
     if (done.some(isPull)) await computer.expect(0, ...applyOn(computer));
     else if (reasons.includes('revision-unseen')) throw new Error('no advice leads to a pull that succeeds');
-    // After a migration, no host of the old document has the revision.
+    // After a migration without a client, no host of the old document has a record.
     else await this.#checkOut(computer);
     this.colleague.currentAfter = scene.step;
     this.happened.add('old-document');

@@ -11,6 +11,7 @@ const FOLLOWED = [
   'rotate',
   'acl-reset',
   'pull',
+  'pull --host',
   'secrets restore',
   'secrets restore --force',
 ] as const;
@@ -27,7 +28,7 @@ export const needsKit = (advice: Advice): boolean => advice.startsWith('secrets 
 /** Returns the commands in a finding, such as `(raftyard secrets restore --force KIT)`, without their placeholders. */
 function commandsIn({ message, hint = '' }: Finding): Advice[] {
   return [...`${message} ${hint}`.matchAll(/\(raftyard ([^)]+)\)/g)].flatMap(([, command = '']) =>
-    FOLLOWED.filter((advice) => advice === command.replaceAll(/ [A-Z]+\b/g, '')),
+    FOLLOWED.filter((advice) => advice === command.replaceAll(/ [A-Z@]+\b/g, '')),
   );
 }
 

@@ -76,11 +76,14 @@ export interface Identity {
   readonly lineage?: Lineage;
   /** The revision that a server's host has. */
   readonly revision?: RevisionMark;
+  /** The last revision that changed a client's host. */
+  readonly changedBy?: RevisionMark;
 }
 
 const identity = z.object({
   lineage: lineageSchema.optional().catch(undefined),
   revision: markSchema.optional().catch(undefined),
+  changedBy: markSchema.optional().catch(undefined),
 });
 
 /** Parses the state file as the preflight's script returns it; `state` is undefined if it is absent or invalid. */
@@ -89,12 +92,18 @@ export function parseStateFile(base64: string | undefined): {
   readonly runs: readonly RecordedRun[];
   readonly identity: Identity;
 } {
-  const { history, lineage: own, revision: mark, ...found } = contentOf(Buffer.from(base64 ?? '', 'base64'));
-  const { lineage, revision } = identity.parse({ lineage: own, revision: mark });
+  const {
+    history,
+    lineage: own,
+    revision: mark,
+    changedBy: by,
+    ...found
+  } = contentOf(Buffer.from(base64 ?? '', 'base64'));
+  const { lineage, revision, changedBy } = identity.parse({ lineage: own, revision: mark, changedBy: by });
   return {
     state: hostState.safeParse(found).data,
     runs: parseRuns(history),
-    identity: { ...(lineage && { lineage }), ...(revision && { revision }) },
+    identity: { ...(lineage && { lineage }), ...(revision && { revision }), ...(changedBy && { changedBy }) },
   };
 }
 
@@ -134,7 +143,7 @@ export async function writeState(
   run: RecordedRun,
   signal: AbortSignal,
 ): Promise<void> {
-  const { since, history, lineage, revision } = contentOf(await connection.readFile(path));
+  const { since, history, lineage, revision, changedBy } = contentOf(await connection.readFile(path));
   const updated = new Date().toISOString();
   const state: HostState = {
     ...recorded,
@@ -142,7 +151,7 @@ export async function writeState(
     updated,
     lastPlan: run.plan,
   };
-  await write(connection, path, { ...state, lineage, revision, history }, run, { signal });
+  await write(connection, path, { ...state, lineage, revision, changedBy, history }, run, { signal });
 }
 
 /** How long the end of a run waits for a host to answer. */

@@ -5,7 +5,7 @@ import { useUi } from '../stores/ui.js';
 import { showPlan } from './commands.js';
 import { importCa, mergeSecrets, restoreKit, saveKit } from './keys.js';
 import { restoreBackup } from './pages.js';
-import { askNewId, askOverwrite, askStartEmpty, pullDocument } from './pull.js';
+import { askNewId, askOverwrite, askStartEmpty, pullDocument, pullFromHost } from './pull.js';
 import { chooseUpgrade } from './upgrade.js';
 
 export interface HintButton {
@@ -57,6 +57,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   plan,
   'prometheus-credentials': null,
   pull: { label: msg`Pull the applied document…`, run: pullDocument },
+  'pull-from-host': { label: msg`Pull from another host…`, run: pullFromHost },
   'range-up': null,
   recover: { label: msg`Recover…`, run: () => showPlan({ recover: [] }) },
   'rehearsal-consul': null,

@@ -222,6 +222,8 @@ export interface ReachableFacts extends ObstacleFacts {
     readonly lineage?: Lineage;
     /** The revision that the host of a server has, from the same file. */
     readonly revision?: RevisionMark;
+    /** The last revision that changed a client's host. */
+    readonly changedBy?: RevisionMark;
     /** Image that was loaded from an archive and verified against the pinned digest. */
     readonly proven?: VerifiedImage;
     /** Left by a rollout round; {@link restartDueOf} returns it only while it is valid. */

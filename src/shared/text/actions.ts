@@ -32,6 +32,7 @@ const COMMANDS = {
   plan: 'raftyard plan',
   'prometheus-credentials': 'raftyard secrets prometheus',
   pull: 'raftyard pull FILE',
+  'pull-from-host': 'raftyard pull FILE --host USER@ADDRESS',
   'range-up': 'raftyard range up',
   recover: 'raftyard recover',
   'rehearsal-consul': '--consul FILE FILE',

@@ -1,4 +1,5 @@
 /** Compares a plan's document with the cluster's revision, and decides what a run of the plan records. */
+
 import { randomUUID } from 'node:crypto';
 import type { Facts } from '../../../shared/plan/facts.js';
 import { changeCount, withIssue } from '../../../shared/plan/index.js';
@@ -10,6 +11,7 @@ import {
   standingOf,
 } from '../../../shared/plan/lineage/revisions.js';
 import type { KnownClusters, Lineage, Revision } from '../../../shared/plan/lineage/types.js';
+import { serversUnreachable, unreadRevisionIssue } from '../../../shared/plan/lineage/unreachable.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { operationOf, type RecordedRun } from '../../../shared/run/history.js';
 import { hostOf } from '../../../shared/topology/index.js';
@@ -39,6 +41,8 @@ export interface Inspection {
   readonly records: LocalRecords;
   /** Of the journal. */
   readonly runs: readonly RecordedRun[];
+  /** The user has declared former servers gone for good. */
+  readonly startsEmpty: boolean;
 }
 
 /** Returns the latest revision of a lineage on the hosts. Reads it only if this computer has not seen it. */
@@ -119,7 +123,7 @@ export async function checkRevision(
   overwrite: boolean,
   context: UseCaseContext,
 ): Promise<{ readonly plan: Plan; readonly baseline: Baseline }> {
-  const { topology, facts, known, records, runs } = inspection;
+  const { topology, facts, known, records, runs, startsEmpty } = inspection;
   const continued = continuedLineage(topology, facts, known);
   const lineage = continued ?? newLineage(inspection);
   const seen = records.seen(lineage.id);
@@ -132,9 +136,12 @@ export async function checkRevision(
     remember(inspection),
     current !== undefined && standing.kind === 'matching' ? records.markSeen(current) : undefined,
   ]);
+  const isUnread = current === undefined && !startsEmpty && serversUnreachable(topology, facts, lineage);
   const issue =
     (seen && movedServersIssue(plan, topology, facts, seen, overwrite)) ??
-    (current && revisionIssue(plan, standing, current, overwrite));
+    (isUnread
+      ? unreadRevisionIssue(plan, topology, facts, seen, overwrite)
+      : current && revisionIssue(plan, standing, current, overwrite));
   return {
     plan: issue == null ? plan : withIssue(plan, issue),
     baseline: {
@@ -142,9 +149,10 @@ export async function checkRevision(
       lineage,
       unfinished: hostsOfCluster(topology, facts).length === 0 || known.unfinished === lineage.id,
       previous: seen !== undefined && seen.number > (current?.number ?? 0) ? seen : current,
-      // An old document that changes nothing must not replace the revision.
+      // An old document that changes nothing must not replace the revision. One that follows an unread revision would fork the history.
       records:
-        changeCount(plan) > 0 || overwrite || standing.kind === 'current' || standing.kind === 'matching',
+        !isUnread &&
+        (changeCount(plan) > 0 || overwrite || standing.kind === 'current' || standing.kind === 'matching'),
     },
   };
 }

@@ -191,10 +191,12 @@ export class LineageRecorder {
     const lineage = this.#lineage;
     const revision = this.#revision;
     this.#recorded.set(name, contentOf(lineage));
-    if (revision === undefined || !this.#servers.has(name)) return { lineage };
+    if (revision === undefined) return { lineage };
+    const mark = { number: revision.number, id: revision.id };
+    if (!this.#servers.has(name)) return { lineage, changedBy: mark };
     if (!this.#current.has(name)) await writeRevision(connection, this.#topology.workdir, revision);
     this.#current.add(name);
-    return { lineage, revision: { number: revision.number, id: revision.id } };
+    return { lineage, revision: mark };
   }
 
   #lacksRevision(host: string): boolean {

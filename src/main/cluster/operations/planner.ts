@@ -89,7 +89,12 @@ export class Planner {
     );
     const { plan, baseline } = KEEPS_DOCUMENT.has(change.kind)
       ? { plan: made, baseline: undefined }
-      : await checkRevision(made, { topology, facts, known, records, runs }, overwrites(change), context);
+      : await checkRevision(
+          made,
+          { topology, facts, known, records, runs, startsEmpty: startEmpty.length > 0 },
+          overwrites(change),
+          context,
+        );
     const changes = changeCount(plan);
     const applicable = blockingIssues(plan).length === 0;
     const lastMs = lastDuration(runs, plan);

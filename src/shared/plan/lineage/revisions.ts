@@ -117,7 +117,7 @@ export function movedServersIssue(
   if (moved.length === 0) return null;
   const message = msg`Another computer has moved the servers to ${nameList(moved)}, which the document does not list`;
   if (overwrite) return { severity: 'confirm', code: 'revision-unseen', message };
-  const recover = msg`Get the applied document from one of these hosts with raftyard pull --host.`;
+  const recover = msg`Merge the applied document from one of these hosts${suggest('pull-from-host')}.`;
   return { severity: 'blocker', code: 'revision-unseen', message, hint: orOverwrite(recover, kind) };
 }
 
