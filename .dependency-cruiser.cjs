@@ -9,12 +9,15 @@ const only = (name, from, allowed) => ({
 const text = '^src/shared/text/';
 /** What everything stands on: messages, the parsers and rules of single values, the tables of Consul's versions, groupBy and memo. */
 const ground = '^src/shared/((text|values|versions)/|group-by|memo)';
-/**
- * A file in src/shared/features/NAME belongs to the layer that its name, or its folder's, begins with: `document`, `plan`, `export` or
- * `live`. All others belong to `desired`.
- */
-const feature = (layers) => `^src/shared/features/[^/]+/(${layers})`;
-const desiredFeature = feature('(?!document|plan|export|live)');
+/** These layers' folders in every capability, and their parts of the contract. */
+const capability = (layers) => `^src/shared/capabilities/([^/]+/(${layers})/|contract/(${layers})\\.ts)`;
+const contract = '^src/(shared/capabilities/contract/|main/capabilities/contract\\.ts)';
+const capabilityNames = '^src/shared/capabilities/contract/index';
+/** The one file of each layer that lists the capabilities. */
+const capabilityLists = '^src/(shared/(topology|desired|plan|export)|main/cluster)/capabilities\\.ts';
+/** The folder of a feature or capability in the main process; its front ends are in `cli` and `ipc`. */
+const unit = '^src/main/(features|capabilities)/[^/]+/';
+const workflows = `${unit}(?!cli/|ipc/)`;
 const npm = (...names) => names.map((n) => `^node_modules/${n}/`);
 module.exports = {
   forbidden: [
@@ -39,6 +42,45 @@ module.exports = {
       from: { path: '^src/shared/' },
       to: { dependencyTypes: ['core'] },
     },
+    {
+      name: 'core-knows-no-capability',
+      comment: 'core reaches capabilities through the contract',
+      severity: 'error',
+      from: {
+        path: '^src/(shared|main)/',
+        pathNot: [
+          '^src/(shared|main)/capabilities/(?!contract)',
+          capabilityLists,
+          // They register a capability's own commands and channels.
+          '^src/(shared/ipc/|main/app/operations\\.ts|main/cli/program/index\\.ts)',
+          // They pin, fetch or stand in for the registrar's image.
+          '^src/main/(features/images|range)/',
+        ],
+      },
+      to: { path: '^src/(shared|main)/capabilities/', pathNot: contract },
+    },
+    {
+      name: 'only-the-registrar-image',
+      severity: 'error',
+      from: { path: '^src/main/(features/images|range)/' },
+      to: { path: '^src/(shared|main)/capabilities/', pathNot: [contract, '/registrar/desired/image'] },
+    },
+    {
+      name: 'lists-import-only-parts',
+      severity: 'error',
+      from: { path: capabilityLists },
+      to: { path: '^src/(shared|main)/capabilities/', pathNot: [contract, '/index\\.ts$'] },
+    },
+    {
+      name: 'capability-files-have-a-layer',
+      severity: 'error',
+      from: {},
+      to: {
+        path: '^src/shared/capabilities/',
+        pathNot: [contract, capability('document|desired|labels|plan|export|live')],
+      },
+    },
+    only('capability-names', capabilityNames, [ground]),
     only('digest', '^src/shared/digest', ['^src/shared/errors', ...npm('@noble/hashes')]),
     only('text', text, [text, '^src/shared/group-by']),
     only('errors-alone', '^src/shared/errors', [text]),
@@ -46,10 +88,11 @@ module.exports = {
     only('versions', '^src/shared/versions/', [ground]),
     only(
       'topology',
-      ['^src/shared/topology/', feature('document')],
+      ['^src/shared/topology/', capability('document')],
       [
         '^src/shared/topology/',
-        feature('document'),
+        capability('document'),
+        capabilityNames,
         '^src/shared/errors',
         ground,
         ...npm('zod', 'yaml', 'fastest-levenshtein'),
@@ -57,7 +100,6 @@ module.exports = {
     ),
     only('consul', '^src/shared/consul/', [
       '^src/shared/(consul|topology)/',
-      feature('document'),
       '^src/shared/errors',
       ground,
       ...npm('zod'),
@@ -65,10 +107,12 @@ module.exports = {
     only('shell', '^src/shared/shell/', ['^src/shared/shell/', '^src/shared/errors', ground]),
     only(
       'desired',
-      ['^src/shared/desired/', desiredFeature],
+      ['^src/shared/(desired|features)/', capability('desired|labels')],
       [
-        desiredFeature,
-        feature('document'),
+        '^src/shared/features/',
+        capability('desired|labels'),
+        capability('document'),
+        capabilityNames,
         '^src/shared/(desired|consul|topology|shell|digest)',
         '^src/shared/errors',
         ground,
@@ -78,10 +122,11 @@ module.exports = {
     ),
     only(
       'plan',
-      ['^src/shared/plan/', feature('plan')],
+      ['^src/shared/plan/', capability('plan')],
       [
-        desiredFeature,
-        feature('document|plan'),
+        capability('desired|labels'),
+        capability('document|plan'),
+        capabilityNames,
         '^src/shared/(plan|desired|consul|topology|shell|digest)',
         '^src/shared/errors',
         ground,
@@ -91,10 +136,11 @@ module.exports = {
     ),
     only(
       'export',
-      ['^src/shared/export/', feature('export')],
+      ['^src/shared/export/', capability('export')],
       [
-        desiredFeature,
-        feature('document|export'),
+        capability('desired|labels'),
+        capability('document|export'),
+        capabilityNames,
         '^src/shared/(export|desired|consul|topology|shell|digest)',
         '^src/shared/errors',
         ground,
@@ -123,17 +169,23 @@ module.exports = {
     ]),
     only('cluster', '^src/main/cluster/', [
       '^src/main/(cluster|host|consul|store|lib)/',
-      '^src/main/features/[^/]+/(?!cli|ipc)',
+      workflows,
+      contract,
       '^src/shared/',
       '^node_modules/',
     ]),
-    only('workflows', '^src/main/features/[^/]+/(?!cli|ipc)', [
-      '^src/main/features/[^/]+/(?!cli|ipc)',
-      '^src/main/(cluster|twin|host|consul|store|lib)/',
-      '^src/main/range/(index|types)',
-      '^src/shared/',
-      '^node_modules/',
-    ]),
+    only(
+      'workflows',
+      [workflows, '^src/main/capabilities/contract'],
+      [
+        workflows,
+        contract,
+        '^src/main/(cluster|twin|host|consul|store|lib)/',
+        '^src/main/range/(index|types)',
+        '^src/shared/',
+        '^node_modules/',
+      ],
+    ),
     only('registrar', '^src/registrar/', ['^src/registrar/', '^src/shared/(?!plan|export|ipc)']),
     only('twin', '^src/main/twin/', [
       '^src/main/(twin|store|lib)/',
@@ -148,16 +200,24 @@ module.exports = {
       '^src/shared/errors',
       ground,
     ]),
-    only('live', ['^src/shared/live/', feature('live')], ['^src/shared/live/', feature('live'), ground]),
+    only(
+      'live',
+      ['^src/shared/live/', capability('live')],
+      ['^src/shared/live/', capability('live'), ground],
+    ),
     only('snapshots', '^src/shared/snapshots/', ['^src/shared/snapshots/', ground]),
     only('ipc-contract', '^src/shared/ipc/', ['^src/shared/', ...npm('zod')]),
     only('preload', '^src/preload/', ['^src/preload/', '^src/shared/ipc/', ...npm('electron')]),
-    only('ipc', '^src/main/(ipc/|features/[^/]+/ipc)', [
-      '^src/main/features/[^/]+/(?!cli)',
-      '^src/main/(ipc|cluster|range|twin|store|host/(index|types))',
-      '^src/shared/',
-      '^node_modules/',
-    ]),
+    only(
+      'ipc',
+      ['^src/main/ipc/', `${unit}ipc/`],
+      [
+        `${unit}(?!cli/)`,
+        '^src/main/(ipc|cluster|range|twin|store|host/(index|types))',
+        '^src/shared/',
+        '^node_modules/',
+      ],
+    ),
     only('renderer', '^src/renderer/', [
       '^src/renderer/',
       '^src/shared/',
@@ -191,14 +251,18 @@ module.exports = {
       '^src/shared/',
       '^node_modules/',
     ]),
-    only('cli', '^src/main/(cli/|features/[^/]+/cli)', [
-      '^src/main/features/[^/]+/(?!ipc)',
-      '^src/main/(cli|store|twin)/',
-      '^src/main/cluster/topology-of',
-      '^src/main/(cluster|range|host)/(index|types)',
-      '^src/shared/',
-      '^node_modules/',
-    ]),
+    only(
+      'cli',
+      ['^src/main/cli/', `${unit}cli/`],
+      [
+        `${unit}(?!ipc/)`,
+        '^src/main/(cli|store|twin)/',
+        '^src/main/cluster/topology-of',
+        '^src/main/(cluster|range|host)/(index|types)',
+        '^src/shared/',
+        '^node_modules/',
+      ],
+    ),
     only('app', '^src/main/app/', ['^src/main/', '^src/shared/', '^node_modules/']),
     {
       name: 'no-electron-outside-app',
@@ -210,7 +274,7 @@ module.exports = {
       name: 'use-cases-know-no-ssh',
       comment: 'GUI and command line reach hosts only through the host interfaces',
       severity: 'error',
-      from: { path: '^src/main/((cli|ipc|app)/|features/[^/]+/(cli|ipc))' },
+      from: { path: ['^src/main/(cli|ipc|app)/', `${unit}(cli|ipc)/`] },
       to: { path: '^node_modules/(ssh2|dockerode)/' },
     },
   ],

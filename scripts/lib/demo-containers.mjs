@@ -51,7 +51,7 @@ export async function waitUntilApplied(range, signal) {
  */
 export async function showContainers(range) {
   const { run, hosts, image } = await practiceHosts(range);
-  const { REGISTRAR_IMAGE } = await import('../../dist/shared/features/registrar/image.js');
+  const { REGISTRAR_IMAGE } = await import('../../dist/shared/capabilities/registrar/desired/image.js');
   const [first, second, client] = hosts;
   for (const host of [first, second]) {
     console.log(`${host}: docker run -p ${PORT}:80 -l SERVICE_NAME=web …`);

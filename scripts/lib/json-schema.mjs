@@ -121,7 +121,7 @@ export function outputSchema() {
   const { options } = ts.getParsedCommandLineOfConfigFile('tsconfig.json', {}, ts.sys);
   const files = [
     ...ts.sys.readDirectory('src/main/cli', ['.ts']),
-    ...ts.sys.readDirectory('src/main/features', ['.ts'], undefined, ['*/cli*']),
+    ...ts.sys.readDirectory('src/main', ['.ts'], undefined, ['*/*/cli/*']),
   ].sort();
   const program = ts.createProgram(files, options);
   const checker = program.getTypeChecker();

@@ -2,8 +2,8 @@
 import { Agent } from 'node:http';
 import type { Socket } from 'node:net';
 import { urlToHttpOptions } from 'node:url';
-import type { RegistrarSettings } from '../shared/features/container-labels/settings.js';
-import type { CheckStatus, ServiceDefinition } from '../shared/features/container-labels/types.js';
+import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
+import type { CheckStatus, ServiceDefinition } from '../shared/capabilities/registrar/labels/types.js';
 import { send } from './http.js';
 
 /** Without a leader, the agent holds a write for about 7 s before it answers. */

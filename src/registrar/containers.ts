@@ -1,5 +1,5 @@
 /** The registrar's view of the host's containers. Events keep it current, and each listing corrects for missed events. */
-import type { InspectedContainer } from '../shared/features/container-labels/types.js';
+import type { InspectedContainer } from '../shared/capabilities/registrar/labels/types.js';
 import { Alarm } from './alarm.js';
 import type { ContainerEvent, Engine, ListedContainer } from './engine.js';
 import { messageOf } from './http.js';

@@ -4,8 +4,8 @@ import {
   healthCheckId,
   labelCheckId,
   REVISION_META,
-} from '../shared/features/container-labels/ownership.js';
-import type { CheckStatus, ServiceDefinition } from '../shared/features/container-labels/types.js';
+} from '../shared/capabilities/registrar/labels/ownership.js';
+import type { CheckStatus, ServiceDefinition } from '../shared/capabilities/registrar/labels/types.js';
 import type { AgentService, AgentState } from './agent.js';
 
 /** One write to the agent, for the service `id` of `container`. */

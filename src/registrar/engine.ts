@@ -1,6 +1,6 @@
 /** The three read-only calls of Docker's API that the registrar makes. Paths have no version: no single one suits Docker 20 and 29. */
 import { Agent, get } from 'node:http';
-import type { InspectedContainer } from '../shared/features/container-labels/types.js';
+import type { InspectedContainer } from '../shared/capabilities/registrar/labels/types.js';
 import { HttpError, send } from './http.js';
 
 const TIMEOUT_MS = 10_000;

@@ -1,8 +1,8 @@
 /** The registrar's two files: the settings that it reads, and the status that it writes. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
-import type { RegistrarSettings } from '../shared/features/container-labels/settings.js';
-import type { RegistrarStatus } from '../shared/features/container-labels/status.js';
+import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
+import type { RegistrarStatus } from '../shared/capabilities/registrar/labels/status.js';
 
 const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
 

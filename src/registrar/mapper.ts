@@ -1,9 +1,9 @@
 /** Maps running containers to services. An event remaps only its own container: mapping 200 takes 25 ms. */
 import { createHmac } from 'node:crypto';
-import { type MappingCache, mapContainers } from '../shared/features/container-labels/mapping.js';
-import { REVISION_META } from '../shared/features/container-labels/ownership.js';
-import type { RegistrarSettings } from '../shared/features/container-labels/settings.js';
-import type { InspectedContainer, ServiceDefinition } from '../shared/features/container-labels/types.js';
+import { type MappingCache, mapContainers } from '../shared/capabilities/registrar/labels/mapping.js';
+import { REVISION_META } from '../shared/capabilities/registrar/labels/ownership.js';
+import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
+import type { InspectedContainer, ServiceDefinition } from '../shared/capabilities/registrar/labels/types.js';
 
 /**
  * Returns a service with its revision. The token is part of it because the agent keeps using the token that a service was registered with.

@@ -1,14 +1,14 @@
 /** One pass: reads the agent, and writes the differences one after another. */
-import { HEALTH_TTL_MINUTES } from '../shared/features/container-labels/checks.js';
-import { mapContainers } from '../shared/features/container-labels/mapping.js';
+import { HEALTH_TTL_MINUTES } from '../shared/capabilities/registrar/labels/checks.js';
+import { mapContainers } from '../shared/capabilities/registrar/labels/mapping.js';
 import {
   containerOfService,
   healthCheckId,
   labelCheckId,
-} from '../shared/features/container-labels/ownership.js';
-import type { RegistrarSettings } from '../shared/features/container-labels/settings.js';
-import { PASS_INTERVAL_MS } from '../shared/features/container-labels/status.js';
-import type { RuntimeReason, ServiceDefinition } from '../shared/features/container-labels/types.js';
+} from '../shared/capabilities/registrar/labels/ownership.js';
+import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
+import { PASS_INTERVAL_MS } from '../shared/capabilities/registrar/labels/status.js';
+import type { RuntimeReason, ServiceDefinition } from '../shared/capabilities/registrar/labels/types.js';
 import type { AgentApi, AgentState } from './agent.js';
 import type { Containers, ContainerView } from './containers.js';
 import { type Change, type Differences, differences } from './differences.js';

@@ -1,10 +1,10 @@
 /** The registrar's loop. Events only wake it: every pass compares all containers with the agent. */
-import type { RegistrarSettings } from '../shared/features/container-labels/settings.js';
+import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
 import {
   PASS_INTERVAL_MS,
   type RegistrarFailure,
   type RegistrarStatus,
-} from '../shared/features/container-labels/status.js';
+} from '../shared/capabilities/registrar/labels/status.js';
 import { ConsulAgent } from './agent.js';
 import { Alarm } from './alarm.js';
 import { Engine } from './engine.js';

@@ -1,6 +1,6 @@
 /** Decides whether a signal that Docker sent means that a container is stopping. */
 import { constants } from 'node:os';
-import type { InspectedContainer } from '../shared/features/container-labels/types.js';
+import type { InspectedContainer } from '../shared/capabilities/registrar/labels/types.js';
 
 const SIGKILL = 9;
 const SIGTERM = 15;

@@ -1,5 +1,5 @@
 /** Keeps a connection to the engine, and the containers current while there is one. */
-import { PASS_INTERVAL_MS } from '../shared/features/container-labels/status.js';
+import { PASS_INTERVAL_MS } from '../shared/capabilities/registrar/labels/status.js';
 import { Alarm } from './alarm.js';
 import { Containers } from './containers.js';
 import type { Engine } from './engine.js';

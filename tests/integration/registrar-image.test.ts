@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { readArchive } from '../../src/main/host/index.js';
 import { preparePracticeHosts } from '../../src/main/range/index.js';
-import { REGISTRAR_IMAGE } from '../../src/shared/features/registrar/image.js';
+import { REGISTRAR_IMAGE } from '../../src/shared/capabilities/registrar/desired/image.js';
 import { readTopology, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';

@@ -3,13 +3,13 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { preparePracticeHosts } from '../../src/main/range/index.js';
 import { readRegistrarProgram } from '../../src/main/store/registrar-program.js';
-import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
-import { parseRegistrarStatus } from '../../src/shared/features/container-labels/health.js';
+import { REGISTRAR_IMAGE } from '../../src/shared/capabilities/registrar/desired/image.js';
+import { parseRegistrarStatus } from '../../src/shared/capabilities/registrar/labels/health.js';
 import {
   type RegistrarSettings,
   registrarCommand,
-} from '../../src/shared/features/container-labels/settings.js';
-import { REGISTRAR_IMAGE } from '../../src/shared/features/registrar/image.js';
+} from '../../src/shared/capabilities/registrar/labels/settings.js';
+import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { ALL, secretsFor } from './secured.js';
 import { afterEarlierSteps, more } from './steps.js';

@@ -8,7 +8,8 @@ import { planRestore, restoreSnapshot } from '../../src/main/features/snapshots/
 import { saveSnapshot } from '../../src/main/features/snapshots/save.js';
 import { recordOf } from '../../src/main/features/snapshots/store/index.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
-import { MANAGEMENT_TOKEN, snapshotPaths, snapshotToken } from '../../src/shared/desired/index.js';
+import { snapshotToken } from '../../src/shared/capabilities/scheduled-snapshots/desired/acl.js';
+import { MANAGEMENT_TOKEN, snapshotPaths } from '../../src/shared/desired/index.js';
 import type { SavedSnapshot } from '../../src/shared/snapshots/index.js';
 import { NOT_SECURED, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vites
 import { ClusterSecrets } from '../../src/main/cluster/index.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { Vault } from '../../src/main/store/secrets/vault.js';
-import { presetApplication } from '../../src/shared/features/applications/presets.js';
+import { presetApplication } from '../../src/shared/capabilities/applications/desired/presets.js';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';

@@ -1,6 +1,6 @@
 /** The `raftyard` command of the desktop packages. It runs in the main process, because the fuses prevent running Electron as Node. */
 import { app } from 'electron';
-import { twinServices } from '../features/range/ipc.js';
+import { twinServices } from '../features/range/ipc/index.js';
 import type { SecretStore } from '../store/secrets/types.js';
 import { setWebClient } from '../store/web.js';
 import { clusterKeyring, openKeyring } from './keyring.js';

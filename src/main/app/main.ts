@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { app, ipcMain, Menu, nativeTheme, protocol, session, shell } from 'electron';
 import { type Language, loadLanguage, resolveLanguage } from '../../shared/text/index.js';
 import type { ClusterList } from '../features/watch/cluster-list.js';
-import { clusterListHandlers } from '../features/watch/ipc-background.js';
+import { clusterListHandlers } from '../features/watch/ipc/background.js';
 import { documentHandlers, openDocument } from '../ipc/documents.js';
 import { openGateway, withRest } from '../ipc/gateway.js';
 import { OnDemand } from '../ipc/on-demand.js';
@@ -156,7 +156,7 @@ function setupSystem(
 async function tidy(): Promise<void> {
   try {
     if (readdirSync(raftyardHome()).some((name) => name.endsWith('.twin')))
-      await (await import('../features/range/ipc.js')).tidy();
+      await (await import('../features/range/ipc/index.js')).tidy();
   } catch (error) {
     write('error', String(error));
   }

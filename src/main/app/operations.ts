@@ -2,31 +2,31 @@
 
 import { join } from 'node:path';
 import type { Language } from '../../shared/text/index.js';
+import { applicationHandlers } from '../capabilities/applications/ipc/index.js';
+import { registrarHandlers } from '../capabilities/registrar/ipc/index.js';
 import { ClusterOperations } from '../cluster/index.js';
-import { applicationHandlers } from '../features/applications/ipc.js';
-import { dailyHandlers } from '../features/daily/ipc.js';
-import { deployHandlers } from '../features/deploy/ipc.js';
-import { doctorHandlers } from '../features/doctor/ipc.js';
-import { driftHandlers } from '../features/drift/ipc.js';
-import { exportHandlers } from '../features/export/ipc.js';
-import { historyHandlers } from '../features/history/ipc.js';
-import { imageHandlers } from '../features/images/ipc.js';
-import { importHandlers } from '../features/import/ipc.js';
-import { keyHandlers } from '../features/kv/ipc.js';
-import { LabSession } from '../features/lab/ipc.js';
-import { lookupHandlers } from '../features/lookup/ipc.js';
-import { maintenanceHandlers } from '../features/maintenance/ipc.js';
-import { nodeHandlers } from '../features/nodes/ipc.js';
-import { LogStreams } from '../features/nodes/ipc-logs.js';
-import { pullHandlers } from '../features/pull/ipc.js';
-import { rangeHandlers } from '../features/range/ipc.js';
-import { registrarHandlers } from '../features/registrar/ipc.js';
-import { rehearsalHandlers } from '../features/rehearsal/ipc.js';
-import { secretHandlers } from '../features/secrets/ipc.js';
-import { snapshotHandlers } from '../features/snapshots/ipc.js';
-import { statusHandlers } from '../features/status/ipc.js';
-import { upgradeHandlers } from '../features/upgrade/ipc.js';
-import { LiveSession } from '../features/watch/ipc.js';
+import { deployHandlers } from '../features/deploy/ipc/index.js';
+import { doctorHandlers } from '../features/doctor/ipc/index.js';
+import { driftHandlers } from '../features/drift/ipc/index.js';
+import { exportHandlers } from '../features/export/ipc/index.js';
+import { historyHandlers } from '../features/history/ipc/index.js';
+import { imageHandlers } from '../features/images/ipc/index.js';
+import { importHandlers } from '../features/import/ipc/index.js';
+import { keyHandlers } from '../features/kv/ipc/index.js';
+import { LabSession } from '../features/lab/ipc/index.js';
+import { lookupHandlers } from '../features/lookup/ipc/index.js';
+import { maintenanceHandlers } from '../features/maintenance/ipc/index.js';
+import { nodeHandlers } from '../features/nodes/ipc/index.js';
+import { LogStreams } from '../features/nodes/ipc/logs.js';
+import { operatorToolHandlers } from '../features/operator-tools/ipc/index.js';
+import { pullHandlers } from '../features/pull/ipc/index.js';
+import { rangeHandlers } from '../features/range/ipc/index.js';
+import { rehearsalHandlers } from '../features/rehearsal/ipc/index.js';
+import { secretHandlers } from '../features/secrets/ipc/index.js';
+import { snapshotHandlers } from '../features/snapshots/ipc/index.js';
+import { statusHandlers } from '../features/status/ipc/index.js';
+import { upgradeHandlers } from '../features/upgrade/ipc/index.js';
+import { LiveSession } from '../features/watch/ipc/index.js';
 import { watchUnattended } from '../features/watch/operations.js';
 import type { Dialogs } from '../ipc/dialogs.js';
 import { HeldPlans } from '../ipc/held-plans.js';
@@ -95,7 +95,7 @@ export function setupOperations({
     ...snapshotHandlers(cluster, tasks, dialogs),
     ...applicationHandlers(cluster, tasks),
     ...registrarHandlers(cluster, tasks),
-    ...dailyHandlers(cluster, tasks),
+    ...operatorToolHandlers(cluster, tasks),
     ...rangeHandlers(tasks, dialogs),
     ...new LabSession(tasks, window).handlers(),
     ...live.handlers(),

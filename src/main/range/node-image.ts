@@ -5,7 +5,7 @@ import { mkdir, realpath, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type Docker from 'dockerode';
-import { REGISTRAR_IMAGE } from '../../shared/features/registrar/image.js';
+import { REGISTRAR_IMAGE } from '../../shared/capabilities/registrar/desired/image.js';
 import { withLock } from '../store/file-lock.js';
 import { type TarEntry, tarStream, writeImageArchive } from './archive.js';
 import { ARCHITECTURE } from './given-files.js';

@@ -1,6 +1,6 @@
 /** Loads the registrar's image on practice hosts when a document needs it. */
 import { createReadStream } from 'node:fs';
-import { REGISTRAR_IMAGE } from '../../shared/features/registrar/image.js';
+import { REGISTRAR_IMAGE } from '../../shared/capabilities/registrar/desired/image.js';
 import { msg } from '../../shared/text/index.js';
 import { allNodes } from '../../shared/topology/index.js';
 import type { Topology } from '../../shared/topology/types.js';

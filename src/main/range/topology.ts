@@ -1,7 +1,7 @@
 import { Document } from 'yaml';
 import { RaftyardError } from '../../shared/errors.js';
-import { DEFAULT_LOG_LIMIT } from '../../shared/features/agent-config/document.js';
 import { msg, suggest } from '../../shared/text/index.js';
+import { DEFAULT_LOG_LIMIT } from '../../shared/topology/agent-config/keys.js';
 import type { ApiExposure, BootstrapStyle, DataMode, FirewallMode } from '../../shared/topology/types.js';
 import { identityPath, passwordPath, readState } from './state.js';
 

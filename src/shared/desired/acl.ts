@@ -1,14 +1,13 @@
 /** ACLs: the tokens of a cluster, their permissions, and the ACL settings of its agents. */
 
+import { hooks } from '../capabilities/contract/index.js';
 import { imageFamily } from '../consul/index.js';
-import { serviceNames } from '../features/agent-config/services.js';
-import { applicationAcls } from '../features/applications/acl.js';
-import { registrarAcls } from '../features/registrar/acl.js';
 import type { Node, Role, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
 import { nodePolicyName, quoted } from './acl-syntax.js';
-import { dailyKept, snapshotToken } from './snapshots.js';
-import type { Settings, Stage } from './types.js';
+import { serviceNames } from './agent-config/services.js';
+import { DESIRED_PARTS } from './capabilities.js';
+import type { AclObjects, AclPolicy, AclToken, Settings, Stage } from './types.js';
 
 /** Names of the cluster's tokens in the secret store. */
 export const MANAGEMENT_TOKEN = 'acl-management';
@@ -69,20 +68,6 @@ export function aclSettings(
   };
 }
 
-/** A policy that Raftyard creates, in Consul's rule language. */
-export interface AclPolicy {
-  readonly name: string;
-  readonly description: string;
-  readonly rules: string;
-}
-
-/** A token that Raftyard creates; `secret` is its name in the secret store. */
-export interface AclToken {
-  readonly secret: string;
-  readonly description: string;
-  readonly policies: readonly string[];
-}
-
 /** Identifies management tokens that Raftyard created. */
 export const MANAGEMENT_DESCRIPTION = 'Raftyard: management';
 
@@ -126,13 +111,6 @@ const REPLICATION_POLICY: AclPolicy = {
   ].join('\n'),
 };
 
-/** https://developer.hashicorp.com/consul/api-docs/snapshot */
-export const SNAPSHOT_POLICY: AclPolicy = {
-  name: 'raftyard-snapshot',
-  description: 'Raftyard: daily snapshots',
-  rules: 'acl = "write"',
-};
-
 /** Returns whether an agent needs to read data about its servers, for feature gates: clients of 2.1 and later. */
 export const readsOperator = (role: Role, version: string | undefined): boolean =>
   role === 'client' && has(version, 'right', 'client agents: operator:read');
@@ -164,14 +142,11 @@ const agentPolicy = ({ name: node, role, services = [] }: Node, version: string 
 export function aclObjects(
   topology: Topology,
   versionOf: (node: string) => string | undefined = () => imageFamily(topology.image).version,
-): {
-  readonly policies: readonly AclPolicy[];
-  readonly tokens: readonly AclToken[];
-} {
+): AclObjects {
   const nodes = topology.datacenters.flatMap((datacenter) => [...datacenter.nodes]);
-  const saving = nodes.filter((node) => dailyKept(topology, node) !== undefined);
   const several = topology.datacenters.length > 1;
-  const features = [registrarAcls(topology), applicationAcls(topology)];
+  // Released plans list those of scheduled snapshots before the agents'.
+  const [early, ...late] = hooks(DESIRED_PARTS, 'acls', 'scheduled-snapshots').map((acls) => acls(topology));
   const token = (secret: string, { name, description }: AclPolicy): AclToken => ({
     secret,
     description,
@@ -183,22 +158,30 @@ export function aclObjects(
       WRITE_POLICY,
       DNS_POLICY,
       ...(several ? [REPLICATION_POLICY] : []),
-      ...(saving.length > 0 ? [SNAPSHOT_POLICY] : []),
+      ...(early?.policies ?? []),
       ...nodes.map((node) => agentPolicy(node, versionOf(node.name))),
-      ...features.flatMap(({ policies }) => policies),
+      ...late.flatMap(({ policies }) => policies),
     ],
     tokens: [
       token(READ_TOKEN, READ_POLICY),
       token(WRITE_TOKEN, WRITE_POLICY),
       ...(several ? [token(REPLICATION_TOKEN, REPLICATION_POLICY)] : []),
-      ...saving.map(({ name }) =>
-        token(snapshotToken(name), {
-          ...SNAPSHOT_POLICY,
-          description: `${SNAPSHOT_POLICY.description} on ${name}`,
-        }),
-      ),
+      ...(early?.tokens ?? []),
       ...nodes.map((node) => token(agentToken(node.name), agentPolicy(node, versionOf(node.name)))),
-      ...features.flatMap(({ tokens }) => tokens),
+      ...late.flatMap(({ tokens }) => tokens),
     ],
   };
+}
+
+/** Returns the names that the current overlapping tokens of an owner can have. */
+export const overlappingTokensOf = (owner: string): readonly string[] =>
+  hooks(DESIRED_PARTS, 'overlappingTokens').map(({ tokenOf }) => tokenOf(owner));
+
+/** Returns the current token's name for either of two overlapping tokens; undefined for other tokens. */
+export function currentOverlappingToken(name: string): string | undefined {
+  for (const { ownerOfToken, tokenOf } of hooks(DESIRED_PARTS, 'overlappingTokens')) {
+    const owner = ownerOfToken(name);
+    if (owner !== undefined) return tokenOf(owner);
+  }
+  return undefined;
 }

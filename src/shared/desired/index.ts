@@ -1,41 +1,41 @@
 /** Computes the desired state of every host from the topology. */
 
+import { combined, hooks } from '../capabilities/contract/index.js';
 import { agentArguments, type ImageFamily, imageFamily } from '../consul/index.js';
 import { digestOf } from '../digest.js';
 import { RaftyardError } from '../errors.js';
-import { configOf } from '../features/agent-config/document.js';
-import { LOG_LABEL, logOptions } from '../features/agent-config/log.js';
-import { mapConfigs, settingsFiles, settingsLabels } from '../features/agent-config/settings.js';
-import { agentListeners, desiredContainerApi } from '../features/container-api/agent.js';
 import { oncePer } from '../memo.js';
 import { msg } from '../text/message.js';
+import { configOf } from '../topology/agent-config/keys.js';
 import { wanAddress } from '../topology/create.js';
 import { show } from '../topology/text.js';
 import type { Datacenter, Host, Node, Topology } from '../topology/types.js';
 import { runReference } from '../values/index.js';
 import { has } from '../versions/index.js';
-import { type DiscoveredByHost, desiredDns, KEEP_USER, readsVariable } from './dns.js';
+import { LOG_LABEL, logOptions } from './agent-config/log.js';
+import { mapConfigs, settingsFiles, settingsLabels } from './agent-config/settings.js';
+import { DESIRED_PARTS } from './capabilities.js';
+import { type DiscoveredByHost, KEEP_USER, readsVariable } from './discovered.js';
 import { fileSettingsOf } from './file-settings.js';
 import { desiredFirewall } from './firewall.js';
 import { desiredImage } from './image.js';
 import { CLUSTER_LABEL, CONFIG_LABEL, FILES_LABEL, NODE_LABEL } from './labels.js';
+import { agentListeners } from './listeners.js';
 import { startScript } from './script.js';
 import { hasSecrets, secretDirectory, secretFileOf } from './secrets.js';
 import { checkConsent, DOCKER_SOCKET, desiredServices, needsDockerSocket } from './services.js';
-import { desiredSnapshots } from './snapshots.js';
 import { telemetryOptions, telemetrySettings } from './telemetry.js';
 import { type TlsAgent, tlsAgents } from './tls.js';
 import type { DesiredContainer, DesiredFile, DesiredMount, DesiredNode } from './types.js';
 
 export * from './acl.js';
-export * from './dns.js';
+export * from './discovered.js';
 export * from './image.js';
 export * from './labels.js';
 export { mountText } from './mounts.js';
-
 export * from './secrets.js';
 export * from './services.js';
-export * from './snapshots.js';
+export * from './snapshot-folder.js';
 export * from './telemetry.js';
 export * from './tls.js';
 export type * from './types.js';
@@ -109,7 +109,7 @@ function configuration(context: Context, node: Node): string {
     ...rejoinAge(topology, node, family),
     ...telemetrySettings(topology, family.version),
     ...checkConsent(node),
-    ...agentListeners(topology, family, hostOf(context, node), found).settings,
+    ...agentListeners({ topology, node, host: hostOf(context, node), family, found }).settings,
   };
   return `${JSON.stringify(value, null, 2)}\n`;
 }
@@ -193,7 +193,7 @@ function desiredContainer(
   const { topology } = context;
   const family = context.familyOn(node.host);
   const host = hostOf(context, node);
-  const dns = agentListeners(topology, family, host, context.found);
+  const listeners = agentListeners({ topology, node, host, family, found: context.found });
   const configDir = configDirectory(topology);
   const secretDir = hasSecrets(topology) ? secretDirectory(topology.workdir) : undefined;
   const docker = dockerAccess(node, family, context.found);
@@ -230,12 +230,12 @@ function desiredContainer(
         ...updateCheck(topology),
         ...rejoinAgeOption(topology, node, family),
         ...telemetryOptions(topology, family.version),
-        ...dns.options,
+        ...listeners.options,
         ...topology.agentOptions,
         ...node.agentOptions,
       ],
     }),
-    env: [...docker.env, ...dns.env],
+    env: [...docker.env, ...listeners.env],
     mounts,
     ...(docker.dockerUser === undefined ? {} : { dockerUser: docker.dockerUser }),
     ...(topology.logLimit === undefined ? {} : { logOptions: logOptions(topology.logLimit) }),
@@ -281,8 +281,7 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
   ];
   const agent = context.agents.get(node.name);
   const secret = agent === undefined ? undefined : secretFileOf(topology, agent);
-  const dns = desiredDns(topology, family, host, context.found);
-  const snapshots = desiredSnapshots(topology, node, host, family);
+  const placement = { topology, node, host, family, found: context.found };
   const common = {
     clusterId: topology.id,
     clusterName: topology.name,
@@ -317,9 +316,7 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     files: [script, ...all],
     ...(node.role === 'server' && files.length > 0 ? { fileSettings: fileSettingsOf(topology) } : {}),
     ...configOf(node.config),
-    ...(dns === undefined ? {} : { dns }),
-    ...desiredContainerApi(topology, host, context.found),
-    ...(snapshots === undefined ? {} : { snapshots }),
+    ...combined(hooks(DESIRED_PARTS, 'onNode', 'dns').map((onNode) => onNode(placement))),
     firewall: desiredFirewall(topology, datacenter, { role: node.role, host, family }),
   };
 }

@@ -13,3 +13,7 @@ export const parent = (path: string): string => path.slice(0, Math.max(path.last
 
 /** Returns the last part of a path. */
 export const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+
+/** Returns the path of our configuration file for systemd-resolved, named after the document's id. */
+export const resolverPath = (id: string): string =>
+  `/etc/systemd/resolved.conf.d/raftyard-${id.slice(0, 8)}.conf`;

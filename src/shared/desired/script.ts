@@ -1,6 +1,7 @@
 /** consul-start.sh: the manual equivalent of an apply, for the host's working directory and for the export. */
-import { FILE_LOG_DRIVERS, logArguments } from '../features/agent-config/log.js';
+
 import { quote } from '../shell/quote.js';
+import { FILE_LOG_DRIVERS, logArguments } from './agent-config/log.js';
 import { getImage } from './image.js';
 import { backupContainerName, CLUSTER_LABEL } from './labels.js';
 import { mountText } from './mounts.js';

@@ -1,12 +1,12 @@
 /** The services of a node as a configuration file of its agent, and as the catalog reports them once the agent has read it. */
 import type { ImageFamily } from '../consul/index.js';
 import { digestOf } from '../digest.js';
-import { checksIn, commandEntries, isDockerEntry } from '../features/agent-config/document-values.js';
-import { catalogPort, isInDefaultScope } from '../features/agent-config/services.js';
+import { checksIn, commandEntries, isDockerEntry } from '../topology/agent-config/values.js';
 import { kindOf } from '../topology/index.js';
 import type { Node, Service, ServiceCheck, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
 import { agentToken } from './acl.js';
+import { catalogPort, isInDefaultScope } from './agent-config/services.js';
 import { secretDirectory, secretPlaceholder } from './paths.js';
 import type { DesiredServices, RegisteredService, Settings } from './types.js';
 

@@ -1,8 +1,7 @@
 /** Metrics in the format of Prometheus. Source: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/telemetry */
 import type { Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
-import type { AclPolicy } from './acl.js';
-import type { DesiredNode, Settings } from './types.js';
+import type { AclPolicy, DesiredNode, Settings } from './types.js';
 
 const TELEMETRY = {
   // An agent drops a series that was not updated for this long, and an idle leader commits only once a minute.

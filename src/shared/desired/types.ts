@@ -1,6 +1,6 @@
 /** Desired state of every host: the only source for plan and export. */
 
-import type { ConsulConfig } from '../features/agent-config/document-values.js';
+import type { ConsulConfig } from '../topology/agent-config/values.js';
 import type { SecurePart } from '../topology/secure-parts.js';
 import type { FirewallMode, Role } from '../topology/types.js';
 import type { FileSettings } from './file-settings.js';
@@ -191,4 +191,41 @@ export interface DesiredNode {
   /** Present with `api: containers`: the interface on whose address the HTTP API listens too. */
   readonly containerApi?: { readonly bridge: string };
   readonly firewall: DesiredFirewall;
+}
+
+/** Where an agent listens. */
+export interface AgentListeners {
+  /** For the configuration file. */
+  readonly settings: Settings & { readonly addresses?: Settings };
+  /** The same as options, for the classic style, which has no file. */
+  readonly options: readonly string[];
+  readonly env: readonly string[];
+}
+
+/** A policy that Raftyard creates, in Consul's rule language. */
+export interface AclPolicy {
+  readonly name: string;
+  readonly description: string;
+  readonly rules: string;
+}
+
+/** A token that Raftyard creates; `secret` is its name in the secret store. */
+export interface AclToken {
+  readonly secret: string;
+  readonly description: string;
+  readonly policies: readonly string[];
+}
+
+export interface AclObjects {
+  readonly policies: readonly AclPolicy[];
+  readonly tokens: readonly AclToken[];
+}
+
+export interface RegistrarContainer {
+  readonly name: string;
+  readonly image: string;
+  readonly command: readonly string[];
+  readonly labels: Readonly<Record<string, string>>;
+  /** As for `docker run -v`. */
+  readonly binds: readonly string[];
 }

@@ -1,11 +1,8 @@
-/** Exports a Docker Compose project for each host. https://docs.docker.com/reference/compose-file/ */
-
 import { DOCKER_SOCKET, mountText, parent } from '../desired/index.js';
 import { testSecret } from '../desired/script-secrets.js';
 import type { DesiredMount, DesiredNode, SecretFile } from '../desired/types.js';
-import { containerApiFiles, containerApiSection } from '../features/container-api/export.js';
 import { commandLine, quote } from '../shell/quote.js';
-import { dnsFiles, dnsSection } from './dns.js';
+import { capabilityFiles, capabilitySections } from './capabilities.js';
 import { imageCommands, imageSection } from './image.js';
 import { belowWorkdir, type ExportInput, filesOf, folder, octal, onDemand } from './nodes.js';
 import {
@@ -150,7 +147,7 @@ function hostReadme(node: DesiredNode, place: StartPosition): string {
   return page([
     `# ${plainText(node.host)}: Consul ${node.role} ${plainText(node.node)}`,
     ...startPositionLines(node, place),
-    ...containerApiSection(node),
+    ...capabilitySections(node, 'beforeStart'),
     '## Start (启动)',
     'Run as root on this host, in this directory (paths in compose.yaml refer to the working directory):',
     '在该主机上进入本目录，以 root 身份执行：',
@@ -174,7 +171,7 @@ function hostReadme(node: DesiredNode, place: StartPosition): string {
     `Compose fails if a container named ${code(node.container.name)} already exists. If Raftyard or its script created it, remove it first with ${code(`docker rm -f ${node.container.name}`)}. 若已有同名容器，需先删除。`,
     ...firewallSection(node),
     ...serviceLines(node),
-    ...dnsSection(node),
+    ...capabilitySections(node, 'afterStart'),
   ]);
 }
 
@@ -210,8 +207,7 @@ export function composeFiles(input: ExportInput): ExportedFile[] {
         { path: 'compose.yaml', mode: 0o644, content: composeFile(node) },
         { path: '.env', mode: 0o644, content: environmentFile(node) },
         ...besides(node),
-        ...dnsFiles(node),
-        ...containerApiFiles(node),
+        ...capabilityFiles(node),
       ];
       return files
         .map((file) => ({ ...file, path: `${folder(node.host)}/${file.path}` }))

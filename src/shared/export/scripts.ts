@@ -1,9 +1,6 @@
-/** Exports the start scripts that the app leaves on the hosts, to run manually. */
-
 import type { DesiredNode } from '../desired/types.js';
-import { containerApiFiles, containerApiSection } from '../features/container-api/export.js';
 import { commandLine, quote } from '../shell/quote.js';
-import { dnsFiles, dnsSection } from './dns.js';
+import { capabilityFiles, capabilitySections } from './capabilities.js';
 import { imageSection } from './image.js';
 import { type ExportInput, filesOf, folder, onDemand } from './nodes.js';
 import {
@@ -25,7 +22,7 @@ function hostReadme(node: DesiredNode, place: StartPosition): string {
   return page([
     `# ${plainText(node.host)}: Consul ${node.role} ${plainText(node.node)}`,
     ...startPositionLines(node, place),
-    ...containerApiSection(node),
+    ...capabilitySections(node, 'beforeStart'),
     '## Start (启动)',
     'Run as root on this host, in the directory that contains consul-start.sh:',
     '在该主机上进入 consul-start.sh 所在目录，以 root 身份执行：',
@@ -49,7 +46,7 @@ function hostReadme(node: DesiredNode, place: StartPosition): string {
       : []),
     ...firewallSection(node),
     ...servicesSection(node, node.services?.path ?? '', [], reloadInContainer(node)),
-    ...dnsSection(node),
+    ...capabilitySections(node, 'afterStart'),
   ]);
 }
 
@@ -78,7 +75,7 @@ export function scriptFiles(input: ExportInput): ExportedFile[] {
       const readme = (): string => hostReadme(node, { turn: index + 1, of: nodes.length });
       return [
         { path: `${directory}/consul-start.sh`, mode: script.mode, content: script.content },
-        ...[...dnsFiles(node), ...containerApiFiles(node)].map((file) => ({
+        ...capabilityFiles(node).map((file) => ({
           ...file,
           path: `${directory}/${file.path}`,
         })),

@@ -1,6 +1,6 @@
 /** Channels for the applications of a document. A rotation is an option of `cluster:plan`. */
 import { z } from 'zod';
-import type { AccessCheck, ApplicationEnv } from '../features/applications/results.js';
+import type { AccessCheck, ApplicationEnv } from '../capabilities/applications/desired/results.js';
 import { ask } from './channel.js';
 import { documentText, name, task } from './fields.js';
 

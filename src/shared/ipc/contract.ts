@@ -8,7 +8,6 @@ import type { ErrorEnvelope } from '../errors.js';
 import { appChannels } from './app.js';
 import { applicationChannels } from './applications.js';
 import { consulUiChannels } from './consul-ui.js';
-import { dailyChannels } from './daily.js';
 import { deployChannels } from './deploy.js';
 import { doctorChannels } from './doctor.js';
 import { documentChannels } from './documents.js';
@@ -24,6 +23,7 @@ import { labChannels } from './lab.js';
 import { lookupChannels } from './lookup.js';
 import { maintenanceChannels } from './maintenance.js';
 import { nodeChannels } from './nodes.js';
+import { operatorToolChannels } from './operator-tools.js';
 import { pullChannels } from './pull.js';
 import { rangeChannels } from './range.js';
 import { registrarChannels } from './registrar.js';
@@ -39,7 +39,7 @@ export const channels = {
   ...appChannels,
   ...applicationChannels,
   ...consulUiChannels,
-  ...dailyChannels,
+  ...operatorToolChannels,
   ...deployChannels,
   ...doctorChannels,
   ...documentChannels,

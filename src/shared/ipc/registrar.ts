@@ -1,6 +1,6 @@
 /** Channels for the containers of a cluster's hosts. */
 import { z } from 'zod';
-import type { ClusterContainers } from '../features/registrar/live-containers.js';
+import type { ClusterContainers } from '../capabilities/registrar/live/containers.js';
 import { ask } from './channel.js';
 import { documentText, name, path, task } from './fields.js';
 

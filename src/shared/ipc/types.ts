@@ -1,10 +1,10 @@
 /** IPC types in addition to the domain's own. */
 
 import type { ErrorEnvelope } from '../errors.js';
-import type { Rotation } from '../features/applications/plan-types.js';
 import type { StepResult } from '../lab/types.js';
 import type { Hop, LiveCheck, LiveService, Presence } from '../live/index.js';
 import type { LiveEvent, LiveState } from '../live/types.js';
+import type { Rotation } from '../plan/capability-data/applications.js';
 import type { HostCheck } from '../plan/checks/index.js';
 import type { PlannedOperation } from '../plan/operation.js';
 import type { Plan } from '../plan/types.js';

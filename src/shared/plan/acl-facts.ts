@@ -1,5 +1,5 @@
 /** Preflight facts about a cluster's ACLs. Contains no secrets. */
-import type { Registrations } from '../features/applications/plan-types.js';
+import type { Registrations } from './capability-data/applications.js';
 
 interface FoundToken {
   /** The secret store has the same secret. */

@@ -1,13 +1,13 @@
+import { hooks } from '../capabilities/contract/index.js';
 import { desiredNodes } from '../desired/index.js';
-import { addRegistrarRemoval } from '../features/registrar/plan-removal.js';
 import { msg } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
 import { PlanBuilder } from './builder.js';
+import { PLAN_PARTS } from './capabilities.js';
 import { formerHosts } from './cluster/former-hosts.js';
 import { membershipOf } from './cluster/former-nodes.js';
 import type { Facts } from './facts.js';
 import { type DestroyOptions, removeNode } from './host/removal.js';
-import { addRevocation } from './host/snapshots.js';
 import { otherWorkdirBlockers } from './host/workdir-move.js';
 import { asFound, reportOtherNode, reportRemaining } from './outdated-destroy.js';
 import { finishPlan } from './plan.js';
@@ -32,13 +32,9 @@ export function planDestroy(
     return found?.reachable === true ? [{ node: asFound(node, found), facts: found }] : [];
   });
   const membership = membershipOf(topology, nodes, facts);
-  const needs = [
-    ...addRevocation(builder, reached),
-    // Data that is kept must not list the registrars' services, and deregistering them needs a leader.
-    ...(options.keepData === true ? reached : []).flatMap(({ node, facts: found }) =>
-      addRegistrarRemoval(builder.lane(node), found, 'kept'),
-    ),
-  ];
+  const needs = hooks(PLAN_PARTS, 'beforeDestroy').flatMap((add) =>
+    add(builder, reached, options.keepData === true),
+  );
   for (const node of nodes) {
     const found = facts[node.host];
     if (found?.reachable !== true) {

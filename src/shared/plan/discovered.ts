@@ -1,5 +1,6 @@
 /** Derives the inputs of the agents' configuration from the hosts' facts. Pure. */
 
+import { combined, hooks } from '../capabilities/contract/index.js';
 import { imageFamily, versionOfImage } from '../consul/index.js';
 import {
   type DiscoveredByHost,
@@ -13,7 +14,7 @@ import type { DesiredNode } from '../desired/types.js';
 import { oncePer } from '../memo.js';
 import type { Topology } from '../topology/types.js';
 import { runReference } from '../values/index.js';
-import { upstreamOf } from './dns/need.js';
+import { PLAN_PARTS } from './capabilities.js';
 import type { ContainerFacts, Facts, HostFacts, ReachableFacts } from './facts.js';
 
 /** Returns the container on a host that runs the document's image and has our label or the node's container name. */
@@ -87,13 +88,12 @@ export function discoveredSettings(topology: Topology, facts: Facts): Discovered
       : undefined;
   return new Map(
     inspected.map(({ found, running, version = shared }): [string, DiscoveredSettings] => {
-      const bridge = (found.dns ?? found.containerApi)?.bridge?.interface;
       const entrypoint = entrypointOf(topology, found, running);
       return [
         found.host,
         {
-          ...(bridge === undefined ? {} : { bridge }),
-          upstream: topology.dns === undefined ? [] : upstreamOf(topology.dns.upstream, found),
+          upstream: [],
+          ...combined(hooks(PLAN_PARTS, 'discover').map((discover) => discover(topology, found))),
           ...(version === undefined ? {} : { version }),
           ...(entrypoint.length === 0 ? {} : { entrypoint }),
         },

@@ -1,18 +1,12 @@
 /** A plan under construction: its inputs, and what the phases have computed and added so far. */
 import type { DesiredNode } from '../desired/types.js';
-import { placedHosts } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
-import { NOTHING, PlanBuilder, type Written } from './builder.js';
-import type { Datacenter } from './cluster/datacenter.js';
-import { type Membership, membershipOf } from './cluster/former-nodes.js';
-import { withoutReturnedAgents } from './cluster/gone.js';
-import { withJoiningServers } from './cluster/migration.js';
-import type { Ordered } from './cluster/order.js';
-import { desiredOn } from './discovered.js';
+import { PlanBuilder, type Written } from './builder.js';
+import type { Membership } from './cluster/former-nodes.js';
 import type { Facts } from './facts.js';
-import type { PlanOptions } from './host/node.js';
-import type { NodeWork } from './host/work.js';
-import { type RollOut, rollOutOf } from './security/stages.js';
+import type { Datacenter, NodeWork } from './host/work.js';
+import type { PlanOptions } from './options.js';
+import type { RollOut } from './security/stages.js';
 
 export interface Draft extends Written {
   readonly topology: Topology;
@@ -36,30 +30,6 @@ export interface Draft extends Written {
 
 /** A part of planning: a pure function that returns the draft with its own steps and issues appended. */
 export type Phase = (draft: Draft) => Draft;
-
-/**
- * Returns the draft that the first phase starts from.
- * @returns a draft without steps and issues
- */
-export function draftOf(topology: Topology, observed: Facts, options: PlanOptions = {}): Draft {
-  const placed = placedHosts(topology);
-  const facts = withoutReturnedAgents(topology.id, observed, placed);
-  const nodes = withJoiningServers(desiredOn(topology, facts), facts);
-  const rollOut = rollOutOf(nodes, facts, options.secrets?.rotate === true);
-  return {
-    topology,
-    facts,
-    observed,
-    options,
-    nodes,
-    rollOut,
-    membership: membershipOf(topology, nodes, facts),
-    datacenters: [],
-    saved: [],
-    ordered: { proven: [], ended: [], given: undefined },
-    ...NOTHING,
-  };
-}
 
 /** Returns the nodes of all datacenters that can be worked on. */
 export const nodeWorkOf = ({ datacenters }: Draft): readonly NodeWork[] =>
@@ -86,3 +56,12 @@ export const phase = (add: (builder: PlanBuilder, draft: Draft) => void): Phase 
     add(builder, draft);
     return {};
   });
+
+export interface Ordered {
+  /** Steps that verify the quorum of every datacenter. */
+  readonly proven: readonly string[];
+  /** The same, and the recreations of clients: later steps that stop agents wait for these. */
+  readonly ended: readonly string[];
+  /** Steps after which every agent has its token; undefined if no tokens are created. */
+  readonly given: readonly string[] | undefined;
+}

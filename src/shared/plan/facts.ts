@@ -1,18 +1,18 @@
 /** Facts that preflight collects from a host. Serializable; a plan is a pure function of these facts and the document. */
 
 import type { AutopilotValues } from '../consul/index.js';
+import type { LogState } from '../desired/agent-config/log.js';
 import type { RegisteredService, Stage } from '../desired/types.js';
 import type { ErrorEnvelope } from '../errors.js';
-import type { LogState } from '../features/agent-config/log.js';
-import type { ApplicationFacts } from '../features/applications/plan-types.js';
-import type { ContainerApiFacts } from '../features/container-api/plan-types.js';
-import type { InstallerFacts } from '../features/docker-install/plan-types.js';
-import type { RegistrarFacts } from '../features/registrar/plan-types.js';
 import type { OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
 import type { SecurePart } from '../topology/index.js';
 import type { AclFacts } from './acl-facts.js';
-import type { DnsFacts } from './dns/facts.js';
+import type { ApplicationFacts } from './capability-data/applications.js';
+import type { ContainerApiFacts } from './capability-data/container-api.js';
+import type { DnsFacts } from './capability-data/dns.js';
+import type { RegistrarFacts } from './capability-data/registrar.js';
+import type { InstallerFacts } from './docker-install/types.js';
 import type { FirewallKind, HostState, PastRun } from './host-state.js';
 import type { Lineage, RevisionMark } from './lineage/types.js';
 import type { ObstacleFacts } from './obstacle-facts.js';

@@ -2,7 +2,7 @@
 import type { FileSettings } from '../desired/file-settings.js';
 import type { Message } from '../text/index.js';
 import type { SecurePart } from '../topology/index.js';
-import type { DnsHostState } from './dns/facts.js';
+import type { DnsHostState } from './capability-data/dns.js';
 
 export type FirewallKind = 'firewalld' | 'ufw' | 'nftables' | 'iptables' | 'none';
 

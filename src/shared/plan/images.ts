@@ -6,7 +6,7 @@ import { desiredOn } from './discovered.js';
 import type { Facts } from './facts.js';
 import { addImage, archiveBlocker, imageBlocker, pullWarning } from './host/image.js';
 import { changeableBlockers, unreachableHost } from './host/issues.js';
-import type { PlanOptions } from './host/node.js';
+import type { PlanOptions } from './options.js';
 import { finishPlan } from './plan.js';
 import type { Plan } from './types.js';
 

@@ -5,11 +5,10 @@ export { type Difference, type Drift, driftOf } from './drift.js';
 export { checksByHosts, groupsOf, hostsOf, MAX_CASES, type StepCase, type StepGroup } from './groups.js';
 export { SCRIPT_VALUES } from './host/earlier-script.js';
 export type { ArchiveKnown } from './host/image.js';
-export type { PlanOptions } from './host/node.js';
-export { timerFiles } from './host/snapshots.js';
 export { statePath, uploadPath } from './host/steps.js';
 export { isStillValid } from './identity.js';
 export { planImages } from './images.js';
+export type { PlanOptions } from './options.js';
 export { needsName, outlineOf } from './outline.js';
 export {
   blockingIssues,

@@ -1,10 +1,10 @@
 /** The codes of plan issues. Scripts read them from `--json`: add codes, but never rename one. */
 
 import type { ErrorCode } from '../errors.js';
-import type { ApplicationIssueCode } from '../features/applications/plan-types.js';
-import type { ContainerApiIssueCode } from '../features/container-api/plan-types.js';
-import type { DockerInstallIssueCode } from '../features/docker-install/plan-types.js';
-import type { RegistrarIssueCode } from '../features/registrar/plan-types.js';
+import type { ApplicationIssueCode } from './capability-data/applications.js';
+import type { ContainerApiIssueCode } from './capability-data/container-api.js';
+import type { RegistrarIssueCode } from './capability-data/registrar.js';
+import type { DockerInstallIssueCode } from './docker-install/types.js';
 import type { KeyringIssueCode } from './security/keyring-types.js';
 
 /** A host whose Docker cannot be used reports the code of that error. */

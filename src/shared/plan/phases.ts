@@ -1,12 +1,10 @@
 /** Phases of the plan that brings the hosts to the state in the document. */
 
-import { snapshotToken } from '../desired/index.js';
-import { settingsIssues } from '../features/agent-config/plan.js';
-import { validateFirst } from '../features/agent-config/plan-validate.js';
-import { addApplications } from '../features/applications/plan.js';
-import { containerApi } from '../features/container-api/plan.js';
-import { addRegistrars } from '../features/registrar/plan.js';
+import type { CapabilityName, Parts } from '../capabilities/contract/index.js';
+import { settingsIssues } from './agent-config/changes.js';
+import { validateFirst } from './agent-config/validate.js';
 import type { PlanBuilder } from './builder.js';
+import { PLAN_PARTS } from './capabilities.js';
 import { addMinQuorum, addSettings } from './cluster/autopilot.js';
 import { prepareDatacenter } from './cluster/datacenter.js';
 import { addFailedChecks } from './cluster/failed-checks.js';
@@ -23,13 +21,11 @@ import { reportReturned } from './cluster/returned.js';
 import { atOnceBy, writesStop } from './cluster/rolling.js';
 import { addSoleServerRenames } from './cluster/sole-server.js';
 import { addStaleClosing } from './cluster/stale-rules.js';
-import { addDnsSteps } from './dns/steps.js';
 import { documentIssues } from './document-issues.js';
 import { type Draft, findingPhase, nodeWorkOf, type Phase, phase } from './draft.js';
 import { archiveBlocker, pullWarning } from './host/image.js';
 import { checkObstacles } from './host/obstacles.js';
 import { addServices } from './host/services.js';
-import { addTimers } from './host/snapshots.js';
 import { addSnapshots, refuseLegacyTokens, upgradeNote, versionIssues } from './host/versions.js';
 import { moveWorkdirs } from './host/workdir-move.js';
 import { limitIssues } from './limit.js';
@@ -42,7 +38,8 @@ import { unfulfilledRequestIssue } from './security/requested.js';
 import { addRounds } from './security/roll-out.js';
 import { addRotation } from './security/rotation.js';
 import { secretIssues } from './security/secrets.js';
-import { aclSeen, tokensOf } from './security/token-state.js';
+import { aclSeen } from './security/seen.js';
+import { tokensOf } from './security/token-state.js';
 import { addLeftoverRemoval, addNodeTokenRemoval, writeTokens } from './security/tokens.js';
 import { changesHost } from './step-kinds.js';
 
@@ -189,16 +186,6 @@ const registerServices = phase((builder, draft) => {
   );
 });
 
-/** Lets containers and hosts resolve names through Consul. */
-const configureDns = phase((builder, draft) => {
-  const works = nodeWorkOf(draft);
-  const held = new Set(works.flatMap((work) => (work.held === undefined ? [] : [work.node.datacenter])));
-  addDnsSteps(
-    builder,
-    works.filter(({ node }) => !held.has(node.datacenter)),
-  );
-});
-
 /** Removes tokens of former nodes and firewall rules that are no longer needed. Skipped without a leader: membership is then unknown. */
 const revokeFormerAccess = phase((builder, draft) => {
   if (leaderlessDatacenters(draft).length > 0) return;
@@ -230,25 +217,17 @@ const configureAutopilot = phase((builder, { datacenters, facts, topology }) => 
   for (const { works } of datacenters) addSettings(builder, works, facts, topology.autopilot);
 });
 
-/** Starts or removes the timers for daily snapshots, once the agents run. */
-const scheduleSnapshots = phase((builder, draft) => {
-  const works = nodeWorkOf(draft);
-  const make = (): readonly string[] => {
-    const made = builder.steps.findLast(({ action }) => action.kind === 'acl-tokens');
-    return made === undefined ? tokenMaker(builder, draft)(builder.steps.map(({ id }) => id)) : [made.id];
-  };
-  const remove = (node: string): readonly string[] =>
-    hasAcls(draft) ? addNodeTokenRemoval(builder, draft, [node], [snapshotToken(node)]) : [];
-  // Agents that reject the read token report no leader, although there is one.
-  const led = leaderlessDatacenters(draft).length === 0 || aclSeen(draft.facts) !== undefined;
-  addTimers(builder, works, led ? { make, remove } : null);
-});
-
-/** Starts, recreates or removes the registrars. Without a leader they stay as they are. */
-const deployRegistrars = phase((builder, draft) => {
-  if (leaderlessDatacenters(draft).length === 0 || aclSeen(draft.facts) !== undefined)
-    addRegistrars(builder, draft, tokenMaker(builder, draft));
-});
+/** Returns a capability's phase under its name, which `APPLY` must have. */
+function capability<Name extends CapabilityName>(name: Name): Record<Name, Phase> {
+  const own = phase((builder, draft) => {
+    const revoke = (node: string, token: string): readonly string[] =>
+      hasAcls(draft) ? addNodeTokenRemoval(builder, draft, [node], [token]) : [];
+    // Agents that reject the read token report no leader, although there is one.
+    const led = leaderlessDatacenters(draft).length === 0 || aclSeen(draft.facts) !== undefined;
+    PLAN_PARTS[name].phase(builder, draft, led ? { make: tokenMaker(builder, draft), revoke } : null);
+  });
+  return { [name]: own } as Record<Name, Phase>;
+}
 
 /** Removes containers that an interrupted recreation left. */
 const removeLeftoverContainers = phase((builder, draft) =>
@@ -310,16 +289,16 @@ export const APPLY = {
   rollOutSecurity,
   removeKeysAfterRotation: phase(removeKeysAfterRotation),
   registerServices,
-  deployApplications: phase(addApplications),
-  configureDns,
+  ...capability('applications'),
+  ...capability('dns'),
   setMinQuorum,
   configureAutopilot,
-  scheduleSnapshots,
-  deployRegistrars,
+  ...capability('scheduled-snapshots'),
+  ...capability('registrar'),
   removeLeftoverContainers,
   revokeFormerAccess,
   repeatFailedChecks,
-  guardContainerApi: containerApi,
+  ...capability('container-api'),
   moveWorkdirs,
   reportConsequences,
   reportLeaderless,
@@ -328,4 +307,4 @@ export const APPLY = {
   checkLimit: phase(limitIssues),
   validateConfigFirst: validateFirst,
   snapshotBeforeDataLoss,
-} satisfies Readonly<Record<string, Phase>>;
+} satisfies Readonly<Record<string, Phase>> & Parts<Phase>;

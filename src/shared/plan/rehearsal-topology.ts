@@ -1,14 +1,15 @@
 /** Scaled-down topologies of a cluster before and after a plan, which fit on practice hosts and reference nothing outside them. Pure. */
 
+import { hooks } from '../capabilities/contract/index.js';
 import { API_PORT, carriedOptions, parseAgentCommand } from '../consul/index.js';
+import { mapConfigs } from '../desired/agent-config/settings.js';
 import { withFileSettings } from '../desired/file-settings.js';
 import { CLUSTER_LABEL, NODE_LABEL, TELEMETRY_OPTION } from '../desired/index.js';
 import { RaftyardError } from '../errors.js';
-import { boundKeys, portableConfig, withPresentSettings } from '../features/agent-config/plan-twin.js';
-import { mapConfigs } from '../features/agent-config/settings.js';
-import { withDefaultRegistrarImage, withPresentRegistrar } from '../features/registrar/plan-twin.js';
 import { type Message, msg, nameList } from '../text/index.js';
 import type { ApiExposure, Datacenter, Node, Topology } from '../topology/types.js';
+import { boundKeys, portableConfig, withPresentSettings } from './agent-config/twin.js';
+import { PLAN_PARTS } from './capabilities.js';
 import type { ContainerFacts, Facts, ReachableFacts } from './facts.js';
 import { presentSettings } from './present-settings.js';
 import { hasAnonymousData } from './server-data.js';
@@ -121,14 +122,14 @@ export function rehearsalTopology(topology: Topology, facts: Facts, plan: Plan):
     plan.steps.flatMap(({ host, action }) => (STEP_KINDS[action.kind].changesHost ? host : [])),
   );
   const {
-    dns,
     pull: _pull,
     label: _label,
     networks: _networks,
-    dailySnapshots: _daily,
-    snapshotToken: _token,
     ...plain
-  } = withDefaultRegistrarImage(mapConfigs(topology, portableConfig));
+  } = hooks(PLAN_PARTS, 'forTwin').reduce(
+    (document, adapt) => adapt(document),
+    mapConfigs(topology, portableConfig),
+  );
   const { name = '', nodes = [] } = busiest(plain, facts, plan) ?? {};
   const running = runningIn(topology, facts, name);
   const unknown = nodes.flatMap(({ host, container }) => {
@@ -190,7 +191,12 @@ export function rehearsalTopology(topology: Topology, facts: Facts, plan: Plan):
     datacenter: name,
     after,
     before:
-      before === null ? null : withPresentRegistrar(withPresentSettings(before, topology, running), running),
+      before === null
+        ? null
+        : hooks(PLAN_PARTS, 'twinBefore').reduce(
+            (document, adapt) => adapt(document, running),
+            withPresentSettings(before, topology, running),
+          ),
     limits: [
       msg`the real hosts: their disks, networks, firewalls and load, and whether they can get the image`,
       ...(hasFile && settings === undefined
@@ -204,7 +210,7 @@ export function rehearsalTopology(topology: Topology, facts: Facts, plan: Plan):
       ...(bound.length === 0 ? [] : [msg`these config keys: ${bound}`]),
       ...(others.length === 0 ? [] : [msg`WAN gossip, and the other datacenters: ${others}`]),
       ...(kept.size === ranked.length ? [] : [msg`the clients on ${nameList(ranked.slice(kept.size))}`]),
-      ...(dns === undefined && nodes.every(({ services }) => services === undefined)
+      ...(topology.dns === undefined && nodes.every(({ services }) => services === undefined)
         ? []
         : [msg`services, their checks, and DNS`]),
     ],

@@ -1,5 +1,5 @@
 import { digestOf } from '../digest.js';
-import type { DnsFacts } from './dns/facts.js';
+import type { DnsFacts } from './capability-data/dns.js';
 import type { Facts, HostFacts } from './facts.js';
 import { restartDueOf } from './security/restart-due.js';
 

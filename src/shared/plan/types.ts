@@ -1,17 +1,17 @@
 /** A plan: steps as serializable data, shown before they run, stored and applied by ID. */
 
 import type { AutopilotValues } from '../consul/index.js';
+import type { ValidateAction } from '../desired/agent-config/validate.js';
 import type { AclPolicy, AclToken, RegisteredService } from '../desired/index.js';
 import type { DesiredContainer } from '../desired/types.js';
-import type { ValidateAction } from '../features/agent-config/validate.js';
-import type { ApplicationAction } from '../features/applications/plan-types.js';
-import type { ContainerApiAction } from '../features/container-api/plan-types.js';
-import type { DockerInstallAction } from '../features/docker-install/plan-types.js';
-import type { RegistrarAction } from '../features/registrar/plan-types.js';
 import type { EngineDns, EngineFile } from '../shell/engine-file.js';
 import type { ManagedFirewall, OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
 import type { Message } from '../text/message.js';
+import type { ApplicationAction } from './capability-data/applications.js';
+import type { ContainerApiAction } from './capability-data/container-api.js';
+import type { RegistrarAction } from './capability-data/registrar.js';
+import type { DockerInstallAction } from './docker-install/types.js';
 import type { HostState, InForce } from './facts.js';
 import type { IssueCode } from './issue-codes.js';
 import type { KeyringRepairAction } from './security/keyring-types.js';

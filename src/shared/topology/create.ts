@@ -1,9 +1,9 @@
 /** Creates topologies and looks up their hosts and nodes. */
 
 import { RaftyardError } from '../errors.js';
-import { DEFAULT_LOG_LIMIT } from '../features/agent-config/document.js';
 import { msg } from '../text/message.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
+import { DEFAULT_LOG_LIMIT } from './agent-config/keys.js';
 import { defaultAdvertise, sshSettings } from './read.js';
 import { readSettings } from './setting-kinds.js';
 import { SETTINGS } from './settings.js';

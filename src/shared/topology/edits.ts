@@ -2,13 +2,14 @@
  * Document edits from the canvas and forms: text in, text out, comments kept. They also work on unfinished documents with errors elsewhere.
  */
 
+import { hooks } from '../capabilities/contract/index.js';
 import { RaftyardError } from '../errors.js';
-import { replaceApplicationHost } from '../features/applications/document-edits.js';
 import { msg } from '../text/message.js';
+import { DOCUMENT_PARTS } from './capabilities.js';
 import { expandGroups } from './client-groups.js';
 import { type DocumentPath, type DocumentValue, edit, TopologyDocument } from './document.js';
 import { type Draft, type DraftDatacenter, type DraftNode, defaultContainer } from './draft.js';
-import { fields, writtenAt } from './lenient.js';
+import { fields, list, writtenAt } from './lenient.js';
 import { SETTINGS } from './settings.js';
 import { readSource } from './source.js';
 import { joinValues, splitText } from './split-text.js';
@@ -185,7 +186,7 @@ function deletePlaceholders(
   for (const [index, { name }] of empty.reverse()) {
     if (name === undefined || name === next || used.has(name)) continue;
     document.delete(['hosts', index]);
-    replaceApplicationHost(document, name, next);
+    replaceHost(document, name, next);
   }
 }
 
@@ -320,7 +321,7 @@ export function removeHost(text: string, host: number): string {
     );
     deleteNodes(document, refs);
     document.delete(['hosts', host]);
-    if (name !== undefined) replaceApplicationHost(document, name, undefined);
+    if (name !== undefined) replaceHost(document, name, undefined);
   });
 }
 
@@ -332,7 +333,7 @@ export function renameHost(text: string, host: number, name: string): string {
     document.set(['hosts', host, 'name'], name);
     if (old === undefined) return;
     for (const node of nodesOf(draft)) if (node.host === old) document.set([...node.path, 'host'], name);
-    replaceApplicationHost(document, old, name);
+    replaceHost(document, old, name);
     for (const other of draft.hosts)
       for (const [j, jump] of other.jump.entries())
         if (jump === old) document.set([...other.jumpPath, j], name);
@@ -393,4 +394,16 @@ export function setLogin(text: string, host: number, { address, ...ssh }: Login)
       (next, [key, value]) => setField(next, ['hosts', host, 'ssh', key], value),
       setField(text, ['hosts', host, 'address'], address),
     );
+}
+
+/** Replaces a host in the capabilities' lists. @param next undefined removes it */
+function replaceHost(document: TopologyDocument, host: string, next: string | undefined): void {
+  if (host === next) return;
+  const paths = hooks(DOCUMENT_PARTS, 'hostLists').flatMap((lists) => lists((key) => document.get([key])));
+  for (const [path, hosts] of paths.map((one) => [one, list(document.get(one))] as const)) {
+    const at = hosts.indexOf(host);
+    if (at < 0) continue;
+    if (next !== undefined && !hosts.includes(next)) document.set([...path, at], next);
+    else document.delete(hosts.length === 1 ? path : [...path, at]);
+  }
 }

@@ -1,16 +1,15 @@
 /** Parses a text into a topology, with all findings. */
 
-import { configOf } from '../features/agent-config/document.js';
-import { checkConfigs } from '../features/agent-config/document-rules.js';
-import { checkApplications } from '../features/applications/document-checks.js';
-import { checkRegisterContainers } from '../features/registrar/document-checks.js';
+import { hooks } from '../capabilities/contract/index.js';
 import { msg } from '../text/message.js';
 import { isIpAddress, MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
+import { configOf } from './agent-config/keys.js';
+import { checkConfigs } from './agent-config/rules.js';
 import { checkAgentOptions } from './agent-options.js';
+import { DOCUMENT_PARTS } from './capabilities.js';
 import { checkCertificateLifetime } from './certificate-lifetime.js';
 import { expandGroups } from './client-groups.js';
 import { crossCheck } from './crosscheck.js';
-import { checkDns } from './dns.js';
 import { type Draft, defaultContainer, draftOf } from './draft.js';
 import { fields, list } from './lenient.js';
 import { checkNetworks } from './networks.js';
@@ -181,10 +180,8 @@ function checkSource({ value, report, readable }: Source, draft: Draft): ReadRes
   checkSecure(draft, report);
   checkCertificateLifetime(draft, report);
   checkServices(draft, report, checkConfigs(value, report));
-  checkRegisterContainers(value, draft, report);
-  checkDns(value, draft, report);
   checkPull(value, report);
-  checkApplications(value, draft, report);
+  for (const check of hooks(DOCUMENT_PARTS, 'check')) check(value, draft, report);
   const findings = report.findings();
   if (written === undefined || report.hasErrors) return { findings };
   return { topology: topologyFrom(written), findings };

@@ -1,5 +1,3 @@
-/** Document requirements of a secured cluster, and valid but risky choices, which are warnings here and confirmations in a plan. */
-import { checkContainerApi } from '../features/container-api/document.js';
 import { msg } from '../text/message.js';
 import { familyOf, isGone, parseImage } from '../values/index.js';
 import { DEFAULT_IMAGE, neededFor } from '../versions/index.js';
@@ -24,7 +22,6 @@ export function checkRisks(draft: Draft, report: Report): void {
       msg`anyone who can reach port 8500 controls the cluster; with loopback, the API is accessible over SSH only`,
     );
   }
-  checkContainerApi(draft, report);
   if (draft.firewall === 'disable') {
     report.warn(
       'firewall-disable',

@@ -1,14 +1,14 @@
 /** Schema of a document as written: zod defines the fields, fields.ts validates their values. */
 
 import { z } from 'zod';
-import { consulConfig } from '../features/agent-config/document-values.js';
-import { application, applicationKeys } from '../features/applications/document.js';
-import { registrarOptions } from '../features/registrar/document.js';
 import { isMessage, type Message, msg } from '../text/message.js';
 import { MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
+import { consulConfig } from './agent-config/values.js';
+import { application, applicationKeys } from './applications.js';
 import { DEFAULT_GROUP_NAME, GROUP_CONTAINER } from './client-groups.js';
 import * as rule from './fields.js';
 import { writtenAt } from './lenient.js';
+import { registrarOptions } from './register-containers.js';
 import type { Path, Report } from './report.js';
 import { check, service } from './services-shape.js';
 import { shapeOf } from './setting-kinds.js';

@@ -1,6 +1,6 @@
 /** Serializes a topology to a readable document: choices are written out, defaults are omitted. */
 import { Document } from 'yaml';
-import { configOf } from '../features/agent-config/document.js';
+import { configOf } from './agent-config/keys.js';
 import { defaultAdvertise, defaultAgent } from './read.js';
 import { writeServices } from './services-shape.js';
 import { writeSettings } from './setting-kinds.js';

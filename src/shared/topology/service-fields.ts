@@ -1,6 +1,5 @@
 /** Validation rules for the values of services and checks. */
 import { z } from 'zod';
-import { isUnprintable } from '../features/agent-config/document-secrets.js';
 import { type Message, msg } from '../text/message.js';
 import {
   durationMs,
@@ -12,6 +11,7 @@ import {
   isUnspecified,
   parseEndpoint,
 } from '../values/index.js';
+import { isUnprintable } from './agent-config/secrets.js';
 import { type Problem, type Rule, SECRET_VALUE } from './fields.js';
 import { hasControlCharacters, show, tooMany } from './text.js';
 import { refuse } from './text-shape.js';

@@ -1,6 +1,6 @@
 /** Schema of services in a document, and the conversion to and from the topology. */
 import { z } from 'zod';
-import { checkOptions, serviceOptions } from '../features/agent-config/document-services.js';
+import { checkOptions, serviceOptions } from './agent-config/services.js';
 import * as rule from './service-fields.js';
 import { text } from './text-shape.js';
 import type { Service, ServiceCheck } from './types.js';

@@ -1,11 +1,12 @@
 /** Validates services across fields: keys of a check, consent, versions, bootstrap styles. */
-import { checkCommandEntries } from '../features/agent-config/document-rules.js';
-import { PLACEHOLDER, RESERVED_TEXT, valueProblem } from '../features/agent-config/document-secrets.js';
-import { versionNeeded } from '../features/agent-config/document-services.js';
-import { commandEntries, entriesOf } from '../features/agent-config/document-values.js';
+
 import { type Message, msg } from '../text/message.js';
 import { durationMs, isDnsLabel } from '../values/index.js';
 import { capability, neededFor } from '../versions/index.js';
+import { checkCommandEntries } from './agent-config/rules.js';
+import { PLACEHOLDER, RESERVED_TEXT, valueProblem } from './agent-config/secrets.js';
+import { versionNeeded } from './agent-config/services.js';
+import { commandEntries, entriesOf } from './agent-config/values.js';
 import type { Draft, DraftNode } from './draft.js';
 import type { Path, Report } from './report.js';
 import type { DraftCheck, DraftService } from './services-draft.js';

@@ -4,16 +4,16 @@
  */
 
 import { z } from 'zod';
-import { configSetting, DEFAULT_LOG_LIMIT, logLimit } from '../features/agent-config/document.js';
-import { application, applicationsFrom, writeApplication } from '../features/applications/document.js';
-import { installDockerSetting } from '../features/docker-install/document.js';
-import { registerContainersSetting } from '../features/registrar/document.js';
 import { msg } from '../text/message.js';
 import { HOSTS_AT_ONCE, LABELS } from '../values/index.js';
 import { firstWith } from '../versions/index.js';
+import { configSetting, DEFAULT_LOG_LIMIT, logLimit } from './agent-config/keys.js';
+import { application, applicationsFrom, writeApplication } from './applications.js';
 import * as rule from './fields.js';
+import { installDockerSetting } from './install-docker.js';
 import { type Fields, writtenAt } from './lenient.js';
 import { pullSetting } from './pull.js';
+import { registerContainersSetting } from './register-containers.js';
 import { secureSetting } from './secure-parts.js';
 import { nodeMetaOption } from './service-fields.js';
 import { choice, custom, duration, flag, integer, list, type Setting, string } from './setting-kinds.js';

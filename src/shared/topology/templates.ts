@@ -1,7 +1,7 @@
 /** Templates for new documents. */
 
-import { defaultApi } from '../features/container-api/document.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
+import { defaultApi } from './api.js';
 import { type NewHost, newTopology } from './create.js';
 import { freeName, type HostFields } from './edits.js';
 import { FULLY_SECURED, NOT_SECURED } from './secure-parts.js';

@@ -1,7 +1,7 @@
 /** The topology document after parsing: all defaults filled in, all references valid. */
 
-import type { CheckOptions, ServiceOptions } from '../features/agent-config/document-services.js';
-import type { ConsulConfig } from '../features/agent-config/document-values.js';
+import type { CheckOptions, ServiceOptions } from './agent-config/services.js';
+import type { ConsulConfig } from './agent-config/values.js';
 import type { Finding } from './report.js';
 import type { Values } from './setting-kinds.js';
 import type { SETTINGS } from './settings.js';

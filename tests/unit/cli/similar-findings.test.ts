@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { checkLines, issueLines } from '../../../src/main/cli/print/plan.js';
 import { styleIn } from '../../../src/main/cli/print/style.js';
-import { statusLines } from '../../../src/main/features/status/cli-print.js';
+import { statusLines } from '../../../src/main/features/status/cli/print.js';
 import { msg } from '../../../src/shared/text/index.js';
 
 const plain = styleIn('en', false);

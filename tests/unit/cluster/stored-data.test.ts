@@ -8,10 +8,10 @@ import { listSnapshots, readSnapshot, recordOf } from '../../../src/main/feature
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { settingsReader } from '../../../src/registrar/files.js';
 import { Mapper } from '../../../src/registrar/mapper.js';
+import { agentAddress, envTemplate } from '../../../src/shared/capabilities/applications/desired/env.js';
+import { settingsTemplate } from '../../../src/shared/capabilities/registrar/desired/container.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
-import { agentAddress, envTemplate } from '../../../src/shared/features/applications/env.js';
-import { settingsTemplate } from '../../../src/shared/features/registrar/desired.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { changeCount, isStillValid, planApply } from '../../../src/shared/plan/index.js';
 import { temporaryFolder } from '../../temporary.js';

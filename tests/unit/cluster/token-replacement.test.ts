@@ -4,9 +4,9 @@ import { withoutDanglingLinks } from '../../../src/main/cluster/acl/additions.js
 import { putPolicies, putToken } from '../../../src/main/cluster/acl/write.js';
 import { consulApi } from '../../../src/main/consul/client.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
+import { applicationToken } from '../../../src/shared/capabilities/applications/desired/acl.js';
+import { previousToken } from '../../../src/shared/capabilities/applications/plan/rotation.js';
 import { agentToken, REPLACED } from '../../../src/shared/desired/index.js';
-import { applicationToken } from '../../../src/shared/features/applications/acl.js';
-import { previousToken } from '../../../src/shared/features/applications/plan-rotation.js';
 import { threeServers } from '../plan/fixture.js';
 import { StandInApi } from './stand-in-api.js';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { containerEndpoint } from '../../../src/shared/capabilities/container-api/desired/endpoint.js';
+import { guardFiles, guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
-import { containerEndpoint } from '../../../src/shared/features/container-api/endpoint.js';
-import { guardFiles, guardLayout } from '../../../src/shared/features/container-api/guard.js';
-import type { ContainerApiFacts } from '../../../src/shared/features/container-api/plan-types.js';
+import type { ContainerApiFacts } from '../../../src/shared/plan/capability-data/container-api.js';
 import { discoveredSettings } from '../../../src/shared/plan/discovered.js';
 import { driftOf } from '../../../src/shared/plan/drift.js';
 import type { FirewallFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';

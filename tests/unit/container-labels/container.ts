@@ -1,6 +1,9 @@
 /** Builds containers as the engine describes them. */
 import { createHash } from 'node:crypto';
-import type { InspectedContainer, PortBinding } from '../../../src/shared/features/container-labels/types.js';
+import type {
+  InspectedContainer,
+  PortBinding,
+} from '../../../src/shared/capabilities/registrar/labels/types.js';
 
 export interface Run {
   readonly labels?: Record<string, string>;

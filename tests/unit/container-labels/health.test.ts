@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import {
   parseRegistrarStatus,
   registrarProblem,
-} from '../../../src/shared/features/container-labels/health.js';
-import type { RegistrarStatus } from '../../../src/shared/features/container-labels/status.js';
+} from '../../../src/shared/capabilities/registrar/labels/health.js';
+import type { RegistrarStatus } from '../../../src/shared/capabilities/registrar/labels/status.js';
 
 const STARTED: RegistrarStatus = { startedAt: 0, writtenAt: 0, services: 0, containers: {} };
 const SYNCED = { ...STARTED, writtenAt: 100_000, syncedAt: 100_000 };

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { mapContainers } from '../../../src/shared/features/container-labels/mapping.js';
-import { reasonMessage } from '../../../src/shared/features/container-labels/messages.js';
+import { mapContainers } from '../../../src/shared/capabilities/registrar/labels/mapping.js';
+import { reasonMessage } from '../../../src/shared/capabilities/registrar/labels/messages.js';
 import type {
   ContainerMapping,
   InspectedContainer,
   MappingOptions,
-} from '../../../src/shared/features/container-labels/types.js';
+} from '../../../src/shared/capabilities/registrar/labels/types.js';
 import { format } from '../../../src/shared/text/index.js';
 import { container, idOf, type Run } from './container.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ClusterOperations } from '../../../src/main/cluster/index.js';
-import { snapshotHandlers } from '../../../src/main/features/snapshots/ipc.js';
+import { snapshotHandlers } from '../../../src/main/features/snapshots/ipc/index.js';
 import * as snapshots from '../../../src/main/features/snapshots/operations.js';
 import type { Dialogs } from '../../../src/main/ipc/dialogs.js';
 import { Questions, type SecretKeeper } from '../../../src/main/ipc/questions.js';

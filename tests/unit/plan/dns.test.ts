@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
+import type { DnsFacts } from '../../../src/shared/plan/capability-data/dns.js';
 import { checkHosts } from '../../../src/shared/plan/checks/index.js';
 import { discoveredSettings } from '../../../src/shared/plan/discovered.js';
-import type { DnsFacts } from '../../../src/shared/plan/dns/facts.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, outlineOf, planApply, planDestroy } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';

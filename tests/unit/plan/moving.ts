@@ -2,8 +2,8 @@
 import { duringMove } from '../../../src/main/cluster/preflight/previous-workdir.js';
 import { desiredNodes, renderSecrets } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
+import type { DnsFacts } from '../../../src/shared/plan/capability-data/dns.js';
 import { desiredOn } from '../../../src/shared/plan/discovered.js';
-import type { DnsFacts } from '../../../src/shared/plan/dns/facts.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';

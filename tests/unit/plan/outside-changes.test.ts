@@ -1,5 +1,7 @@
 /** Plans for a cluster that was changed with Consul's own tools or from another computer, and the tokens of nodes that move. */
 import { describe, expect, it } from 'vitest';
+import { applicationToken } from '../../../src/shared/capabilities/applications/desired/acl.js';
+import { presetApplication } from '../../../src/shared/capabilities/applications/desired/presets.js';
 import {
   aclObjects,
   desiredNodes,
@@ -8,8 +10,6 @@ import {
   templateOf,
 } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
-import { applicationToken } from '../../../src/shared/features/applications/acl.js';
-import { presetApplication } from '../../../src/shared/features/applications/presets.js';
 import type { AclFacts, Facts, ReachableFacts, TokenFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, driftOf, type PlanSecrets, planApply } from '../../../src/shared/plan/index.js';
 import type { KeyringFacts } from '../../../src/shared/plan/security/keyring-types.js';

@@ -1,6 +1,7 @@
 /** The phases of a plan, each on its own. */
 import { describe, expect, it } from 'vitest';
-import { type Draft, draftOf } from '../../../src/shared/plan/draft.js';
+import type { Draft } from '../../../src/shared/plan/draft.js';
+import { draftOf } from '../../../src/shared/plan/first-draft.js';
 import { APPLY } from '../../../src/shared/plan/phases.js';
 import { bareFacts, threeServers } from './fixture.js';
 import { applied, at, KNOWN, knowing, plain, secured, VALUES } from './secured.js';

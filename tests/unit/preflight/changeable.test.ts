@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CREATE_DIRECTORIES } from '../../../src/main/cluster/apply/steps/files.js';
-import { CHANGEABLE } from '../../../src/main/cluster/preflight/script.js';
+import { CHANGEABLE } from '../../../src/main/cluster/preflight/changeable.js';
 import { WRITE_FILE } from '../../../src/main/host/ssh/connection.js';
 import { checkHosts } from '../../../src/shared/plan/checks/index.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import type { App } from '../../../src/main/cli/app.js';
-import { agreeToHosts } from '../../../src/main/features/range/cli-commands.js';
+import { agreeToHosts } from '../../../src/main/features/range/cli/commands.js';
 import type { RangeAvailability } from '../../../src/shared/ipc/range.js';
 
 function appWith(availability: RangeAvailability) {

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Registrar } from '../../../src/registrar/registrar.js';
-import { parseRegistrarStatus } from '../../../src/shared/features/container-labels/health.js';
+import { parseRegistrarStatus } from '../../../src/shared/capabilities/registrar/labels/health.js';
 import { temporaryFolder } from '../../temporary.js';
 import { container, idOf, type Run } from '../container-labels/container.js';
 import { FakeAgent, FakeEngine } from './servers.js';

@@ -7,7 +7,7 @@ import type { AgentCheck, AgentService } from '../../../src/registrar/agent.js';
 import type {
   InspectedContainer,
   ServiceDefinition,
-} from '../../../src/shared/features/container-labels/types.js';
+} from '../../../src/shared/capabilities/registrar/labels/types.js';
 
 async function close(server: Server): Promise<void> {
   const closed = new Promise((resolve) => server.close(resolve));

@@ -3,30 +3,30 @@
 import { Argument, Command, Option } from 'commander';
 import type { Message } from '../../../shared/text/index.js';
 import { msg } from '../../../shared/text/index.js';
-import { addApplicationCommands } from '../../features/applications/cli.js';
-import { addDailyCommands } from '../../features/daily/cli.js';
-import { addDeployCommands, addMinQuorumCommand } from '../../features/deploy/cli.js';
-import { addDoctorCommand } from '../../features/doctor/cli.js';
-import { addDriftCommand } from '../../features/drift/cli.js';
-import { addExportCommand } from '../../features/export/cli.js';
-import { addHistoryCommand } from '../../features/history/cli.js';
-import { addImageCommands } from '../../features/images/cli.js';
-import { addImportCommand } from '../../features/import/cli.js';
-import { addInitCommand } from '../../features/init/cli.js';
-import { addLabCommand } from '../../features/lab/cli.js';
-import { addLookupCommand } from '../../features/lookup/cli.js';
-import { addMaintenanceCommand } from '../../features/maintenance/cli.js';
-import { addPullCommands } from '../../features/pull/cli.js';
-import { addRangeCommands } from '../../features/range/cli.js';
-import { addRecoverCommand } from '../../features/recovery/cli.js';
-import { addContainersCommand } from '../../features/registrar/cli.js';
-import { addRehearseCommand } from '../../features/rehearsal/cli.js';
-import { addSecretCommands } from '../../features/secrets/cli.js';
-import { addSnapshotCommands } from '../../features/snapshots/cli.js';
-import { addStatusCommand } from '../../features/status/cli.js';
-import { addUpgradeCommand } from '../../features/upgrade/cli.js';
-import { addValidateCommand } from '../../features/validate/cli.js';
-import { addWatchCommand } from '../../features/watch/cli.js';
+import { addApplicationCommands } from '../../capabilities/applications/cli/index.js';
+import { addContainersCommand } from '../../capabilities/registrar/cli/index.js';
+import { addDeployCommands, addMinQuorumCommand } from '../../features/deploy/cli/index.js';
+import { addDoctorCommand } from '../../features/doctor/cli/index.js';
+import { addDriftCommand } from '../../features/drift/cli/index.js';
+import { addExportCommand } from '../../features/export/cli/index.js';
+import { addHistoryCommand } from '../../features/history/cli/index.js';
+import { addImageCommands } from '../../features/images/cli/index.js';
+import { addImportCommand } from '../../features/import/cli/index.js';
+import { addInitCommand } from '../../features/init/cli/index.js';
+import { addLabCommand } from '../../features/lab/cli/index.js';
+import { addLookupCommand } from '../../features/lookup/cli/index.js';
+import { addMaintenanceCommand } from '../../features/maintenance/cli/index.js';
+import { addOperatorToolCommands } from '../../features/operator-tools/cli/index.js';
+import { addPullCommands } from '../../features/pull/cli/index.js';
+import { addRangeCommands } from '../../features/range/cli/index.js';
+import { addRecoverCommand } from '../../features/recovery/cli/index.js';
+import { addRehearseCommand } from '../../features/rehearsal/cli/index.js';
+import { addSecretCommands } from '../../features/secrets/cli/index.js';
+import { addSnapshotCommands } from '../../features/snapshots/cli/index.js';
+import { addStatusCommand } from '../../features/status/cli/index.js';
+import { addUpgradeCommand } from '../../features/upgrade/cli/index.js';
+import { addValidateCommand } from '../../features/validate/cli/index.js';
+import { addWatchCommand } from '../../features/watch/cli/index.js';
 import type { App, CommonOptions } from '../app.js';
 import { helpIn } from '../help.js';
 import type { Io } from '../io.js';
@@ -63,7 +63,7 @@ const GROUPS: readonly (readonly [Message, ...((program: Command, act: Act) => v
   ],
   [
     msg`Maintenance commands`,
-    addDailyCommands,
+    addOperatorToolCommands,
     addMaintenanceCommand,
     addUpgradeCommand,
     addMinQuorumCommand,

@@ -1,6 +1,7 @@
 /** Reads the ACL tokens and policies that Raftyard created from Consul. Needs the management token. */
 
 import PQueue from 'p-queue';
+import { currentOverlappingToken, overlappingTokensOf } from '../../../shared/desired/acl.js';
 import type { AclPolicy } from '../../../shared/desired/index.js';
 import {
   DNS_POLICY,
@@ -12,13 +13,12 @@ import {
   REPLICATION_TOKEN,
   WRITE_TOKEN,
 } from '../../../shared/desired/index.js';
-import { applicationOfToken, applicationToken } from '../../../shared/features/applications/acl.js';
 import { tokensOf } from '../../../shared/plan/security/token-state.js';
 import type { AclTokenAnswer } from '../../consul/acl.js';
 import type { ConsulApi } from '../../consul/client.js';
-import { nameByDescription } from '../../features/applications/tokens.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { accessorOf } from '../secrets/tokens.js';
+import { nameByDescription } from './overlapping.js';
 
 /** https://developer.hashicorp.com/consul/docs/secure/acl/token#anonymous-token */
 export const ANONYMOUS = '00000000-0000-0000-0000-000000000002';
@@ -41,7 +41,7 @@ function namesFor(description: string): readonly string[] {
     REPLICATION_TOKEN,
     PROMETHEUS_POLICY.name,
     ...tokensOf(owner),
-    applicationToken(owner),
+    ...overlappingTokensOf(owner),
   ];
   return [...names, ...names.map(formerToken)];
 }
@@ -57,11 +57,11 @@ export async function listTokens(api: ConsulApi, secrets: ClusterSecrets): Promi
       (description.startsWith('Raftyard: ')
         ? namesFor(description).find((one) => accessorOf(clusterId, one) === accessor)
         : undefined);
-    const application = applicationOfToken(name ?? '');
+    const current = currentOverlappingToken(name ?? '');
     return {
       accessor,
       description,
-      name: application === undefined ? name : nameByDescription(application, description),
+      name: current === undefined ? name : nameByDescription(current, description),
     };
   });
 }

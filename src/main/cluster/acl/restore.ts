@@ -1,6 +1,8 @@
 /** Carries Raftyard's ACL tokens across a restore, which replaces all tokens with those of the snapshot. */
 
 import { randomUUID } from 'node:crypto';
+import { hooks } from '../../../shared/capabilities/contract/index.js';
+import { DESIRED_PARTS } from '../../../shared/desired/capabilities.js';
 import {
   type AclPolicy,
   aclObjects,
@@ -10,9 +12,7 @@ import {
   REPLACED,
 } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { applicationOfPolicy } from '../../../shared/features/applications/acl.js';
-import { isTemporary } from '../../../shared/features/daily/token.js';
-import { REGISTRAR_POLICY_PREFIX } from '../../../shared/features/registrar/acl.js';
+import { isTemporary } from '../../../shared/features/operator-tools/token.js';
 import { OUTDATED_STORE } from '../../../shared/plan/security/token-state.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -65,12 +65,17 @@ export async function tokensToPreserve(
   if (tokens.has(PROMETHEUS_POLICY.name)) policies.set(PROMETHEUS_POLICY.name, PROMETHEUS_POLICY);
   const used = new Set([...tokens.values()].flatMap((token) => token.policies));
   const nodeless = ({ name }: AclPolicy): boolean =>
-    ['raftyard-agent-', REGISTRAR_POLICY_PREFIX].some((prefix) => name.startsWith(prefix)) && !used.has(name);
+    ['raftyard-agent-', ...hooks(DESIRED_PARTS, 'nodePolicyPrefix')].some((prefix) =>
+      name.startsWith(prefix),
+    ) && !used.has(name);
   return {
     policies: [...policies.values()].filter((one) => !nodeless(one)),
     tokens: [...tokens.values()].map((token) => withPermissionsOf(token, live.tokens.get(token.name))),
   };
 }
+
+const hasOwner = (policy: string): boolean =>
+  hooks(DESIRED_PARTS, 'overlappingTokens').some(({ ownerOfPolicy }) => ownerOfPolicy(policy) !== undefined);
 
 /** Returns the API of one server with a token. */
 export type ApiWith = (token: () => string) => ConsulApi;
@@ -151,8 +156,7 @@ export async function restoreTokens(
     for (const token of await withoutDanglingLinks(api, previousFirst))
       await putToken(api, secrets.clusterId, token);
     for (const [name, id] of Object.entries(await api.aclPolicies()))
-      if (applicationOfPolicy(name) !== undefined && !carried.policies.some((one) => one.name === name))
-        await api.aclDeletePolicy(id);
+      if (hasOwner(name) && !carried.policies.some((one) => one.name === name)) await api.aclDeletePolicy(id);
   });
   await secrets.setTokensAhead(false);
   return known;

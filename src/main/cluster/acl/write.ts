@@ -1,5 +1,6 @@
 /** Creates, replaces and deletes Raftyard's ACL tokens in Consul. Every function can be repeated after a failure. */
 
+import { currentOverlappingToken } from '../../../shared/desired/acl.js';
 import {
   type AclPolicy,
   DNS_POLICY,
@@ -7,12 +8,11 @@ import {
   PROMETHEUS_POLICY,
   REPLACED,
 } from '../../../shared/desired/index.js';
-import { applicationOfToken } from '../../../shared/features/applications/acl.js';
 import type { ConsulApi } from '../../consul/client.js';
-import { putApplicationToken } from '../../features/applications/tokens.js';
 import { accessorOf } from '../secrets/tokens.js';
 import { grantMissing, type Permissions, withPermissionsOf } from './additions.js';
 import { ANONYMOUS } from './inventory.js';
+import { putOverlappingToken } from './overlapping.js';
 
 export interface WantedToken extends Permissions {
   readonly name: string;
@@ -60,9 +60,8 @@ export async function putToken(
   { name, ...wanted }: WantedToken,
   { keepFormer = false, formerSecret = null, dropAdditions = false }: Replacement = {},
 ): Promise<void> {
-  const application = applicationOfToken(name);
-  if (application !== undefined)
-    return await putApplicationToken(api, clusterId, application, wanted, dropAdditions);
+  const current = currentOverlappingToken(name);
+  if (current !== undefined) return await putOverlappingToken(api, clusterId, current, wanted, dropAdditions);
   const accessor = accessorOf(clusterId, name);
   const found = await api.aclToken(accessor);
   if (found?.secret === wanted.secret) return await grantMissing(api, found, wanted);

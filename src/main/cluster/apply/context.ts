@@ -138,3 +138,5 @@ export interface ApplyClock {
 }
 
 export type Handler<K extends StepKind> = (action: Action<K>, context: StepContext) => Promise<StepResult>;
+
+export type StepHandlers = { readonly [K in StepKind]: Handler<K> };

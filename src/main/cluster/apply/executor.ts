@@ -2,24 +2,20 @@
 
 import type { StepKind } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
-import { validateConfig } from '../../features/agent-config/validate.js';
-import { deregisterServices, revokeAccess, writeEnvFile } from '../../features/applications/steps.js';
-import { checkApiAnswer, setApiGuard } from '../../features/container-api/steps.js';
 import { installDocker } from '../../features/docker-install/steps.js';
 import { checkIndex, stopServer, writePeers } from '../../features/recovery/steps.js';
-import { removeRegistrar, runRegistrar } from '../../features/registrar/steps.js';
 import { backUpData } from '../../features/snapshots/data-backup.js';
-import { saveRunSnapshot, setSnapshotTimer } from '../../features/snapshots/steps.js';
+import { saveRunSnapshot } from '../../features/snapshots/steps.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '../../host/firewall/index.js';
-import type { Handler, StepContext } from './context.js';
+import { CAPABILITY_HANDLERS } from '../capabilities.js';
+import type { Handler, StepContext, StepHandlers } from './context.js';
 import { recordFailure } from './failed-checks.js';
 import { waitUntilSafeToStop } from './gate.js';
 import type { StepResult } from './scheduler.js';
 import { bootstrapAcl, giveAgentToken, makeTokens, removeTokens } from './steps/acl.js';
 import { setAutopilot } from './steps/autopilot.js';
 import { removeContainer, restartContainer, runContainer, startContainer } from './steps/containers.js';
-import { checkDnsAnswer, configureDockerDns, restoreDockerDns, setHostResolver } from './steps/dns.js';
 import { restoreChains } from './steps/engine.js';
 import { federate } from './steps/federation.js';
 import { removeFile, writeDirectory, writeFileStep, writeRecord } from './steps/files.js';
@@ -42,9 +38,11 @@ import {
 } from './steps/secrets.js';
 import { waitForServices } from './steps/services.js';
 import { copyData, renameServer } from './steps/sole-server.js';
+import { validateConfig } from './steps/validate-config.js';
 import { copyWorkdir, removeWorkdir } from './steps/workdir.js';
 
-const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
+const HANDLERS: StepHandlers = {
+  ...CAPABILITY_HANDLERS,
   record: writeRecord,
   directory: writeDirectory,
   file: writeFileStep,
@@ -93,16 +91,11 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   'acl-bootstrap': bootstrapAcl,
   'acl-tokens': makeTokens,
   'acl-token-remove': removeTokens,
-  'application-env': writeEnvFile,
-  'application-deregister': deregisterServices,
-  'application-revoke': revokeAccess,
   leave: makeLeave,
   'server-rename': renameServer,
   'data-copy': copyData,
   'agent-token': giveAgentToken,
   'node-register': registerNodes,
-  'registrar-run': runRegistrar,
-  'registrar-remove': removeRegistrar,
   autopilot: setAutopilot,
   rejoin: allowRejoin,
   keyring: changeKeyring,
@@ -123,15 +116,8 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   members: waitForMembers,
   federation: federate,
   'network-check': checkNetwork,
-  'engine-dns': configureDockerDns,
-  'engine-dns-undo': restoreDockerDns,
-  'host-resolver': setHostResolver,
   snapshot: saveRunSnapshot,
   'data-backup': backUpData,
-  'snapshot-timer': setSnapshotTimer,
-  'dns-check': checkDnsAnswer,
-  'api-guard': setApiGuard,
-  'api-check': checkApiAnswer,
 };
 
 /** Runs one step on its host. @throws RaftyardError with the host's name */

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import PQueue from 'p-queue';
+import { hooks } from '../../../shared/capabilities/contract/index.js';
 import { RETRY_INTERVAL_SECONDS } from '../../../shared/consul/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { groupBy } from '../../../shared/group-by.js';
@@ -11,9 +12,9 @@ import type { Plan } from '../../../shared/plan/types.js';
 import { withSavedSnapshots } from '../../../shared/run/snapshots.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { describeSnapshots } from '../../features/snapshots/companion-files.js';
 import { withHosts } from '../../host/with-host.js';
 import { inTime } from '../../lib/wait.js';
+import { MAIN_PARTS } from '../capabilities.js';
 import type { Baseline } from '../lineage/check.js';
 import { LineageRecorder } from '../lineage/recorder.js';
 import { registryFor } from '../secrets/registry-login.js';
@@ -291,18 +292,12 @@ export async function applyPlan(
             );
           }),
           ...(plan.kind === 'apply' && !signal.aborted && !onlyPrepares(plan)
-            ? [
+            ? hooks(MAIN_PARTS, 'afterApply').map((afterApply) =>
                 inTime(
                   BESIDE_MS,
-                  describeSnapshots(
-                    topology,
-                    left,
-                    connectionOf,
-                    options.secrets,
-                    options.baseline?.lineage.id,
-                  ),
+                  afterApply(topology, left, connectionOf, options.secrets, options.baseline?.lineage.id),
                 ),
-              ]
+              )
             : []),
         ]);
         const failure = journal.failure?.text ?? recorder?.failure;

@@ -1,10 +1,11 @@
 /** Changes that need their own consent, beyond the confirmation of the plan. */
+
 import { RaftyardError } from '../../../shared/errors.js';
-import { needsApiConfirmation } from '../../../shared/features/container-api/document.js';
 import { NEW_HOLDER } from '../../../shared/plan/index.js';
 import { traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
+import { needsApiConfirmation } from '../../../shared/topology/api.js';
 import type { Topology } from '../../../shared/topology/types.js';
 
 /**

@@ -1,9 +1,11 @@
 /** The steps that planning and applying share: secrets for a change, facts, and the plan. */
 
+import { CAPABILITY_NAMES } from '../../../shared/capabilities/contract/index.js';
+import { DESIRED_PARTS } from '../../../shared/desired/capabilities.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { registrarImage } from '../../../shared/features/registrar/image.js';
 import { checkHosts } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
+import type { ArchivedImages } from '../../../shared/plan/host/image.js';
 import { blockingIssues, changeCount, NEW_HOLDER } from '../../../shared/plan/index.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
@@ -124,12 +126,12 @@ export class Planner {
   async withArchive(topology: Topology, change: Change, path: string | undefined): Promise<Change> {
     if ((change.kind !== 'apply' && change.kind !== 'images') || path === undefined) return change;
     const archive = new ArchiveSource(path, topology);
-    const registrar = registrarImage(topology);
-    const hasRegistrar = registrar !== undefined && !isMessage(await archive.of(registrar).image());
-    const archiveKnown = {
-      ...(await archive.known()),
-      ...(hasRegistrar ? { registrar: true as const } : {}),
-    };
+    const images: ArchivedImages = {};
+    for (const name of CAPABILITY_NAMES) {
+      const image = DESIRED_PARTS[name].image?.(topology);
+      if (image !== undefined && !isMessage(await archive.of(image).image())) images[name] = true;
+    }
+    const archiveKnown = { ...(await archive.known()), ...images };
     return { ...change, options: { ...change.options, archive: true, archiveKnown } };
   }
 

@@ -1,16 +1,18 @@
 /** Compares the ACL tokens in Consul with those in the secret store. Secrets are compared here and never become facts. */
 
+import { combined, hooks } from '../../../shared/capabilities/contract/index.js';
 import { MANAGEMENT_TOKEN, primaryDatacenter } from '../../../shared/desired/index.js';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { AclFacts, Facts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { hostOf } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import type { KnownTokens } from '../../capabilities/contract.js';
 import type { ConsulApi } from '../../consul/client.js';
-import { findRegistrations } from '../../features/applications/registrations.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import { describeLinks } from '../acl/additions.js';
 import { readInventory } from '../acl/inventory.js';
+import { MAIN_PARTS } from '../capabilities.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { agentApi, nodeLocations } from '../sessions/servers.js';
 import { verifiedAgent } from '../sessions/verified-agent.js';
@@ -83,15 +85,18 @@ export async function withAclFacts(
           verifiedAgent(connection, server, secrets, token, context.signal);
         const tokens = await compareTokens(apiWith(MANAGEMENT_TOKEN), secrets);
         if (typeof tokens !== 'object') return { found: tokens };
-        const registrations = await findRegistrations(topology, facts, context, {
+        const known: KnownTokens = {
           found: tokens,
           secrets,
           lookUp: (token) => apiWith(() => token).aclSelf(),
-        });
+        };
+        const capabilities = await Promise.all(
+          hooks(MAIN_PARTS, 'aclFacts').map((read) => read(topology, facts, context, known)),
+        );
         const settled = await nodesOnCurrentToken(topology, facts, context, { found: tokens, secrets });
         return {
           found: tokens,
-          ...(registrations === undefined ? {} : { registrations }),
+          ...combined(capabilities),
           ...(settled.length === 0 ? {} : { settled }),
         };
       },

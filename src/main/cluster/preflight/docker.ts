@@ -8,10 +8,10 @@ import {
   versionOfImage,
   versionOfProgram,
 } from '../../../shared/consul/index.js';
+import { logStateOf } from '../../../shared/desired/agent-config/log.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
-import { logStateOf } from '../../../shared/features/agent-config/log.js';
 import type { ContainerFacts, DockerFacts, ImageFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { english, msg } from '../../../shared/text/index.js';
 import { parseImage } from '../../../shared/values/index.js';

@@ -1,34 +1,32 @@
 /** Preflight: gathers the facts of all hosts, in parallel and read-only. */
 
 import PQueue from 'p-queue';
+import { combined, hooks } from '../../../shared/capabilities/contract/index.js';
 import { cleanField } from '../../../shared/clean.js';
+import { reloadDuePath, settingsPath } from '../../../shared/desired/agent-config/settings.js';
 import { desiredNodes, resolverPath } from '../../../shared/desired/index.js';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
-import { reloadDuePath, settingsPath } from '../../../shared/features/agent-config/settings.js';
-import { guardPaths } from '../../../shared/features/container-api/guard.js';
-import { registrarFiles } from '../../../shared/features/registrar/paths.js';
 import { groupBy } from '../../../shared/group-by.js';
 import { oncePer, textPool } from '../../../shared/memo.js';
 import { failedCheckPaths } from '../../../shared/plan/cluster/check-markers.js';
 import type { Facts, HostFacts, ReachableFacts } from '../../../shared/plan/facts.js';
-import { timerFiles, uploadPath } from '../../../shared/plan/index.js';
+import { uploadPath } from '../../../shared/plan/index.js';
 import { skippedHosts } from '../../../shared/plan/limit.js';
 import { revisionPath } from '../../../shared/plan/lineage/paths.js';
 import { hostsAtOnce, refuseOversized, routeTargets } from '../../../shared/plan/scale.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import { canonicalAddress, isIpAddress } from '../../../shared/values/index.js';
-import { applicationFacts } from '../../features/applications/preflight.js';
-import { withContainerApi } from '../../features/container-api/preflight.js';
+import type { InspectedHost } from '../../capabilities/contract.js';
 import { installerFacts } from '../../features/docker-install/preflight.js';
-import { registrarFacts } from '../../features/registrar/preflight.js';
 import { parseFirewall } from '../../host/firewall/index.js';
 import { sections } from '../../host/firewall/sections.js';
 import type { ExecResult, HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import { MAIN_PARTS } from '../capabilities.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { type Registry, registryFor } from '../secrets/registry-login.js';
 import { parseStateFile } from '../state-file.js';
@@ -37,14 +35,13 @@ import { withAclFacts } from './acl.js';
 import { agentOn } from './agent.js';
 import { certificateOn } from './certificate.js';
 import { ClockWatch } from './clock.js';
-import { dnsFacts } from './dns.js';
 import { dockerFacts, Engine } from './docker.js';
 import { keyringOn } from './keyring.js';
 import { withLastSeen } from './last-seen.js';
 import { obstacleFacts } from './obstacles.js';
 import * as parse from './parse.js';
 import { withPreviousWorkdir } from './previous-workdir.js';
-import { CLOCK_SCRIPT, DISK_SCRIPT, FIREWALL, MAX_STATE_BYTES, NAMES, PREFLIGHT_SCRIPT } from './script.js';
+import { CLOCK_SCRIPT, DISK_SCRIPT, FIREWALL, MAX_STATE_BYTES, PREFLIGHT_SCRIPT } from './script.js';
 import { withVotes } from './voted.js';
 
 /** Long, because firewalld's commands are slow on small machines where D-Bus is not available. */
@@ -151,9 +148,9 @@ async function hostFacts(
     revisionPath(topology.workdir),
     ...failedCheckPaths(topology.workdir),
     reloadDuePath(topology.workdir),
-    ...timerFiles(topology.id, topology.workdir),
-    ...guardPaths(topology.id, topology.workdir),
-    ...registrarFiles(topology.workdir),
+    ...hooks(MAIN_PARTS, 'inspectedFiles', 'scheduled-snapshots').flatMap((paths) =>
+      paths(topology.id, topology.workdir),
+    ),
   ];
   const args = [
     topology.workdir,
@@ -187,7 +184,6 @@ async function hostFacts(
   const restartDue = parse.parseRestartDue(all.get('restart-due')?.[0]);
   const addresses = parse.parseAddresses(all);
   const sources = parse.parseSources(all.get('route'));
-  const names = sections((all.get(NAMES) ?? []).join('\n'));
   const changeable = first(all, 'workdir-changeable');
   const silent = answer.docker !== undefined && agent.agent === undefined;
   // A former server may have returned to a host that has no node, or another one.
@@ -196,9 +192,8 @@ async function hostFacts(
     answer.containers.some(
       ({ labels, command }) => labels[CLUSTER_LABEL] === topology.id && command.includes('-server'),
     );
-  const [disk, dns, seen] = await Promise.all([
+  const [disk, seen] = await Promise.all([
     elsewhere ? diskElsewhere(connection, answer.rootDirectory ?? '/', signal) : all,
-    dnsFacts(answer.docker === undefined ? undefined : await engine, nodes[0], { names, addresses, state }),
     silent && servers
       ? addOfflineServerFacts(connection, (await engine).docker, answer, Date.now() + time.clockOffsetMs)
       : answer,
@@ -243,19 +238,23 @@ async function hostFacts(
     },
     ...installerFacts(all),
     ...obstacleFacts(all),
-    ...dns,
     ...agent,
   };
-  const [withApi, applications, certificate, keyring, registrar] = await Promise.all([
-    withContainerApi(connection, topology, facts, signal),
-    applicationFacts(connection, topology, all, signal),
+  const inspection: InspectedHost = {
+    connection,
+    topology,
+    node: nodes[0],
+    facts,
+    output: all,
+    engine: answer.docker === undefined ? undefined : await engine,
+    options: signal,
+  };
+  const [capabilities, certificate, keyring] = await Promise.all([
+    Promise.all(hooks(MAIN_PARTS, 'hostFacts').map((read) => read(inspection))),
     certificateOn(connection, nodes, answer.containers),
     keyringOn(connection, topology, answer.containers),
-    answer.docker === undefined
-      ? {}
-      : engine.then((found) => registrarFacts(found, topology, nodes.length > 0)),
   ]);
-  return { ...withApi, ...applications, ...certificate, ...keyring, ...registrar };
+  return { ...facts, ...combined(capabilities), ...certificate, ...keyring };
 }
 
 type NodesByHost = ReadonlyMap<string, readonly DesiredNode[]>;

@@ -1,18 +1,20 @@
 /** Finds the directory in which a host has the cluster's files after `workdir` has changed. Read-only. */
+
+import { combined, hooks } from '../../../shared/capabilities/contract/index.js';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import { secretDirectory } from '../../../shared/desired/paths.js';
-import { envPath } from '../../../shared/features/applications/env.js';
-import { guardPaths } from '../../../shared/features/container-api/guard.js';
 import type { ContainerFacts, HostState, ReachableFacts } from '../../../shared/plan/facts.js';
 import { movedFiles, movedPath, relativeTo, rulesOfBoth } from '../../../shared/plan/host/workdir-state.js';
-import { timerFiles } from '../../../shared/plan/index.js';
 import type { WorkdirMove } from '../../../shared/plan/workdir-facts.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { workingDirectory } from '../../../shared/topology/fields.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import type { FoundFile } from '../../capabilities/contract.js';
 import type { HostConnection } from '../../host/types.js';
+import { MAIN_PARTS } from '../capabilities.js';
 import { parseState } from '../state-file.js';
-import { CHANGEABLE, MAX_STATE_BYTES } from './script.js';
+import { CHANGEABLE } from './changeable.js';
+import { MAX_STATE_BYTES } from './script.js';
 
 type Signal = { readonly signal?: AbortSignal };
 
@@ -97,22 +99,20 @@ async function otherWorkdirs(
 const applicationsOf = ({ applications }: ReachableFacts): string[] =>
   (applications?.files ?? []).flatMap(({ application, ours }) => (ours ? application : []));
 
+const capabilityFiles = (id: string, directory: string, facts: ReachableFacts): FoundFile[] =>
+  hooks(MAIN_PARTS, 'filesToMove', 'scheduled-snapshots').flatMap((files) => files(id, directory, facts));
+
 /** Returns the files that Raftyard recorded or marked in a directory, relative to it. */
 function ownFiles(id: string, directory: string, facts: ReachableFacts, state: HostState) {
   const below = (paths: readonly string[]): string[] => [
     ...new Set(paths.flatMap((path) => relativeTo(directory, path) ?? [])),
   ];
   const digests = new Map(facts.workdir.files.map(({ path, sha256 }) => [path, sha256]));
-  const scripts = [
-    ...(state.snapshots === true ? timerFiles(id, directory) : []),
-    ...guardPaths(id, directory),
-  ];
   return {
     files: below([
       ...state.files.map(({ path }) => path),
       ...(state.secretFiles ?? []),
-      ...scripts.filter((path) => digests.has(path)),
-      ...applicationsOf(facts).map((name) => envPath(directory, name)),
+      ...capabilityFiles(id, directory, facts).flatMap(({ path, ours }) => (ours ? path : [])),
     ]),
     edited: below(
       state.files.flatMap(({ path, sha256 }) => ((digests.get(path) ?? sha256) === sha256 ? [] : path)),
@@ -138,10 +138,7 @@ export function duringMove(
   const copied =
     own !== undefined && (own.movedFrom === from || mountedWorkdirs(ownContainers(here, id))[0] === to);
   const { files, edited } = ownFiles(id, from, there, old);
-  const present = new Set([
-    ...here.workdir.files.map(({ path }) => path),
-    ...(here.applications?.files ?? []).map(({ application }) => envPath(to, application)),
-  ]);
+  const present = new Set([...here.workdir.files, ...capabilityFiles(id, to, here)].map(({ path }) => path));
   const changeable = there.workdir.changeable ?? there.applications?.changeable;
   const move: WorkdirMove = {
     copied,
@@ -163,18 +160,12 @@ export function duringMove(
       ? { ...file, path: movedPath(file.path, from, to) }
       : [];
   });
-  const envFiles = [
-    ...(there.applications?.files ?? []).filter(({ ours }) => ours),
-    ...(here.applications?.files ?? []).filter(({ application }) => !move.applications.includes(application)),
-  ];
   const { movedTo: _movedTo, ...state } = old;
   const { changeable: _changeable, ...previous } = there.workdir;
   const { notADirectory, changeable: open } = here.workdir;
   return {
     ...here,
-    ...(there.dns === undefined ? {} : { dns: there.dns }),
-    ...(there.containerApi === undefined ? {} : { containerApi: there.containerApi }),
-    ...(envFiles.length === 0 ? {} : { applications: { groups: {}, ...here.applications, files: envFiles } }),
+    ...combined(hooks(MAIN_PARTS, 'factsAfterMove').map((moved) => moved(here, there))),
     workdir: {
       ...previous,
       ...(notADirectory === undefined ? {} : { notADirectory }),

@@ -3,58 +3,23 @@
  * their own are nested sections, so that their lines cannot be mistaken for those of another part.
  */
 
+import { hooks } from '../../../shared/capabilities/contract/index.js';
 import { SCRIPT_VALUES } from '../../../shared/plan/index.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
-import { ENV_FILES_SCRIPT } from '../../features/applications/preflight.js';
 import { INSTALLER_SCRIPT } from '../../features/docker-install/preflight.js';
 import { FIREWALL_SCRIPT, UNIT_FUNCTIONS } from '../../host/firewall/read.js';
-import { DNS_SCRIPT } from './dns.js';
+import { MAIN_PARTS } from '../capabilities.js';
+import { CHANGEABLE } from './changeable.js';
 import { OBSTACLES_FUNCTION } from './obstacles.js';
 
-/** Sections for the output of {@link FIREWALL_SCRIPT} and {@link DNS_SCRIPT}. */
+/** Section for the output of {@link FIREWALL_SCRIPT}. */
 export const FIREWALL = 'firewall';
-export const NAMES = 'names';
 
 /** Wraps a script in a shell function with a subshell, which isolates its settings, functions and `exit`. */
 const asFunction = (name: string, script: string): string => `${name}() (\n${script}\n)\n`;
 
 /** Prints the host's clock. The rest of the script is sent after this answer and prints it again; the faster answer is more accurate. */
 export const CLOCK_SCRIPT = 'echo "clock=$(date +%s%N)"\n';
-
-/**
- * Prints the first component of a path that users other than root and the login user could replace, and so redirect what root writes there.
- * A missing component is judged by the directory in which it will be created. Symbolic links are followed, and their targets checked too.
- * Same rule as sshd's StrictModes: https://man.openbsd.org/sshd_config#StrictModes
- */
-export const CHANGEABLE = `changeable() (
-  at=$1 below=
-  while :; do
-    if [ -L "$at" ] && [ ! -e "$at" ]; then echo "$at"; exit; fi
-    if [ -e "$at" ]; then
-      read -r owner group mode <<EOF
-$(stat -c '%u %g 0000%a' -- "$at")
-EOF
-      case $owner in 0 | "$login") ;; *) echo "$at"; exit ;; esac
-      if [ -L "$at" ]; then
-        target=$(readlink -- "$at")
-        case $target in /*) ;; *) target=\${at%/*}/$target ;; esac
-        found=$(changeable "$target")
-        if [ -n "$found" ]; then echo "$found"; exit; fi
-      else
-        open=
-        case $mode in *[2367]) open=yes ;; *[2367]?) [ "$group" = 0 ] || [ "$group" = "$login_group" ] || open=yes ;; esac
-        # In a directory with the sticky bit, nobody replaces what root has made.
-        case $below$mode in yes*[1357]???) open= ;; esac
-        if [ -n "$open" ]; then echo "$at"; exit; fi
-      fi
-      below=yes
-    fi
-    [ "$at" != / ] || exit 0
-    at=\${at%/*}; at=\${at:-/}
-  done
-)
-login=\${SUDO_UID:-$(id -u)} login_group=\${SUDO_GID:-$(id -g)}
-`;
 
 /**
  * Prints the host's listening sockets: from ss (before iproute2 4.5 without `-H`), else from netstat, else from the kernel, which does not
@@ -110,7 +75,7 @@ export const PREFLIGHT_SCRIPT = `${CLOCK_SCRIPT}LC_ALL=C; export LC_ALL
 ${SEARCH_PATH}
 ${SECTION}
 have() { command -v "$1" >/dev/null 2>&1; }
-${asFunction('look_at_firewall', FIREWALL_SCRIPT)}${asFunction('look_at_names', DNS_SCRIPT)}${CHANGEABLE}${UNIT_FUNCTIONS}[ -r /etc/os-release ] && grep -E '^(ID|PRETTY_NAME)=' /etc/os-release | section os
+${asFunction('look_at_firewall', FIREWALL_SCRIPT)}${CHANGEABLE}${UNIT_FUNCTIONS}[ -r /etc/os-release ] && grep -E '^(ID|PRETTY_NAME)=' /etc/os-release | section os
 echo "kernel=$(uname -r)"
 echo "machine=$(uname -m)"
 if [ -d /run/systemd/system ]; then echo systemd=yes; else echo systemd=no; fi
@@ -146,14 +111,11 @@ if [ -e "$workdir" ] && [ ! -d "$workdir" ]; then echo workdir=not-a-directory; 
 inner="$workdir"
 if [ -e "$workdir/.raftyard" ] || [ -L "$workdir/.raftyard" ]; then inner="$workdir/.raftyard"; fi
 changeable "$inner" 2>/dev/null | section workdir-changeable
-${ENV_FILES_SCRIPT}
 state="$workdir/.raftyard/state.json"
 if [ -f "$state" ]; then
   ${PRINT_STATE}
-  # What we changed for names is written there.
-  if grep -q '"dns"' "$state"; then names=yes; fi
 fi
-if [ "$names" = yes ]; then look_at_names "$resolver" "$workdir/.raftyard" </dev/null | section ${NAMES}; fi
+${hooks(MAIN_PARTS, 'preflightScript').join('\n')}
 due="$workdir/.raftyard/restart-due.json"
 if [ -f "$due" ]; then echo "restart-due=$(head -c 4096 -- "$due" | base64 | tr -d '\\n')"; fi
 if [ -f "$workdir/.raftyard/image" ]; then head -c 300 -- "$workdir/.raftyard/image" | head -n 1 | section proven; fi

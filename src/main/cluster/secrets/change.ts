@@ -1,10 +1,10 @@
 /** Changes to a cluster, planned in the same way for the command line and the app. */
 
+import { overlappingTokensOf } from '../../../shared/desired/acl.js';
 import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { applicationNamed, applicationToken } from '../../../shared/features/applications/acl.js';
-import type { Rotation } from '../../../shared/features/applications/plan-types.js';
-import { planDockerInstall } from '../../../shared/features/docker-install/plan.js';
+import type { Rotation } from '../../../shared/plan/capability-data/applications.js';
+import { planDockerInstall } from '../../../shared/plan/docker-install/plan.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import {
   type LegacyTokens,
@@ -19,6 +19,7 @@ import {
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
+import { applicationNamed } from '../../../shared/topology/applications.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterSecrets } from './index.js';
 import { recognizeGossipKey } from './on-hosts.js';
@@ -122,5 +123,6 @@ export async function makeSecretsFor(change: Change, secrets: KeptSecrets): Prom
   await secrets?.make();
   if (kind === 'rotate') await secrets?.makeNextKey();
   const rotation = rotationOf(change);
-  if (rotation?.step === 'begin') await secrets?.overlapToken(applicationToken(rotation.application));
+  if (rotation?.step === 'begin')
+    for (const name of overlappingTokensOf(rotation.application)) await secrets?.overlapToken(name);
 }

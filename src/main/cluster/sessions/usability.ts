@@ -3,13 +3,14 @@
  * live view.
  */
 
+import { hooks } from '../../../shared/capabilities/contract/index.js';
 import { MANAGEMENT_TOKEN, primaryDatacenter, READ_TOKEN } from '../../../shared/desired/index.js';
 import { type LiveProblem, mergedMembers, type ObservedDatacenter } from '../../../shared/live/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { canonicalAddress } from '../../../shared/values/index.js';
 import { consulApi } from '../../consul/client.js';
-import { registrarProblems } from '../../features/registrar/health.js';
 import type { HostConnection } from '../../host/types.js';
+import { MAIN_PARTS } from '../capabilities.js';
 import { certificateProblems, formerServerProblems } from './host-faults.js';
 import {
   nodeIdProblems,
@@ -111,14 +112,14 @@ export async function usabilityProblems(
     const keyring =
       own === undefined ? [] : [survey.on(host, (connection) => keyringProblems(topology, own, connection))];
     // Before the first apply, and while the agent is down, report only the agent's problem.
-    const registrar =
-      own === undefined ||
-      topology.registerContainers === undefined ||
-      !alive.some(({ name }) => name === own.name)
+    const capabilities =
+      own === undefined || !alive.some(({ name }) => name === own.name)
         ? []
-        : [survey.on(host, (connection) => registrarProblems(topology, own, connection))];
+        : hooks(MAIN_PARTS, 'health')
+            .filter(({ isEnabled }) => isEnabled(topology))
+            .map(({ problems }) => survey.on(host, (connection) => problems(topology, own, connection)));
     // A host without a node, such as a jump host, need not have Docker; one with a node is reported through its agent.
-    return [...certificates, ...keyring, ...registrar, former].map((found) => found.catch(() => []));
+    return [...certificates, ...keyring, ...capabilities, former].map((found) => found.catch(() => []));
   });
   const ofCatalogs = survey.datacenters.map((seen) =>
     fromAny(

@@ -1,6 +1,6 @@
 /** The part of preflight that examines a host without Docker. */
 import { cleanField } from '../../../shared/clean.js';
-import type { InstallerFacts } from '../../../shared/features/docker-install/plan-types.js';
+import type { InstallerFacts } from '../../../shared/plan/docker-install/types.js';
 import type { Sections } from '../../host/firewall/sections.js';
 
 /**

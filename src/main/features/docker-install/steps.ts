@@ -1,7 +1,7 @@
 /** The step that installs Docker Engine. It runs exactly the commands that its plan shows. */
 import { cleanField } from '../../../shared/clean.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import type { DockerInstallAction } from '../../../shared/features/docker-install/plan-types.js';
+import type { DockerInstallAction } from '../../../shared/plan/docker-install/types.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import { type StepContext, stopIfCancelled } from '../../cluster/apply/context.js';

@@ -1,8 +1,8 @@
 /** Operations on the image of a document. None of them changes a cluster. */
 import { join } from 'node:path';
+import { registrarImage } from '../../../shared/capabilities/registrar/desired/image.js';
 import { desiredImage } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { registrarImage } from '../../../shared/features/registrar/image.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';

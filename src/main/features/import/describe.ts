@@ -11,8 +11,8 @@ import {
 } from '../../../shared/values/index.js';
 import { dataLocation, usualDataDir } from '../../cluster/preflight/run-options.js';
 import type { ApiEndpoint } from '../../consul/client.js';
-import type { ImportedConfig } from '../agent-config/import.js';
 import type { AgentAnswers, NoAnswer } from './agent.js';
+import type { ImportedConfig } from './agent-config.js';
 import type { AgentContainer } from './containers.js';
 
 /** A host with its only agent. */

@@ -1,9 +1,9 @@
 /** Creates a cluster's document from its agents' descriptions. */
 import { carriedOptions } from '../../../shared/consul/index.js';
-import { configOf } from '../../../shared/features/agent-config/document.js';
-import { sharedConfigs } from '../../../shared/features/agent-config/document-import.js';
 import { groupBy } from '../../../shared/group-by.js';
 import { msg, type Text } from '../../../shared/text/index.js';
+import { sharedConfigs } from '../../../shared/topology/agent-config/import.js';
+import { configOf } from '../../../shared/topology/agent-config/keys.js';
 import { newTopology, serialiseTopology } from '../../../shared/topology/index.js';
 import type { Datacenter, Node, Topology } from '../../../shared/topology/types.js';
 import type { Described } from './describe.js';

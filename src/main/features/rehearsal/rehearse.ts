@@ -2,10 +2,11 @@
 
 import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
+import { hooks } from '../../../shared/capabilities/contract/index.js';
 import { imageFamily } from '../../../shared/consul/index.js';
 import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
-import { onPracticeHosts } from '../../../shared/features/applications/twin.js';
+import { PLAN_PARTS } from '../../../shared/plan/capabilities.js';
 import {
   changeCount,
   type RehearsalTopology,
@@ -57,8 +58,7 @@ function moved(topology: Topology, twin: Twin): Topology {
   // Validate it like any document, since parts of it come from hosts.
   const read = readTopology(
     serialiseTopology({
-      ...topology,
-      ...onPracticeHosts(topology),
+      ...hooks(PLAN_PARTS, 'onTwinHosts').reduce((document, adapt) => adapt(document), topology),
       id: ID,
       image: twin.imageFor(topology.image),
       firewall: 'open',

@@ -1,19 +1,20 @@
 /** Reconnects the agents of a datacenter to the state that a restore has put in place. */
 
 import PQueue from 'p-queue';
+import { hooks } from '../../../shared/capabilities/contract/index.js';
 import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import { retryUntilReady } from '../../cluster/apply/context.js';
 import { STOP_SECONDS } from '../../cluster/apply/steps/containers.js';
 import { syncNow } from '../../cluster/apply/steps/register.js';
+import { MAIN_PARTS } from '../../cluster/capabilities.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
 import { agentApi, errorText, type NodeLocation } from '../../cluster/sessions/servers.js';
 import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { ConsulApi, Member, OtherDatacenter } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
 import type { ConnectionOf } from '../../host/with-host.js';
-import { withdrawRestored } from '../registrar/withdraw.js';
 
 const AT_ONCE = 8;
 
@@ -73,10 +74,10 @@ export async function reconnectAgents(
           restarted.push(node.name);
         } else if (await answers(connection, node)) await syncNow(connection, node, secrets, signal);
         if (secrets != null && secrets.token(WRITE_TOKEN) !== null)
-          // `raftyard containers` lists any remaining instances as stale, such as those of a stopped agent.
-          await withdrawRestored(verifiedAgent(connection, node, secrets, WRITE_TOKEN), node.name).catch(
-            () => undefined,
-          );
+          for (const afterRestore of hooks(MAIN_PARTS, 'afterRestore'))
+            await afterRestore(verifiedAgent(connection, node, secrets, WRITE_TOKEN), node.name).catch(
+              () => undefined,
+            );
         return [];
       } catch (error) {
         return [

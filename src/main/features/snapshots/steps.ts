@@ -1,13 +1,11 @@
-/** Steps for snapshots of Consul's state: those before an upgrade or a deletion, and the hosts' own timers. */
+/** The step that saves a snapshot of Consul's state before an upgrade or a deletion. */
 import { basename, dirname, join } from 'node:path';
-import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { RunningServer, SnapshotSource } from '../../../shared/plan/snapshot-source.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type Action, type StepContext, stopIfCancelled } from '../../cluster/apply/context.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { runAsRoot } from '../../cluster/apply/steps/files.js';
 import { errorText } from '../../cluster/sessions/servers.js';
 import { saveSnapshot } from './save.js';
 import { newSnapshotPath } from './store/index.js';
@@ -67,34 +65,4 @@ export async function saveRunSnapshot(
       },
     );
   }
-}
-
-/** Removes the timer's snapshots and their companion files; the directory stays if it has other files. */
-const REMOVE_ARCHIVES = `cd -- "$1" 2>/dev/null || exit 0
-rm -f -- ${DAILY_SNAPSHOTS} .new .*.new ${Object.values(BESIDE_SNAPSHOTS).join(' ')}
-cd / && rmdir -- "$1" 2>/dev/null || true`;
-
-/** Starts the daily snapshot timer from its unit file, or stops and disables it. */
-export async function setSnapshotTimer(
-  { unit, on, folder, revoke }: Action<'snapshot-timer'>,
-  context: StepContext,
-): Promise<StepResult> {
-  const { connection } = context;
-  const timer = `${unit}.timer`;
-  if (on) {
-    await runAsRoot(connection, ['systemctl', 'daemon-reload']);
-    await runAsRoot(connection, ['systemctl', 'enable', timer]);
-    // Restart it, or a running timer would keep its old schedule.
-    await runAsRoot(connection, ['systemctl', 'restart', timer]);
-    return 'done';
-  }
-  // Without its unit file, an interrupted removal has already stopped it.
-  const { code } = await connection.exec(['systemctl', 'cat', timer], { root: true });
-  if (code === 0) await runAsRoot(connection, ['systemctl', 'disable', '--now', timer]);
-  if (folder !== undefined) await runAsRoot(connection, ['sh', '-c', REMOVE_ARCHIVES, 'sh', folder]);
-  if (revoke === undefined) return 'done';
-  // An already revoked token is rejected, which must not block destroying the cluster.
-  const revoked = await connection.exec(['sh', '-c', revoke], { root: true });
-  context.output(revoked.stderr);
-  return revoked.code === 0 ? 'done' : 'skipped';
 }

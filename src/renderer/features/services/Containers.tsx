@@ -8,7 +8,7 @@ import type {
   ListedContainer,
   RegistrarState,
   StaleInstance,
-} from '../../../shared/features/registrar/live-containers.js';
+} from '../../../shared/capabilities/registrar/live/containers.js';
 import type { LiveState } from '../../../shared/live/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { endpoint } from '../../../shared/values/index.js';

@@ -1,9 +1,8 @@
 /** Exports an Ansible inventory, a playbook, and the files that it copies. */
 
-import type { DesiredNode } from '../../desired/types.js';
-import { containerApiFiles, containerApiNotes } from '../../features/container-api/export.js';
+import { hooks } from '../../capabilities/contract/index.js';
 import { commandLine } from '../../shell/quote.js';
-import { bridgeRules, DNS_SCRIPT, dnsFiles } from '../dns.js';
+import { capabilityFiles, EXPORT_PARTS } from '../capabilities.js';
 import { imageSection } from '../image.js';
 import { belowWorkdir, type ExportInput, folder, onDemand } from '../nodes.js';
 import { checkSection, membersInContainer, nodeTable } from '../readme.js';
@@ -76,19 +75,6 @@ const FIREWALL = {
   leave: 'The playbook does not change the firewall.',
 } as const;
 
-/** Returns the DNS section. DNS is optional, since it restarts the hosts' engines. */
-function nameSection(node: DesiredNode): string[] {
-  const { dns, workdir } = node;
-  if (dns === undefined) return [];
-  const does = dns.containers
-    ? 'which configures containers to use Consul DNS and restarts Docker Engine and its containers'
-    : 'which configures systemd-resolved to forward .consul queries to Consul';
-  return [
-    `DNS: with ${code('-e raftyard_dns=true')}, the playbook also runs ${code(DNS_SCRIPT)} on one host at a time, ${does}. To undo this, run ${code(commandLine(['sh', `${workdir}/${DNS_SCRIPT}`, '--undo']))} on each host before you remove the agents. 加上 \`-e raftyard_dns=true\` 时还会逐台运行该脚本（容器 DNS 需重启 Docker 引擎）；在主机上用 \`--undo\` 撤销。`,
-    ...bridgeRules(node),
-  ];
-}
-
 function readme(input: ExportInput): string {
   const { topology, nodes } = input;
   return page([
@@ -113,8 +99,7 @@ function readme(input: ExportInput): string {
         ]
       : []),
     ...imageSection(input.nodes),
-    ...input.nodes.slice(0, 1).flatMap(containerApiNotes),
-    ...input.nodes.slice(0, 1).flatMap(nameSection),
+    ...hooks(EXPORT_PARTS, 'ansible').flatMap((part) => nodes.slice(0, 1).flatMap(part.readme)),
     ...(nodes.some(({ services }) => services?.file !== undefined)
       ? [
           'Services and their checks are in `config/services.json` in each host’s directory under `files`. After you edit that file, run the playbook again to reload the agents without a restart. 服务及其健康检查写在各主机的 `config/services.json` 中，修改后再次运行即可，无需重启。',
@@ -147,7 +132,7 @@ export function ansibleFiles(input: ExportInput): ExportedFile[] {
           mode,
           content,
         })),
-        ...[...dnsFiles(node), ...containerApiFiles(node)].map((file) => ({
+        ...capabilityFiles(node).map((file) => ({
           ...file,
           path: `${directory}/${file.path}`,
         })),

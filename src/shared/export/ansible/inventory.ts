@@ -2,11 +2,11 @@
  * The inventory: how to reach the hosts, and each host's desired state as variables. Every value of the topology is literal (see {@link
  * literal}); only text written here is a template.
  */
+
+import { combined, hooks } from '../../capabilities/contract/index.js';
 import { CONFIG_LABEL, type DesiredNode, parent } from '../../desired/index.js';
 import { testSecret } from '../../desired/script-secrets.js';
 import { RaftyardError } from '../../errors.js';
-import { containerRules } from '../../features/container-api/export.js';
-import { guardVariables } from '../../features/container-api/export-ansible.js';
 import { groupBy } from '../../group-by.js';
 import { oncePer } from '../../memo.js';
 import { disableCommands, type ManagedFirewall, openCommands } from '../../shell/firewall.js';
@@ -15,18 +15,18 @@ import { msg } from '../../text/message.js';
 import { show } from '../../topology/text.js';
 import type { Host, Topology } from '../../topology/types.js';
 import { endpoint, LARGE_CLUSTER, parseSecretReference } from '../../values/index.js';
-import { DNS_SCRIPT } from '../dns.js';
+import { EXPORT_PARTS } from '../capabilities.js';
 import { belowWorkdir, type ExportInput, filesOf, firstToStart, folder, octal } from '../nodes.js';
 import { rulesFor } from '../readme.js';
 import { literal, yamlText } from '../yaml.js';
+import type { Variables } from './tasks.js';
+import { plainPath } from './tasks.js';
 
 /** Folder with the files that the playbook copies: `files/docker01/config/raftyard.json`. */
 export const FILES = 'files';
 
 /** File with pinned host keys beside the inventory; absent if no host has one. */
 export const KNOWN_HOSTS = 'known_hosts';
-
-type Variables = Record<string, unknown>;
 
 const hostsByName = oncePer(({ hosts }: Topology) => new Map(hosts.map((host) => [host.name, host])));
 
@@ -91,16 +91,6 @@ function connection(topology: Topology, host: Host): Variables {
   };
 }
 
-/** Rejects paths that modules would change: they expand `$NAME` and a leading `~`, and nothing escapes that. */
-function plainPath(path: string): string {
-  if (path.includes('$') || !path.startsWith('/')) {
-    throw new RaftyardError('invalid-topology', msg`Ansible cannot use the path "${show(path)}"`, {
-      hint: msg`Use a working directory without a dollar sign.`,
-    });
-  }
-  return path;
-}
-
 function files(node: DesiredNode): Variables {
   const all = node.files.map(({ path, mode }) => ({
     src: literal(`${folder(node.host)}/${belowWorkdir(node, path)}`),
@@ -147,7 +137,10 @@ function firewall(node: DesiredNode): Variables {
     raftyard_firewalld_commands: opening('firewalld'),
     raftyard_ufw_commands: [
       ...opening('ufw'),
-      ...openCommands('ufw', containerRules(node, 'ufw')).map(commandLine),
+      ...openCommands(
+        'ufw',
+        hooks(EXPORT_PARTS, 'ansible').flatMap(({ ufwRules }) => ufwRules?.(node) ?? []),
+      ).map(commandLine),
     ],
   };
 }
@@ -184,15 +177,6 @@ function firewallOf(input: ExportInput, node: DesiredNode): Variables {
 const serversOf = oncePer(({ nodes }: ExportInput) => nodes.filter(({ role }) => role === 'server'));
 const firstHosts = oncePer(firstToStart);
 
-/** Returns the script that lets containers, or the host, use Consul's DNS. */
-function dnsVariables(node: DesiredNode): Variables {
-  if (node.dns === undefined) return {};
-  return {
-    raftyard_dns_source: literal(`${folder(node.host)}/${DNS_SCRIPT}`),
-    raftyard_dns_script: literal(plainPath(`${node.workdir}/${DNS_SCRIPT}`)),
-  };
-}
-
 /** Returns the desired state of a host as variables. */
 function desired(input: ExportInput, node: DesiredNode): Variables {
   return {
@@ -206,8 +190,7 @@ function desired(input: ExportInput, node: DesiredNode): Variables {
     ...files(node),
     ...secrets(node),
     ...firewallOf(input, node),
-    ...guardVariables(node),
-    ...dnsVariables(node),
+    ...combined(hooks(EXPORT_PARTS, 'ansible').map(({ variables }) => variables(node))),
   };
 }
 

@@ -5,45 +5,18 @@
  * consul-start.sh starts the containers, the same ones that the app creates. Output of hosts is only evaluated inside one expression and
  * never stored as text: Ansible would evaluate a stored variable as a template again.
  */
+
+import { hooks } from '../../capabilities/contract/index.js';
 import { REGISTRY_PASSWORD } from '../../desired/image.js';
 import { CLUSTER_LABEL, CONFIG_LABEL } from '../../desired/labels.js';
 import { KEY_PATTERN, PEM_END } from '../../desired/script-secrets.js';
 import { freshTemplateOf, GOSSIP_KEY, secretPlaceholder } from '../../desired/secrets.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { API_GUARD } from '../../features/container-api/export-ansible.js';
+import { EXPORT_PARTS } from '../capabilities.js';
 import { yamlText } from '../yaml.js';
+import { ANYWAY, ask, LEADER, waiting, waitUntilHealthy } from './api.js';
 import { DISABLE_FIREWALL, OPEN_FIREWALL } from './firewall.js';
 import { probeTask, readOnlyTask, type Task } from './tasks.js';
-
-const API = 'http://127.0.0.1:8500';
-
-/**
- * Returns a request to the host's own agent, sent from the host, since the API is on its loopback.
- * @param good accepted status codes besides 200
- */
-function ask(name: string, path: string, register: string, more: Task, good: readonly number[] = []): Task {
-  return {
-    name,
-    'ansible.builtin.uri': {
-      url: `${API}${path}`,
-      use_proxy: false,
-      timeout: 5,
-      ...(good.length === 0 ? {} : { status_code: [200, ...good], return_content: true }),
-    },
-    register,
-    check_mode: false,
-    ...more,
-  };
-}
-
-const waiting = (until: string, seconds: number): Task => ({
-  until,
-  retries: seconds,
-  delay: 1,
-  when: 'not ansible_check_mode',
-});
-
-const LEADER = '/v1/status/leader';
 
 /** Reduces the host's state to a fixed keyword, so that text from the host is never stored. */
 const STATE = [
@@ -217,9 +190,6 @@ const IMAGE: readonly Task[] = [
   },
 ];
 
-/** Whether the user passed `-e raftyard_replace=true`. */
-const ANYWAY = 'raftyard_replace | default(false) | bool';
-
 const START = {
   'ansible.builtin.command': {
     argv: `{{ ['/bin/sh', raftyard_script] + (['--replace'] if ${ANYWAY} else []) }}`,
@@ -250,29 +220,6 @@ const RUN: readonly Task[] = [
     when: ["raftyard_state in ['absent', 'foreign']", 'not raftyard_starts_first'],
   },
 ];
-
-/**
- * Only the presence of a leader can be checked without a token on a cluster with ACLs (403), before Consul 0.8 (404), and with Raft
- * protocol 2 (500, like many other errors).
- */
-const UNREPORTED = [403, 404];
-const FAILED = 500;
-
-/** Waits until autopilot reports all servers healthy, before the next one is stopped. */
-const waitUntilHealthy = (when: readonly string[] = []): Task =>
-  ask(
-    'Wait until all servers are healthy',
-    '/v1/operator/autopilot/health',
-    'raftyard_health',
-    {
-      ...waiting(
-        `raftyard_health.status in [200, ${UNREPORTED.join(', ')}] or 'raft_protocol' in (raftyard_health.content | default('', true))`,
-        120,
-      ),
-      when: ['not ansible_check_mode', ...when],
-    },
-    [...UNREPORTED, FAILED],
-  );
 
 /** The script itself refuses to replace a server while another one is down. */
 const REPLACE: readonly Task[] = [
@@ -328,41 +275,22 @@ const ARRIVE: readonly Task[] = [
 
 const QUORUM: readonly Task[] = [{ name: 'Verify quorum', block: ARRIVE, rescue: LAST_LOG_LINES }];
 
-/** Optional, since it restarts the engine of every host. */
-const NAMES: readonly Task[] = [
-  {
-    name: 'Configure DNS',
-    when: ['raftyard_dns_script is defined', 'raftyard_dns | default(false) | bool'],
-    block: [
-      {
-        name: 'Copy the DNS script',
-        'ansible.builtin.copy': {
-          src: '{{ raftyard_dns_source }}',
-          dest: '{{ raftyard_dns_script }}',
-          mode: '0755',
-        },
-      },
-      waitUntilHealthy(),
-      {
-        name: 'Run the DNS script',
-        'ansible.builtin.command': { argv: ['/bin/sh', '{{ raftyard_dns_script }}'] },
-        register: 'raftyard_dns_done',
-        changed_when: "'changed: ' in raftyard_dns_done.stdout",
-      },
-      ask('Wait for a leader after the DNS change', LEADER, 'raftyard_dns_leader', {
-        ...waiting("raftyard_dns_leader.json | default('') | length > 0", 120),
-      }),
-    ],
-  },
-];
-
 const PLAYS = [
   { name: 'Check hosts', hosts: 'raftyard', gather_facts: false, any_errors_fatal: true, tasks: CHECK },
   {
     name: 'Prepare and start',
     hosts: 'raftyard',
     gather_facts: false,
-    tasks: [...FILES, ...SECRETS, OPEN_FIREWALL, DISABLE_FIREWALL, API_GUARD, ...IMAGE, ...RUN, ...RELOAD],
+    tasks: [
+      ...FILES,
+      ...SECRETS,
+      OPEN_FIREWALL,
+      DISABLE_FIREWALL,
+      ...hooks(EXPORT_PARTS, 'ansible').flatMap(({ tasks }) => tasks),
+      ...IMAGE,
+      ...RUN,
+      ...RELOAD,
+    ],
   },
   {
     name: 'Replace outdated containers, one host at a time',
@@ -373,14 +301,7 @@ const PLAYS = [
     tasks: REPLACE,
   },
   { name: 'Wait for quorum', hosts: 'raftyard', gather_facts: false, tasks: QUORUM },
-  {
-    name: 'Configure DNS, one host at a time',
-    hosts: 'raftyard',
-    gather_facts: false,
-    serial: 1,
-    max_fail_percentage: 0,
-    tasks: NAMES,
-  },
+  ...hooks(EXPORT_PARTS, 'ansible').flatMap(({ plays }) => plays),
 ];
 
 /** Returns playbook.yaml. */

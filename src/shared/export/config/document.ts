@@ -2,7 +2,7 @@
 import { type AgentOption, type ImageFamily, imageFamily, parseAgentCommand } from '../../consul/index.js';
 import { type Json, type Setting, settingsOf } from '../../consul/option-keys.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { isMapping, mergeConfigs } from '../../features/agent-config/document-values.js';
+import { isMapping, mergeConfigs } from '../../topology/agent-config/values.js';
 import { currentKey, knowsFlag, takesValue } from '../../versions/index.js';
 import { filesOf } from '../nodes.js';
 

@@ -1,11 +1,8 @@
-/** Exports Consul's own configuration files: for Consul without Docker, or under another orchestrator. */
-
 import { imageFamily } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { containerApiFiles, containerApiSection } from '../../features/container-api/export.js';
 import { commandLine } from '../../shell/quote.js';
 import { has, RELEASES } from '../../versions/index.js';
-import { dnsFiles, dnsSection } from '../dns.js';
+import { capabilityFiles, capabilitySections } from '../capabilities.js';
 import { type ExportInput, folder, onDemand } from '../nodes.js';
 import {
   checkSection,
@@ -41,7 +38,7 @@ function hostReadme(node: DesiredNode, { value, rest }: ConsulDocument, place: S
   return page([
     `# ${plainText(node.host)}: Consul ${node.role} ${plainText(node.node)}`,
     ...startPositionLines(node, place),
-    ...containerApiSection(node),
+    ...capabilitySections(node, 'beforeStart'),
     '## Start (启动)',
     `${code(FILE)} configures the agent like a Raftyard container, for ${version === undefined ? `Consul ${RELEASES.at(-1)?.line ?? ''} (the image tag has no version)` : `Consul ${plainText(version)}`}. It includes the command-line options and the image defaults. The data directory is the path used inside the container; you can change it.`,
     '`consul.json` 与容器中的 agent 配置等价；数据目录可自行修改。',
@@ -66,7 +63,7 @@ function hostReadme(node: DesiredNode, { value, rest }: ConsulDocument, place: S
         ]),
     ...firewallSection(node),
     ...servicesSection(node, path, [put], ['consul', 'reload']),
-    ...dnsSection(node),
+    ...capabilitySections(node, 'afterStart'),
     ...(node.dns?.port === 53
       ? [
           'Port 53 requires root or CAP_NET_BIND_SERVICE (systemd: `AmbientCapabilities=`). 监听 53 端口需要 root 或 CAP_NET_BIND_SERVICE。',
@@ -98,8 +95,7 @@ export function configFiles(input: ExportInput): ExportedFile[] {
       const readme = (): string => hostReadme(node, document, { turn: index + 1, of: nodes.length });
       return [
         { path: FILE, mode: 0o644, content: `${JSON.stringify(document.value, null, 2)}\n` },
-        ...dnsFiles(node),
-        ...containerApiFiles(node),
+        ...capabilityFiles(node),
       ]
         .map((file) => ({ ...file, path: `${folder(node.host)}/${file.path}` }))
         .concat(onDemand(`${folder(node.host)}/README.md`, readme));

@@ -1,5 +1,7 @@
 /** Writes a new document for a list of hosts. */
+
 import { groupBy } from '../../group-by.js';
+import { defaultApi } from '../../topology/api.js';
 import {
   FULLY_SECURED,
   type HostFields,
@@ -9,7 +11,6 @@ import {
   serialiseTopology,
 } from '../../topology/index.js';
 import { compactRanges, isDnsLabel, isIpAddress } from '../../values/index.js';
-import { defaultApi } from '../container-api/document.js';
 
 export const DEFAULT_SERVERS = 3;
 /** Fewer clients than this get entries of their own, which are easier to edit. */

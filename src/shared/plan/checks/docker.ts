@@ -1,9 +1,9 @@
 /** Preflight checks of a host's Docker Engine and of the image on it. Pure. */
 import { imageFamily } from '../../consul/index.js';
 import { desiredImage } from '../../desired/index.js';
-import { dockerHint } from '../../features/docker-install/plan-offer.js';
 import { msg, suggest } from '../../text/index.js';
 import { registryOf } from '../../values/index.js';
+import { dockerHint } from '../docker-install/offer.js';
 import { hasImage } from '../host/image.js';
 import { addProblem, type Subject } from './types.js';
 

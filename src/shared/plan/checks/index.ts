@@ -1,16 +1,17 @@
 /** Preflight results for users: one row per finding, with its severity and a hint. Pure. */
 
+import { hooks } from '../../capabilities/contract/index.js';
 import { groupBy } from '../../group-by.js';
 import { msg, nameList, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { sameAddress } from '../../values/index.js';
+import { PLAN_PARTS } from '../capabilities.js';
 import { desiredOn } from '../discovered.js';
 import type { Facts } from '../facts.js';
 import { existingContainer } from '../host/compare.js';
 import { changeableWorkdir, fileAsWorkdir, noRoot } from '../host/issues.js';
 import { workdirObstacles } from '../host/obstacles.js';
 import { portsTaken } from '../host/ports.js';
-import { dnsChecks, namedNodes } from './dns.js';
 import { docker, image } from './docker.js';
 import { firewall } from './firewall.js';
 import { addProblem, failedLogin, type HostCheck, type Subject } from './types.js';
@@ -198,7 +199,6 @@ export function checkHosts(
     topology.datacenters.flatMap((datacenter) => datacenter.nodes),
     ({ host }) => host,
   );
-  const named = namedNodes(topology, facts);
   const desired = groupBy(desiredOn(topology, facts), ({ host }) => host);
   for (const host of topology.hosts) {
     const found = facts[host.name];
@@ -228,7 +228,7 @@ export function checkHosts(
     image(subject);
     ports(subject);
     firewall(subject);
-    dnsChecks(named.get(host.name), found, add);
+    for (const check of hooks(PLAN_PARTS, 'hostChecks')) check(subject);
     addresses(subject);
     storage(subject);
     containers(subject);

@@ -6,28 +6,15 @@ import type { PlanBuilder } from '../builder.js';
 import type { Facts, ReachableFacts } from '../facts.js';
 import { unreachableHost } from '../host/issues.js';
 import { type NodeOptions, planNode } from '../host/node.js';
-import type { NodeWork } from '../host/work.js';
+import type { Datacenter, NodeWork } from '../host/work.js';
 import { isLarge, isSampled } from '../scale.js';
 import { addClientRestarts } from '../security/certificates.js';
 import { followsServers } from './autopilot.js';
-import { type Leadership, leadershipOf } from './leadership.js';
+import { leadershipOf } from './leadership.js';
 import { addNetworkChecks } from './network-checks.js';
 import { confirmStaleStart, refusedServers } from './rejoin-age.js';
 import { type AtOnce, addReplacements } from './rolling.js';
 import { addJoin, addMembers, addQuorum, addRemoval, addStarts } from './steps.js';
-
-export interface Datacenter {
-  readonly name: string;
-  readonly leadership: Leadership;
-  /** Nodes that can be worked on. */
-  readonly works: readonly NodeWork[];
-  /** Servers whose hosts are unreachable. */
-  readonly away: readonly Pick<NodeWork, 'node'>[];
-  /** See {@link isLarge}. */
-  readonly large: boolean;
-  /** Which pairs of nodes are tested when agents start. */
-  readonly checks: 'all' | 'changed';
-}
 
 function reachable(
   nodes: readonly DesiredNode[],

@@ -7,15 +7,9 @@ import { msg } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
 import { existingContainer, isOurs } from '../host/compare.js';
-import type { NodeWork } from '../host/work.js';
+import type { Leadership, NodeWork } from '../host/work.js';
 import { datacenterOfContainer, runsServer } from '../server-data.js';
 import { retiredContainer } from './taken-back.js';
-
-/**
- * `led`: an agent reports a leader. `new`: no server has bootstrapped yet, so the first start begins or continues. `leaderless`: everything
- * else, such as a cluster that is off, has lost its quorum, or whose agents do not answer.
- */
-export type Leadership = 'new' | 'led' | 'leaderless';
 
 /** Returns the servers of a datacenter that Raftyard created on hosts which no longer have a node of it. @param nodes of one datacenter */
 export function formerServers(

@@ -1,9 +1,9 @@
-/** Plans the graceful leave of nodes that were removed from the document or moved to another host. */
-import { addRegistrarRemoval } from '../../features/registrar/plan-removal.js';
+import { hooks } from '../../capabilities/contract/index.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
 import { addressOf, canonicalAddress, endpoint } from '../../values/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
+import { PLAN_PARTS } from '../capabilities.js';
 import type { Facts } from '../facts.js';
 import { addVolumeRemoval, removeNode } from '../host/removal.js';
 import type { NodeWork } from '../host/work.js';
@@ -161,9 +161,9 @@ export function addLeaving(
   for (const member of inOrder(leaving, facts)) {
     if (member.successor !== undefined) continue;
     const needs = [...settled, ...(member.server ? turn : [])];
-    // Its services are deregistered while the agent still answers: kept data would bring them back.
-    if (member.at !== undefined && keepData)
-      addRegistrarRemoval(builder.lane(member.at.node), member.at.facts, 'kept', needs);
+    if (member.at !== undefined)
+      for (const add of hooks(PLAN_PARTS, 'beforeNodeLeaves'))
+        add(builder.lane(member.at.node), member.at.facts, { keepData, needs });
     const added = addLeave(builder, member, works, needs);
     if (member.server) turn = added;
     ids.push(...added);

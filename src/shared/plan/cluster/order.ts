@@ -6,11 +6,12 @@
 import type { DesiredNode } from '../../desired/types.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
-import type { PlanOptions } from '../host/node.js';
-import type { NodeWork } from '../host/work.js';
+import type { Ordered } from '../draft.js';
+import type { Datacenter, NodeWork } from '../host/work.js';
+import type { PlanOptions } from '../options.js';
 import { addAgentTokens, needsMoreRights, withoutToken } from '../security/acl.js';
 import type { RollOut } from '../security/stages.js';
-import { addClients, addServers, type Datacenter } from './datacenter.js';
+import { addClients, addServers } from './datacenter.js';
 import type { AtOnce } from './rolling.js';
 import { addFederation, addQuorum } from './steps.js';
 
@@ -26,15 +27,6 @@ export interface Order {
   readonly atOnce: AtOnce;
   readonly secrets: PlanOptions['secrets'];
   readonly makeTokens: MakeTokens;
-}
-
-export interface Ordered {
-  /** Steps that verify the quorum of every datacenter. */
-  readonly proven: readonly string[];
-  /** The same, and the recreations of clients: later steps that stop agents wait for these. */
-  readonly ended: readonly string[];
-  /** Steps after which every agent has its token; undefined if no tokens are created. */
-  readonly given: readonly string[] | undefined;
 }
 
 /** Returns whether a node is a server, which starts without its token, or a client that already runs. */

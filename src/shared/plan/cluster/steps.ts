@@ -1,11 +1,11 @@
 /** Steps for containers and for the cluster as a whole: start, recreate, join, quorum. */
 import { joinAddress } from '../../consul/index.js';
+import { logArguments } from '../../desired/agent-config/log.js';
 import { DOCKER_SOCKET, mountText } from '../../desired/index.js';
 import type { DesiredContainer, DesiredNode } from '../../desired/types.js';
-import { logArguments } from '../../features/agent-config/log.js';
-import { restartReasons } from '../../features/agent-config/plan.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
+import { restartReasons } from '../agent-config/changes.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import { containerDifference, staleConfiguration } from '../host/compare.js';

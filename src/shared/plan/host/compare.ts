@@ -1,11 +1,11 @@
 /** Comparison of an existing container with the desired one. */
 
 import { bootstrapOnlyDifference } from '../../consul/index.js';
+import { settingsPath } from '../../desired/agent-config/settings.js';
 import { CLUSTER_LABEL, FILES_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import { DOCKER_SOCKET } from '../../desired/services.js';
 import type { DesiredContainer, DesiredNode } from '../../desired/types.js';
 import { sha256Hex } from '../../digest.js';
-import { settingsPath } from '../../features/agent-config/settings.js';
 import { type Message, msg } from '../../text/index.js';
 import { parseImage, runReference } from '../../values/index.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';

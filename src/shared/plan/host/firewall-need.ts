@@ -1,6 +1,7 @@
 /** Compares a host's firewall with the rules that the cluster needs. */
+
+import { hooks } from '../../capabilities/contract/index.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { containerApiRules } from '../../features/container-api/plan-need.js';
 import { groupBy } from '../../group-by.js';
 import { oncePer, textPool } from '../../memo.js';
 import {
@@ -13,18 +14,10 @@ import {
 } from '../../shell/firewall.js';
 import { fileOf, isPacketFilter } from '../../shell/packet-filter.js';
 import { canonicalAddress, insideOf } from '../../values/index.js';
+import { PLAN_PARTS } from '../capabilities.js';
 import type { Membership } from '../cluster/former-nodes.js';
 import type { Facts, FirewallFacts, ReachableFacts } from '../facts.js';
-
-export interface FirewallNeed {
-  readonly missing: readonly string[];
-  readonly disable: boolean;
-  readonly enable: boolean;
-  /** Rules that are or will be ours, including stale ones. */
-  readonly ours: readonly string[];
-  /** Rules of ours that are no longer needed: closed after the missing ones are open. */
-  readonly stale: readonly string[];
-}
+import type { FirewallNeed } from './steps.js';
 
 interface Input {
   readonly node: DesiredNode;
@@ -148,7 +141,10 @@ export function firewallNeed(input: Input): FirewallNeed {
   const rulesFor = (sources: readonly string[]): readonly string[] =>
     poolOf(all)(firewallRules(kind, node.firewall.rules, sources, label, firewall.chains));
   const sources = wantedSources(input);
-  const wanted = [...rulesFor(sources), ...containerApiRules({ node, facts })];
+  const wanted = [
+    ...rulesFor(sources),
+    ...hooks(PLAN_PARTS, 'firewallRules').flatMap((rules) => rules(input)),
+  ];
   const needed = new Set(wanted);
   const unwanted = recorded.filter((rule) => !needed.has(rule));
   const isOpen = openTest(firewall);

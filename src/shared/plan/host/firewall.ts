@@ -13,8 +13,7 @@ import { msg, rulesIn } from '../../text/index.js';
 import type { Lane } from '../builder.js';
 import type { ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
-import type { FirewallNeed } from './firewall-need.js';
-import type { HostInput } from './steps.js';
+import type { FirewallNeed, HostInput } from './steps.js';
 
 /** Returns a note on our rules that stay open in the mode `leave`; empty if there are none. */
 export function leftOpen({ node, facts }: HostInput, { ours, stale }: FirewallNeed): readonly PlanIssue[] {
@@ -32,7 +31,7 @@ export function leftOpen({ node, facts }: HostInput, { ours, stale }: FirewallNe
 }
 
 /** Adds the steps that start the firewall again, open its ports, or stop it, and repair Docker’s chains after that. */
-export function addFirewall(lane: Lane, { facts }: HostInput, need: FirewallNeed): void {
+export function addFirewall(lane: Lane, { facts }: Pick<HostInput, 'facts'>, need: FirewallNeed): void {
   const { kind, keptIn } = facts.firewall;
   if (!isOpenable(kind)) return;
   const at = ruleTarget(facts.firewall, need.missing);

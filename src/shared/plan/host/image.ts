@@ -1,4 +1,6 @@
 /** Checks whether a host has the document's image, and plans its pull or upload. */
+
+import type { CapabilityName } from '../../capabilities/contract/index.js';
 import { imageFamily } from '../../consul/index.js';
 import { verifiedImagePath } from '../../desired/index.js';
 import type { DesiredImage, DesiredNode } from '../../desired/types.js';
@@ -12,12 +14,13 @@ import type { PlanIssue } from '../types.js';
 import { type HostInput, uploadPath } from './steps.js';
 
 /** Information about the image archive that is available to a plan. */
-export interface ArchiveKnown {
+export interface ArchiveKnown extends ArchivedImages {
   /** Why it cannot be verified to contain the pinned image; absent if it can, or if nothing is pinned. */
   readonly unproven?: Text;
-  /** It contains the registrar's image, verified if that is pinned; otherwise hosts pull that image. */
-  readonly registrar?: true;
 }
+
+/** The capabilities whose image an archive contains, verified if it is pinned. Hosts pull the others. */
+export type ArchivedImages = { [Name in CapabilityName]?: true };
 
 const major = (version: string): number => Number.parseInt(version, 10);
 

@@ -1,15 +1,17 @@
 /** Issues that stop a plan or need attention, by host. Pure. */
 
+import { hooks } from '../../capabilities/contract/index.js';
 import { imageFamily, isEnterprise, parseAgentCommand, versionOfImage } from '../../consul/index.js';
 import { backupContainerName, CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import { wantsPrometheus } from '../../desired/telemetry.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { dockerHint } from '../../features/docker-install/plan-offer.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, suggest } from '../../text/index.js';
 import { reaches } from '../../values/index.js';
 import { firstWith, has, upgradeProblem } from '../../versions/index.js';
+import { PLAN_PARTS } from '../capabilities.js';
 import { previousContainer } from '../cluster/former-nodes.js';
+import { dockerHint } from '../docker-install/offer.js';
 import type { ContainerFacts, ReachableFacts, UnreachableFacts } from '../facts.js';
 import type { IssueCode } from '../issue-codes.js';
 import { dataVolumeOf } from '../server-data.js';
@@ -17,7 +19,6 @@ import type { PlanIssue } from '../types.js';
 import { isOurs, sameImage } from './compare.js';
 import { notPinned, versionToCome } from './image.js';
 import { hasTls, portsTaken } from './ports.js';
-import { foreignTimerFiles } from './snapshots.js';
 import { fileNeeds, type HostInput } from './steps.js';
 import { TAG_MAY_MISLEAD } from './versions.js';
 
@@ -238,7 +239,7 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
       msg`${path} already exists and was not created by Raftyard`,
       msg`Move it elsewhere, or choose another working directory in the document.`,
     );
-  for (const path of foreignTimerFiles(input)) foreignFile(path);
+  for (const path of hooks(PLAN_PARTS, 'foreignFiles').flatMap((files) => files(input))) foreignFile(path);
   for (const { file, state } of fileNeeds(input)) {
     if (state === 'foreign') {
       foreignFile(file.path);

@@ -1,12 +1,13 @@
 /** Plans one host: the steps that depend on no other host, and the work deferred to its agent's turn. */
+
+import { combined, hooks } from '../../capabilities/contract/index.js';
+import type { OnHost } from '../../capabilities/contract/plan.js';
 import { LAST_STAGE } from '../../desired/index.js';
 import { backupContainerName, CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { containerApiIssues } from '../../features/container-api/plan-issues.js';
-import { guardNeed } from '../../features/container-api/plan-need.js';
-import { addGuard } from '../../features/container-api/plan-steps.js';
 import { type Message, msg } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
+import { PLAN_PARTS } from '../capabilities.js';
 import { newlyFollows } from '../cluster/autopilot.js';
 import {
   type Membership,
@@ -14,27 +15,22 @@ import {
   previousContainer,
   recordedNodes,
 } from '../cluster/former-nodes.js';
-import type { Leadership } from '../cluster/leadership.js';
 import { joinTargets } from '../cluster/migration.js';
 import { addRejoin, type Refused, refusedBlocker } from '../cluster/rejoin-age.js';
 import { hasFiles } from '../cluster/restart-files.js';
 import { containerNeed } from '../cluster/steps.js';
-import { dnsBlockers, dnsNotes, restartIssue } from '../dns/issues.js';
-import { dnsChanges, dnsNeed } from '../dns/need.js';
-import { addDnsRules } from '../dns/steps.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
-import type { KnownClusters, LineageOptions } from '../lineage/types.js';
+import type { PlanOptions } from '../options.js';
 import { addReload, certificateNeed } from '../security/certificates.js';
-import { addSecretFiles, type PlanSecrets, secretNeeds } from '../security/secrets.js';
+import { addSecretFiles, secretNeeds } from '../security/secrets.js';
 import { inForceBefore, type RollOut, reachedOf } from '../security/stages.js';
-import type { SnapshotAccess } from '../snapshot-source.js';
 import type { PlanIssue } from '../types.js';
 import { existingContainer, isOurs } from './compare.js';
 import { dataMoveIssues, leavesNamedVolume, unusedVolumeBlocker, volumeToCopy } from './data-move.js';
 import { hasEarlierScript } from './earlier-script.js';
 import { addFirewall, leftOpen } from './firewall.js';
-import { type FirewallNeed, firewallNeed } from './firewall-need.js';
-import { type ArchiveKnown, addImage, imageBlocker } from './image.js';
+import { firewallNeed } from './firewall-need.js';
+import { addImage, imageBlocker } from './image.js';
 import {
   adoptedBlocker,
   adoptedStays,
@@ -47,43 +43,19 @@ import {
   upgradeBlocker,
 } from './issues.js';
 import { addServiceFiles, beforeTokens, NO_SERVICES, serviceIssues, servicesNeed } from './services.js';
-import { timerIssue, timerNeed } from './snapshots.js';
+import type { CapabilityState } from './steps.js';
 import {
   addFiles,
   addRecord,
   addRecordBeforeRestart,
   addVolume,
+  type FirewallNeed,
   type HostInput,
   recordedState,
 } from './steps.js';
 import { apiElsewhere, newContainerIssues } from './successor.js';
 import { securedBlocker, versionBlocker } from './versions.js';
-import type { Need, NodeWork, RestartFiles } from './work.js';
-
-export interface PlanOptions extends LineageOptions {
-  /** Adopt containers with the desired names that Raftyard did not create, as they are. */
-  readonly adopt?: boolean | undefined;
-  /** Images are loaded from an archive on this computer instead of pulled. */
-  readonly archive?: boolean;
-  /** Information about that archive; required if the image is pinned. */
-  readonly archiveKnown?: ArchiveKnown;
-  /** Non-secret information about the cluster's secrets; required if the document uses any. */
-  readonly secrets?: PlanSecrets;
-  /** From now on, autopilot's MinQuorum tracks the number of servers. */
-  readonly minQuorum?: boolean | undefined;
-  /** false: save no snapshot before servers are upgraded or their data is deleted. */
-  readonly snapshot?: boolean | undefined;
-  /** Absent: every responding server can provide a snapshot. */
-  readonly snapshotAccess?: SnapshotAccess | undefined;
-  /** Absent: this computer knows nothing about the cluster. */
-  readonly known?: KnownClusters | undefined;
-  /** Keep the data volumes of nodes that leave. */
-  readonly keepData?: boolean | undefined;
-  /** The cluster's name, typed by the user to allow recreating agents without a leader to confirm that they are safe to stop. */
-  readonly withoutLeader?: string | undefined;
-  /** Hosts to change besides those of the servers; absent: all. */
-  readonly limit?: readonly string[] | undefined;
-}
+import type { Leadership, Need, NodeWork, RestartFiles } from './work.js';
 
 export interface NodeOptions extends PlanOptions {
   readonly rollOut: RollOut;
@@ -104,7 +76,9 @@ function firstIssues(
   { refused, leadership }: NodeOptions,
   need: Need,
 ): readonly PlanIssue[] {
-  const { node, facts, adopted, archive, dns } = input;
+  const { node, facts, adopted, archive } = input;
+  const stays =
+    existing?.running === true && leadership !== 'leaderless' && (need === 'none' || need === 'later');
   const upgrade = foreign ? null : upgradeBlocker(node, facts, existing, need === 'replace');
   const extra = [
     imageBlocker(node, facts, archive),
@@ -125,14 +99,7 @@ function firstIssues(
     ...(need === 'run' ? unusedVolumeBlocker(node, facts) : []),
     ...(need === 'run' || need === 'replace' ? apiElsewhere(node) : []),
     ...refusedBlocker(node, refused),
-    ...containerApiIssues(
-      input,
-      existing?.running === true && leadership !== 'leaderless' && (need === 'none' || need === 'later'),
-    ),
-    ...dnsBlockers(node, facts, adopted),
-    ...restartIssue(node, facts, dns),
-    ...dnsNotes(node, facts, dns),
-    ...[timerIssue(node, facts)].filter((issue) => issue !== null),
+    ...hooks(PLAN_PARTS, 'hostIssues').flatMap((issues) => issues(input, stays)),
   ];
 }
 
@@ -215,7 +182,10 @@ function addAdoption(lane: Lane, { id, name }: ContainerFacts): void {
   );
 }
 
-/** Returns the firewall rules to close at the end, and the state recorded after that, when the DNS changes are done too. */
+const capabilityState = (host: OnHost, moment: 'before' | 'after'): CapabilityState =>
+  combined(hooks(PLAN_PARTS, 'hostState').map((state) => state(host, moment)));
+
+/** Returns the firewall rules to close at the end, and the state recorded after that, when the capabilities are done too. */
 function endingOf(input: HostInput, firewall: FirewallNeed): Pick<NodeWork, 'ending'> {
   const { stale: rules, ours } = firewall;
   const { leaving, stuck, gone } = input.membership;
@@ -223,21 +193,14 @@ function endingOf(input: HostInput, firewall: FirewallNeed): Pick<NodeWork, 'end
   if (rules.length === 0 && !(forgotten && input.node.role === 'server')) return {};
   const nodes = recordedNodes({ ...input.membership, leaving: [], gone: [], stuck });
   const closed = new Set(rules);
-  const { dns, ...state } = recordedState(input, {
-    ...firewall,
-    ours: ours.filter((rule) => !closed.has(rule)),
-  });
-  const names = input.dns?.after === undefined ? dns : (input.dns.after ?? undefined);
-  return {
-    ending: {
-      rules,
-      state: {
-        ...state,
-        ...(state.nodes === undefined ? {} : { nodes }),
-        ...(names === undefined ? {} : { dns: names }),
-      },
+  const state = recordedState(
+    { ...input, capabilityState: capabilityState(input, 'after') },
+    {
+      ...firewall,
+      ours: ours.filter((rule) => !closed.has(rule)),
     },
-  };
+  );
+  return { ending: { rules, state: { ...state, ...(state.nodes === undefined ? {} : { nodes }) } } };
 }
 
 /**
@@ -258,7 +221,6 @@ export function planNode(
   const recorded = facts.workdir.state?.adopted === true && facts.workdir.state.clusterId === node.clusterId;
   const adopted = foreign && (recorded || options.adopt === true);
   const lane = builder.lane(node);
-  const dns = dnsNeed(node, facts);
   const movesData = !foreign && leavesNamedVolume(node, facts, existing);
   const input: HostInput = {
     node,
@@ -267,7 +229,7 @@ export function planNode(
     adopted,
     archive: options.archive === true,
     membership: options.membership,
-    ...(dns === undefined ? {} : { dns }),
+    capabilityState: capabilityState({ node, facts }, 'before'),
     minQuorum: options.follows,
     keepsScript: hasEarlierScript(node, facts, existing),
     movesData,
@@ -307,8 +269,8 @@ export function planNode(
   // The start script of an earlier version is no change by itself, but any other change of the host replaces it.
   const renewing = { ...input, keepsScript: false };
   const turn = (stops || held !== undefined) && hasFiles(files) ? { ...files, input: renewing } : undefined;
-  const timer = timerNeed(input, options.secrets?.digest);
-  const guard = guardNeed(input, firewall.disable || firewall.enable);
+  const conditions = { secrets: options.secrets, flushesFirewall: firewall.disable || firewall.enable };
+  const capabilities = hooks(PLAN_PARTS, 'prepareHost', 'dns').map((prepare) => prepare(input, conditions));
   const changes =
     creating ||
     need === 'start' ||
@@ -320,16 +282,13 @@ export function planNode(
     tls.outdated ||
     newlyAdopted ||
     (options.minQuorum === true && newlyFollows(input)) ||
-    timer.kind !== 'none' ||
-    guard.kind === 'on' ||
-    dnsChanges(dns);
+    capabilities.some((one) => one.changes);
   const written = changes ? renewing : input;
   if (turn !== undefined) addRecordBeforeRestart(lane, input, firewall);
   else if (changes || missesNewNodes(input)) addRecord(lane, input, recordedState(written, firewall));
   if (newlyAdopted && existing !== undefined) addAdoption(lane, existing);
   addFirewall(lane, input, firewall);
-  if (dns !== undefined) addDnsRules(lane, facts, dns.rules);
-  addGuard(lane, facts, guard);
+  for (const { addSteps } of capabilities) addSteps?.(lane);
   addSecretFiles(lane, urgent);
   if (turn === undefined) {
     addFiles(lane, written);
@@ -360,9 +319,7 @@ export function planNode(
     ...(tls.unusable ? { certificates: { repaired } } : {}),
     ...(restarts ? { certificates: { restart: 'always' } } : {}),
     ...(turn === undefined ? {} : { turn }),
-    ...(timer.kind === 'none' ? {} : { timer }),
-    ...(guard.kind === 'none' ? {} : { guard }),
     ...endingOf(written, firewall),
-    ...(dns === undefined ? {} : { names: { need: dns, state: recordedState(written, firewall) } }),
+    ...combined(capabilities.map(({ deferred }) => deferred(() => recordedState(written, firewall)))),
   };
 }

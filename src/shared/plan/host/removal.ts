@@ -1,21 +1,18 @@
 /** Removes a cluster's resources from a host and restores the host's previous state. */
 
+import { hooks } from '../../capabilities/contract/index.js';
+import { reloadDuePath } from '../../desired/agent-config/settings.js';
 import { verifiedImagePath } from '../../desired/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { reloadDuePath } from '../../features/agent-config/settings.js';
-import { addEnvRemoval } from '../../features/applications/plan-removal.js';
-import { addGuardRemoval } from '../../features/container-api/plan-steps.js';
-import { addRegistrarRemoval } from '../../features/registrar/plan-removal.js';
 import { enableCommands, isManaged } from '../../shell/firewall.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, rulesIn } from '../../text/index.js';
 import type { Role } from '../../topology/types.js';
 import type { Lane, PlanBuilder } from '../builder.js';
+import { PLAN_PARTS } from '../capabilities.js';
 import { failedCheckPaths } from '../cluster/check-markers.js';
 import { addRemoval } from '../cluster/steps.js';
-import { restartIssue } from '../dns/issues.js';
-import { addDnsRules, addEngineUndo, addResolverUndo } from '../dns/steps.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import { revisionPath } from '../lineage/paths.js';
 import { restartDuePath } from '../security/restart-due.js';
@@ -23,7 +20,6 @@ import { dataVolumeOf, hasAnonymousData, runsServer } from '../server-data.js';
 import { addClosing } from './closing.js';
 import { fileAt } from './files.js';
 import { RESTORE_CHAINS } from './firewall.js';
-import { addTimerRemoval } from './snapshots.js';
 import { uploadPath } from './steps.js';
 
 export interface DestroyOptions {
@@ -81,7 +77,8 @@ export function removeNode(
   builder: PlanBuilder,
 ): void {
   const lane = builder.lane(node);
-  addRegistrarRemoval(lane, facts, options.keepData === true ? 'kept' : 'deleted', options.needs);
+  const removal = { keepData: options.keepData === true, needs: options.needs ?? [] };
+  for (const remove of hooks(PLAN_PARTS, 'removeContainers')) remove(lane, facts, removal);
   const own = facts.containers.filter(({ labels }) => labels[CLUSTER_LABEL] === node.clusterId);
   for (const container of own) {
     if (hasAnonymousData(container))
@@ -110,10 +107,7 @@ export function removeNode(
   if (state?.clusterId !== node.clusterId) return;
   if (changeable === undefined) {
     undoFirewall(node, facts, lane);
-    addGuardRemoval(lane, facts);
-    undoDns(node, facts, lane);
-    addTimerRemoval(lane, facts, options.keepData !== true);
-    addEnvRemoval(lane, facts);
+    for (const remove of hooks(PLAN_PARTS, 'removeFromHost')) remove(lane, facts, removal);
     removeFiles(node, facts, lane);
     return;
   }
@@ -194,19 +188,6 @@ function firewallStateText({
   return enabledAtBoot
     ? msg`stopped, starts at boot, as before`
     : msg`stopped, does not start at boot, as before`;
-}
-
-/** Restores the DNS settings of containers and host from before Raftyard. */
-function undoDns(node: DesiredNode, facts: ReachableFacts, lane: Lane): void {
-  const recorded = facts.workdir.state?.dns;
-  if (recorded === undefined) return;
-  const { engine, resolver, rules } = recorded;
-  addDnsRules(lane, facts, { open: [], close: rules });
-  if (resolver !== undefined) addResolverUndo(lane, resolver);
-  if (engine === undefined) return;
-  for (const issue of restartIssue(node, facts, { rules: { open: [], close: [] }, engineUndo: engine }))
-    lane.builder.issue(issue);
-  addEngineUndo(lane, { node, facts }, engine, { needs: [] });
 }
 
 function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane): void {

@@ -1,10 +1,10 @@
 /** Services in a plan: the file that defines them, the agent that reloads it, and the catalog that confirms it. */
 import { imageFamily } from '../../consul/index.js';
+import { settingsPath } from '../../desired/agent-config/settings.js';
 import { type DesiredNode, DOCKER_SOCKET, mismatchedServices } from '../../desired/index.js';
-import { needsReload, unwantedSettings } from '../../features/agent-config/plan.js';
-import { settingsPath } from '../../features/agent-config/settings.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, plural } from '../../text/index.js';
+import { needsReload, unwantedSettings } from '../agent-config/changes.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import { addSecretFile, type PlanSecrets } from '../security/secrets.js';

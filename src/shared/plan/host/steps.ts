@@ -1,4 +1,3 @@
-/** Steps that prepare one host: record, directory, files, image, volume. */
 import type { DesiredFile, DesiredNode } from '../../desired/types.js';
 import { digestOf, sha256Hex } from '../../digest.js';
 import { commandLine } from '../../shell/quote.js';
@@ -7,12 +6,9 @@ import type { SecurePart } from '../../topology/index.js';
 import type { Lane } from '../builder.js';
 import { type Membership, recordedNodes } from '../cluster/former-nodes.js';
 import { recordedGone } from '../cluster/gone.js';
-import type { DnsNeed } from '../dns/need.js';
 import type { Facts, HostState, ReachableFacts } from '../facts.js';
 import type { RecordedState } from '../types.js';
 import { digestAt, fileAt } from './files.js';
-import type { FirewallNeed } from './firewall-need.js';
-import { recordsTimer } from './snapshots.js';
 
 export interface HostInput {
   readonly node: DesiredNode;
@@ -21,8 +17,7 @@ export interface HostInput {
   readonly adopted: boolean;
   /** An image archive is available on this computer. */
   readonly archive: boolean;
-  /** DNS changes; absent if there are none. */
-  readonly dns?: DnsNeed;
+  readonly capabilityState: CapabilityState;
   readonly membership: Membership;
   /** MinQuorum of its datacenter follows the number of servers. */
   readonly minQuorum?: boolean;
@@ -143,7 +138,6 @@ export function recordedState(input: HostInput, need: FirewallNeed): RecordedSta
           secured: node.secret.parts.map(({ part }) => part),
         }),
     ...recordedServices(input),
-    ...(input.dns?.record === undefined ? {} : { dns: input.dns.record }),
     ...(node.role === 'server' ? { nodes: recordedNodes(membership) } : {}),
     madeWorkdir: previous?.madeWorkdir ?? !facts.workdir.exists,
     ...(adopted ? { adopted: true, ...beyondOf(input) } : {}),
@@ -151,7 +145,7 @@ export function recordedState(input: HostInput, need: FirewallNeed): RecordedSta
     ...recordedGoneOn(input),
     ...(input.movesData === true ? { movesData: true as const } : {}),
     ...(facts.workdir.previous === undefined ? {} : { movedFrom: facts.workdir.previous }),
-    ...(recordsTimer(input) ? { snapshots: true as const } : {}),
+    ...input.capabilityState,
   };
 }
 
@@ -262,3 +256,16 @@ export function addVolume(lane: Lane, { facts, node }: HostInput): void {
     },
   );
 }
+
+export interface FirewallNeed {
+  readonly missing: readonly string[];
+  readonly disable: boolean;
+  readonly enable: boolean;
+  /** Rules that are or will be ours, including stale ones. */
+  readonly ours: readonly string[];
+  /** Rules of ours that are no longer needed: closed after the missing ones are open. */
+  readonly stale: readonly string[];
+}
+
+/** The keys of the host state that capabilities write. */
+export type CapabilityState = Pick<HostState, 'dns' | 'snapshots'>;

@@ -3,10 +3,10 @@ import type { DesiredNode } from '../../desired/types.js';
 import { oncePer } from '../../memo.js';
 import { type Message, msg } from '../../text/index.js';
 import type { SecurePart } from '../../topology/index.js';
-import type { Leadership } from '../cluster/leadership.js';
 import type { AgentFacts, Facts, ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
 import { securedParts, statePath } from './steps.js';
+import type { Leadership } from './work.js';
 
 /** Security settings of the existing agents that a new agent also needs, by part. */
 const IN_FORCE: readonly (readonly [SecurePart, (agent: AgentFacts) => boolean, Message])[] = [

@@ -1,14 +1,15 @@
 /** Planning state of a node: the change that its container needs, and the work deferred to its turn. */
+
 import type { DesiredNode } from '../../desired/types.js';
-import type { GuardNeed } from '../../features/container-api/plan-types.js';
 import type { Message } from '../../text/index.js';
-import type { DnsNeed } from '../dns/need.js';
+import type { GuardNeed } from '../capability-data/container-api.js';
+import type { DnsNeed } from '../capability-data/dns.js';
+import type { TimerNeed } from '../capability-data/scheduled-snapshots.js';
+
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import type { SecretNeed } from '../security/secrets.js';
 import type { RecordedState } from '../types.js';
-import type { FirewallNeed } from './firewall-need.js';
-import type { TimerNeed } from './snapshots.js';
-import type { HostInput } from './steps.js';
+import type { FirewallNeed, HostInput } from './steps.js';
 
 export type Need = 'none' | 'run' | 'start' | 'replace' | 'later';
 
@@ -65,3 +66,22 @@ export interface NodeWork {
   /** DNS changes, and the state recorded on the host; absent if there are none. */
   readonly names?: { readonly need: DnsNeed; readonly state: RecordedState };
 }
+
+export interface Datacenter {
+  readonly name: string;
+  readonly leadership: Leadership;
+  /** Nodes that can be worked on. */
+  readonly works: readonly NodeWork[];
+  /** Servers whose hosts are unreachable. */
+  readonly away: readonly Pick<NodeWork, 'node'>[];
+  /** See `isLarge`. */
+  readonly large: boolean;
+  /** Which pairs of nodes are tested when agents start. */
+  readonly checks: 'all' | 'changed';
+}
+
+/**
+ * `led`: an agent reports a leader. `new`: no server has bootstrapped yet, so the first start begins or continues. `leaderless`: everything
+ * else, such as a cluster that is off, has lost its quorum, or whose agents do not answer.
+ */
+export type Leadership = 'new' | 'led' | 'leaderless';

@@ -13,12 +13,12 @@ import {
 } from '../../desired/index.js';
 import { FORMER_CA } from '../../desired/tls.js';
 import { sha256Hex } from '../../digest.js';
-import type { Rotation } from '../../features/applications/plan-types.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, suggest } from '../../text/index.js';
 import { isSecured, SECURE_PARTS, type SecurePart } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { Lane, PlanBuilder } from '../builder.js';
+import type { Rotation } from '../capability-data/applications.js';
 import type { Facts, InForce } from '../facts.js';
 import { fileAt } from '../host/files.js';
 import { type HostInput, securedParts } from '../host/steps.js';
@@ -336,3 +336,7 @@ export function addSecretFiles(
   if (secret === undefined) return;
   for (const need of needs) addSecretFile(lane, secret, need, need.path === secret.path ? { inForce } : {});
 }
+
+/** Returns whether the secret store has a token. */
+export const isStored = (secrets: PlanSecrets | undefined, name: string): boolean =>
+  secrets?.digest(secretPlaceholder(name)) !== undefined;

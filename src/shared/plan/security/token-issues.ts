@@ -1,11 +1,13 @@
 /** Issues about tokens that someone else created or changed. */
+
+import { currentOverlappingToken } from '../../desired/acl.js';
 import { formerToken, PROMETHEUS_POLICY, secretPlaceholder } from '../../desired/index.js';
-import { applicationOfToken } from '../../features/applications/acl.js';
 import { msg } from '../../text/index.js';
 import type { TokenFacts } from '../acl-facts.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
-import { tokensSeen, wantedAcls } from './token-state.js';
+import { tokensSeen } from './seen.js';
+import { wantedAcls } from './token-state.js';
 
 /** Asks before these tokens are revoked if the secret store never had them: another computer created them, probably from a newer document. */
 export function confirmUnknownTokens(
@@ -15,7 +17,7 @@ export function confirmUnknownTokens(
 ): void {
   const found = tokensSeen(facts);
   const isReplaced = (name: string): boolean =>
-    applicationOfToken(name) === undefined && name.endsWith(formerToken(''));
+    currentOverlappingToken(name) === undefined && name.endsWith(formerToken(''));
   // An interrupted change from this computer leaves the store with another secret than Consul.
   const isRenewed = (name: string): boolean =>
     found?.storeAhead === true && secrets?.digest(secretPlaceholder(name)) !== undefined;

@@ -1,13 +1,15 @@
 /** Compares the ACL tokens and policies that Consul has with those that the document needs. */
 
-import { type AclPolicy, type AclToken, aclObjects, agentToken, snapshotToken } from '../../desired/index.js';
+import { hooks } from '../../capabilities/contract/index.js';
+import { DESIRED_PARTS } from '../../desired/capabilities.js';
+import { type AclPolicy, type AclToken, aclObjects, agentToken } from '../../desired/index.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { overlapTokens } from '../../features/applications/plan-rotation.js';
-import { registrarToken } from '../../features/registrar/acl.js';
 import { type Message, msg, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
-import type { AclFacts, Facts, TokenFacts } from '../facts.js';
+import { PLAN_PARTS } from '../capabilities.js';
+import type { Facts, TokenFacts } from '../facts.js';
 import type { PlanSecrets } from './secrets.js';
+import { tokensSeen } from './seen.js';
 
 /** Message and hint for a secret store that is older than the cluster's tokens. */
 export const OUTDATED_STORE = {
@@ -17,26 +19,10 @@ export const OUTDATED_STORE = {
   hint: msg`Get the latest secrets file from your team, or restore a newer recovery kit${suggest('replace-kit')}. If there is none, replace all tokens${suggest('acl-reset')}.`,
 } as const;
 
-export type Seen = AclFacts & { readonly host: string };
-
-/** Returns the ACL facts from preflight; undefined if no server with a leader could be queried. */
-export function aclSeen(facts: Facts): Seen | undefined {
-  for (const found of Object.values(facts))
-    if (found.reachable && found.acl !== undefined) return { ...found.acl, host: found.host };
-  return undefined;
-}
-
-/** Returns the tokens in Consul; undefined unless the stored management token could read them. */
-export function tokensSeen(facts: Facts): TokenFacts | undefined {
-  const found = aclSeen(facts)?.found;
-  return typeof found === 'object' ? found : undefined;
-}
-
 /** Returns the names of the tokens that a node's host can have. */
 export const tokensOf = (node: string): readonly string[] => [
   agentToken(node),
-  snapshotToken(node),
-  registrarToken(node),
+  ...hooks(DESIRED_PARTS, 'nodeToken').map(({ nameOn }) => nameOn(node)),
 ];
 
 export interface Wanted {
@@ -51,7 +37,10 @@ export function wantedAcls({ topology, nodes, facts, options }: Wanted): ReturnT
   const versions = new Map(nodes.map(({ node, version }) => [node, version]));
   const fallback = nodes.find(({ version }) => version !== undefined)?.version;
   const { policies, tokens } = aclObjects(topology, (name) => versions.get(name) ?? fallback);
-  return { policies, tokens: [...overlapTokens(topology, options.secrets, tokensSeen(facts)), ...tokens] };
+  const previous = hooks(PLAN_PARTS, 'overlappingTokens').flatMap(({ stillValid }) =>
+    stillValid(topology, options.secrets, tokensSeen(facts)),
+  );
+  return { policies, tokens: [...previous, ...tokens] };
 }
 
 /** Returns whether a node's host never had its token, because the node is new or comes from another machine. */

@@ -1,5 +1,8 @@
 /** ACL tokens of a cluster that has a leader: they are written before any host is changed, and revoked after former nodes have left. */
 
+import { hooks } from '../../capabilities/contract/index.js';
+import { currentOverlappingToken, overlappingTokensOf } from '../../desired/acl.js';
+import { DESIRED_PARTS } from '../../desired/capabilities.js';
 import {
   formerToken,
   freshTemplateOf,
@@ -8,17 +11,10 @@ import {
   REPLICATION_TOKEN,
   secretPlaceholder,
 } from '../../desired/index.js';
-import { applicationOfToken, applicationToken } from '../../features/applications/acl.js';
-import { isStored } from '../../features/applications/plan-rotation.js';
-import {
-  addDeregistrations,
-  addRequestedRotation,
-  addRevocations,
-} from '../../features/applications/plan-tokens.js';
-import { registrarToken } from '../../features/registrar/acl.js';
 import { type Message, msg, suggest } from '../../text/index.js';
 import { canonicalAddress } from '../../values/index.js';
 import { PlanBuilder } from '../builder.js';
+import { PLAN_PARTS } from '../capabilities.js';
 import { addTokenRemoval } from '../cluster/former-nodes.js';
 import { agentsOf } from '../cluster/migration.js';
 import { temporaryName } from '../cluster/taken-back.js';
@@ -29,16 +25,10 @@ import type { IssueCode } from '../issue-codes.js';
 import type { Step } from '../types.js';
 import { addAllTokens, addTokenWrites } from './acl.js';
 import type { PlanSecrets } from './secrets.js';
+import { isStored } from './secrets.js';
+import { aclSeen, type Seen, tokensSeen } from './seen.js';
 import { confirmUnknownTokens, reportDroppedAdditions } from './token-issues.js';
-import {
-  aclSeen,
-  OUTDATED_STORE,
-  type Seen,
-  tokenNeeds,
-  tokensOf,
-  tokensSeen,
-  wantedAcls,
-} from './token-state.js';
+import { OUTDATED_STORE, tokenNeeds, tokensOf, wantedAcls } from './token-state.js';
 
 /** Returns secrets for which every file with one of these tokens differs from the host's. */
 const replacing = (secrets: PlanSecrets, names: readonly string[]): PlanSecrets => ({
@@ -137,8 +127,8 @@ export const writeTokens: Phase = (draft) => {
   const builder = new PlanBuilder(draft);
   const seen = aclSeen(facts);
   const asked = typeof seen?.found === 'object' ? { ...seen, found: seen.found } : undefined;
-  if (asked !== undefined) addDeregistrations(builder, draft, asked);
-  const rotated = addRequestedRotation(builder, draft, asked);
+  const overlapping = hooks(PLAN_PARTS, 'overlappingTokens');
+  const rotated = overlapping.flatMap(({ beforeWrites }) => beforeWrites(builder, draft, asked));
   const needs = [...builder.before('revoking'), ...rotated];
   let renewed: readonly string[] = [];
   if (secrets.asked === 'reset-acl') {
@@ -152,9 +142,11 @@ export const writeTokens: Phase = (draft) => {
   } else if (asked !== undefined) renewed = addDifferences(builder, draft, asked, asked.found, needs);
   else if (seen?.found === 'rejected' && hasTokens(draft, secrets))
     refuseOutdated(builder, OUTDATED_STORE.management);
-  if (asked !== undefined) confirmUnknownTokens(builder, draft, addRevocations(builder, draft, asked));
+  if (asked !== undefined)
+    for (const { afterWrites } of overlapping)
+      confirmUnknownTokens(builder, draft, afterWrites(builder, draft, asked));
   if (secrets.rotation?.step === 'begin')
-    renewed = [...renewed, applicationToken(secrets.rotation.application)];
+    renewed = [...renewed, ...overlappingTokensOf(secrets.rotation.application)];
   const { steps, issues, last } = builder;
   return { ...draft, steps, issues, last, options: { ...options, secrets: replacing(secrets, renewed) } };
 };
@@ -224,8 +216,12 @@ function stillUsed(draft: Draft): readonly string[] {
   const leavingLater = membership.stuck.some(
     ({ server, datacenter }) => server && datacenter !== primaryDatacenter(topology),
   );
-  // The plan removes the registrars on these hosts unless the document enables them.
-  const reached = new Set(nodeWorkOf(draft).map(({ node }) => registrarToken(node.node)));
+  // On these hosts, the plan removes the capabilities that the document does not enable.
+  const reached = new Set(
+    hooks(DESIRED_PARTS, 'nodeToken')
+      .filter(({ revokedBy }) => revokedBy === 'core')
+      .flatMap(({ nameOn }) => nodeWorkOf(draft).map(({ node }) => nameOn(node.node))),
+  );
   return [
     ...[...staying, ...membership.stuck]
       .flatMap(({ name }) => tokensOf(name))
@@ -256,7 +252,7 @@ export function addLeftoverRemoval(builder: PlanBuilder, draft: Draft): readonly
   );
   const all = [...(membership.known ? Object.keys(found?.tokens ?? {}) : []), ...replaced.map(formerToken)];
   const tokens = [...new Set(all)]
-    .filter((name) => !kept.has(name) && applicationOfToken(name) === undefined)
+    .filter((name) => !kept.has(name) && currentOverlappingToken(name) === undefined)
     .sort();
   const accessors = found?.earlier ?? [];
   const server = nodeWorkOf(draft).find(

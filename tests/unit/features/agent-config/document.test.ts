@@ -1,7 +1,7 @@
 /** `config` and `logLimit` in a document: what is merged, and what is refused however it is spelled. */
 import { describe, expect, it } from 'vitest';
-import { effectiveConfig } from '../../../../src/shared/features/agent-config/document.js';
-import { configText, setConfig } from '../../../../src/shared/features/agent-config/document-edits.js';
+import { configText, setConfig } from '../../../../src/shared/topology/agent-config/edits.js';
+import { effectiveConfig } from '../../../../src/shared/topology/agent-config/keys.js';
 import { allNodes, readTopology, serialiseTopology } from '../../../../src/shared/topology/index.js';
 import { documentOf, errorsOf, topologyOf } from './support.js';
 

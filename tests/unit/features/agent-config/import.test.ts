@@ -1,11 +1,8 @@
 /** The configuration files of an imported agent, as `config` of a document. */
 import { describe, expect, it } from 'vitest';
-import { parseConsulFile } from '../../../../src/shared/features/agent-config/document-hcl.js';
-import {
-  carriedConfig,
-  sharedConfigs,
-} from '../../../../src/shared/features/agent-config/document-import.js';
-import { isMapping } from '../../../../src/shared/features/agent-config/document-values.js';
+import { parseConsulFile } from '../../../../src/shared/topology/agent-config/hcl.js';
+import { carriedConfig, sharedConfigs } from '../../../../src/shared/topology/agent-config/import.js';
+import { isMapping } from '../../../../src/shared/topology/agent-config/values.js';
 import { documentOf, errorsOf } from './support.js';
 
 const HCL = `datacenter = "dc1"

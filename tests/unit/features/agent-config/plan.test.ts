@@ -2,12 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { createOptions } from '../../../../src/main/cluster/apply/steps/containers.js';
 import { refusalOf } from '../../../../src/main/consul/refusals.js';
+import { logStateOf } from '../../../../src/shared/desired/agent-config/log.js';
+import { reloadDuePath, settingsPath } from '../../../../src/shared/desired/agent-config/settings.js';
 import { desiredNodes } from '../../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../../src/shared/digest.js';
 import { consulDocument } from '../../../../src/shared/export/config/document.js';
-import { exportInput } from '../../../../src/shared/export/nodes.js';
-import { logStateOf } from '../../../../src/shared/features/agent-config/log.js';
-import { reloadDuePath, settingsPath } from '../../../../src/shared/features/agent-config/settings.js';
+import { exportInput } from '../../../../src/shared/export/input.js';
 import type { ContainerFacts, Facts, FileFacts, ReachableFacts } from '../../../../src/shared/plan/facts.js';
 import { changeCount, planApply, planDestroy } from '../../../../src/shared/plan/index.js';
 import { rehearsalTopology } from '../../../../src/shared/plan/rehearsal-topology.js';

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { aclObjects, desiredNodes, mismatchedServices } from '../../../../src/shared/desired/index.js';
-import { readServiceFile } from '../../../../src/shared/features/agent-config/document-paste.js';
 import { renderMessages } from '../../../../src/shared/text/index.js';
+import { readServiceFile } from '../../../../src/shared/topology/agent-config/paste.js';
 import {
   addServices,
   readTopology,

@@ -1,20 +1,23 @@
 /** Applications in a document: validation, edits, rules, env file, presets and exports. */
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { exportTopology } from '../../../../src/shared/export/index.js';
-import { applicationRules, servicesInRules } from '../../../../src/shared/features/applications/acl.js';
 import {
-  addApplication,
-  removeApplication,
-  updateApplication,
-} from '../../../../src/shared/features/applications/document-edits.js';
-import { envTemplate } from '../../../../src/shared/features/applications/env.js';
+  applicationRules,
+  servicesInRules,
+} from '../../../../src/shared/capabilities/applications/desired/acl.js';
+import { envTemplate } from '../../../../src/shared/capabilities/applications/desired/env.js';
 import {
   PRESETS,
   presetApplication,
   snippetsOf,
-} from '../../../../src/shared/features/applications/presets.js';
-import { onPracticeHosts } from '../../../../src/shared/features/applications/twin.js';
+} from '../../../../src/shared/capabilities/applications/desired/presets.js';
+import {
+  addApplication,
+  removeApplication,
+  updateApplication,
+} from '../../../../src/shared/capabilities/applications/document/edits.js';
+import { onPracticeHosts } from '../../../../src/shared/capabilities/applications/plan/twin.js';
+import { exportTopology } from '../../../../src/shared/export/index.js';
 import {
   FULLY_SECURED,
   readTopology,

@@ -1,23 +1,23 @@
 /** Applications in plans: env files, removal, rotation and reset. */
 import { describe, expect, it } from 'vitest';
+import { applicationToken } from '../../../../src/shared/capabilities/applications/desired/acl.js';
+import { envTemplate } from '../../../../src/shared/capabilities/applications/desired/env.js';
+import { presetApplication } from '../../../../src/shared/capabilities/applications/desired/presets.js';
+import { previousToken } from '../../../../src/shared/capabilities/applications/plan/rotation.js';
 import { aclObjects, desiredNodes, renderSecrets, templateOf } from '../../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../../src/shared/digest.js';
-import { applicationToken } from '../../../../src/shared/features/applications/acl.js';
-import type { Application } from '../../../../src/shared/features/applications/document.js';
-import { envTemplate } from '../../../../src/shared/features/applications/env.js';
-import { previousToken } from '../../../../src/shared/features/applications/plan-rotation.js';
 import type {
   ApplicationFacts,
   EnvFileFacts,
   Registration,
   Registrations,
-} from '../../../../src/shared/features/applications/plan-types.js';
-import { presetApplication } from '../../../../src/shared/features/applications/presets.js';
+} from '../../../../src/shared/plan/capability-data/applications.js';
 import type { Facts, ReachableFacts, TokenFacts } from '../../../../src/shared/plan/facts.js';
 import { type PlanSecrets, planApply, planDestroy } from '../../../../src/shared/plan/index.js';
 import { changesHost } from '../../../../src/shared/plan/step-kinds.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';
 import { english } from '../../../../src/shared/text/index.js';
+import type { Application } from '../../../../src/shared/topology/applications.js';
 import { NOT_SECURED } from '../../../../src/shared/topology/index.js';
 import { appliedFacts, bareFacts, threeServers } from '../../plan/fixture.js';
 import { before, blockers, knowing, stepsOfKind } from '../../plan/secured.js';

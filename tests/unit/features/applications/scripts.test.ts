@@ -8,12 +8,15 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
+import {
+  applicationFacts,
+  ENV_FILES_SCRIPT,
+} from '../../../../src/main/capabilities/applications/preflight.js';
+import { REQUEST_SCRIPT } from '../../../../src/main/capabilities/applications/probe.js';
 import { parseHttp } from '../../../../src/main/consul/exec-http.js';
-import { applicationFacts, ENV_FILES_SCRIPT } from '../../../../src/main/features/applications/preflight.js';
-import { REQUEST_SCRIPT } from '../../../../src/main/features/applications/probe.js';
 import { sections } from '../../../../src/main/host/firewall/sections.js';
 import type { HostConnection } from '../../../../src/main/host/types.js';
-import { envMarker } from '../../../../src/shared/features/applications/env.js';
+import { envMarker } from '../../../../src/shared/capabilities/applications/desired/env.js';
 import { temporaryFolder } from '../../../temporary.js';
 import { threeServers } from '../../plan/fixture.js';
 

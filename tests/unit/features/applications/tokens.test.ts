@@ -6,10 +6,13 @@ import { ClusterSecrets } from '../../../../src/main/cluster/secrets/index.js';
 import { consulApi } from '../../../../src/main/consul/client.js';
 import type { HostConnection, HttpRequest } from '../../../../src/main/host/types.js';
 import { memoryStore } from '../../../../src/main/store/secrets/memory.js';
+import {
+  applicationAcls,
+  applicationToken,
+} from '../../../../src/shared/capabilities/applications/desired/acl.js';
+import { presetApplication } from '../../../../src/shared/capabilities/applications/desired/presets.js';
+import { previousToken } from '../../../../src/shared/capabilities/applications/plan/rotation.js';
 import { REPLACED } from '../../../../src/shared/desired/index.js';
-import { applicationAcls, applicationToken } from '../../../../src/shared/features/applications/acl.js';
-import { previousToken } from '../../../../src/shared/features/applications/plan-rotation.js';
-import { presetApplication } from '../../../../src/shared/features/applications/presets.js';
 import { StandInApi } from '../../cluster/stand-in-api.js';
 import { threeServers } from '../../plan/fixture.js';
 

@@ -1,7 +1,7 @@
 /** `registerContainers` in a document. */
 import { describe, expect, it } from 'vitest';
-import { REGISTRAR_IMAGE } from '../../../../src/shared/features/registrar/image.js';
-import { setRegistrarImage } from '../../../../src/shared/features/registrar/image-edit.js';
+import { REGISTRAR_IMAGE } from '../../../../src/shared/capabilities/registrar/desired/image.js';
+import { setRegistrarImage } from '../../../../src/shared/capabilities/registrar/desired/image-edit.js';
 import { readTopology, serialiseTopology } from '../../../../src/shared/topology/index.js';
 import { threeServers } from '../../plan/fixture.js';
 

@@ -1,7 +1,8 @@
 /** Hosts as preflight finds them before and after their registrars are started. */
+
+import { registrarPaths } from '../../../../src/shared/capabilities/registrar/desired/paths.js';
 import { renderSecrets, type SecretValues } from '../../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../../src/shared/digest.js';
-import { registrarPaths } from '../../../../src/shared/features/registrar/paths.js';
 import type { Facts, ReachableFacts } from '../../../../src/shared/plan/facts.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';
 import type { Topology } from '../../../../src/shared/topology/types.js';

@@ -1,8 +1,12 @@
 /** Containers beside the services of their agent. */
 import { describe, expect, it } from 'vitest';
-import { type AgentView, listed, staleInstances } from '../../../../src/main/features/registrar/listing.js';
-import { mapContainers } from '../../../../src/shared/features/container-labels/mapping.js';
-import { CONTAINER_META } from '../../../../src/shared/features/container-labels/ownership.js';
+import {
+  type AgentView,
+  listed,
+  staleInstances,
+} from '../../../../src/main/capabilities/registrar/listing.js';
+import { mapContainers } from '../../../../src/shared/capabilities/registrar/labels/mapping.js';
+import { CONTAINER_META } from '../../../../src/shared/capabilities/registrar/labels/ownership.js';
 import { renderMessages } from '../../../../src/shared/text/index.js';
 
 function container(name: string, Labels: Record<string, string>, Running = true) {

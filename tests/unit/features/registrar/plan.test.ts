@@ -1,11 +1,11 @@
 /** Plans that start, change and remove registrars. */
 import { describe, expect, it } from 'vitest';
+import { registrarAcls, registrarToken } from '../../../../src/shared/capabilities/registrar/desired/acl.js';
+import { REGISTRAR_IMAGE } from '../../../../src/shared/capabilities/registrar/desired/image.js';
+import { registrarPaths } from '../../../../src/shared/capabilities/registrar/desired/paths.js';
 import { CLUSTER_LABEL } from '../../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../../src/shared/digest.js';
-import { registrarAcls, registrarToken } from '../../../../src/shared/features/registrar/acl.js';
-import { REGISTRAR_IMAGE } from '../../../../src/shared/features/registrar/image.js';
-import { registrarPaths } from '../../../../src/shared/features/registrar/paths.js';
-import type { RegistrarFacts } from '../../../../src/shared/features/registrar/plan-types.js';
+import type { RegistrarFacts } from '../../../../src/shared/plan/capability-data/registrar.js';
 import type { Facts } from '../../../../src/shared/plan/facts.js';
 import {
   blockingIssues,

@@ -1,7 +1,7 @@
 /** What becomes of the registrars' tokens when they are turned off. */
 import { expect, it } from 'vitest';
+import { registrarToken } from '../../../../src/shared/capabilities/registrar/desired/acl.js';
 import { aclObjects, desiredNodes, templateOf } from '../../../../src/shared/desired/index.js';
-import { registrarToken } from '../../../../src/shared/features/registrar/acl.js';
 import type { Facts, TokenFacts } from '../../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../../src/shared/plan/index.js';
 import { msg } from '../../../../src/shared/text/index.js';

@@ -1,7 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { applicationOf, formOf, presetOf, propose } from '../../../../src/renderer/features/access/form.js';
-import { PRESETS, presetApplication } from '../../../../src/shared/features/applications/presets.js';
+import {
+  applicationOf,
+  formOf,
+  presetOf,
+  propose,
+} from '../../../../src/renderer/features/applications/form.js';
+import {
+  PRESETS,
+  presetApplication,
+} from '../../../../src/shared/capabilities/applications/desired/presets.js';
 import { readTopology } from '../../../../src/shared/topology/index.js';
 
 const TEXT = readFileSync(

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { deployHandlers } from '../../../../src/main/features/deploy/ipc.js';
+import { deployHandlers } from '../../../../src/main/features/deploy/ipc/index.js';
 import type { Dialogs } from '../../../../src/main/ipc/dialogs.js';
 import { HeldPlans } from '../../../../src/main/ipc/held-plans.js';
 import { Tasks } from '../../../../src/main/ipc/tasks.js';

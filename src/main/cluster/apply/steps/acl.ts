@@ -13,7 +13,7 @@ import {
   REPLICATION_TOKEN,
 } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
-import { isTemporary } from '../../../../shared/features/daily/token.js';
+import { isTemporary } from '../../../../shared/features/operator-tools/token.js';
 import { msg, suggest } from '../../../../shared/text/index.js';
 import { addressOf } from '../../../../shared/values/index.js';
 import type { ConsulApi } from '../../../consul/client.js';

@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
+import { FILE_LOG_DRIVERS } from '../../../../shared/desired/agent-config/log.js';
 import { CONFIG_LABEL, DOCKER_SOCKET, mountText } from '../../../../shared/desired/index.js';
 import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
-import { FILE_LOG_DRIVERS } from '../../../../shared/features/agent-config/log.js';
 import { msg } from '../../../../shared/text/index.js';
 import { dockerError, dockerStatus } from '../../../host/docker/errors.js';
 import { whyExited } from '../../sessions/last-log-lines.js';

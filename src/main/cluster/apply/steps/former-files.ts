@@ -2,7 +2,7 @@
  * Previous versions of the files that an agent restart replaces: an old container that is restored starts with its old files. Kept in
  * memory only, since they include secrets; an interrupted apply does not roll back either.
  */
-import { reloadDuePath, settingsPath } from '../../../../shared/features/agent-config/settings.js';
+import { reloadDuePath, settingsPath } from '../../../../shared/desired/agent-config/settings.js';
 import { traitsOf } from '../../../../shared/plan/step-kinds.js';
 import type { StepAction } from '../../../../shared/plan/types.js';
 import type { FormerFile, StepContext } from '../context.js';

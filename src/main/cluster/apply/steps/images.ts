@@ -1,8 +1,9 @@
 import { dirname } from 'node:path/posix';
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
+import { hooks } from '../../../../shared/capabilities/contract/index.js';
+import { DESIRED_PARTS } from '../../../../shared/desired/capabilities.js';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
-import { registrarImage } from '../../../../shared/features/registrar/image.js';
 import { english, isMessage, msg, sizeText, suggest, type Text } from '../../../../shared/text/index.js';
 import { parseImage, runReference, withoutTag } from '../../../../shared/values/index.js';
 import { dockerProgram } from '../../../host/docker/client.js';
@@ -45,14 +46,16 @@ async function tag(docker: Docker, image: string, reference: string): Promise<vo
   await docker.getImage(image).tag({ repo: withoutTag(reference), tag });
 }
 
-/** Returns the context with the archive and the registry of a step's image, which is Consul's or the registrar's. */
+/** Returns the context with the archive and the registry of a step's image, which is Consul's or a capability's. */
 function forImage(context: StepContext, reference: string): StepContext {
-  const registrar = registrarImage(context.topology);
-  if (registrar === undefined || runReference(registrar.image) !== reference) return context;
+  const other = hooks(DESIRED_PARTS, 'image')
+    .flatMap((image) => image(context.topology) ?? [])
+    .find(({ image }) => runReference(image) === reference);
+  if (other === undefined) return context;
   return {
     ...context,
-    archive: context.archive?.of(registrar),
-    registry: registryFor(registrar, context.connector),
+    archive: context.archive?.of(other),
+    registry: registryFor(other, context.connector),
   };
 }
 

@@ -1,8 +1,10 @@
 /** Steps that move a host's working directory. The state files of both directories name each other until the move is finished. */
+
+import { hooks } from '../../../../shared/capabilities/contract/index.js';
+import { DESIRED_PARTS } from '../../../../shared/desired/capabilities.js';
 import { CLUSTER_LABEL } from '../../../../shared/desired/labels.js';
-import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS } from '../../../../shared/desired/snapshots.js';
+import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS } from '../../../../shared/desired/snapshot-folder.js';
 import { RaftyardError } from '../../../../shared/errors.js';
-import { REGISTRAR_LABEL } from '../../../../shared/features/registrar/paths.js';
 import type { HostState } from '../../../../shared/plan/facts.js';
 import { statePath } from '../../../../shared/plan/host/steps.js';
 import { movedFiles, rulesOfBoth } from '../../../../shared/plan/host/workdir-state.js';
@@ -161,8 +163,9 @@ export async function removeWorkdir(
   const mounted = ['config/', '.secret/', '.raftyard/'].map((name) => `${from}/${name}`);
   const user = (await (await connection.docker()).listContainers({ all: true })).find(
     ({ Labels, Mounts }) =>
-      [CLUSTER_LABEL, REGISTRAR_LABEL].some((label) => Labels?.[label] === topology.id) &&
-      Mounts.some(({ Destination }) => mounted.some((path) => `${Destination}/`.startsWith(path))),
+      [CLUSTER_LABEL, ...hooks(DESIRED_PARTS, 'containerLabel')].some(
+        (label) => Labels?.[label] === topology.id,
+      ) && Mounts.some(({ Destination }) => mounted.some((path) => `${Destination}/`.startsWith(path))),
   );
   if (user !== undefined)
     throw new RaftyardError(

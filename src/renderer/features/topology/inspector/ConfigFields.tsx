@@ -1,9 +1,9 @@
 /** Fields for Consul's own configuration, and for the size of the agents' logs. */
 import { Textarea } from '@mantine/core';
 import { useState } from 'react';
-import { CONFIG_KEYS } from '../../../../shared/features/agent-config/document.js';
-import { configText, setConfig } from '../../../../shared/features/agent-config/document-edits.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
+import { configText, setConfig } from '../../../../shared/topology/agent-config/edits.js';
+import { CONFIG_KEYS } from '../../../../shared/topology/agent-config/keys.js';
 import { type DocumentPath, valueAt } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';

@@ -1,5 +1,5 @@
 /** Fields for the registrar, which registers containers as services. */
-import { REGISTRAR_IMAGE } from '../../../../shared/features/registrar/image.js';
+import { REGISTRAR_IMAGE } from '../../../../shared/capabilities/registrar/desired/image.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import { type DocumentValue, setField, writtenAt } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';

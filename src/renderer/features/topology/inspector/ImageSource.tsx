@@ -1,7 +1,7 @@
 import { Button } from '@mantine/core';
 import { Pin, PinOff } from 'lucide-react';
-import { registrarImage } from '../../../../shared/features/registrar/image.js';
-import { setRegistrarImage } from '../../../../shared/features/registrar/image-edit.js';
+import { registrarImage } from '../../../../shared/capabilities/registrar/desired/image.js';
+import { setRegistrarImage } from '../../../../shared/capabilities/registrar/desired/image-edit.js';
 import { msg } from '../../../../shared/text/index.js';
 import { setField, writtenAt } from '../../../../shared/topology/index.js';
 import { withoutDigest } from '../../../../shared/values/index.js';

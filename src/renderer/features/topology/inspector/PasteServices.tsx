@@ -1,7 +1,7 @@
 import { Button, Modal, Textarea } from '@mantine/core';
 import { useMemo, useState } from 'react';
-import { readServiceFile } from '../../../../shared/features/agent-config/document-paste.js';
 import { english, msg, nameList } from '../../../../shared/text/index.js';
+import { readServiceFile } from '../../../../shared/topology/agent-config/paste.js';
 import { addServices, type DraftService, type NodeRef } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { change } from './edit.js';

@@ -1,0 +1,48 @@
+/** The `app` commands. */
+import type { Command } from 'commander';
+import { type Message, msg } from '../../../../shared/text/index.js';
+import {
+  type Act,
+  BREAK_LOCK,
+  JSON_LINES,
+  JSON_OPTION,
+  VERBOSE,
+  vaultOptions,
+  YES,
+} from '../../../cli/program/options.js';
+import type { HostOptions, RotateOptions } from './commands.js';
+
+const commands = () => import('./commands.js');
+
+export function addApplicationCommands(program: Command, act: Act): void {
+  const group = program.command('app').description(msg`Manage application access to the cluster`.template);
+  const command = (name: string, description: Message): Command =>
+    vaultOptions(group.command(name))
+      .description(description.template)
+      .argument('<file>', msg`Topology document`.template)
+      .argument('<name>', msg`Application name`.template);
+  command('env', msg`Print an application’s env file, including its token`)
+    .option(
+      '--host <host>',
+      msg`Host whose address to print (default: the application’s first host)`.template,
+    )
+    .option(...JSON_OPTION)
+    .action((file: string, name: string, options: HostOptions) =>
+      act(options, async (app) => (await commands()).printEnv(app, file, name, options)),
+    );
+  command('check', msg`Test each of an application’s grants from inside a container`)
+    .option('--host <host>', msg`Host to test on (default: all of the application’s hosts)`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, name: string, options: HostOptions) =>
+      act(options, async (app) => (await commands()).checkAccess(app, file, name, options)),
+    );
+  command('rotate', msg`Rotate an application’s token; the previous token stays valid until --finish`)
+    .option('--finish', msg`Revoke the previous token`.template)
+    .option(...YES)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option(...JSON_LINES)
+    .action((file: string, name: string, options: RotateOptions) =>
+      act(options, async (app) => (await commands()).rotateToken(app, file, name, options)),
+    );
+}

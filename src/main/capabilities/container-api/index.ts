@@ -1,0 +1,26 @@
+/** The container API in preflight, apply, status and restore. */
+
+import { guardPaths } from '../../../shared/capabilities/container-api/desired/guard.js';
+import { fileAt } from '../../../shared/plan/host/files.js';
+import type { MainPart } from '../contract.js';
+import { containerApiFacts } from './preflight.js';
+import { checkApiAnswer, setApiGuard } from './steps.js';
+
+export const containerApiMain = {
+  inspectedFiles: guardPaths,
+  preflightScript: null,
+  hostFacts: containerApiFacts,
+  aclFacts: null,
+  filesToMove: (clusterId, workdir, facts) =>
+    guardPaths(clusterId, workdir)
+      .filter((path) => fileAt(facts, path) !== undefined)
+      .map((path) => ({ path, ours: true })),
+  factsAfterMove: (_here, { containerApi }) => (containerApi === undefined ? {} : { containerApi }),
+  steps: {
+    'api-guard': setApiGuard,
+    'api-check': checkApiAnswer,
+  },
+  afterApply: null,
+  health: null,
+  afterRestore: null,
+} satisfies MainPart;

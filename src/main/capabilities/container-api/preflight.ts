@@ -1,0 +1,64 @@
+/** Reads what `api: containers` depends on: Docker's default bridge, its zone in firewalld, and the guard. */
+
+import {
+  GUARD_FUNCTIONS,
+  guardLayout,
+  guardPaths,
+} from '../../../shared/capabilities/container-api/desired/guard.js';
+import { DEFAULT_BRIDGE } from '../../../shared/desired/index.js';
+import { BUS_FUNCTIONS } from '../../../shared/shell/firewalld-bus.js';
+import { SEARCH_PATH } from '../../../shared/shell/quote.js';
+import {
+  BRIDGE_ZONE_FUNCTIONS,
+  defaultBridge,
+  isTrusted,
+  withAddress,
+} from '../../cluster/preflight/bridge.js';
+import { sections } from '../../host/firewall/sections.js';
+import type { CapabilityFacts, InspectedHost } from '../contract.js';
+
+/** Read-only, run as root if possible. $1: the guard's name; $2: the bridge; $3: `yes` if firewalld runs; $4: the guard's service. */
+const SCRIPT = `LC_ALL=C; export LC_ALL
+${SEARCH_PATH}
+have() { command -v "$1" >/dev/null 2>&1; }
+${BUS_FUNCTIONS}${BRIDGE_ZONE_FUNCTIONS}${GUARD_FUNCTIONS}guard=$1 bridge=$2
+if guard_is_set; then echo guard=set
+elif [ "$(id -u)" = 0 ] && ! nft list tables >/dev/null 2>&1 && ! iptables -w -t mangle -S INPUT >/dev/null 2>&1; then
+  echo guard=impossible
+fi
+if systemctl is-active -q "$4" 2>/dev/null; then echo watched=yes; fi
+[ "$3" != yes ] || bridge_over_bus "$2" || bridge_over_programs "$2"
+exit 0
+`;
+
+/** Returns the facts of `api: containers`, if the document has it or the host has files of the guard. */
+export async function containerApiFacts({
+  connection,
+  topology,
+  facts,
+  options,
+}: InspectedHost): Promise<CapabilityFacts> {
+  const { api, id, workdir } = topology;
+  const paths = guardPaths(id, workdir);
+  const wanted = api === 'containers' || facts.workdir.files.some(({ path }) => paths.includes(path));
+  if (!wanted || facts.docker === undefined) return {};
+  const docker = await connection.docker();
+  const name = defaultBridge(await docker.listNetworks({ filters: { driver: ['bridge'] } }));
+  const places = guardLayout(id, workdir);
+  const { kind, active } = facts.firewall;
+  const { stdout } = await connection.script(
+    SCRIPT,
+    [places.name, name ?? DEFAULT_BRIDGE, kind === 'firewalld' && active ? 'yes' : 'no', places.unit],
+    { ...options, root: 'if-possible' },
+  );
+  const all = sections(stdout);
+  const guard = all.get('guard')?.[0];
+  return {
+    containerApi: {
+      ...withAddress(name, facts.addresses),
+      bridgeTrusted: isTrusted(all, name),
+      guard: guard === 'set' || guard === 'impossible' ? guard : 'missing',
+      watched: all.has('watched'),
+    },
+  };
+}

@@ -1,0 +1,71 @@
+/** Step handlers of `api: containers`. */
+
+import { GUARD_FUNCTIONS } from '../../../shared/capabilities/container-api/desired/guard.js';
+import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import type { CheckAction, GuardAction } from '../../../shared/plan/capability-data/container-api.js';
+import { SEARCH_PATH } from '../../../shared/shell/quote.js';
+import { msg, type Text } from '../../../shared/text/index.js';
+import { endpoint } from '../../../shared/values/index.js';
+import { pollInStep, type StepContext } from '../../cluster/apply/context.js';
+import type { StepResult } from '../../cluster/apply/scheduler.js';
+import { runAsRoot } from '../../cluster/apply/steps/files.js';
+
+const ANSWER_MS = 30_000;
+const PAUSE_MS = 250;
+
+/** Does what the guard's script does with `--remove`, also if that file is gone. $1: the guard's name. */
+const REMOVE = `${SEARCH_PATH}\n${GUARD_FUNCTIONS}guard=$1\nguard_remove`;
+
+/** Sets the guard's rules and enables its service, or disables the service and removes the rules. @throws RaftyardError command-failed */
+export async function setApiGuard(
+  { on, guard, script, unit }: GuardAction,
+  { connection }: StepContext,
+): Promise<StepResult> {
+  if (!on) {
+    if (unit !== undefined && (await connection.exec(['systemctl', 'cat', unit], { root: true })).code === 0)
+      await runAsRoot(connection, ['systemctl', 'disable', '--now', unit]);
+    await runAsRoot(connection, ['sh', '-c', REMOVE, 'sh', guard]);
+    return 'done';
+  }
+  // Run directly first: systemd would keep the reason for a failure in its journal.
+  const set = await connection.exec(['sh', '-c', 'sh "$1" && sh "$1" --check', 'sh', script], { root: true });
+  if (set.code !== 0)
+    throw new RaftyardError(
+      'command-failed',
+      msg`cannot set the drop rule for the API: ${set.stderr.trim().slice(0, 400) || msg`exit code ${set.code}`}`,
+      {
+        host: connection.host.name,
+        hint: msg`Check that nft or iptables works on the host, or use api: loopback.`,
+      },
+    );
+  if (unit === undefined) return 'done';
+  // `enable` also makes systemd read the unit's file again.
+  await runAsRoot(connection, ['systemctl', 'enable', unit]);
+  await runAsRoot(connection, ['systemctl', 'restart', unit]);
+  return 'done';
+}
+
+/** Waits until the HTTP API answers at an address. Any response counts: an agent without a leader answers with an error. */
+export async function checkApiAnswer(
+  { address, port }: CheckAction,
+  context: StepContext,
+): Promise<StepResult> {
+  const { connection, signal } = context;
+  const ask = (): Promise<Text | null> =>
+    connection.http({ method: 'GET', address, port, path: '/v1/status/leader', signal }).then(
+      () => null,
+      (error: unknown) => toEnvelope(error).message,
+    );
+  const times = { everyMs: PAUSE_MS, withinMs: ANSWER_MS };
+  const problem = await pollInStep(context, times, ask, (answer) => answer === null);
+  if (problem === null) return 'done';
+  throw new RaftyardError(
+    'consul-api',
+    msg`the API does not respond on ${endpoint(address, port)}: ${problem}`,
+    {
+      host: connection.host.name,
+      hint: msg`Check the agent log for the addresses it listens on.`,
+      retryable: true,
+    },
+  );
+}

@@ -1,0 +1,94 @@
+/** What a capability contributes to preflight, apply, status and restore. */
+
+import type { DesiredNode } from '../../shared/desired/types.js';
+import type { LiveProblem } from '../../shared/live/types.js';
+import type { AclFacts, TokenFacts } from '../../shared/plan/acl-facts.js';
+import type { Facts, ReachableFacts } from '../../shared/plan/facts.js';
+import type { Topology } from '../../shared/topology/types.js';
+import type { StepHandlers } from '../cluster/apply/context.js';
+import type { Engine } from '../cluster/preflight/docker.js';
+import type { ClusterSecrets } from '../cluster/secrets/index.js';
+import type { NodeLocation } from '../cluster/sessions/servers.js';
+import type { AclTokenAnswer } from '../consul/acl.js';
+import type { ConsulApi } from '../consul/client.js';
+import type { Sections } from '../host/firewall/sections.js';
+import type { HostConnection } from '../host/types.js';
+import type { ConnectionOf, HostContext } from '../host/with-host.js';
+
+export type CapabilityFacts = Pick<ReachableFacts, 'applications' | 'containerApi' | 'dns' | 'registrar'>;
+
+/** A host during preflight. */
+export interface InspectedHost {
+  readonly connection: HostConnection;
+  readonly topology: Topology;
+  readonly node: DesiredNode | undefined;
+  /** Core's facts. */
+  readonly facts: ReachableFacts;
+  /** Output of the preflight script. */
+  readonly output: Sections;
+  /** undefined if Docker does not answer. */
+  readonly engine: Engine | undefined;
+  readonly options: { readonly signal?: AbortSignal };
+}
+
+export interface KnownTokens {
+  readonly found: TokenFacts;
+  readonly secrets: ClusterSecrets;
+  /** Returns the token that has this secret; null if Consul does not know it. */
+  readonly lookUp: (secret: string) => Promise<AclTokenAnswer | null>;
+}
+
+export interface FoundFile {
+  readonly path: string;
+  /** Raftyard wrote it for this cluster. */
+  readonly ours: boolean;
+}
+
+export interface HealthCheck {
+  isEnabled(topology: Topology): boolean;
+  problems(
+    topology: Topology,
+    node: NodeLocation,
+    connection: HostConnection,
+  ): Promise<readonly LiveProblem[]>;
+}
+
+export interface MainPart {
+  /** Returns the files whose digests preflight reads. */
+  readonly inspectedFiles: ((clusterId: string, workdir: string) => readonly string[]) | null;
+  /** Read-only lines of the preflight script, which can use its functions and variables. */
+  readonly preflightScript: string | null;
+  /** Reads its facts of a host, also if the document turns it off: what remains must be removed. */
+  readonly hostFacts: ((inspection: InspectedHost) => Promise<CapabilityFacts>) | null;
+  /** Reads the facts that need the management token. */
+  readonly aclFacts:
+    | ((
+        topology: Topology,
+        facts: Facts,
+        context: HostContext,
+        known: KnownTokens,
+      ) => Promise<Pick<AclFacts, 'registrations'>>)
+    | null;
+  /** Returns its existing files that move with the working directory. Core moves everything in `.raftyard`. */
+  readonly filesToMove:
+    | ((clusterId: string, workdir: string, facts: ReachableFacts) => readonly FoundFile[])
+    | null;
+  /** Returns its facts as they will be once the files are copied from `there`. */
+  readonly factsAfterMove: ((here: ReachableFacts, there: ReachableFacts) => CapabilityFacts) | null;
+  /** Handlers of its kinds of step. */
+  readonly steps: Partial<StepHandlers>;
+  /** Runs at the end of every apply, with a time limit. It cannot fail the run. */
+  readonly afterApply:
+    | ((
+        topology: Topology,
+        skipped: ReadonlySet<string>,
+        connectionOf: ConnectionOf,
+        secrets: ClusterSecrets | undefined,
+        lineage: string | undefined,
+      ) => Promise<void>)
+    | null;
+  /** Run by status and the live view for each node whose agent is alive. */
+  readonly health: HealthCheck | null;
+  /** Runs for each agent of a restored datacenter that has ACLs, with the write token. It cannot fail the restore. */
+  readonly afterRestore: ((api: ConsulApi, node: string) => Promise<void>) | null;
+}

@@ -1,0 +1,232 @@
+/** Reads how a host resolves names: its resolvers, systemd-resolved, and the engine's bridge and DNS configuration. */
+
+import { cleanField } from '../../../shared/clean.js';
+import { DEFAULT_BRIDGE } from '../../../shared/desired/index.js';
+import type { DnsFacts, EngineFileFacts, ResolvedFacts } from '../../../shared/plan/capability-data/dns.js';
+import type { ReachableFacts } from '../../../shared/plan/facts.js';
+import {
+  DOCKER_OPTS_PATH,
+  dnsFlags,
+  type EngineFile,
+  readEngineFile,
+} from '../../../shared/shell/engine-file.js';
+import { BUS_FUNCTIONS } from '../../../shared/shell/firewalld-bus.js';
+import { msg } from '../../../shared/text/index.js';
+import { ipv4Network, isIpAddress, isLinkLocal, isLoopback } from '../../../shared/values/index.js';
+import {
+  BRIDGE_ZONE_FUNCTIONS,
+  defaultBridge,
+  isTrusted,
+  withAddress,
+} from '../../cluster/preflight/bridge.js';
+import type { Engine } from '../../cluster/preflight/docker.js';
+import { sha256 } from '../../cluster/sha256.js';
+import type { Sections } from '../../host/firewall/sections.js';
+import { sections } from '../../host/firewall/sections.js';
+import type { CapabilityFacts, InspectedHost } from '../contract.js';
+
+/**
+ * Read-only, run as root if possible. $1: our systemd-resolved file; $2: the directory with the saved original files. Files are
+ * base64-encoded, since they may contain anything. Only the engine's API reliably names its bridge, so the script checks the default bridge
+ * and those in the engine's configuration: over D-Bus if available, since `firewall-cmd` takes a quarter of a second per call.
+ */
+export const DNS_SCRIPT = `LC_ALL=C; export LC_ALL
+PATH=$PATH:/usr/sbin:/sbin; export PATH
+section() { sed "s/^/$1=/"; }
+have() { command -v "$1" >/dev/null 2>&1; }
+${BUS_FUNCTIONS}file() {
+  [ -e "$2" ] || return 0
+  echo "$1-mode=$(stat -L -c %a -- "$2" 2>/dev/null)"
+  echo "$1-size=$(stat -L -c %s -- "$2" 2>/dev/null)"
+  echo "$1=$(head -c 262144 -- "$2" | base64 | tr -d '\\n')"
+}
+pid=$(cat /var/run/docker.pid 2>/dev/null || pidof dockerd 2>/dev/null)
+pid=\${pid%% *}
+config=/etc/docker/daemon.json
+if [ -n "$pid" ] && [ -r "/proc/$pid/cmdline" ]; then
+  tr '\\000' '\\n' < "/proc/$pid/cmdline" | section arg
+  next=
+  named=$(tr '\\000' '\\n' < "/proc/$pid/cmdline" | sed -n 's/^--config-file=//p; /^--config-file$/{n;p}' | tail -n 1)
+  [ -z "$named" ] || config=$named
+fi
+echo "config-path=$config"
+file config "$config"
+file opts ${DOCKER_OPTS_PATH}
+if have systemctl && [ -d /run/systemd/system ]; then
+  systemctl show docker.service -p EnvironmentFiles 2>/dev/null | sed -n 's/^EnvironmentFiles=//p' | section unit-env
+  systemctl show docker.service -p ExecStart 2>/dev/null | section unit-exec
+  echo "resolved=$(systemctl is-active systemd-resolved.service 2>/dev/null)"
+  systemctl --version 2>/dev/null | head -n 1 | section systemd
+fi
+sed 's/[#;].*//' /etc/resolv.conf 2>/dev/null | grep -E '^(nameserver|search|domain)[[:space:]]' | section resolv
+sed 's/[#;].*//' /run/systemd/resolve/resolv.conf 2>/dev/null | grep -E '^(nameserver|search)[[:space:]]' | section uplink
+grep '^hosts:' /etc/nsswitch.conf 2>/dev/null | section nss
+if have resolvectl; then resolvectl dns 2>/dev/null | section global; fi
+file ours "$1"
+[ -e "$2/engine.pending" ] && echo pending=yes
+${BRIDGE_ZONE_FUNCTIONS}if have firewall-cmd && [ "$(firewalld_state)" = running ]; then
+  for path in /sys/class/net/*/bridge; do
+    [ -d "$path" ] || continue
+    bridge=\${path%/bridge}; bridge=\${bridge##*/}
+    [ "$bridge" = ${DEFAULT_BRIDGE} ] || grep -qsF -- "$bridge" "$config" "/proc/$pid/cmdline" || continue
+    bridge_over_bus "$bridge" || bridge_over_programs "$bridge"
+  done
+fi
+exit 0
+`;
+
+const first = (all: Sections, name: string): string => all.get(name)?.[0] ?? '';
+
+function engineFile(all: Sections, kind: EngineFile, name: string, path: string): EngineFileFacts {
+  const encoded = all.get(name)?.[0];
+  const none = { path, used: false, mode: 0o644, dns: [], search: [] };
+  if (encoded === undefined) return { ...none, state: 'absent' };
+  const bytes = Buffer.from(encoded, 'base64');
+  const text = bytes.toString('utf8');
+  const found = {
+    ...none,
+    sha256: sha256(bytes),
+    mode: Number.parseInt(first(all, `${name}-mode`), 8) || 0o644,
+  };
+  const whole = Number(first(all, `${name}-size`)) === bytes.length;
+  // Bytes that are not valid UTF-8 would be lost when the file is written.
+  const problem = !whole
+    ? msg`it is larger than 256 KiB`
+    : Buffer.from(text, 'utf8').equals(bytes)
+      ? undefined
+      : msg`it is not UTF-8 encoded`;
+  const read = readEngineFile(kind, text);
+  if (problem !== undefined || !read.good)
+    return { ...found, state: 'bad', used: true, problem: problem ?? (read.good ? '' : read.problem) };
+  return { ...found, state: 'good', used: read.used, dns: read.dns, search: read.search };
+}
+
+/** Returns the distinct values in lines of one kind, in order. */
+function words(lines: readonly string[], kind: RegExp): string[] {
+  return [
+    ...new Set(lines.filter((line) => kind.test(line)).flatMap((line) => line.trim().split(/\s+/).slice(1))),
+  ];
+}
+
+const isServer = (address: string): boolean =>
+  isIpAddress(address) && !isLoopback(address) && !isLinkLocal(address);
+
+/**
+ * Returns the host's current resolvers and search domains. Omits ours and loopback; replaces the systemd-resolved stub by its upstream
+ * servers.
+ */
+export function resolversOf(
+  all: Sections,
+  ours: readonly string[],
+): { resolvers: string[]; search: string[] } {
+  const plain = all.get('resolv') ?? [];
+  const uplink = all.get('uplink') ?? [];
+  const stubbed = words(plain, /^nameserver/).some((address) => /^127\.0\.0\.5[34]$/.test(address));
+  const servers = [...(stubbed ? words(uplink, /^nameserver/) : []), ...words(plain, /^nameserver/)];
+  const search = words(plain, /^search/);
+  return {
+    resolvers: [...new Set(servers.filter((address) => isServer(address) && !ours.includes(address)))],
+    search: (search.length > 0 ? search : words(plain, /^domain/))
+      .map((domain) => cleanField(domain, 253))
+      .filter((domain) => domain !== '.'),
+  };
+}
+
+/** Returns the facts of systemd-resolved; undefined if absent. `resolvectl dns` prints `Global: 192.0.2.1 127.0.0.1:8600#name`. */
+function resolvedFacts(all: Sections, ours: readonly string[]): ResolvedFacts | undefined {
+  const state = first(all, 'resolved');
+  if (state === '') return undefined;
+  const file = all.get('ours')?.[0];
+  const stub = words(all.get('resolv') ?? [], /^nameserver/).some((a) => /^127\.0\.0\.5[34]$/.test(a));
+  const nss = /\bresolve\b/.test(first(all, 'nss'));
+  const global = (all.get('global') ?? []).find((line) => line.startsWith('Global:')) ?? '';
+  return {
+    active: state === 'active',
+    version: Number(/^systemd (\d+)/.exec(first(all, 'systemd'))?.[1] ?? 0),
+    asked: stub || nss,
+    global: global
+      .slice('Global:'.length)
+      .trim()
+      .split(/\s+/)
+      .map((server) => cleanField(server, 60).replace(/#.*$/, ''))
+      .filter(
+        (server) => server !== '' && !ours.includes(server.replace(/:\d+$/, '')) && !/^127\./.test(server),
+      ),
+    ...(file === undefined ? {} : { sha256: sha256(Buffer.from(file, 'base64')) }),
+  };
+}
+
+/** Returns the DNS facts from the script's output and Docker's answers. Pure. */
+export function parseDns(
+  all: Sections,
+  engine: Pick<DnsFacts, 'subnets' | 'running'> & { readonly bridge?: string },
+  addresses: ReachableFacts['addresses'],
+): DnsFacts {
+  const { bridge } = withAddress(engine.bridge, addresses);
+  const ours = bridge === undefined ? [] : [bridge.address];
+  const read =
+    (all.get('unit-env') ?? []).some((line) => line.startsWith(DOCKER_OPTS_PATH)) &&
+    (all.get('unit-exec') ?? []).some((line) => /\$\{?DOCKER_OPTS\}?/.test(line));
+  const resolved = resolvedFacts(all, ours);
+  return {
+    ...(bridge === undefined ? {} : { bridge }),
+    subnets: engine.subnets,
+    bridgeTrusted: isTrusted(all, engine.bridge),
+    ...resolversOf(all, ours),
+    daemonJson: engineFile(all, 'daemon-json', 'config', cleanField(first(all, 'config-path'), 255)),
+    ...(read ? { dockerOpts: engineFile(all, 'docker-opts', 'opts', DOCKER_OPTS_PATH) } : {}),
+    flags: dnsFlags(all.get('arg') ?? []),
+    pending: first(all, 'pending') === 'yes',
+    running: engine.running,
+    ...(resolved === undefined ? {} : { resolved }),
+  };
+}
+
+/** Container states that `docker ps` lists without `--all`. */
+const UP: ReadonlySet<string> = new Set(['running', 'paused', 'restarting']);
+
+/** Returns the engine's bridge, the subnets of its networks, and the other running containers. */
+async function engineFacts(engine: Engine, own: string | undefined) {
+  const [networks, listed] = await Promise.all([
+    engine.docker.listNetworks({ filters: { driver: ['bridge'] } }),
+    engine.containers(),
+  ]);
+  const infos = await Promise.all(
+    listed.filter(({ State }) => UP.has(State)).map((entry) => engine.container(entry.Id).catch(() => null)),
+  );
+  const bridge = defaultBridge(networks);
+  return {
+    ...(bridge === undefined ? {} : { bridge }),
+    subnets: [
+      ...new Set(
+        networks
+          .flatMap((network) => (network.IPAM?.Config ?? []).map((config) => config.Subnet ?? ''))
+          .flatMap((subnet) => ipv4Network(subnet) ?? []),
+      ),
+    ].sort(),
+    running: infos
+      .flatMap((info) => {
+        const name = info?.Name.replace(/^\//, '');
+        if (info === null || name === undefined || name === own) return [];
+        const policy = info.HostConfig.RestartPolicy?.Name ?? '';
+        return [{ name, returns: policy !== '' && policy !== 'no' }];
+      })
+      .sort((a, b) => a.name.localeCompare(b.name)),
+  };
+}
+
+/** Part of the preflight script. It inspects DNS if the document enables it, or if the host state records changes to it. */
+export const DNS_SECTION = `inspect_dns() (
+${DNS_SCRIPT}
+)
+if [ "$names" = yes ] || { [ -f "$state" ] && grep -q '"dns"' "$state"; }; then
+  inspect_dns "$resolver" "$workdir/.raftyard" </dev/null | section names
+fi`;
+
+/** Returns the DNS facts of a host; empty if {@link DNS_SCRIPT} was not run or the engine does not answer. */
+export async function dnsFacts({ engine, node, facts, output }: InspectedHost): Promise<CapabilityFacts> {
+  const wanted = node?.dns !== undefined || facts.workdir.state?.dns !== undefined;
+  if (!wanted || engine === undefined) return {};
+  const names = sections((output.get('names') ?? []).join('\n'));
+  return { dns: parseDns(names, await engineFacts(engine, node?.container.name), facts.addresses) };
+}

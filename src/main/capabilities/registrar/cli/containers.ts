@@ -1,0 +1,99 @@
+/** `raftyard containers FILE` */
+
+import type {
+  HostContainers,
+  ListedContainer,
+} from '../../../../shared/capabilities/registrar/live/containers.js';
+import { RaftyardError } from '../../../../shared/errors.js';
+import { commandLine } from '../../../../shared/shell/quote.js';
+import { type Message, msg } from '../../../../shared/text/index.js';
+import type { Topology } from '../../../../shared/topology/types.js';
+import { endpoint } from '../../../../shared/values/index.js';
+import type { App } from '../../../cli/app.js';
+import { loadTopology } from '../../../cli/documents.js';
+import { declined } from '../../../cli/execute.js';
+import { EXIT } from '../../../cli/exit.js';
+import { type Style, table } from '../../../cli/print/style.js';
+import type { VaultOptions } from '../../../cli/vault.js';
+import { listContainers } from '../containers.js';
+import { removeInstance } from '../deregister.js';
+
+export interface ContainersOptions extends VaultOptions {
+  readonly node?: string;
+  /** ID of the instance to remove. */
+  readonly deregister?: string;
+  readonly yes?: boolean;
+}
+
+/** Consul's own statuses are not translated. */
+const STATUS: Readonly<Record<string, Message>> = {
+  unregistered: msg`not registered`,
+  unknown: msg`unknown`,
+};
+
+/** Returns the cells of a container: a row for each service, and one for the reason. */
+function rowsOf(container: ListedContainer, { say }: Style): (readonly string[])[] {
+  const { name, state, services, reason } = say(container);
+  const outcomes = [
+    ...services.map(
+      (one) => `${one.name} → ${endpoint(one.address, one.port)}: ${say(STATUS[one.status] ?? one.status)}`,
+    ),
+    ...(reason === undefined ? [] : [reason]),
+  ];
+  return outcomes.map((text, index) => (index === 0 ? [`  ${name}`, state, text] : ['', '', text]));
+}
+
+/** Returns a host's containers as a table, with its stale instances and its problem. */
+function hostLines(host: HostContainers, file: string, style: Style): string[] {
+  const { say } = style;
+  const rows = host.containers.flatMap((one) => rowsOf(one, style).map((cells) => ({ cells, one })));
+  const painted = table(rows.map(({ cells }) => cells)).map((line, index) => {
+    const one = rows[index]?.one;
+    return one?.refused === true
+      ? style('red', line)
+      : one?.services.length === 0
+        ? style('dim', line)
+        : line;
+  });
+  return [
+    `${style('cyan', host.host)}  ${host.node}`,
+    ...painted,
+    ...say(host.stale).flatMap(({ id, name, address, port, reason }) => [
+      `  ${style('yellow', msg`stale:`)} ${name} → ${endpoint(address, port)}. ${reason}`,
+      `    ${commandLine(['raftyard', 'containers', file, '--node', host.node, '--deregister', id])}`,
+    ]),
+    ...(host.problem === undefined ? [] : [`  ${style('red', msg`problem:`)} ${say(host.problem)}`]),
+  ];
+}
+
+async function deregister(
+  app: App,
+  topology: Topology,
+  id: string,
+  options: ContainersOptions,
+): Promise<number> {
+  const { node, yes } = options;
+  if (node === undefined) throw new RaftyardError('usage', msg`--deregister requires --node`);
+  app.requireConfirmable(yes, 'containers --deregister');
+  if (yes !== true && !(await app.confirm(msg`Deregister ${id} on ${node}?`))) throw declined();
+  const { removed } = await removeInstance(await app.cluster(), topology, { node, id }, app.signal);
+  if (app.json) app.result<'containers'>({ node, id, removed });
+  else app.out.line(removed ? msg`Deregistered ${id} on ${node}.` : msg`${node} has no instance ${id}.`);
+  return removed ? EXIT.good : EXIT.failed;
+}
+
+/** Lists the containers, or removes a stale instance. Exit code 1 if a host, an agent or a registrar has a problem. */
+export async function containers(app: App, file: string, options: ContainersOptions): Promise<number> {
+  const topology = await loadTopology(file);
+  if (options.deregister !== undefined) return await deregister(app, topology, options.deregister, options);
+  const found = await listContainers(await app.cluster(), topology, {
+    signal: app.signal,
+    node: options.node,
+  });
+  if (app.json) app.result<'containers'>(found);
+  else
+    for (const [index, host] of found.hosts.entries())
+      for (const line of [...(index === 0 ? [] : ['']), ...hostLines(host, file, app.style)])
+        app.out.line(line);
+  return found.hosts.some(({ problem }) => problem !== undefined) ? EXIT.failed : EXIT.good;
+}

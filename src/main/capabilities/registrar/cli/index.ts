@@ -1,0 +1,23 @@
+/** Defines `raftyard containers`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { type Act, JSON_OPTION, vaultOptions, YES } from '../../../cli/program/options.js';
+import type { ContainersOptions } from './containers.js';
+
+export function addContainersCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('containers'))
+    .description(
+      msg`List the containers on each host with their services, or why they are not registered`.template,
+    )
+    .argument('<file>', msg`Topology document`.template)
+    .option('--node <node>', msg`List only this node’s host`.template)
+    .option(
+      '--deregister <id>',
+      msg`Deregister this stale instance from the agent selected by --node`.template,
+    )
+    .option(...YES)
+    .option(...JSON_OPTION)
+    .action((file: string, options: ContainersOptions) =>
+      act(options, async (app) => (await import('./containers.js')).containers(app, file, options)),
+    );
+}

@@ -1,0 +1,125 @@
+/** Lists the containers of every node's host with their services. */
+
+import PQueue from 'p-queue';
+import { mappingOptions } from '../../../shared/capabilities/registrar/desired/container.js';
+import { mapContainers } from '../../../shared/capabilities/registrar/labels/mapping.js';
+import type { InspectedContainer } from '../../../shared/capabilities/registrar/labels/types.js';
+import type {
+  ClusterContainers,
+  HostContainers,
+} from '../../../shared/capabilities/registrar/live/containers.js';
+import { toEnvelope } from '../../../shared/errors.js';
+import { msg } from '../../../shared/text/index.js';
+import { allNodes } from '../../../shared/topology/index.js';
+import type { Node, Topology } from '../../../shared/topology/types.js';
+import type { ClusterOperations } from '../../cluster/operations/index.js';
+import type { AskOptions } from '../../cluster/operations/types.js';
+import { eachContainer } from '../../cluster/preflight/each-container.js';
+import { toCheck } from '../../cluster/sessions/answers.js';
+import { containersOn } from '../../cluster/sessions/host-faults.js';
+import { agentApi } from '../../cluster/sessions/servers.js';
+import { locateNode } from '../../features/nodes/container.js';
+import { orNull } from '../../host/docker/errors.js';
+import type { HostConnection } from '../../host/types.js';
+import { withHost } from '../../host/with-host.js';
+import { stopIfAborted } from '../../lib/wait.js';
+import { registrarHealth } from './health.js';
+import { type AgentView, listed, type Mapped, staleInstances } from './listing.js';
+
+const HOSTS_AT_ONCE = 32;
+
+/** Returns all containers of a node's host, mapped as its registrar maps them. @throws Docker's errors, and those of the connection */
+export async function mappedContainers(
+  topology: Topology,
+  node: string,
+  connection: HostConnection,
+): Promise<readonly Mapped[]> {
+  const docker = await connection.docker();
+  const found = await eachContainer(await containersOn(connection), ({ Id }) =>
+    orNull(docker.getContainer(Id).inspect()),
+  );
+  const all = found.filter((info) => info !== null);
+  const options = mappingOptions(topology, { node, advertise: connection.host.advertise });
+  // The engine's JSON has no undefined values, which dockerode's types allow.
+  return mapContainers(all as readonly InspectedContainer[], options).map((mapping, index) => ({
+    ...mapping,
+    image: all[index]?.Config.Image ?? '',
+    state: all[index]?.State.Status ?? '',
+  }));
+}
+
+async function agentView(node: Node, connection: HostConnection): Promise<AgentView> {
+  const api = agentApi(connection, node.container);
+  const [instances, checks, catalog] = await Promise.all([
+    api.agentInstances(),
+    api.agentChecks(),
+    api.catalogInstances(node.name).catch(() => []),
+  ]);
+  return { instances, checks: checks.map(toCheck), catalog };
+}
+
+async function onHost(
+  topology: Topology,
+  node: Node,
+  connection: HostConnection,
+): Promise<Omit<HostContainers, 'host' | 'node' | 'datacenter'>> {
+  // Query the agent first, so that a container that starts in between appears unregistered instead of its instance appearing stale.
+  const answer = await agentView(node, connection).catch((error: unknown) => toEnvelope(error));
+  const agent = 'instances' in answer ? answer : undefined;
+  const [mapped, health] = await Promise.all([
+    mappedContainers(topology, node.name, connection),
+    topology.registerContainers === undefined ? undefined : registrarHealth(topology, node.name, connection),
+  ]);
+  const problem =
+    'message' in answer
+      ? msg`the agent of ${node.name} does not respond: ${answer.message}`
+      : health?.state === 'running'
+        ? undefined
+        : health?.problem;
+  const declared = (node.services ?? []).map(({ id }) => id);
+  return {
+    registrar: health?.state ?? 'off',
+    ...(problem === undefined ? {} : { problem }),
+    containers: mapped
+      .map((one) => listed(one, agent, health === undefined ? 'off' : health.status))
+      .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
+    stale: (agent === undefined ? [] : staleInstances(mapped, agent, declared)).map((one) => ({
+      ...one,
+      address: one.address || connection.host.advertise,
+    })),
+  };
+}
+
+/**
+ * Returns every container of every node's host with its services, or the reason it has none. A host that cannot be read is listed with its
+ * problem. Changes nothing.
+ * @param options.node only the host of this node
+ * @throws RaftyardError usage, cancelled, secrets-needed
+ */
+export async function listContainers(
+  cluster: ClusterOperations,
+  topology: Topology,
+  { node: only, ...options }: AskOptions & { readonly node?: string | undefined },
+): Promise<ClusterContainers> {
+  const wanted = only === undefined ? undefined : locateNode(topology, only).node;
+  const nodes = allNodes(topology).filter(({ node }) => node === (wanted ?? node));
+  return await cluster.ask(
+    topology,
+    async (context) => {
+      const hosts = await new PQueue({ concurrency: HOSTS_AT_ONCE }).addAll(
+        nodes.map(({ datacenter, node, host }) => async (): Promise<HostContainers> => {
+          const place = { host: host.name, node: node.name, datacenter: datacenter.name };
+          try {
+            return { ...place, ...(await withHost(host, context, (one) => onHost(topology, node, one))) };
+          } catch (error) {
+            const problem = toEnvelope(error, host.name).message;
+            return { ...place, registrar: 'unknown', problem, containers: [], stale: [] };
+          }
+        }),
+      );
+      stopIfAborted(context);
+      return { hosts };
+    },
+    options,
+  );
+}

@@ -1,0 +1,100 @@
+/** Reads the health of a host's registrar. Needs access to Docker, but not root. */
+import type Docker from 'dockerode';
+import {
+  REGISTRAR_LABEL,
+  registrarName,
+  registrarPaths,
+} from '../../../shared/capabilities/registrar/desired/paths.js';
+import {
+  parseRegistrarStatus,
+  registrarProblem,
+} from '../../../shared/capabilities/registrar/labels/health.js';
+import { problemMessage } from '../../../shared/capabilities/registrar/labels/messages.js';
+import {
+  PASS_INTERVAL_MS,
+  type RegistrarStatus,
+} from '../../../shared/capabilities/registrar/labels/status.js';
+import { type LiveProblem, problem } from '../../../shared/live/index.js';
+import { type Message, msg, suggest } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { fileIn } from '../../cluster/preflight/file-in.js';
+import type { NodeLocation } from '../../cluster/sessions/servers.js';
+import { orNull } from '../../host/docker/errors.js';
+import type { HostConnection } from '../../host/types.js';
+
+const TIMEOUT_MS = 10_000;
+const STATUS_BYTES = 1024 * 1024;
+
+/** Returns the status file of a registrar's container; undefined if it has not written one. @throws Docker's errors */
+export async function readStatus(
+  docker: Docker,
+  id: string,
+  workdir: string,
+): Promise<RegistrarStatus | undefined> {
+  const path = registrarPaths(workdir).status;
+  const file = await fileIn(docker, { id, path, limit: STATUS_BYTES, timeoutMs: TIMEOUT_MS });
+  return file instanceof Buffer ? parseRegistrarStatus(file.toString('utf8')) : undefined;
+}
+
+export type RegistrarHealth = { readonly status?: RegistrarStatus } & (
+  | { readonly state: 'running' }
+  | { readonly state: 'lagging' | 'stopped' | 'missing'; readonly problem: Message }
+);
+
+/** Returns the state of a node's registrar, judged by its host's clock. @throws Docker's errors, and those of the connection */
+export async function registrarHealth(
+  { id, workdir }: Topology,
+  node: string,
+  connection: HostConnection,
+): Promise<RegistrarHealth> {
+  const docker = await connection.docker();
+  const abortSignal = AbortSignal.timeout(TIMEOUT_MS);
+  const info = await orNull(docker.getContainer(registrarName(id)).inspect({ abortSignal }));
+  if (info?.Config.Labels?.[REGISTRAR_LABEL] !== id)
+    return { state: 'missing', problem: msg`${node} has no registrar: its containers are not registered` };
+  const { Running, Restarting, Paused, StartedAt } = info.State;
+  if (!Running || Restarting || Paused)
+    return {
+      state: 'stopped',
+      problem: msg`the registrar of ${node} is not running: container changes no longer reach the catalog`,
+    };
+  const [status, clock] = await Promise.all([
+    readStatus(docker, info.Id, workdir),
+    connection.exec(['date', '+%s'], { timeoutMs: TIMEOUT_MS }),
+  ]);
+  const now = Number.parseInt(clock.stdout, 10) * 1000 || Date.now();
+  const started = Date.parse(StartedAt);
+  // After a restart, the file is still that of the previous run.
+  if ((status?.writtenAt ?? 0) < started && now - started < PASS_INTERVAL_MS) return { state: 'running' };
+  const found = registrarProblem(status, now);
+  const known = status === undefined ? {} : { status };
+  return found === undefined
+    ? { state: 'running', ...known }
+    : { state: 'lagging', problem: problemMessage(node, found), ...known };
+}
+
+/** Returns a problem if a node's registrar is missing, stopped or behind. @throws Docker's errors, and those of the connection */
+export async function registrarProblems(
+  topology: Topology,
+  { name: node, datacenter, host }: NodeLocation,
+  connection: HostConnection,
+): Promise<readonly LiveProblem[]> {
+  const health = await registrarHealth(topology, node, connection);
+  if (health.state === 'running') return [];
+  const place = { datacenter, node, host };
+  return [
+    health.state === 'lagging'
+      ? problem(
+          'registrar-lagging',
+          place,
+          health.problem,
+          msg`See \`docker logs ${registrarName(topology.id)}\` on the host.`,
+        )
+      : problem(
+          'registrar-down',
+          place,
+          health.problem,
+          msg`Apply the document to start the registrar${suggest('apply')}.`,
+        ),
+  ];
+}

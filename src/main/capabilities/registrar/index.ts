@@ -1,0 +1,29 @@
+/** The registrar in preflight, apply, status and restore. */
+
+import { registrarFiles } from '../../../shared/capabilities/registrar/desired/paths.js';
+import type { MainPart } from '../contract.js';
+import { registrarProblems } from './health.js';
+import { registrarFacts } from './preflight.js';
+import { removeRegistrar, runRegistrar } from './steps.js';
+import { withdrawRestored } from './withdraw.js';
+
+export const registrarMain = {
+  inspectedFiles: (_clusterId, workdir) => registrarFiles(workdir),
+  preflightScript: null,
+  hostFacts: async ({ engine, topology, node }) =>
+    engine === undefined ? {} : await registrarFacts(engine, topology, node !== undefined),
+  aclFacts: null,
+  filesToMove: null,
+  factsAfterMove: null,
+  steps: {
+    'registrar-run': runRegistrar,
+    'registrar-remove': removeRegistrar,
+  },
+  afterApply: null,
+  health: {
+    isEnabled: ({ registerContainers }) => registerContainers !== undefined,
+    problems: registrarProblems,
+  },
+  // `raftyard containers` lists any remaining instances as stale, such as those of a stopped agent.
+  afterRestore: withdrawRestored,
+} satisfies MainPart;

@@ -1,0 +1,17 @@
+/** Request handlers for the containers of a cluster's hosts. */
+import type { ClusterOperations } from '../../../cluster/index.js';
+import { topologyOf } from '../../../cluster/topology-of.js';
+import type { SomeHandlers } from '../../../ipc/gateway.js';
+import type { Tasks } from '../../../ipc/tasks.js';
+import { listContainers } from '../containers.js';
+import { removeInstance } from '../deregister.js';
+
+export function registrarHandlers(cluster: ClusterOperations, tasks: Tasks) {
+  return {
+    // The app polls this request, so it must not prompt for the passphrase; the live view does that.
+    'containers:list': ({ task, text }) =>
+      tasks.run(task, (signal) => listContainers(cluster, topologyOf(text), { signal, unlock: false })),
+    'containers:remove-instance': ({ task, text, node, id }) =>
+      tasks.run(task, (signal) => removeInstance(cluster, topologyOf(text), { node, id }, signal)),
+  } satisfies SomeHandlers;
+}

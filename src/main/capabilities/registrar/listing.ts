@@ -1,0 +1,117 @@
+/** Compares the containers of a host with the services of its agent. Pure. */
+import { reasonMessage, reasonSeverity } from '../../../shared/capabilities/registrar/labels/messages.js';
+import { containerOfService } from '../../../shared/capabilities/registrar/labels/ownership.js';
+import type { RegistrarStatus } from '../../../shared/capabilities/registrar/labels/status.js';
+import type {
+  ContainerMapping,
+  ServiceDefinition,
+} from '../../../shared/capabilities/registrar/labels/types.js';
+import type {
+  ContainerService,
+  ListedContainer,
+  StaleInstance,
+} from '../../../shared/capabilities/registrar/live/containers.js';
+import { isMaintenanceCheck } from '../../../shared/live/maintenance.js';
+import type { ObservedCheck } from '../../../shared/live/observations.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import type { NodeInstance } from '../../consul/instances.js';
+
+/** A node's instances at its agent and in the catalog. */
+export interface AgentView {
+  readonly instances: readonly NodeInstance[];
+  readonly checks: readonly Pick<ObservedCheck, 'id' | 'serviceId' | 'status'>[];
+  /** The node's instances in the catalog; empty without a leader. */
+  readonly catalog: readonly NodeInstance[];
+}
+
+/** A container with the services that its labels define. */
+export type Mapped = ContainerMapping & Pick<ListedContainer, 'image' | 'state'>;
+
+function statusOf(container: string, id: string, agent: AgentView | undefined): ContainerService['status'] {
+  if (agent === undefined) return 'unknown';
+  if (!agent.instances.some((one) => one.id === id && containerOfService(one.meta) === container))
+    return 'unregistered';
+  const has = (status: string): boolean =>
+    agent.checks.some((one) => one.serviceId === id && one.status === status);
+  return has('critical') ? 'critical' : has('warning') ? 'warning' : 'passing';
+}
+
+/**
+ * Returns a container as it is listed.
+ * @param agent undefined if it does not answer
+ * @param registrar `off` if the document has none; otherwise its status file, if it has a current one
+ */
+export function listed(
+  mapped: Mapped,
+  agent: AgentView | undefined,
+  registrar: RegistrarStatus | 'off' | undefined,
+): ListedContainer {
+  const { id, name, image, state } = mapped;
+  const services = mapped.services.map(
+    ({ ID, Name, Address, Port, Tags }: ServiceDefinition): ContainerService => ({
+      id: ID,
+      name: Name,
+      address: Address,
+      port: Port,
+      tags: Tags,
+      status: statusOf(id, ID, agent),
+    }),
+  );
+  const reasons = [
+    ...mapped.reasons,
+    ...(typeof registrar === 'object' ? (registrar.containers[id] ?? []) : []),
+  ];
+  const sentences = [
+    ...reasons.map(reasonMessage),
+    ...(registrar === 'off' && services.length > 0
+      ? [msg`The document does not set registerContainers.`]
+      : []),
+  ];
+  const [first, ...others] = sentences;
+  return {
+    id,
+    name,
+    image,
+    state,
+    services,
+    ...(first === undefined ? {} : { reason: others.reduce((all, one) => msg`${all} ${one}`, first) }),
+    refused: reasons.some((reason) => reasonSeverity(reason) === 'error'),
+  };
+}
+
+/**
+ * Returns the instances of a node that are probably left over: the registrar's without a container, those that only the catalog has, and
+ * others with a critical check.
+ * @param declared IDs of the node's services in the document, which are never stale
+ */
+export function staleInstances(
+  containers: readonly ContainerMapping[],
+  agent: AgentView,
+  declared: readonly string[],
+): readonly StaleInstance[] {
+  const atAgent = ({ id, meta }: NodeInstance): Message | undefined => {
+    const owner = containerOfService(meta);
+    if (owner === undefined) {
+      const failing = agent.checks.some(
+        (check) => check.serviceId === id && check.status === 'critical' && !isMaintenanceCheck(check.id),
+      );
+      return failing ? msg`It was registered through the agent's API, and its check is critical.` : undefined;
+    }
+    const container = containers.find((one) => one.id === owner);
+    if (container === undefined) return msg`Its container no longer exists.`;
+    return container.services.some(({ ID }) => ID === id)
+      ? undefined
+      : msg`Its container ${container.name} no longer provides it.`;
+  };
+  const local = new Set(agent.instances.map(({ id }) => id));
+  return [
+    ...agent.instances.map((one) => ({ ...one, reason: atAgent(one) })),
+    ...agent.catalog
+      .filter(({ id }) => !local.has(id))
+      .map((one) => ({ ...one, reason: msg`It is in the catalog, but its agent does not have it.` })),
+  ].flatMap(({ id, name, address, port, reason }) =>
+    reason === undefined || name === 'consul' || declared.includes(id)
+      ? []
+      : [{ id, name, address, port, reason }],
+  );
+}

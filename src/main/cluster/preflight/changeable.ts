@@ -1,0 +1,36 @@
+/** Shell function that finds paths which root cannot safely write to. */
+
+/**
+ * Prints the first component of a path that users other than root and the login user could replace, and so redirect what root writes there.
+ * A missing component is judged by the directory in which it will be created. Symbolic links are followed, and their targets checked too.
+ * Same rule as sshd's StrictModes: https://man.openbsd.org/sshd_config#StrictModes
+ */
+export const CHANGEABLE = `changeable() (
+  at=$1 below=
+  while :; do
+    if [ -L "$at" ] && [ ! -e "$at" ]; then echo "$at"; exit; fi
+    if [ -e "$at" ]; then
+      read -r owner group mode <<EOF
+$(stat -c '%u %g 0000%a' -- "$at")
+EOF
+      case $owner in 0 | "$login") ;; *) echo "$at"; exit ;; esac
+      if [ -L "$at" ]; then
+        target=$(readlink -- "$at")
+        case $target in /*) ;; *) target=\${at%/*}/$target ;; esac
+        found=$(changeable "$target")
+        if [ -n "$found" ]; then echo "$found"; exit; fi
+      else
+        open=
+        case $mode in *[2367]) open=yes ;; *[2367]?) [ "$group" = 0 ] || [ "$group" = "$login_group" ] || open=yes ;; esac
+        # In a directory with the sticky bit, nobody replaces what root has made.
+        case $below$mode in yes*[1357]???) open= ;; esac
+        if [ -n "$open" ]; then echo "$at"; exit; fi
+      fi
+      below=yes
+    fi
+    [ "$at" != / ] || exit 0
+    at=\${at%/*}; at=\${at:-/}
+  done
+)
+login=\${SUDO_UID:-$(id -u)} login_group=\${SUDO_GID:-$(id -g)}
+`;

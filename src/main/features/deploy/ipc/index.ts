@@ -1,0 +1,103 @@
+/** Request handlers for preflight, plan and apply. */
+
+import { RaftyardError } from '../../../../shared/errors.js';
+import type { PlanOptionsInput, PlanView } from '../../../../shared/ipc/index.js';
+import { abridged } from '../../../../shared/plan/abridged.js';
+import { type PlanOptions, presenceOn } from '../../../../shared/plan/index.js';
+import { withinLimit } from '../../../../shared/plan/limit.js';
+import { msg } from '../../../../shared/text/index.js';
+import type { ClusterOperations } from '../../../cluster/index.js';
+import { type Change, type PlannedChange, plannedOperation } from '../../../cluster/index.js';
+import { topologyOf } from '../../../cluster/topology-of.js';
+import type { Dialogs } from '../../../ipc/dialogs.js';
+import type { SomeHandlers } from '../../../ipc/gateway.js';
+import type { HeldPlans } from '../../../ipc/held-plans.js';
+import type { Tasks } from '../../../ipc/tasks.js';
+import { isSavable, PlanFiles } from './saved-plan.js';
+
+export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: HeldPlans, dialogs: Dialogs) {
+  const files = new PlanFiles(dialogs);
+  const plan = (
+    task: string,
+    text: string,
+    change: Change,
+    {
+      image,
+      imageArchive,
+      limit,
+    }: Pick<PlanOptionsInput, 'image' | 'imageArchive'> & Pick<PlanOptions, 'limit'> = {},
+    saved?: string,
+  ): Promise<PlanView> =>
+    tasks.run(task, async (signal) => {
+      const written = withinLimit(topologyOf(text), change.kind === 'install-docker' ? limit : undefined);
+      const topology = image === undefined ? written : { ...written, image };
+      const planned = await cluster.plan(topology, change, { signal, imageArchive });
+      if (saved !== undefined) files.refuseOutdated(saved, planned.plan);
+      plans.add(planned);
+      const savable = image === undefined && isSavable(planned);
+      return { ...viewOf(planned), operation: plannedOperation(planned), savable };
+    });
+  return {
+    'cluster:preflight': ({ task, text }) =>
+      tasks.run(task, (signal) => cluster.preflight(topologyOf(text), signal)),
+    'cluster:plan': ({ task, text, options, saved }) => plan(task, text, changeOf(options), options, saved),
+    'cluster:save-plan': ({ plan: id, text, path }) => files.save(plans.get(id), path, text),
+    'cluster:open-plan': () => files.open(),
+    'cluster:plan-destroy': ({ task, text, keepData, snapshot, overwrite }) =>
+      plan(task, text, { kind: 'destroy', keepData, snapshot, overwrite }),
+    'cluster:apply': ({ task, plan: id, breakLock }) =>
+      tasks.run(task, (signal) =>
+        cluster.apply(plans.get(id), {
+          signal,
+          onEvent: tasks.progress(task),
+          breakLock: breakLock === true,
+        }),
+      ),
+  } satisfies SomeHandlers;
+}
+
+/** Returns the change that the user has asked for. */
+function changeOf({
+  rotate,
+  resetAcl,
+  installDocker,
+  recover: gone,
+  image,
+  upgrade,
+  imageArchive: _sent,
+  ...options
+}: PlanOptionsInput & Pick<PlanOptions, 'limit'>): Change {
+  if (installDocker === true) return { kind: 'install-docker' };
+  if (
+    options.limit !== undefined &&
+    (rotate === true || resetAcl === true || gone !== undefined || image !== undefined)
+  )
+    throw new RaftyardError('usage', msg`only an apply can be limited to some hosts`);
+  if (image !== undefined && upgrade !== true) return { kind: 'images', options: {} };
+  if (gone !== undefined)
+    return { kind: 'recover', options: { gone, at: new Date().toISOString(), snapshot: options.snapshot } };
+  if (resetAcl === true) return { kind: 'reset-acl' };
+  return rotate === true ? { kind: 'rotate' } : { kind: 'apply', options };
+}
+
+const viewOf = ({
+  topology,
+  plan,
+  checks,
+  changes,
+  applicable,
+  lastMs,
+  rehearsal,
+  change,
+  facts,
+}: PlannedChange): Omit<PlanView, 'operation'> => ({
+  plan: abridged(plan),
+  checks,
+  changes,
+  applicable,
+  ...(lastMs === undefined ? {} : { lastMs }),
+  ...(rehearsal === undefined ? {} : { rehearsal }),
+  // A twin cluster has only containers that Raftyard starts.
+  rehearsable: change.kind === 'apply' && plan.steps.every(({ action }) => action.kind !== 'adopt'),
+  hostPresence: presenceOn(facts, topology.id),
+});

@@ -1,0 +1,18 @@
+/** Defines `raftyard drift`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { type Act, JSON_OPTION, vaultOptions } from '../../../cli/program/options.js';
+import type { VaultOptions } from '../../../cli/vault.js';
+
+/** Adds `drift` to the program. */
+export function addDriftCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('drift'))
+    .description(
+      msg`Show configuration drift; exit code 2 if there is drift, 1 if it cannot be determined`.template,
+    )
+    .argument('<file>', msg`Topology document`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, options: VaultOptions) =>
+      act(options, async (app) => (await import('./commands.js')).drift(app, file)),
+    );
+}

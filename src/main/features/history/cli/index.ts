@@ -1,0 +1,18 @@
+/** Defines `raftyard history`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { type Act, JSON_OPTION } from '../../../cli/program/options.js';
+
+/** Adds `history` to the program. */
+export function addHistoryCommand(program: Command, act: Act): void {
+  program
+    .command('history')
+    .description(
+      msg`Show run history: who changed the cluster, when, with which plan, and the result`.template,
+    )
+    .argument('<file>', msg`Topology document`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, options: object) =>
+      act(options, async (app) => (await import('./commands.js')).history(app, file)),
+    );
+}

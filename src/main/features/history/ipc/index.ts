@@ -1,0 +1,14 @@
+/** Request handlers for the history of a cluster. */
+
+import type { ClusterOperations } from '../../../cluster/index.js';
+import { topologyOf } from '../../../cluster/topology-of.js';
+import type { SomeHandlers } from '../../../ipc/gateway.js';
+import type { Tasks } from '../../../ipc/tasks.js';
+import { readHistory } from '../operations.js';
+
+export function historyHandlers(cluster: ClusterOperations, tasks: Tasks) {
+  return {
+    'cluster:history': ({ task, text }) =>
+      tasks.run(task, (signal) => readHistory(cluster, topologyOf(text), signal)),
+  } satisfies SomeHandlers;
+}

@@ -1,0 +1,53 @@
+import { existsSync } from 'node:fs';
+import { registrarImage } from '../../../../shared/capabilities/registrar/desired/image.js';
+import { RaftyardError } from '../../../../shared/errors.js';
+import { msg } from '../../../../shared/text/index.js';
+import type { App } from '../../../cli/app.js';
+import { loadTopology } from '../../../cli/documents.js';
+import { EXIT } from '../../../cli/exit.js';
+import { noteOf } from '../../../cli/print/progress.js';
+import { fetchImages } from '../operations.js';
+
+export interface FetchImageCommandOptions {
+  readonly out: string;
+  readonly architecture: string;
+  readonly force?: boolean;
+}
+
+/** `raftyard fetch-image FILE --out TAR`: does not connect to hosts. */
+export async function fetchImageFile(
+  app: App,
+  file: string,
+  { out, architecture, force }: FetchImageCommandOptions,
+): Promise<number> {
+  const topology = await loadTopology(file);
+  const { image } = topology;
+  const registrar = registrarImage(topology)?.image;
+  if (existsSync(out) && force !== true)
+    throw new RaftyardError('usage', msg`${out} already exists`, {
+      hint: msg`Use --force to overwrite it.`,
+    });
+  await fetchImages(await app.cluster(), topology, {
+    architecture,
+    target: () => out,
+    replace: true,
+    signal: app.signal,
+    onNote: noteOf(app),
+  });
+  app.err.setLive([]);
+  if (app.json)
+    app.event({
+      type: 'archive',
+      image,
+      ...(registrar === undefined ? {} : { registrar }),
+      architecture,
+      path: out,
+    });
+  else
+    app.notify(
+      msg`Saved ${image} to ${out}. Load it on the hosts with: raftyard apply ${file} --image-archive ${out}`,
+    );
+  if (!app.json && registrar !== undefined)
+    app.notify(msg`It also contains the registrar image ${registrar}.`);
+  return EXIT.good;
+}

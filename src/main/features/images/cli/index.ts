@@ -1,0 +1,37 @@
+/** Defines `raftyard fetch-image`, `raftyard pin`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { type Act, FORCE, JSON_LINES, JSON_OPTION } from '../../../cli/program/options.js';
+import type { FetchImageCommandOptions } from './fetch.js';
+import type { PinOptions } from './pin.js';
+
+/** Adds `fetch-image`, `pin` to the program. */
+export function addImageCommands(program: Command, act: Act): void {
+  program
+    .command('fetch-image')
+    .description(msg`Pull the image with Docker on this computer and save it for --image-archive`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--out <tar>', msg`Output archive`.template)
+    .option(
+      '--architecture <name>',
+      msg`Docker architecture of the hosts: amd64, arm64  …`.template,
+      process.arch === 'x64' ? 'amd64' : process.arch,
+    )
+    .option(...FORCE)
+    .option(...JSON_LINES)
+    .action((file: string, options: FetchImageCommandOptions) =>
+      act(options, async (app) => (await import('./fetch.js')).fetchImageFile(app, file, options)),
+    );
+  program
+    .command('pin')
+    .description(
+      msg`Pin the document’s image to its current digest so that all hosts run the same image; does not change the hosts`
+        .template,
+    )
+    .argument('<file>', msg`Topology document`.template)
+    .option('--remove', msg`Remove the digest from the document`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, options: PinOptions) =>
+      act(options, async (app) => (await import('./pin.js')).pin(app, file, options)),
+    );
+}

@@ -1,0 +1,59 @@
+import { clean } from '../../../../shared/clean.js';
+import { RaftyardError } from '../../../../shared/errors.js';
+import { msg } from '../../../../shared/text/index.js';
+import { isSecretReference } from '../../../../shared/values/index.js';
+import type { App } from '../../../cli/app.js';
+import { writeNew } from '../../../cli/documents.js';
+import { EXIT } from '../../../cli/exit.js';
+import { importDocument } from '../operations.js';
+import { parseHosts } from './hosts.js';
+
+export interface ImportCommandOptions {
+  readonly host?: readonly string[];
+  readonly identity?: string;
+  readonly token?: string;
+  readonly out?: string;
+  readonly force?: boolean;
+}
+
+/** `raftyard import --host … --out FILE`: does not change the hosts. */
+export async function importHosts(app: App, options: ImportCommandOptions): Promise<number> {
+  const { token } = options;
+  if (token !== undefined && !isSecretReference(token))
+    throw new RaftyardError(
+      'usage',
+      msg`--token takes a reference, not the token itself: env:NAME, file:PATH or prompt`,
+    );
+  const hosts = parseHosts(options.host ?? [], options.identity).map((host) => ({
+    ...host,
+    ...(token === undefined ? {} : { token }),
+  }));
+  if (hosts.length === 0)
+    throw new RaftyardError('usage', msg`no host specified`, {
+      hint: msg`Use --host USER@ADDRESS once for each host.`,
+    });
+  const { text, notes, errors } = await importDocument(await app.cluster(), hosts, app.signal);
+  if (options.out !== undefined) await writeNew(options.out, text, options.force === true);
+  const end = errors.length === 0 ? EXIT.good : EXIT.invalid;
+  if (app.json) {
+    app.result<'import'>({
+      ...(options.out === undefined ? { document: text } : { file: options.out }),
+      notes,
+      errors,
+    });
+    return end;
+  }
+  for (const note of notes) app.note(note);
+  for (const error of errors) app.note(msg`the document is not valid yet: ${error}`);
+  if (options.out === undefined) {
+    app.io.stdout.write(app.io.stdout.isTTY ? clean(text) : text);
+    return end;
+  }
+  const file = options.out;
+  if (errors.length > 0) {
+    app.out.line(msg`Wrote ${file}. Correct it, and check it with: raftyard validate ${file}`);
+    return end;
+  }
+  app.out.line(msg`Wrote ${file}. To adopt these containers as they are: raftyard apply ${file} --adopt`);
+  return EXIT.good;
+}

@@ -1,0 +1,35 @@
+/** Defines `raftyard init`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { type Act, FORCE, integerOption, JSON_OPTION } from '../../../cli/program/options.js';
+import type { InitOptions } from './commands.js';
+
+/** Adds `init` to the program. */
+export function addInitCommand(program: Command, act: Act): void {
+  program
+    .command('init')
+    .description(msg`Create a document for a secured cluster, without connecting to the hosts`.template)
+    .argument(
+      '[hosts...]',
+      msg`Hosts as [user@]address[:port]; an address may have a range such as 10.0.0.[11:40]`.template,
+    )
+    .option(
+      '--hosts-from <file>',
+      msg`Ansible inventory, Terraform output, table or other host list; - for standard input`.template,
+    )
+    .option(
+      '--servers <n>',
+      msg`Number of servers, unless the list has roles (default: 3)`.template,
+      integerOption('--servers', 1, 99),
+    )
+    .option('--name <name>', msg`Cluster name (default: the name of the output file)`.template)
+    .option('--image <reference>', msg`Consul image (default: the recommended version)`.template)
+    .option('--user <name>', msg`SSH user of the hosts that have none`.template)
+    .option('--identity <key>', msg`Private key file of the hosts that have none`.template)
+    .option('--out <file>', msg`Output file (default: standard output)`.template)
+    .option(...FORCE)
+    .option(...JSON_OPTION)
+    .action((hosts: string[], options: InitOptions) =>
+      act(options, async (app) => (await import('./commands.js')).init(app, hosts, options)),
+    );
+}

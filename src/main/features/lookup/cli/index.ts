@@ -1,0 +1,22 @@
+/** Defines `raftyard lookup`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { type Act, JSON_OPTION, vaultOptions } from '../../../cli/program/options.js';
+import type { LookupCommandOptions } from './commands.js';
+
+/** Adds `lookup` to the program. */
+export function addLookupCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('lookup'))
+    .description(msg`Resolve a name over DNS and HTTP, and show why any instances are excluded`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .argument(
+      '<name>',
+      'web, v1.web.service.east.consul, _web._tcp.service.consul, node2.node.consul, nearest.query.consul',
+    )
+    .option('--node <node>', msg`Node to query (default: a healthy server)`.template)
+    .option('--datacenter <name>', msg`Datacenter to query if the name does not include one`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, name: string, options: LookupCommandOptions) =>
+      act(options, async (app) => (await import('./commands.js')).lookup(app, file, name, options)),
+    );
+}

@@ -1,0 +1,65 @@
+import { RaftyardError } from '../../../../shared/errors.js';
+import { type Message, msg, type Text } from '../../../../shared/text/index.js';
+import { allNodes } from '../../../../shared/topology/index.js';
+import type { App } from '../../../cli/app.js';
+import { loadTopology } from '../../../cli/documents.js';
+import { declined } from '../../../cli/execute.js';
+import { EXIT } from '../../../cli/exit.js';
+import type { VaultOptions } from '../../../cli/vault.js';
+import { changeMaintenance, emptiedServices } from '../operations.js';
+
+export interface MaintenanceOptions extends VaultOptions {
+  readonly node: string;
+  readonly service?: string;
+  readonly on?: boolean;
+  readonly off?: boolean;
+  readonly reason?: string;
+  readonly yes?: boolean;
+}
+
+/**
+ * `raftyard maintenance FILE --node NODE [--service ID] --on|--off`: nodes and services in maintenance are left out of DNS and health
+ * answers. Asks for confirmation if a service would have no instance left.
+ */
+export async function maintenance(app: App, file: string, options: MaintenanceOptions): Promise<number> {
+  const { node, service, reason = '' } = options;
+  const on = options.on === true;
+  if (on === (options.off === true)) throw new RaftyardError('usage', msg`use either --on or --off`);
+  const topology = await loadTopology(file);
+  const place = allNodes(topology).find((entry) => entry.node.name === node);
+  if (place === undefined) throw new RaftyardError('usage', msg`no node ${node} in the document`);
+  const cluster = await app.cluster();
+  const { signal } = app;
+  if (on && options.yes !== true) {
+    const emptied = await emptiedServices(
+      cluster,
+      topology,
+      place.datacenter.name,
+      { node, service },
+      signal,
+    );
+    if (emptied.length > 0) {
+      if (!app.json || !app.io.interactive)
+        app.err.line(msg`While ${node} is in maintenance, no instances are available for ${emptied}.`);
+      app.requireConfirmable(false, 'maintenance');
+      if (!(await app.confirm(msg`Continue?`))) throw declined();
+    }
+  }
+  const done = await changeMaintenance(cluster, topology, { node, service, on, reason }, signal);
+  if (app.json) app.result<'maintenance'>({ node, on, ...(on ? { reason } : {}), ...done });
+  else app.out.line(outcome(done.service === undefined ? node : msg`${done.service} on ${node}`, on, done));
+  return EXIT.good;
+}
+
+/** Returns the message on the new state. `told`: the servers already have the change. */
+function outcome(
+  what: Text,
+  on: boolean,
+  { changed, told }: { readonly changed: boolean; readonly told: boolean },
+): Message {
+  if (!changed) return on ? msg`${what} is already in maintenance` : msg`${what} is not in maintenance`;
+  if (told) return on ? msg`${what} is in maintenance` : msg`${what} is out of maintenance`;
+  return on
+    ? msg`${what} is in maintenance; the servers have not received the change yet`
+    : msg`${what} is out of maintenance; the servers have not received the change yet`;
+}

@@ -1,0 +1,24 @@
+/** Defines `raftyard maintenance`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { type Act, JSON_OPTION, vaultOptions, YES } from '../../../cli/program/options.js';
+import type { MaintenanceOptions } from './commands.js';
+
+/** Adds `maintenance` to the program. */
+export function addMaintenanceCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('maintenance'))
+    .description(
+      msg`Set maintenance mode on a node or service, which excludes it from DNS and health queries`.template,
+    )
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--node <node>', msg`Node name`.template)
+    .option('--service <id>', msg`Limit to this service on the node`.template)
+    .option('--on', msg`Enable maintenance mode`.template)
+    .option('--off', msg`Disable maintenance mode`.template)
+    .option('--reason <text>', msg`Reason, visible to other operators`.template)
+    .option(...YES)
+    .option(...JSON_OPTION)
+    .action((file: string, options: MaintenanceOptions) =>
+      act(options, async (app) => (await import('./commands.js')).maintenance(app, file, options)),
+    );
+}

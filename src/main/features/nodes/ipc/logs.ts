@@ -1,0 +1,73 @@
+/** Request handlers for the logs of agents. */
+
+import { toEnvelope } from '../../../../shared/errors.js';
+import type { LogLine } from '../../../../shared/ipc/index.js';
+import type { Topology } from '../../../../shared/topology/types.js';
+import type { ClusterOperations } from '../../../cluster/index.js';
+import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
+import { agentLogs } from '../logs.js';
+
+/** Log lines are sent in batches, so that a verbose agent does not cause a message for each. */
+const LINES_MS = 60;
+
+/** The log streams that the window follows. */
+export class LogStreams {
+  readonly #streams = new Map<string, AbortController>();
+
+  constructor(
+    private readonly cluster: ClusterOperations,
+    private readonly outbox: Outbox,
+    private readonly watched: () => Topology,
+  ) {}
+
+  /** Stops all streams. */
+  end(): void {
+    for (const stream of this.#streams.values()) stream.abort();
+  }
+
+  handlers() {
+    return {
+      'logs:start': ({ stream, node, tail }) => {
+        this.#logs(stream, this.watched(), node, tail);
+        return undefined;
+      },
+      'logs:stop': ({ stream }) => {
+        this.#streams.get(stream)?.abort();
+        return undefined;
+      },
+    } satisfies SomeHandlers;
+  }
+
+  #logs(stream: string, topology: Topology, node: string, tail: number): void {
+    const controller = new AbortController();
+    this.#streams.set(stream, controller);
+    let waiting: LogLine[] = [];
+    let timer: NodeJS.Timeout | undefined;
+    const flush = (): void => {
+      clearTimeout(timer);
+      timer = undefined;
+      if (waiting.length > 0) this.outbox.send('logs:lines', { stream, lines: waiting });
+      waiting = [];
+    };
+    const onLine = (line: LogLine): void => {
+      waiting.push(line);
+      timer ??= setTimeout(flush, LINES_MS);
+    };
+    const { signal } = controller;
+    this.cluster.connections
+      .use(topology, signal, (context) =>
+        agentLogs(topology, node, context, { tail, follow: true, signal, onLine }),
+      )
+      .then(
+        () => {
+          flush();
+          this.outbox.send('logs:ended', { stream });
+        },
+        (error: unknown) => {
+          flush();
+          this.outbox.send('logs:ended', { stream, error: toEnvelope(error) });
+        },
+      )
+      .finally(() => this.#streams.delete(stream));
+  }
+}

@@ -1,0 +1,70 @@
+/** Definitions of `raftyard consul`, `token`, `logs` and `restart`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import {
+  type Act,
+  integerOption,
+  JSON_LINES,
+  JSON_OPTION,
+  vaultOptions,
+  YES,
+} from '../../../cli/program/options.js';
+import type { ConsulOptions, LogsOptions, RestartOptions, TokenOptions } from './commands.js';
+
+const commands = () => import('./commands.js');
+
+export function addOperatorToolCommands(program: Command, act: Act): void {
+  vaultOptions(program.command('consul'))
+    .description(msg`Run the Consul CLI against the cluster; read-only without --write`.template)
+    .usage('[options] <file> -- <args...>')
+    .argument('<file>', msg`Topology document`.template)
+    .argument(
+      '<args...>',
+      msg`Arguments for consul, after --. The command runs in the agent’s container, so paths refer to that container. Pass local files on standard input, as in "kv import - < keys.json"`
+        .template,
+    )
+    .option('--write', msg`Allow changes using a temporary token; recorded in the history`.template)
+    .option('--node <node>', msg`Node to query (default: a healthy server)`.template)
+    .option(
+      '--datacenter <name>',
+      msg`Use a server in this datacenter (default: the first datacenter)`.template,
+    )
+    .option(...JSON_OPTION)
+    .action((file: string, args: string[], options: ConsulOptions) =>
+      act(options, async (app) => (await commands()).consul(app, file, args, options)),
+    );
+  vaultOptions(program.command('token'))
+    .description(msg`Create and print a temporary management token`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option('--ttl <duration>', msg`Token lifetime, from 1m to 24h`.template, '1h')
+    .option(...YES)
+    .option(...JSON_OPTION)
+    .action((file: string, options: TokenOptions) =>
+      act(options, async (app) => (await commands()).token(app, file, options)),
+    );
+  program
+    .command('logs')
+    .description(msg`Print the logs of one agent or all agents`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .argument('[node]', msg`Node name (default: all nodes)`.template)
+    .option('-f, --follow', msg`Follow the log output, including across agent restarts`.template)
+    .option(
+      '-n, --tail <lines>',
+      msg`Number of recent lines to show per node`.template,
+      integerOption('--tail', 0, 100_000),
+      100,
+    )
+    .option(...JSON_LINES)
+    .action((file: string, node: string | undefined, options: LogsOptions) =>
+      act(options, async (app) => (await commands()).logs(app, file, node, options)),
+    );
+  vaultOptions(program.command('restart'))
+    .description(msg`Restart a node’s agent when quorum allows, and wait for it to recover`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .argument('<node>', msg`Node name`.template)
+    .option('--anyway', msg`Restart a server even if the cluster would lose quorum`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, node: string, options: RestartOptions) =>
+      act(options, async (app) => (await commands()).restart(app, file, node, options)),
+    );
+}

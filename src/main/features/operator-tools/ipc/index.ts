@@ -1,0 +1,13 @@
+/** Request handlers for temporary tokens. */
+import type { ClusterOperations } from '../../../cluster/index.js';
+import { topologyOf } from '../../../cluster/topology-of.js';
+import type { SomeHandlers } from '../../../ipc/gateway.js';
+import type { Tasks } from '../../../ipc/tasks.js';
+import { issueManagementToken } from '../token.js';
+
+export function operatorToolHandlers(cluster: ClusterOperations, tasks: Tasks) {
+  return {
+    'token:create': ({ task, text, ttlMs }) =>
+      tasks.run(task, (signal) => issueManagementToken(cluster, topologyOf(text), { ttlMs, signal })),
+  } satisfies SomeHandlers;
+}

@@ -1,0 +1,47 @@
+/** Defines `raftyard pull` and `raftyard new-id`. */
+import { type Command, Option } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { type Act, FORCE, JSON_OPTION, YES } from '../../../cli/program/options.js';
+import type { PullOptions } from './commands.js';
+
+const list = (value: string, before: readonly string[] | undefined): string[] => [...(before ?? []), value];
+
+/** Adds `pull` and `new-id` to the program. */
+export function addPullCommands(program: Command, act: Act): void {
+  program
+    .command('pull')
+    .description(
+      msg`Merge the document that was last applied into yours, or recover a lost document`.template,
+    )
+    .argument('[file]', msg`Topology document`.template)
+    .addOption(new Option('--ours', msg`Keep your value in every conflict`.template).conflicts('theirs'))
+    .option('--theirs', msg`Take the applied value in every conflict`.template)
+    .option(
+      '--resolve <key=side>',
+      msg`Decide one conflict: KEY=ours or KEY=theirs; can be repeated`.template,
+      list,
+    )
+    .option('--host <user@address[:port]>', msg`Host of a server to read the document from`.template)
+    .option('--identity <key>', msg`Private key file for --host`.template)
+    .option('--out <file>', msg`File to write the recovered document to`.template)
+    .option('--cluster <name>', msg`Name or ID of the cluster to recover, if the host has several`.template)
+    .option(
+      '--workdir <path>',
+      msg`Working directory of the cluster to recover (default: found from its containers)`.template,
+    )
+    .option(...FORCE)
+    .option(...YES)
+    .option(...JSON_OPTION)
+    .action((file: string | undefined, options: PullOptions) =>
+      act(options, async (app) => (await import('./commands.js')).pull(app, file, options)),
+    );
+  program
+    .command('new-id')
+    .description(msg`Give a copy of a document its own ID, so that it describes a separate cluster`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option(...YES)
+    .option(...JSON_OPTION)
+    .action((file: string, options: { readonly yes?: boolean }) =>
+      act(options, async (app) => (await import('./new-id.js')).newId(app, file, options.yes === true)),
+    );
+}

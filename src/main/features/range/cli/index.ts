@@ -1,0 +1,110 @@
+/** `raftyard range`: practice hosts. */
+
+import { type Command, Option } from 'commander';
+import { MAX_PRACTICE_HOSTS } from '../../../../shared/range.js';
+import { msg } from '../../../../shared/text/index.js';
+import {
+  type Act,
+  CONSUL,
+  CONSUL_IMAGE,
+  FORCE,
+  integerOption,
+  JSON_LINES,
+  JSON_OPTION,
+  YES,
+} from '../../../cli/program/options.js';
+import type { RangeOptions, RangeTopologyCommandOptions, RangeUpCommandOptions } from './commands.js';
+
+const NAME = () => new Option('--name <name>', msg`Practice range name`.template).default('default');
+
+export function addRangeCommands(program: Command, act: Act): void {
+  const choice = (flags: string, about: string, ...values: string[]): Option =>
+    new Option(flags, about).choices(values);
+  const range = program
+    .command('range')
+    .description(msg`Manage practice hosts: disposable containers on this computer`.template);
+  range
+    .command('up')
+    .description(msg`Start practice hosts, installing and building anything missing`.template)
+    .addOption(NAME())
+    .option(
+      '--hosts <n>',
+      msg`Number of hosts, 1 to 64 (default: 3)`.template,
+      integerOption('--hosts', 1, MAX_PRACTICE_HOSTS),
+    )
+    .option(...CONSUL)
+    .option(...CONSUL_IMAGE)
+    .addOption(
+      choice(
+        '--suite <release>',
+        msg`Debian release for the hosts; newest uses Docker, OpenSSH and firewalld from sid`.template,
+        'bullseye',
+        'bookworm',
+        'trixie',
+        'newest',
+      ),
+    )
+    .option('--bare', msg`Create the hosts without Docker, to try apply --install-docker`.template)
+    .option(...YES)
+    .option(...JSON_LINES)
+    .action((options: RangeUpCommandOptions) =>
+      act(options, async (app) => (await import('./commands.js')).rangeUp(app, options)),
+    );
+  range
+    .command('status')
+    .description(msg`Show the hosts and their login details; exit code 1 if they are not running`.template)
+    .addOption(NAME())
+    .option(...JSON_OPTION)
+    .action((options: RangeOptions) =>
+      act(options, async (app) => (await import('./commands.js')).rangeStatus(app, options)),
+    );
+  range
+    .command('down')
+    .description(msg`Remove the hosts and everything on them`.template)
+    .addOption(NAME())
+    .option(...JSON_LINES)
+    .action((options: RangeOptions) =>
+      act(options, async (app) => (await import('./commands.js')).rangeDown(app, options)),
+    );
+  range
+    .command('tidy')
+    .description(msg`Clean up after an interrupted rehearsal, drill or lab`.template)
+    .option(...JSON_OPTION)
+    .action((options: object) =>
+      act(options, async (app) => (await import('../../rehearsal/cli/commands.js')).tidy(app)),
+    );
+  range
+    .command('topology')
+    .description(msg`Generate a topology document for the running hosts`.template)
+    .addOption(NAME())
+    .option('--out <file>', msg`Output file (default: standard output)`.template)
+    .option('--image <reference>', msg`Image to use (default: the range’s first image)`.template)
+    .addOption(choice('--bootstrap <style>', msg`Bootstrap style`.template, 'robust', 'classic'))
+    .addOption(
+      choice(
+        '--api <exposure>',
+        msg`Who can reach the Consul HTTP API`.template,
+        'loopback',
+        'containers',
+        'exposed',
+      ),
+    )
+    .addOption(choice('--firewall <mode>', msg`Firewall mode`.template, 'open', 'disable', 'leave'))
+    .addOption(choice('--data <mode>', msg`Data volume type`.template, 'volume', 'anonymous'))
+    .addOption(choice('--user <user>', msg`Login user`.template, 'root', 'op', 'nodocker', 'pw'))
+    .option(
+      '--servers <n>',
+      msg`Number of servers (default: 3)`.template,
+      integerOption('--servers', 1, MAX_PRACTICE_HOSTS),
+    )
+    .option(
+      '--clients <n>',
+      msg`Number of clients (default: 0)`.template,
+      integerOption('--clients', 0, MAX_PRACTICE_HOSTS - 1),
+    )
+    .option(...FORCE)
+    .option(...JSON_OPTION)
+    .action((options: RangeTopologyCommandOptions) =>
+      act(options, async (app) => (await import('./commands.js')).rangeTopology(app, options)),
+    );
+}

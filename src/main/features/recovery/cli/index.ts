@@ -1,0 +1,36 @@
+/** Defines `raftyard recover`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import {
+  type Act,
+  BREAK_LOCK,
+  JSON_LINES,
+  NO_SNAPSHOT,
+  VERBOSE,
+  vaultOptions,
+  YES,
+} from '../../../cli/program/options.js';
+import type { RecoverCommandOptions } from './commands.js';
+
+/** Adds `recover` to the program. */
+export function addRecoverCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('recover'))
+    .description(
+      msg`Recover from the permanent loss of most servers; keeps a copy of the remaining servers’ data`
+        .template,
+    )
+    .argument('<file>', msg`Topology document`.template)
+    .option(
+      '--gone <node...>',
+      msg`Servers that are permanently lost; in a terminal, Raftyard prompts for each. --yes does not cover this`
+        .template,
+    )
+    .option(...NO_SNAPSHOT)
+    .option(...YES)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option(...JSON_LINES)
+    .action((file: string, options: RecoverCommandOptions) =>
+      act(options, async (app) => (await import('./commands.js')).recover(app, file, options)),
+    );
+}

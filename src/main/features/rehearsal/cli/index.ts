@@ -1,0 +1,25 @@
+/** Defines `raftyard rehearse`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import {
+  type Act,
+  CONSUL,
+  CONSUL_IMAGE,
+  JSON_LINES,
+  vaultOptions,
+  YES,
+} from '../../../cli/program/options.js';
+
+/** Adds `rehearse` to the program. */
+export function addRehearseCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('rehearse'))
+    .description(msg`Rehearse the plan on a twin of the cluster; exit code 1 if the rehearsal fails`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option(...CONSUL)
+    .option(...CONSUL_IMAGE)
+    .option(...YES)
+    .option(...JSON_LINES)
+    .action((file: string, options: object) =>
+      act(options, async (app) => (await import('./commands.js')).rehearsePlan(app, file, options)),
+    );
+}

@@ -1,0 +1,26 @@
+/** Request handlers for rehearsals. */
+
+import type { ClusterOperations } from '../../../cluster/index.js';
+import type { SomeHandlers } from '../../../ipc/gateway.js';
+import type { HeldPlans } from '../../../ipc/held-plans.js';
+import type { Tasks } from '../../../ipc/tasks.js';
+import { twinServices } from '../../range/ipc/index.js';
+import { rehearse } from '../rehearse.js';
+
+export function rehearsalHandlers(cluster: ClusterOperations, tasks: Tasks, plans: HeldPlans) {
+  return {
+    'cluster:rehearse': ({ task, plan: id, consul }) =>
+      tasks.run(task, (signal) =>
+        rehearse(
+          {
+            planned: plans.get(id),
+            cluster,
+            signal,
+            onProgress: tasks.note(task),
+            ...(consul && { consul }),
+          },
+          twinServices,
+        ),
+      ),
+  } satisfies SomeHandlers;
+}

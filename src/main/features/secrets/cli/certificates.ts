@@ -1,0 +1,57 @@
+/** Certificate commands: import the user's own CA, and write certificate directories for hosts that Raftyard cannot reach. */
+
+import { clean } from '../../../../shared/clean.js';
+import { dateText, filesIn, msg } from '../../../../shared/text/index.js';
+import type { App } from '../../../cli/app.js';
+import { loadTopology } from '../../../cli/documents.js';
+import { EXIT } from '../../../cli/exit.js';
+import type { VaultOptions } from '../../../cli/vault.js';
+import { readSmall } from '../../../store/small-file.js';
+import * as operations from '../operations.js';
+
+export interface CertificatesOptions extends VaultOptions {
+  readonly out: string;
+  readonly force?: boolean;
+}
+
+export interface CaOptions extends VaultOptions {
+  readonly cert: string;
+  readonly key: string;
+}
+
+/** `raftyard secrets ca FILE --cert CA --key KEY`: issues the cluster's certificates from the user's own CA. */
+export async function importOwnCa(app: App, file: string, options: CaOptions): Promise<number> {
+  const topology = await loadTopology(file);
+  const { secrets } = await app.cluster();
+  const ends = await secrets.importCa(topology, [
+    await readSmall(options.cert),
+    await readSmall(options.key),
+  ]);
+  if (app.json) app.result<'secrets ca'>({ ca: options.cert, ends });
+  else
+    app.out.line(
+      msg`${topology.name} uses this CA, which is valid until ${dateText(ends, app.language)}. Its key is in the vault.`,
+    );
+  return EXIT.good;
+}
+
+/** `raftyard secrets certificates FILE --out DIR`: writes a folder for each host, as consul-start.sh and the playbook expect it. */
+export async function writeCertificates(
+  app: App,
+  file: string,
+  options: CertificatesOptions,
+): Promise<number> {
+  const topology = await loadTopology(file);
+  const destination = { out: options.out, force: options.force === true };
+  const written = await operations.writeCertificates(await app.cluster(), topology, destination);
+  if (app.json) {
+    app.result<'secrets certificates'>(written);
+    return EXIT.good;
+  }
+  const { files } = written;
+  for (const { path } of files) app.out.line(clean(`${options.out}/${path}`));
+  app.notify(
+    msg`${filesIn(files.length)}, including private keys. Delete the directory once each host has its files.`,
+  );
+  return EXIT.good;
+}

@@ -1,0 +1,116 @@
+/** Commands for the keys of clusters. */
+import type { Command } from 'commander';
+import { type Message, msg } from '../../../../shared/text/index.js';
+import type { ExecuteOptions } from '../../../cli/execute.js';
+import {
+  type Act,
+  BREAK_LOCK,
+  FORCE,
+  JSON_LINES,
+  JSON_OPTION,
+  kitOptions,
+  VERBOSE,
+  vaultOptions,
+  YES,
+} from '../../../cli/program/options.js';
+import type { VaultOptions } from '../../../cli/vault.js';
+import type { CaOptions, CertificatesOptions } from './certificates.js';
+import type { KitOptions, RestoreKitOptions, ScrapeOptions } from './commands.js';
+
+type Change = typeof import('./rotate.js').rotate;
+
+export function addSecretCommands(program: Command, act: Act): void {
+  const change = (name: string, description: Message, load: () => Promise<Change>): void => {
+    vaultOptions(program.command(name))
+      .description(description.template)
+      .argument('<file>', msg`Topology document`.template)
+      .option(...YES)
+      .option(...BREAK_LOCK)
+      .option(...VERBOSE)
+      .option(...JSON_LINES)
+      .action((file: string, options: ExecuteOptions & VaultOptions) =>
+        act(options, async (app) => (await load())(app, file, options)),
+      );
+  };
+  change(
+    'rotate',
+    msg`Rotate the gossip key of a secured cluster without restarting agents`,
+    async () => (await import('./rotate.js')).rotate,
+  );
+  change(
+    'acl-reset',
+    msg`Create new tokens if the management token is lost`,
+    async () => (await import('./acl-reset.js')).resetAcl,
+  );
+  const secrets = program
+    .command('secrets')
+    .description(msg`Manage the cluster keys that Raftyard created`.template);
+  kitOptions(vaultOptions(secrets.command('kit')))
+    .description(msg`Export a cluster’s keys to a recovery kit`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--out <kit>', msg`Output file`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, options: KitOptions) =>
+      act(options, async (app) => (await import('./commands.js')).exportKit(app, file, options)),
+    );
+  kitOptions(vaultOptions(secrets.command('restore')))
+    .description(msg`Import keys from a recovery kit into the vault`.template)
+    .argument('<kit>', msg`Recovery kit`.template)
+    .option('--force', msg`Replace this cluster’s keys in the vault`.template)
+    .option('--into <file>', msg`Topology document whose secrets file gets the keys, if it has one`.template)
+    .option(...JSON_OPTION)
+    .action((kit: string, options: RestoreKitOptions) =>
+      act(options, async (app) => (await import('./commands.js')).restoreKit(app, kit, options)),
+    );
+  vaultOptions(secrets.command('share'))
+    .description(msg`Keep a cluster’s keys in an encrypted file beside its document, for a team`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option(
+      '--new-passphrase-file <file>',
+      msg`File containing the passphrase of the new secrets file; must be readable only by you`.template,
+    )
+    .option(...JSON_OPTION)
+    .action((file: string, options: VaultOptions) =>
+      act(options, async (app) => (await import('./sharing.js')).share(app, file)),
+    );
+  kitOptions(vaultOptions(secrets.command('merge')))
+    .description(msg`Merge diverged versions of a secrets file, such as after a git conflict`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .argument('[other]', msg`Another version of the secrets file, or a recovery kit`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, other: string | undefined, options: VaultOptions) =>
+      act(options, async (app) => (await import('./sharing.js')).merge(app, file, other)),
+    );
+  vaultOptions(secrets.command('prometheus'))
+    .description(msg`Create a metrics token and write it to a directory with the CA certificate`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--out <folder>', msg`Output directory`.template)
+    .option('--renew', msg`Revoke the current token and overwrite its file`.template)
+    .option(...FORCE)
+    .option(...JSON_OPTION)
+    .action((file: string, options: ScrapeOptions) =>
+      act(options, async (app) => (await import('./commands.js')).writeScrapeCredentials(app, file, options)),
+    );
+  vaultOptions(secrets.command('ca'))
+    .description(
+      msg`Use your own CA for the cluster’s certificates; run before TLS is first applied`.template,
+    )
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--cert <pem>', msg`CA certificate`.template)
+    .requiredOption('--key <pem>', msg`CA private key, without a passphrase`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, options: CaOptions) =>
+      act(options, async (app) => (await import('./certificates.js')).importOwnCa(app, file, options)),
+    );
+  vaultOptions(secrets.command('certificates'))
+    .description(
+      msg`Write each host’s certificates to a directory, for exported scripts and playbooks`.template,
+    )
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--out <folder>', msg`Output directory`.template)
+    .option('--force', msg`Overwrite existing files`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, options: CertificatesOptions) =>
+      act(options, async (app) => (await import('./certificates.js')).writeCertificates(app, file, options)),
+    );
+}

@@ -1,0 +1,18 @@
+import { msg } from '../../../../shared/text/index.js';
+import type { App } from '../../../cli/app.js';
+import { loadTopology } from '../../../cli/documents.js';
+import { changeCluster, type ExecuteOptions } from '../../../cli/execute.js';
+import type { VaultOptions } from '../../../cli/vault.js';
+
+/** `raftyard rotate FILE`: replaces the gossip key without a restart. */
+export async function rotate(
+  app: App,
+  file: string,
+  options: ExecuteOptions & VaultOptions,
+): Promise<number> {
+  app.requireConfirmable(options.yes, 'rotate');
+  return await changeCluster(app, await loadTopology(file), options, {
+    change: { kind: 'rotate' },
+    question: msg`Rotate the gossip key?`,
+  });
+}

@@ -1,0 +1,82 @@
+/** Request handlers for the cluster's keys: recovery kits, the user's own CA, and credentials for other tools. */
+import { RaftyardError } from '../../../../shared/errors.js';
+import { msg } from '../../../../shared/text/index.js';
+import type { Topology } from '../../../../shared/topology/types.js';
+import type { ClusterOperations } from '../../../cluster/index.js';
+import { requireTls } from '../../../cluster/index.js';
+import { topologyOf } from '../../../cluster/topology-of.js';
+import type { Dialogs } from '../../../ipc/dialogs.js';
+import type { SomeHandlers } from '../../../ipc/gateway.js';
+import { readSmall } from '../../../store/small-file.js';
+import { fileName, freePath } from '../../export/ipc/index.js';
+import { writeCertificates, writePrometheusFiles } from '../operations.js';
+
+/** Maximum number of CA files read; a certificate and a key are enough. */
+const MAX_FILES = 4;
+
+export function secretHandlers(cluster: ClusterOperations, dialogs: Dialogs) {
+  const { secrets } = cluster;
+  /** The recovery kit that the user chose last: the only one that may replace keys. */
+  let chosenKit: string | null = null;
+  /** Asks for a directory, and returns the path of a new one in it; null if dismissed. */
+  const newFolder = async ({ name }: Topology, what: string): Promise<string | null> => {
+    const parent = await dialogs.chooseFolder();
+    return parent === null ? null : freePath(parent, `${fileName(name)}-${what}`);
+  };
+  return {
+    'secrets:kit': async ({ text }) => {
+      const topology = topologyOf(text);
+      const kept = await secrets.forKit(topology);
+      const path = await dialogs.saveAs(`${topology.name}-recovery-kit`, 'json');
+      if (path === null) return null;
+      await secrets.createKit(topology, path, kept);
+      return { path };
+    },
+    'secrets:state': ({ id }) => secrets.state(id),
+    'secrets:share': async ({ text }) => ({ path: (await secrets.share(topologyOf(text))).file }),
+    'secrets:merge': async ({ text, withOther = false }) => {
+      const topology = topologyOf(text);
+      const other = withOther ? await dialogs.openKit() : undefined;
+      if (other === null) return null;
+      const { file, changed, disputed } = await secrets.merge(topology, other);
+      return { path: file, changed, disputed };
+    },
+    'secrets:ca': async ({ text }) => {
+      const topology = topologyOf(text);
+      requireTls(topology);
+      const paths = await dialogs.openCa();
+      if (paths === null) return null;
+      const files = await Promise.all(paths.slice(0, MAX_FILES).map(readSmall));
+      return { ends: await secrets.importCa(topology, files) };
+    },
+    'secrets:restore': async ({ text, replace = false }) => {
+      const topology = topologyOf(text);
+      if (replace) {
+        if (chosenKit === null) throw new RaftyardError('usage', msg`choose a recovery kit first`);
+        await cluster.confirmProduction(topology, [msg`This replaces the cluster’s keys on this computer.`]);
+      } else chosenKit = await dialogs.openKit();
+      if (chosenKit === null) return null;
+      return { secrets: await secrets.restore(chosenKit, { force: replace, cluster: topology.id }) };
+    },
+    'secrets:certificates': async ({ text, createCa = false }) => {
+      const topology = topologyOf(text);
+      requireTls(topology);
+      if (!createCa) await secrets.requireCa(topology);
+      const out = await newFolder(topology, 'certificates');
+      if (out === null) return null;
+      const { directory, files } = await writeCertificates(cluster, topology, { out, force: false });
+      return { path: directory, files: files.length };
+    },
+    'secrets:prometheus': async ({ text, renew }) => {
+      const topology = topologyOf(text);
+      const out = await newFolder(topology, 'prometheus-credentials');
+      if (out === null) return null;
+      const { directory, files } = await writePrometheusFiles(cluster, topology, {
+        out,
+        force: false,
+        renew,
+      });
+      return { path: directory, files: files.length };
+    },
+  } satisfies SomeHandlers;
+}

@@ -1,0 +1,138 @@
+/** `raftyard snapshot`: snapshots of Consul's state. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import {
+  type Act,
+  BREAK_LOCK,
+  CONSUL,
+  CONSUL_IMAGE,
+  integerOption,
+  JSON_LINES,
+  JSON_OPTION,
+  kitOptions,
+  vaultOptions,
+  YES,
+} from '../../../cli/program/options.js';
+import type { DrillOptions } from '../../rehearsal/cli/commands.js';
+import type { DeleteOptions, DownloadOptions, SaveOptions, WhereOptions } from './commands.js';
+import type { RestoreSnapshotOptions } from './restore.js';
+
+export function addSnapshotCommands(program: Command, act: Act): void {
+  const snapshot = program
+    .command('snapshot')
+    .description(
+      msg`Save, verify and restore snapshots of Consul’s state: keys, services, ACLs and sessions`.template,
+    );
+  const archive = msg`Snapshot path, or its name in the list`.template;
+  const encrypt = ['--encrypt', msg`Encrypt the snapshot with the cluster’s recovery kit`.template] as const;
+  const bucket = [
+    '--bucket <url>',
+    msg`S3-compatible storage for encrypted copies: https://SERVER/BUCKET`.template,
+  ] as const;
+  const of = ['--of <file>', msg`Topology document, for snapshots stored on its hosts`.template] as const;
+  vaultOptions(snapshot.command('save'))
+    .description(msg`Save and verify a snapshot on this computer`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option('--out <file>', msg`Output archive (default: in the Raftyard data directory)`.template)
+    .option('--datacenter <name>', msg`Datacenter to save (default: the first)`.template)
+    .option(...encrypt)
+    .option(
+      '--keep <n>',
+      msg`Keep only this many of the datacenter’s latest snapshots, and delete older ones`.template,
+      integerOption('--keep', 1, 9999),
+    )
+    .option(...bucket)
+    .option('--stale', msg`Save from the most up-to-date server when there is no leader`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, options: SaveOptions) =>
+      act(options, async (app) => (await import('./commands.js')).saveSnapshot(app, file, options)),
+    );
+  vaultOptions(snapshot.command('list'))
+    .description(msg`List a cluster’s snapshots on this computer and on its hosts`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option(...bucket)
+    .option(...JSON_OPTION)
+    .action((file: string, options: DownloadOptions) =>
+      act(options, async (app) => (await import('./commands.js')).listOfSnapshots(app, file, options)),
+    );
+  kitOptions(vaultOptions(snapshot.command('upload')))
+    .description(msg`Upload a snapshot to a bucket, encrypted with the cluster’s recovery kit`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .argument('<archive>', archive)
+    .requiredOption(...bucket)
+    .option(...JSON_OPTION)
+    .action((file: string, wanted: string, options: { readonly bucket: string }) =>
+      act(options, async (app) =>
+        (await import('./commands.js')).uploadSnapshot(app, file, wanted, options.bucket),
+      ),
+    );
+  kitOptions(vaultOptions(snapshot.command('download')))
+    .description(msg`Download a snapshot from a host or bucket and verify it`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .argument('<name>', msg`Snapshot name in the list`.template)
+    .option('--out <file>', msg`Output archive (default: in the Raftyard data directory)`.template)
+    .option(...encrypt)
+    .option(...bucket)
+    .option(...JSON_OPTION)
+    .action((file: string, wanted: string, options: DownloadOptions) =>
+      act(options, async (app) =>
+        (await import('./commands.js')).downloadSnapshot(app, file, wanted, options),
+      ),
+    );
+  kitOptions(vaultOptions(snapshot.command('inspect')))
+    .description(msg`Verify a snapshot and show its contents`.template)
+    .argument('<archive>', archive)
+    .option(...of)
+    .option(...JSON_OPTION)
+    .action((wanted: string, options: WhereOptions) =>
+      act(options, async (app) => (await import('./commands.js')).inspectSnapshot(app, wanted, options)),
+    );
+  kitOptions(vaultOptions(snapshot.command('verify')))
+    .description(msg`Verify snapshot checksums; exit code 1 if any snapshot is damaged`.template)
+    .argument('<archive...>', archive)
+    .option(...of)
+    .option(...JSON_OPTION)
+    .action((wanted: string[], options: WhereOptions) =>
+      act(options, async (app) => (await import('./commands.js')).verifySnapshots(app, wanted, options)),
+    );
+  kitOptions(vaultOptions(snapshot.command('restore')))
+    .description(msg`Replace the state of a running cluster with a snapshot`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .argument('<archive>', archive)
+    .option('--datacenter <name>', msg`Datacenter to restore (default: the snapshot’s datacenter)`.template)
+    .option(
+      '--replace <name>',
+      msg`Cluster name, to confirm without a terminal; --yes is not available`.template,
+    )
+    .option(...BREAK_LOCK)
+    .option(...JSON_LINES)
+    .action((file: string, wanted: string, options: RestoreSnapshotOptions) =>
+      act(options, async (app) => (await import('./restore.js')).restoreSnapshot(app, file, wanted, options)),
+    );
+  kitOptions(vaultOptions(snapshot.command('drill')))
+    .description(
+      msg`Restore a snapshot on practice hosts and verify the data; exit code 1 if anything is missing`
+        .template,
+    )
+    .argument('<file>', msg`Topology document`.template)
+    .option('--snapshot <archive>', msg`Snapshot to restore (default: the latest)`.template)
+    .option(...CONSUL)
+    .option(...CONSUL_IMAGE)
+    .option(...YES)
+    .option(...JSON_LINES)
+    .action((file: string, options: DrillOptions) =>
+      act(options, async (app) =>
+        (await import('../../rehearsal/cli/commands.js')).drillSnapshot(app, file, options),
+      ),
+    );
+  snapshot
+    .command('delete')
+    .description(msg`Delete snapshots`.template)
+    .argument('<archive...>', archive)
+    .option(...of)
+    .option(...YES)
+    .option(...JSON_OPTION)
+    .action((wanted: string[], options: DeleteOptions) =>
+      act(options, async (app) => (await import('./commands.js')).deleteSnapshots(app, wanted, options)),
+    );
+}

@@ -1,0 +1,74 @@
+/** `raftyard snapshot restore FILE ARCHIVE` */
+import { RaftyardError } from '../../../../shared/errors.js';
+import { type PlannedRestore, restoredText, restoreText } from '../../../../shared/snapshots/index.js';
+import { msg } from '../../../../shared/text/index.js';
+import type { Topology } from '../../../../shared/topology/types.js';
+import type { App } from '../../../cli/app.js';
+import { loadTopology } from '../../../cli/documents.js';
+import { declined } from '../../../cli/execute.js';
+import { EXIT } from '../../../cli/exit.js';
+import type { VaultOptions } from '../../../cli/vault.js';
+import * as snapshots from '../operations.js';
+
+export interface RestoreSnapshotOptions extends VaultOptions {
+  readonly datacenter?: string;
+  /** Name of the cluster: consent given in advance. */
+  readonly replace?: string;
+  readonly breakLock?: boolean;
+}
+
+/** Shows the data to be replaced and the snapshot that replaces it. */
+function show(app: App, topology: Topology, planned: PlannedRestore): void {
+  const { lines, notes } = restoreText(topology, planned, Date.now(), app.language);
+  for (const line of lines) app.err.line(line);
+  for (const note of notes) app.note(note);
+}
+
+/** Asks for the cluster's name unless it was given. @throws RaftyardError usage, cancelled */
+async function confirm(app: App, { name }: Topology, given: string | undefined): Promise<void> {
+  if (given === undefined && !app.io.interactive)
+    throw new RaftyardError(
+      'usage',
+      msg`snapshot restore requires confirmation, but no terminal is attached`,
+      {
+        hint: msg`Confirm in advance with the cluster name: --replace NAME.`,
+      },
+    );
+  const typed = given ?? (await app.askText(msg`Type the cluster name to restore the snapshot:`));
+  if (typed?.trim() === name) return;
+  if (given === undefined) throw declined();
+  throw new RaftyardError('usage', msg`the cluster is named ${name}, not ${given}`);
+}
+
+/** Replaces the state of a running cluster with a snapshot, and reports Consul's data afterwards. */
+export async function restoreSnapshot(
+  app: App,
+  file: string,
+  wanted: string,
+  options: RestoreSnapshotOptions,
+): Promise<number> {
+  const topology = await loadTopology(file);
+  const cluster = await app.cluster();
+  const { signal } = app;
+  await snapshots.open(cluster, wanted, topology, signal, async (archive) => {
+    const planned = await snapshots.planRestore(cluster, topology, archive, options.datacenter, signal);
+    show(app, topology, planned);
+    await confirm(app, topology, options.replace);
+    const restored = await snapshots.restore(cluster, topology, planned, {
+      signal,
+      breakLock: options.breakLock === true,
+      onPart: (what) => app.notify(msg`${what}…`),
+      onSend: ({ path }) => {
+        app.err.line(msg`The current state is saved in ${path}`);
+        app.completing = true;
+      },
+    });
+    app.completing = false;
+    const { before, found } = restored;
+    if (app.json) {
+      app.event({ type: 'restored', before: before.path, tokens: restored.tokens, found });
+      for (const note of restored.notes) app.note(note);
+    } else for (const line of restoredText(planned, restored)) app.out.line(line);
+  });
+  return EXIT.good;
+}

@@ -1,0 +1,17 @@
+/** Defines `raftyard status`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { type Act, JSON_OPTION, vaultOptions } from '../../../cli/program/options.js';
+import type { StatusOptions } from './commands.js';
+
+/** Adds `status` to the program. */
+export function addStatusCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('status'))
+    .description(msg`Show cluster status; exit code 1 if the cluster is unhealthy`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option('--detailed-exitcode', msg`Exit with code 2 if the cluster is healthy but has warnings`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, options: StatusOptions) =>
+      act(options, async (app) => (await import('./commands.js')).status(app, file, options)),
+    );
+}

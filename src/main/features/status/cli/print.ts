@@ -1,0 +1,88 @@
+/** Formats the status of a cluster as a table. Consul's own terms (server, voter, leader, alive) are not translated. */
+
+import type { LiveProblem } from '../../../../shared/live/index.js';
+import { causeOf, dateText, groupSimilar, msg, type Text } from '../../../../shared/text/index.js';
+import { similarLines } from '../../../cli/print/plan.js';
+import { type Style, table } from '../../../cli/print/style.js';
+import type { ClusterStatus, NodeStatus } from '../../../cluster/types.js';
+
+const GOOD = new Set<NodeStatus['status']>(['alive']);
+
+function voter(node: NodeStatus): string {
+  if (node.role === 'client') return '';
+  return node.voter === null ? 'voter?' : node.voter ? 'voter' : 'no voter';
+}
+
+/** Returns the encryption of a node's traffic: `gossip+TLS encrypted until Nov 23, 2027`, `clear`. */
+function security({ security: has }: NodeStatus, { language }: Style): Text {
+  if (has === undefined) return '';
+  const parts = [...(has.gossip ? ['gossip'] : []), ...(has.tls ? ['TLS'] : [])].join('+');
+  if (parts === '') return msg`unencrypted`;
+  return has.certificateEnds === undefined
+    ? msg`${parts} encrypted`
+    : msg`${parts} encrypted until ${dateText(has.certificateEnds, language)}`;
+}
+
+/** Returns the maintenance state: `in maintenance: disk change` */
+function pause({ maintenance: reason }: NodeStatus): Text {
+  if (reason === undefined) return '';
+  return reason === '' ? msg`in maintenance` : msg`in maintenance: ${reason}`;
+}
+
+/** Returns the leader; if no server answers, it is unknown whether there is one. */
+function leaderOf({ leader, nodes }: ClusterStatus['datacenters'][number], style: Style): string {
+  if (leader !== null) return `leader ${style('bold', leader)}`;
+  const silent = nodes
+    .filter(({ role }) => role === 'server')
+    .every(({ status }) => status === 'unreachable');
+  return style('red', silent ? msg`leader unknown` : msg`no leader`);
+}
+
+/** Returns every datacenter with its nodes, services in maintenance, and the problems. */
+export function statusLines(raw: ClusterStatus, style: Style): string[] {
+  const { say } = style;
+  const status = say(raw);
+  const health = status.healthy ? style('green', msg`healthy`) : style('red', msg`unhealthy`);
+  const lines = [`${status.cluster}: ${health}`];
+  for (const datacenter of status.datacenters) {
+    lines.push('', `${style('cyan', datacenter.name)}  ${leaderOf(datacenter, style)}`);
+    const rows = datacenter.nodes.map((node) => [
+      `  ${node.name}`,
+      node.role,
+      node.address,
+      node.status,
+      voter(node),
+      node.leader ? 'leader' : '',
+      node.version,
+      say(security(node, style)),
+      say(pause(node)),
+    ]);
+    table(rows).forEach((row, index) => {
+      const node = datacenter.nodes[index];
+      lines.push(node !== undefined && GOOD.has(node.status) ? row : style('red', row));
+    });
+  }
+  const list = (title: string, found: readonly LiveProblem[]): void => {
+    if (found.length > 0) lines.push('');
+    for (const [first, ...others] of groupSimilar(found, causeOf)) {
+      const { message, hint } = say(first);
+      lines.push(
+        `${title} ${message}`,
+        ...(hint === undefined ? [] : [`    ${hint}`]),
+        ...similarLines(others, style),
+      );
+    }
+  };
+  // The table has the maintenance of nodes.
+  list(
+    style('yellow', msg`service:`),
+    raw.notes.filter(({ code }) => code === 'service-maintenance'),
+  );
+  list(style('red', msg`problem:`), raw.problems);
+  list(style('yellow', msg`warning:`), raw.warnings);
+  list(
+    style('yellow', msg`not checked:`),
+    raw.notes.filter(({ code }) => code === 'unchecked'),
+  );
+  return lines;
+}

@@ -1,0 +1,35 @@
+/** Defines `raftyard upgrade`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import {
+  type Act,
+  ARCHIVE,
+  BREAK_LOCK,
+  JSON_LINES,
+  NO_SNAPSHOT,
+  VERBOSE,
+  vaultOptions,
+  YES,
+} from '../../../cli/program/options.js';
+import type { UpgradeOptions } from './commands.js';
+
+/** Adds `upgrade` to the program. */
+export function addUpgradeCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('upgrade'))
+    .description(
+      msg`Upgrade Consul, including required intermediate versions, and update the document at each one`
+        .template,
+    )
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--to <version>', msg`Target version, such as 1.18.2`.template)
+    .option('--plan', msg`Show the upgrade path without upgrading`.template)
+    .option(...NO_SNAPSHOT)
+    .option(...YES)
+    .option(...ARCHIVE)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option(...JSON_LINES)
+    .action((file: string, options: UpgradeOptions) =>
+      act(options, async (app) => (await import('./commands.js')).upgrade(app, file, options)),
+    );
+}

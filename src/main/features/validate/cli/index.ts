@@ -1,0 +1,16 @@
+/** Defines `raftyard validate`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { type Act, JSON_OPTION } from '../../../cli/program/options.js';
+
+/** Adds `validate` to the program. */
+export function addValidateCommand(program: Command, act: Act): void {
+  program
+    .command('validate')
+    .description(msg`Validate a topology document without connecting to the hosts`.template)
+    .argument('<file>', msg`Topology document (.raftyard)`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, options: object) =>
+      act(options, async (app) => (await import('./commands.js')).validate(app, file)),
+    );
+}

@@ -1,0 +1,112 @@
+/** `raftyard watch FILE…` */
+import { spawn } from 'node:child_process';
+import { once, setMaxListeners } from 'node:events';
+import PQueue from 'p-queue';
+import { toEnvelope } from '../../../../shared/errors.js';
+import { toJson } from '../../../../shared/json.js';
+import { type Alert, hasError } from '../../../../shared/live/index.js';
+import { msg } from '../../../../shared/text/index.js';
+import type { App } from '../../../cli/app.js';
+import { loadTopology } from '../../../cli/documents.js';
+import { EXIT } from '../../../cli/exit.js';
+import { type Style, styleIn } from '../../../cli/print/style.js';
+import type { VaultOptions } from '../../../cli/vault.js';
+import { watchProblems } from '../operations.js';
+
+export interface WatchOptions extends VaultOptions {
+  readonly onChange?: string;
+  readonly untilProblem?: boolean;
+}
+
+interface Change extends Alert {
+  readonly type: 'change';
+  /** ISO 8601. */
+  readonly at: string;
+  readonly file: string;
+  readonly cluster: string;
+}
+
+const COMMAND_MS = 60_000;
+/** Systems limit the size of the environment; standard input has everything. */
+const MAX_SUMMARY = 4000;
+
+const linesOf = ({ cluster, healthy, began, ended }: Change, style: Style): string[] => [
+  `${style.say(cluster)}: ${healthy ? style('green', msg`healthy`) : style('red', msg`unhealthy`)}`,
+  ...began.flatMap(({ severity, message, hint }) => [
+    `  ${severity === 'error' ? style('red', msg`problem:`) : style('yellow', msg`warning:`)} ${style.say(message)}`,
+    ...(hint === undefined ? [] : [`    ${style.say(hint)}`]),
+  ]),
+  ...ended.map(({ message }) => `  ${style('green', msg`resolved:`)} ${style.say(message)}`),
+];
+
+/** Runs the user's command. The change description comes from hosts and documents, so it is never interpolated into the command. */
+async function runCommand(app: App, command: string, change: Change): Promise<void> {
+  try {
+    const child = spawn(command, {
+      shell: true,
+      // Standard output stays ours, for `--json`.
+      stdio: ['pipe', 2, 2],
+      timeout: COMMAND_MS,
+      killSignal: 'SIGKILL',
+      signal: app.signal,
+      env: {
+        ...app.io.env,
+        RAFTYARD_FILE: change.file,
+        RAFTYARD_CLUSTER: change.cluster,
+        RAFTYARD_HEALTHY: String(change.healthy),
+        RAFTYARD_SUMMARY: linesOf(change, styleIn(app.language, false)).join('\n').slice(0, MAX_SUMMARY),
+      },
+    });
+    // The command need not read it.
+    child.stdin?.on('error', () => undefined).end(`${toJson(change)}\n`);
+    const [code, signal] = await once(child, 'exit');
+    if (code !== 0) app.note(msg`the --on-change command failed: ${signal ?? msg`exit code ${code}`}`);
+  } catch (error) {
+    if (!app.signal.aborted) app.note(msg`the --on-change command failed: ${toEnvelope(error).message}`);
+  }
+}
+
+/** Reports the clusters' problems as they occur and resolve, until Ctrl-C; with `untilProblem`, exits with code 1 at the first error. */
+export async function watch(
+  app: App,
+  files: readonly string[],
+  { onChange, untilProblem }: WatchOptions,
+): Promise<number> {
+  const documents = await Promise.all(
+    files.map(async (file) => ({ file, topology: await loadTopology(file) })),
+  );
+  const cluster = await app.cluster();
+  // One after the other, so that the vault's passphrase is asked for once.
+  for (const { topology } of documents) await cluster.secrets.forQueries(topology);
+  const over = new AbortController();
+  const signal = AbortSignal.any([app.signal, over.signal]);
+  setMaxListeners(0, signal);
+  const commands = new PQueue({ concurrency: 1 });
+  const emit = (change: Change): void => {
+    const [first, ...more] = linesOf(change, app.style);
+    if (app.json) app.event(change);
+    else
+      for (const line of [`${app.style('dim', `${change.at.slice(0, 19)}Z`)} ${first}`, ...more])
+        app.out.line(line);
+    if (onChange !== undefined) void commands.add(() => runCommand(app, onChange, change));
+    if (untilProblem === true && hasError(change.began)) over.abort();
+  };
+  const watches = documents.map(({ file, topology }) =>
+    watchProblems(
+      cluster,
+      topology,
+      (alert) =>
+        emit({ type: 'change', at: new Date().toISOString(), file, cluster: topology.name, ...alert }),
+      signal,
+    ),
+  );
+  try {
+    return await Promise.race(watches);
+  } catch (error) {
+    if (over.signal.aborted) return EXIT.failed;
+    throw error;
+  } finally {
+    over.abort();
+    await Promise.allSettled([...watches, commands.onIdle()]);
+  }
+}

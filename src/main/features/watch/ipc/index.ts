@@ -1,0 +1,147 @@
+/** The live view of the open document's cluster. */
+
+import { READ_TOKEN } from '../../../../shared/desired/index.js';
+import { RaftyardError } from '../../../../shared/errors.js';
+import { msg } from '../../../../shared/text/index.js';
+import type { Topology } from '../../../../shared/topology/types.js';
+import { type ClusterOperations, type ClusterSecrets, withReadToken } from '../../../cluster/index.js';
+import { topologyOf } from '../../../cluster/topology-of.js';
+import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
+import { type ClusterWatch, watchCluster } from '../index.js';
+
+/** Watches one cluster for the window, and sends its state as events. */
+export class LiveSession {
+  readonly #cluster: ClusterOperations;
+  readonly #outbox: Outbox;
+  #watch: ClusterWatch | null = null;
+  #release: (() => void) | null = null;
+  #topology: Topology | null = null;
+  #secrets: ClusterSecrets | undefined | null;
+  /** The read token with which the queries last began. */
+  #token: string | null = null;
+  /** Whether the user was already asked to unlock the vault during this watch. */
+  #unlocking = false;
+  #hidden = false;
+  /** Incremented by every start and stop, so that a pending start can detect that it is obsolete. */
+  #turn = 0;
+  /** Nodes that were chosen in the charts. */
+  readonly #sampled = new Set<string>();
+
+  constructor(cluster: ClusterOperations, outbox: Outbox) {
+    this.#cluster = cluster;
+    this.#outbox = outbox;
+    cluster.secrets.onChange(() => void this.#learn((of) => cluster.secrets.ifUnlocked(of)));
+  }
+
+  /** Pauses all queries to hosts while the window is hidden. */
+  setHidden(hidden: boolean): void {
+    if (hidden === this.#hidden) return;
+    this.#hidden = hidden;
+    if (hidden) this.#watch?.pause();
+    else this.#watch?.resume();
+  }
+
+  async start(text: string): Promise<void> {
+    const topology = topologyOf(text);
+    await this.stop();
+    const turn = this.#turn;
+    const secrets = await this.#cluster.secrets.ifUnlocked(topology);
+    // Stopped, or started with another document, in the meantime.
+    if (turn !== this.#turn) return;
+    this.#secrets = secrets;
+    this.#token = secrets?.token(READ_TOKEN) ?? null;
+    this.#unlocking = false;
+    const { connector, release } = this.#cluster.connections.hold(topology);
+    this.#release = release;
+    this.#topology = topology;
+    // Read for each query: the vault may be unlocked, and tokens created, during the watch.
+    const asking = {
+      ...withReadToken({ connector }, () => this.#secrets),
+      // Read from the store again before the tokens are checked: a run may have replaced them.
+      secrets: async () => {
+        await this.#learn((of) => this.#cluster.secrets.ifUnlocked(of));
+        return this.#secrets;
+      },
+    };
+    this.#watch = watchCluster(
+      topology,
+      asking,
+      {
+        onState: (liveState) => {
+          this.#outbox.send('live:state', liveState);
+          // Ask only once, and only if the cluster actually withholds data.
+          if (!this.#unlocking && liveState.problems.some(({ code }) => code === 'token-needed')) {
+            this.#unlocking = true;
+            void this.#unlock();
+          }
+        },
+        onMetrics: (metrics) => this.#outbox.send('live:metrics', metrics),
+        onEvents: (events) => this.#outbox.send('live:events', events),
+      },
+      { sampled: this.#sampled },
+    );
+    if (this.#hidden) this.#watch.pause();
+  }
+
+  /** Asks for the vault's passphrase. Queries wait for the answer, because agents log an error for each one without a token. */
+  async #unlock(): Promise<void> {
+    const watch = this.#watch;
+    watch?.pause();
+    await this.#learn((of) => this.#cluster.secrets.forQueries(of));
+    if (watch === this.#watch && !this.#hidden) watch?.resume();
+  }
+
+  /** Updates the secrets: a token may have become available, or been replaced, since the watch began. */
+  async #learn(ask: (topology: Topology) => Promise<ClusterSecrets | undefined | null>): Promise<void> {
+    const topology = this.#topology;
+    if (topology === null) return;
+    const secrets = await ask(topology).catch(() => null);
+    if (this.#topology !== topology || secrets == null) return;
+    const token = secrets.token(READ_TOKEN);
+    const isNew = this.#secrets == null || token !== this.#token;
+    this.#secrets = secrets;
+    this.#token = token;
+    if (!isNew || this.#hidden) return;
+    // Read everything again with the token, instead of waiting for the next poll.
+    this.#watch?.pause();
+    this.#watch?.resume();
+  }
+
+  async stop(): Promise<void> {
+    this.#turn += 1;
+    const watch = this.#watch;
+    this.#watch = null;
+    await watch?.close();
+    this.#release?.();
+    this.#release = null;
+  }
+
+  /** Ends all work, after the window was closed or reloaded. */
+  async end(): Promise<void> {
+    await this.stop();
+    this.#topology = null;
+  }
+
+  /** Returns the document that is being watched. @throws RaftyardError usage */
+  readonly watched = (): Topology => {
+    if (this.#topology === null) throw new RaftyardError('usage', msg`no cluster is being watched`);
+    return this.#topology;
+  };
+
+  handlers() {
+    return {
+      'live:start': async ({ text }) => {
+        await this.start(text);
+        return undefined;
+      },
+      'live:sample': ({ node }) => {
+        this.#sampled.add(node);
+        return undefined;
+      },
+      'live:stop': async () => {
+        await this.stop();
+        return undefined;
+      },
+    } satisfies SomeHandlers;
+  }
+}

@@ -1,0 +1,200 @@
+/** The cluster's own secrets: saving, importing and replacing them. */
+import { Button, Modal } from '@mantine/core';
+import { ShieldOff } from 'lucide-react';
+import type { ErrorEnvelope } from '../../../shared/errors.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/index.js';
+import { showPlan } from '../../commands/commands.js';
+import {
+  importCa,
+  renewPrometheusToken,
+  replaceKeys,
+  restoreKit,
+  saveCertificates,
+  saveKit,
+  savePrometheusCredentials,
+  saveWithNewCa,
+} from '../../commands/keys.js';
+import { replacePrometheusToken } from '../../commands/pages.js';
+import { useSay } from '../../i18n/index.js';
+import { useRun } from '../../stores/run.js';
+import { useUi } from '../../stores/ui.js';
+import { EmptyState } from '../../ui/parts.js';
+import styles from './applications.module.css';
+import { Part } from './Part.js';
+import { SecretsFile } from './SecretsFile.js';
+
+export function ClusterKeys({ topology: { secure } }: { readonly topology: Topology }) {
+  const say = useSay();
+  const busy = useRun(({ phase }) => phase !== 'idle');
+  if (!secure.gossip && !secure.tls && !secure.acl)
+    return (
+      <EmptyState
+        icon={<ShieldOff size={26} />}
+        title={say(msg`This cluster is not secured`)}
+        text={say(msg`It has no gossip key, certificates or tokens.`)}
+      >
+        <Button onClick={() => useUi.getState().goToField(['secure'])}>{say(msg`Security settings…`)}</Button>
+      </EmptyState>
+    );
+  const button = (label: Message, run: () => void, disabled = false) => (
+    <Button size="xs" variant="default" disabled={disabled} onClick={run}>
+      {say(label)}
+    </Button>
+  );
+  const text = (message: Message) => <p className="muted">{say(message)}</p>;
+  return (
+    <div className={styles.detail} data-testid="cluster-keys">
+      <div className={styles.parts}>
+        <Part
+          title={msg`Recovery kit`}
+          actions={
+            <>
+              {button(msg`Import recovery kit…`, restoreKit)}
+              {button(msg`Export recovery kit…`, saveKit)}
+            </>
+          }
+        >
+          {text(
+            msg`An encrypted copy of the cluster’s keys. You need it to manage the cluster from another computer.`,
+          )}
+        </Part>
+        <SecretsFile busy={busy} />
+        {secure.gossip && (
+          <Part
+            title={msg`Gossip key`}
+            actions={button(msg`Rotate gossip key…`, () => showPlan({ rotate: true }), busy)}
+          >
+            {text(msg`Encrypts the gossip between agents. Rotating it restarts nothing.`)}
+          </Part>
+        )}
+        {secure.tls && (
+          <Part
+            title={msg`Certificates`}
+            actions={
+              <>
+                {button(msg`Use your own CA…`, importCa)}
+                {button(msg`Save certificates…`, saveCertificates)}
+              </>
+            }
+          >
+            {text(
+              msg`Apply installs and renews them. Save them only for exported scripts and playbooks. Set your own CA before TLS is first applied, or when the CA is about to expire.`,
+            )}
+          </Part>
+        )}
+        {secure.acl && (
+          <Part
+            title={msg`ACL tokens`}
+            actions={button(msg`Reset tokens…`, () => showPlan({ resetAcl: true }), busy)}
+          >
+            {text(msg`Replaces every token that Raftyard created. Use this if a token was lost or exposed.`)}
+          </Part>
+        )}
+        {(secure.acl || secure.tls) && (
+          <Part
+            title={msg`Prometheus`}
+            actions={
+              <>
+                {secure.acl && button(msg`Replace token…`, replacePrometheusToken)}
+                {button(msg`Save credentials…`, savePrometheusCredentials)}
+              </>
+            }
+          >
+            {text(
+              msg`The files for scraping the agents: a read-only token with ACLs, and the CA certificate with TLS.`,
+            )}
+          </Part>
+        )}
+      </div>
+    </div>
+  );
+}
+
+/** Asks whether a recovery kit should replace different keys on this computer. */
+export const ReplaceKeysDialog = ({
+  conflict,
+  onClose,
+}: {
+  readonly conflict: ErrorEnvelope;
+  onClose(): void;
+}) => (
+  <Confirmation
+    title={msg`Replace the keys on this computer?`}
+    lines={[
+      msg`The kit was not imported: ${conflict.message}.`,
+      msg`The replaced keys are kept as former values. If the cluster still uses them, Raftyard returns to them.`,
+    ]}
+    action={msg`Replace keys`}
+    onConfirm={replaceKeys}
+    onClose={onClose}
+  />
+);
+
+export const PrometheusTokenDialog = ({ onClose }: { onClose(): void }) => (
+  <Confirmation
+    title={msg`Replace the Prometheus token`}
+    lines={[msg`The current token is revoked. Scraping fails until Prometheus has the new one.`]}
+    action={msg`Revoke and save…`}
+    onConfirm={renewPrometheusToken}
+    onClose={onClose}
+  />
+);
+
+/** Asks whether to create a CA for a cluster that may already have one. */
+export const CreateCaDialog = ({ onClose }: { onClose(): void }) => (
+  <Confirmation
+    title={msg`This computer has no CA for this cluster`}
+    lines={[
+      msg`If the cluster already uses TLS, import its recovery kit. Its agents reject certificates from a new CA.`,
+    ]}
+    action={msg`Create a CA and save…`}
+    alternative={{ label: msg`Import recovery kit…`, run: restoreKit }}
+    onConfirm={saveWithNewCa}
+    onClose={onClose}
+  />
+);
+
+interface ConfirmationProps {
+  readonly title: Message;
+  readonly lines: readonly Message[];
+  readonly action: Message;
+  readonly alternative?: { readonly label: Message; run(): void };
+  onConfirm(): void;
+  onClose(): void;
+}
+
+function Confirmation({ title, lines, action, alternative, onConfirm, onClose }: ConfirmationProps) {
+  const say = useSay();
+  const choose = (run: () => void) => (): void => {
+    onClose();
+    run();
+  };
+  return (
+    <Modal
+      opened
+      {...(alternative && { size: 'lg' })}
+      onClose={onClose}
+      title={<strong>{say(title)}</strong>}
+    >
+      <div className={styles.form}>
+        {lines.map((line) => (
+          <p key={line.template}>{say(line)}</p>
+        ))}
+      </div>
+      <div className="dialog-buttons">
+        <Button variant="default" data-autofocus onClick={onClose}>
+          {say(msg`Cancel`)}
+        </Button>
+        {alternative && (
+          <Button variant="default" onClick={choose(alternative.run)}>
+            {say(alternative.label)}
+          </Button>
+        )}
+        <Button color="red" onClick={choose(onConfirm)}>
+          {say(action)}
+        </Button>
+      </div>
+    </Modal>
+  );
+}

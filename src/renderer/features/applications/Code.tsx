@@ -1,0 +1,101 @@
+import { Button, SegmentedControl } from '@mantine/core';
+import { Copy, Eye, EyeOff } from 'lucide-react';
+import type { ReactNode } from 'react';
+import {
+  PRESETS,
+  type Preset,
+  type Snippet,
+} from '../../../shared/capabilities/applications/desired/presets.js';
+import { msg, type Text } from '../../../shared/text/index.js';
+import { copyText } from '../../commands/notify.js';
+import { useSay } from '../../i18n/index.js';
+import styles from './applications.module.css';
+
+interface CodeProps {
+  readonly title: string;
+  readonly text: string;
+  /** Buttons next to the title. */
+  readonly children: ReactNode;
+  readonly testId: string;
+}
+
+/** Shows the content of a file, or a command. */
+export function Code({ title, text, children, testId }: CodeProps) {
+  return (
+    <figure className={styles.code}>
+      <figcaption>
+        <span className="mono">{title}</span>
+        {children}
+      </figcaption>
+      <pre data-testid={testId}>{text.trimEnd()}</pre>
+    </figure>
+  );
+}
+
+/** Shows snippets, each with a button that copies it. */
+export function Snippets({ snippets }: { readonly snippets: readonly Snippet[] }) {
+  const say = useSay();
+  return snippets.map(({ title, text }) => (
+    <Code key={title} title={title} text={text} testId="snippet">
+      <Button
+        size="compact-xs"
+        variant="default"
+        leftSection={<Copy size={12} />}
+        aria-label={say(msg`Copy ${title}`)}
+        onClick={() => copyText(text, say(msg`Copied ${title}`))}
+      >
+        {say(msg`Copy`)}
+      </Button>
+    </Code>
+  ));
+}
+
+const PRESET_NAMES: Readonly<Record<Preset, Text>> = {
+  spring: 'Spring Cloud',
+  traefik: 'Traefik',
+  prometheus: 'Prometheus',
+  patroni: 'Patroni',
+  generic: msg`Generic`,
+};
+
+interface PresetChoiceProps {
+  readonly value: Preset;
+  readonly size?: 'xs' | 'sm';
+  onChoose(preset: Preset): void;
+}
+
+/** Selects the kind of an application. */
+export function PresetChoice({ value, size = 'sm', onChoose }: PresetChoiceProps) {
+  const say = useSay();
+  return (
+    <SegmentedControl
+      size={size}
+      aria-label={say(msg`Application type`)}
+      value={value}
+      onChange={(next) => onChoose(next as Preset)}
+      data={PRESETS.map((preset) => ({ value: preset, label: say(PRESET_NAMES[preset]) }))}
+    />
+  );
+}
+
+/** Shows or hides a token. */
+export function RevealButton({
+  revealed,
+  onReveal,
+}: {
+  readonly revealed: boolean;
+  onReveal(reveal: boolean): void;
+}) {
+  const say = useSay();
+  return (
+    <Button
+      size="compact-xs"
+      variant="default"
+      leftSection={revealed ? <EyeOff size={12} /> : <Eye size={12} />}
+      onClick={() => onReveal(!revealed)}
+      data-testid="reveal-token"
+    >
+      {say(revealed ? msg`Hide token` : msg`Reveal token`)}
+    </Button>
+  );
+}

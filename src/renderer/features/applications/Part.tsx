@@ -1,0 +1,45 @@
+import { Button } from '@mantine/core';
+import type { ReactNode } from 'react';
+import { type Message, msg } from '../../../shared/text/index.js';
+import { useSay } from '../../i18n/index.js';
+import type { Task } from '../../lib/tasks.js';
+import { ErrorNote, TaskProgress } from '../../ui/parts.js';
+import styles from './applications.module.css';
+
+interface PartProps {
+  readonly title: Message;
+  /** Controls next to the title. */
+  readonly actions?: ReactNode;
+  readonly children: ReactNode;
+}
+
+/** Renders one card of an application's page. */
+export function Part({ title, actions, children }: PartProps) {
+  const say = useSay();
+  return (
+    <section className={styles.part} aria-label={say(title)}>
+      <header>
+        <h3>{say(title)}</h3>
+        <div className={styles.actions}>{actions}</div>
+      </header>
+      {children}
+    </section>
+  );
+}
+
+/** Shows that a task is running, or why it failed. */
+export function TaskState({ task, title }: { readonly task: Task; readonly title: Message }) {
+  const say = useSay();
+  if (task.error !== null) return <ErrorNote error={task.error} />;
+  if (!task.running) return null;
+  return (
+    <div className={styles.running} role="status">
+      <div>
+        <TaskProgress note={task.note} title={say(title)} />
+      </div>
+      <Button size="compact-xs" variant="default" onClick={task.cancel}>
+        {say(msg`Cancel`)}
+      </Button>
+    </div>
+  );
+}

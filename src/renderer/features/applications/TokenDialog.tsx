@@ -1,0 +1,109 @@
+import { Button, SegmentedControl } from '@mantine/core';
+import { Copy } from 'lucide-react';
+import { useState } from 'react';
+import {
+  type TemporaryToken,
+  TOKEN_TTL,
+  tokenWarning,
+} from '../../../shared/features/operator-tools/token.js';
+import { dateTimeText, msg } from '../../../shared/text/index.js';
+import { copyText } from '../../commands/notify.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
+import { call } from '../../lib/ipc.js';
+import { useTask } from '../../lib/tasks.js';
+import { validText } from '../../stores/document.js';
+import { FormDialog } from '../../ui/FormDialog.js';
+import { ErrorNote } from '../../ui/parts.js';
+import styles from './applications.module.css';
+import { Code, RevealButton } from './Code.js';
+
+const LIFETIMES = [
+  [900_000, msg`15 minutes`],
+  [TOKEN_TTL.defaultMs, msg`1 hour`],
+  [28_800_000, msg`8 hours`],
+  [TOKEN_TTL.maxMs, msg`24 hours`],
+] as const;
+
+/** Creates a short-lived management token after confirmation. The window forgets it when the dialog closes. */
+export function TokenDialog({ cluster, onClose }: { readonly cluster: string; onClose(): void }) {
+  const say = useSay();
+  const { running, error, run, cancel } = useTask('token');
+  const [ttlMs, setTtlMs] = useState<number>(TOKEN_TTL.defaultMs);
+  const [created, setCreated] = useState<TemporaryToken | null>(null);
+  const create = async (): Promise<void> =>
+    setCreated(await run((task) => call('token:create', { task, text: validText(), ttlMs })));
+  const close = running ? cancel : onClose;
+  return (
+    <FormDialog title={say(msg`Temporary management token`)} onClose={close}>
+      {created === null ? (
+        <>
+          <div className={styles.form}>
+            <p>{say(tokenWarning(cluster))}</p>
+            <div className={styles.actions}>
+              <span aria-hidden>{say(msg`Valid for`)}</span>
+              <SegmentedControl
+                aria-label={say(msg`Valid for`)}
+                value={String(ttlMs)}
+                onChange={(next) => setTtlMs(Number(next))}
+                data={LIFETIMES.map(([ms, label]) => ({ value: String(ms), label: say(label) }))}
+              />
+            </div>
+            {error !== null && <ErrorNote error={error} />}
+          </div>
+          <div className="dialog-buttons">
+            <Button variant="default" data-autofocus onClick={close}>
+              {say(msg`Cancel`)}
+            </Button>
+            <Button loading={running} onClick={() => void create()} data-testid="create-token">
+              {say(msg`Create token`)}
+            </Button>
+          </div>
+        </>
+      ) : (
+        <Created token={created} onClose={onClose} />
+      )}
+    </FormDialog>
+  );
+}
+
+function Created({
+  token: { token, expiresAt },
+  onClose,
+}: {
+  readonly token: TemporaryToken;
+  onClose(): void;
+}) {
+  const say = useSay();
+  const language = useLanguage();
+  const [revealed, setRevealed] = useState(false);
+  const expires = dateTimeText(expiresAt, language);
+  return (
+    <>
+      <div className={styles.form}>
+        <p role="status">
+          {say(msg`The token expires on ${expires}. Copy it now: Raftyard does not store it.`)}
+        </p>
+        <Code
+          title="CONSUL_HTTP_TOKEN"
+          text={revealed ? token : token.replace(/./g, '•')}
+          testId="temporary-token"
+        >
+          <RevealButton revealed={revealed} onReveal={setRevealed} />
+          <Button
+            autoFocus
+            size="compact-xs"
+            variant="default"
+            leftSection={<Copy size={12} />}
+            onClick={() => copyText(token, say(msg`Copied the token`))}
+            data-testid="copy-token"
+          >
+            {say(msg`Copy`)}
+          </Button>
+        </Code>
+      </div>
+      <div className="dialog-buttons">
+        <Button onClick={onClose}>{say(msg`Close`)}</Button>
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,203 @@
+import { Button, Group, Loader, Modal, Select, TextInput } from '@mantine/core';
+import { useEffect, useRef, useState } from 'react';
+import { restoredText, restoreText, type StoredSnapshot } from '../../../shared/snapshots/index.js';
+import { dateTimeText, type Message, msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/index.js';
+import { notify, notifyError } from '../../commands/notify.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
+import { call } from '../../lib/ipc.js';
+import { useRead } from '../../lib/queries.js';
+import { useTask } from '../../lib/tasks.js';
+import { validText } from '../../stores/document.js';
+import { ErrorNote, TaskProgress } from '../../ui/parts.js';
+import type { SnapshotRef } from './SnapshotDialogs.js';
+import styles from './snapshots.module.css';
+
+interface RestoreDialogProps {
+  readonly cluster: Topology;
+  /** Newest first. */
+  readonly snapshots: readonly StoredSnapshot[];
+  /** Whether the list is complete, so that its first entry is the latest. */
+  readonly complete: boolean;
+  /** Default: the latest. */
+  readonly snapshot: SnapshotRef | undefined;
+  onClose(): void;
+}
+
+/** Shows what a restore replaces, requires the cluster's name, and reports what Consul has afterwards. */
+export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose }: RestoreDialogProps) {
+  const say = useSay();
+  const language = useLanguage();
+  const [text] = useState(() => validText());
+  const [chosen, setChosen] = useState(snapshot);
+  // Chosen once: a list that changes later must not replace the snapshot that the user is confirming.
+  if (chosen === undefined && complete && snapshots[0] !== undefined) setChosen({ name: snapshots[0].name });
+  const [datacenter, setDatacenter] = useState<string>();
+  const [typed, setTyped] = useState('');
+  const [outcome, setOutcome] = useState<readonly Message[] | null>(null);
+  const { running, note, error, run, cancel } = useTask('restore');
+  const plan = useRead(
+    ['restore-plan', chosen, datacenter],
+    (task) => call('snapshots:plan-restore', { task, text, name: '', ...chosen, datacenter }),
+    { enabled: chosen !== undefined },
+  );
+  const mounted = useRef(false);
+  useEffect(() => {
+    mounted.current = true;
+    return () => {
+      mounted.current = false;
+    };
+  }, []);
+  const planned = plan.data;
+  const ready = planned !== undefined && !running && typed === cluster.name;
+  const restore = async (breakLock: boolean): Promise<void> => {
+    if (!ready) return;
+    const { archive } = planned;
+    // A menu command can replace the dialog while the restore continues.
+    const done = await run((task) =>
+      call('snapshots:restore', { task, archive, cluster: typed, breakLock }).catch((failure: unknown) => {
+        if (!mounted.current) notifyError(failure);
+        throw failure;
+      }),
+    );
+    if (done === null) return;
+    const lines = restoredText(planned, done);
+    if (mounted.current) setOutcome(lines);
+    else notify(lines.map((line) => say(line)).join('\n'));
+  };
+  const choose = (next: SnapshotRef | null): void => {
+    if (next === null) return;
+    setChosen(next);
+    setDatacenter(undefined);
+  };
+  const offer = planned === undefined ? null : restoreText(cluster, planned, Date.now(), language);
+  const several = cluster.datacenters.length > 1;
+  const options = snapshots.map(({ name, takenAt, host, datacenter: of }) => ({
+    value: name,
+    label: [dateTimeText(takenAt, language), ...(several ? [of] : []), host ?? say(msg`this computer`)].join(
+      ' · ',
+    ),
+  }));
+  const close = running ? cancel : onClose;
+  return (
+    <Modal
+      opened
+      onClose={close}
+      closeOnClickOutside={false}
+      title={<strong>{say(msg`Restore a snapshot into ${cluster.name}`)}</strong>}
+      size="lg"
+    >
+      {outcome !== null ? (
+        <div role="status" data-testid="restored">
+          {outcome.map((line) => (
+            <p key={say(line)} className={styles.text}>
+              {say(line)}
+            </p>
+          ))}
+          <div className="dialog-buttons">
+            <Button autoFocus onClick={onClose}>
+              {say(msg`Close`)}
+            </Button>
+          </div>
+        </div>
+      ) : (
+        <form
+          onSubmit={(event) => {
+            event.preventDefault();
+            void restore(false);
+          }}
+        >
+          <Group gap={8} align="end" mb="sm" wrap="nowrap">
+            <Select
+              flex={1}
+              label={say(msg`Snapshot`)}
+              placeholder={say(complete ? msg`No snapshots yet.` : msg`Listing snapshots…`)}
+              allowDeselect={false}
+              disabled={running}
+              data={
+                chosen?.file === undefined
+                  ? options
+                  : [{ value: chosen.file, label: chosen.name }, ...options]
+              }
+              value={chosen?.file ?? chosen?.name ?? null}
+              onChange={(name) => choose(name === null || name === chosen?.file ? null : { name })}
+            />
+            {several && (planned === undefined ? chosen?.file !== undefined : planned.record === null) && (
+              <Select
+                w={130}
+                label={say(msg`Datacenter`)}
+                allowDeselect={false}
+                disabled={running}
+                data={cluster.datacenters.map(({ name }) => name)}
+                value={planned?.datacenter ?? datacenter ?? null}
+                onChange={(name) => setDatacenter(name ?? undefined)}
+              />
+            )}
+            <Button
+              variant="default"
+              disabled={running}
+              onClick={() => void call('snapshots:choose-file').then(choose, notifyError)}
+              data-testid="restore-from-file"
+            >
+              {say(msg`From a file…`)}
+            </Button>
+          </Group>
+          {offer?.lines.map((line) => (
+            <p key={line.template} className={styles.text}>
+              {say(line)}
+            </p>
+          ))}
+          {offer?.notes.map((line) => (
+            <p key={line.template} className={`${styles.text} ${styles.warning}`}>
+              {say(line)}
+            </p>
+          ))}
+          <div role="status">
+            {plan.loading && (
+              <Group gap={8}>
+                <Loader size="xs" /> {say(msg`Verifying the snapshot`)}
+              </Group>
+            )}
+            {running && <TaskProgress note={note} title={say(msg`Verifying the snapshot`)} />}
+          </div>
+          {plan.error !== null && !plan.loading && (
+            <ErrorNote error={plan.error}>
+              <Button size="compact-xs" variant="default" onClick={() => void plan.again()}>
+                {say(msg`Try again`)}
+              </Button>
+            </ErrorNote>
+          )}
+          {error !== null && (
+            <ErrorNote error={error}>
+              {error.code === 'lock-held' && (
+                <Button size="compact-xs" color="red" disabled={!ready} onClick={() => void restore(true)}>
+                  {say(msg`Remove the lock and restore`)}
+                </Button>
+              )}
+            </ErrorNote>
+          )}
+          <TextInput
+            data-autofocus
+            mt="sm"
+            label={say(msg`Type “${cluster.name}” to continue`)}
+            description={say(
+              msg`Writes fail for a moment. Once Consul receives the snapshot, the restore cannot be cancelled.`,
+            )}
+            value={typed}
+            disabled={running}
+            onChange={(event) => setTyped(event.currentTarget.value)}
+            data-testid="restore-name"
+          />
+          <div className="dialog-buttons">
+            <Button variant="default" onClick={close}>
+              {say(msg`Cancel`)}
+            </Button>
+            <Button type="submit" color="red" disabled={!ready} data-testid="restore-snapshot">
+              {say(msg`Restore`)}
+            </Button>
+          </div>
+        </form>
+      )}
+    </Modal>
+  );
+}

@@ -1,0 +1,182 @@
+import { Button, Menu } from '@mantine/core';
+import { ChevronDown, DatabaseBackup } from 'lucide-react';
+import { useState } from 'react';
+import { clusterPresence } from '../../../shared/live/index.js';
+import { msg, nameList } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/index.js';
+import { notifyError } from '../../commands/notify.js';
+import { backUp, restoreBackup } from '../../commands/pages.js';
+import { useSay } from '../../i18n/index.js';
+import { call } from '../../lib/ipc.js';
+import { useSnapshots } from '../../lib/snapshots.js';
+import { useDocument, validTopology } from '../../stores/document.js';
+import { useLive } from '../../stores/live.js';
+import { usePageDialog } from '../../stores/pages.js';
+import { type FeatureDialogs, useUi } from '../../stores/ui.js';
+import { InvalidDocument } from '../../ui/InvalidDocument.js';
+import { NoLeader, useLeaderless } from '../../ui/NoLeader.js';
+import { PageBar } from '../../ui/PageBar.js';
+import page from '../../ui/page.module.css';
+import { Connect, EmptyState, ErrorNote } from '../../ui/parts.js';
+import { BucketDialog } from './BucketDialog.js';
+import { RestoreDialog } from './RestoreDialog.js';
+import { SaveDialog } from './SaveDialog.js';
+import { ScheduleDialog } from './ScheduleDialog.js';
+import { DrillDialog, SnapshotDialog, type SnapshotRef } from './SnapshotDialogs.js';
+import { type SnapshotAction, SnapshotTable } from './SnapshotTable.js';
+import { Summary } from './Summary.js';
+import styles from './snapshots.module.css';
+
+/** Lists the cluster's snapshots, and saves, schedules, tests and restores them. */
+export function BackupsView() {
+  const topology = useDocument(validTopology);
+  const requested = usePageDialog('backups')?.which;
+  if (topology === undefined)
+    return (
+      <InvalidDocument
+        icon={<DatabaseBackup size={26} />}
+        text={msg`Fix them to back up or restore the cluster.`}
+      />
+    );
+  return <Backups key={topology.id} topology={topology} requested={requested} />;
+}
+
+interface BackupsProps {
+  readonly topology: Topology;
+  /** The dialog that a command has opened. */
+  readonly requested: FeatureDialogs['backups']['which'] | undefined;
+}
+
+function Backups({ topology, requested }: BackupsProps) {
+  const say = useSay();
+  const { snapshots, unread, complete, connected, error, again } = useSnapshots();
+  const deployed = useLive((state) => clusterPresence(state) !== 'absent');
+  const watching = useLive((state) => state.watching);
+  const leaderless = useLeaderless();
+  const [own, setOwn] = useState<{ readonly action: SnapshotAction; readonly snapshot?: SnapshotRef } | null>(
+    null,
+  );
+  const open = requested ?? own?.action;
+  const snapshot = requested === undefined ? own?.snapshot : undefined;
+  const act = (action: SnapshotAction, name: string): void => setOwn({ action, snapshot: { name } });
+  const withFile = (action: SnapshotAction) => (): void =>
+    void call('snapshots:choose-file').then(
+      (file) => file && setOwn({ action, snapshot: file }),
+      notifyError,
+    );
+  const close = (): void => {
+    if (requested !== undefined) useUi.getState().closeDialog();
+    setOwn(null);
+    void again();
+  };
+  const [latest] = snapshots;
+  return (
+    <div className="view">
+      <PageBar
+        title={msg`Backups`}
+        actions={
+          <>
+            <Menu position="bottom-end">
+              <Menu.Target>
+                <Button variant="default" rightSection={<ChevronDown size={14} />} data-testid="backups-more">
+                  {say(msg`More`)}
+                </Button>
+              </Menu.Target>
+              <Menu.Dropdown>
+                <Menu.Item
+                  onClick={() =>
+                    latest === undefined ? setOwn({ action: 'upload' }) : act('upload', latest.name)
+                  }
+                  data-testid="bucket"
+                >
+                  {say(msg`S3 storage…`)}
+                </Menu.Item>
+                <Menu.Item onClick={withFile('upload')}>{say(msg`Upload a file to S3…`)}</Menu.Item>
+                <Menu.Item onClick={withFile('inspect')}>{say(msg`Verify a file…`)}</Menu.Item>
+                <Menu.Item onClick={withFile('drill')}>{say(msg`Drill with a file…`)}</Menu.Item>
+              </Menu.Dropdown>
+            </Menu>
+            <Button variant="default" disabled={!deployed} onClick={restoreBackup} data-testid="open-restore">
+              {say(msg`Restore…`)}
+            </Button>
+            <Button disabled={!deployed} onClick={backUp} data-testid="open-back-up">
+              {say(msg`Back up…`)}
+            </Button>
+          </>
+        }
+      />
+      {leaderless.length > 0 && (
+        <NoLeader
+          text={msg`There is no leader in ${nameList(leaderless)}. You can still save the data of a running server.`}
+        >
+          <Button size="compact-sm" variant="default" onClick={backUp}>
+            {say(msg`Save a stale snapshot…`)}
+          </Button>
+        </NoLeader>
+      )}
+      <div className={`${page.scroll} ${styles.content}`}>
+        <Summary
+          topology={topology}
+          snapshots={snapshots}
+          complete={complete}
+          hostsListed={complete && connected && unread.length === 0}
+          onDrill={(name) => act('drill', name)}
+        />
+        {error !== null && (
+          <ErrorNote error={error}>
+            <Button size="compact-xs" variant="default" onClick={() => void again()}>
+              {say(msg`Try again`)}
+            </Button>
+          </ErrorNote>
+        )}
+        {unread.length > 0 && (
+          <p className={styles.warning}>{say(msg`Could not list snapshots on: ${unread.join(', ')}.`)}</p>
+        )}
+        {latest !== undefined && (
+          <SnapshotTable
+            snapshots={snapshots}
+            showDatacenter={topology.datacenters.length > 1}
+            canRestore={deployed}
+            onAction={act}
+          />
+        )}
+        {!watching && deployed && (
+          <p className={styles.connect}>
+            {say(msg`Connect to also list the snapshots on the hosts.`)}
+            <Connect size="compact-sm" variant="default" />
+          </p>
+        )}
+        {latest === undefined && complete && (
+          <EmptyState
+            icon={<DatabaseBackup size={26} />}
+            title={say(
+              connected && unread.length === 0 ? msg`No snapshots yet` : msg`No snapshots on this computer`,
+            )}
+            text={say(
+              deployed
+                ? msg`Back up to save the cluster’s keys, services and tokens on this computer.`
+                : msg`Deploy the cluster first. You can then back it up, or restore a snapshot from a file.`,
+            )}
+          />
+        )}
+      </div>
+      {open === 'save' && <SaveDialog topology={topology} leaderless={leaderless} onClose={close} />}
+      {open === 'schedule' && <ScheduleDialog topology={topology} onClose={useUi.getState().closeDialog} />}
+      {open === 'restore' && (
+        <RestoreDialog
+          cluster={topology}
+          snapshots={snapshots}
+          complete={complete}
+          snapshot={snapshot}
+          onClose={close}
+        />
+      )}
+      {open === 'upload' && <BucketDialog snapshot={snapshot} onClose={close} />}
+      {open === 'inspect' && snapshot && <SnapshotDialog snapshot={snapshot} onClose={close} />}
+      {open === 'drill' && snapshot && <DrillDialog snapshot={snapshot} onClose={close} />}
+      {open === 'download' && snapshot && (
+        <SaveDialog topology={topology} leaderless={[]} download={snapshot.name} onClose={close} />
+      )}
+    </div>
+  );
+}

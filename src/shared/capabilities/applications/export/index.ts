@@ -1,0 +1,31 @@
+/** Export notes on applications. No exported file contains their tokens or env files. */
+import { code } from '../../../export/text.js';
+import type { Topology } from '../../../topology/types.js';
+import type { ExportPart } from '../../contract/export.js';
+import { applicationPolicy, applicationRules } from '../desired/acl.js';
+import { envDirectory } from '../desired/env.js';
+
+/** Returns the README's notes on applications, with the rules of their policies; nothing if the document has none. */
+export function applicationNotes({ applications = [], secure, workdir }: Topology): readonly string[] {
+  if (applications.length === 0) return [];
+  const names = applications.map(({ name }) => code(name)).join(', ');
+  const directory = code(envDirectory(workdir));
+  const policies = applications.map(
+    (application) => `# ${applicationPolicy(application.name)}\n${applicationRules(application)}`,
+  );
+  return [
+    `These files do not set up access for ${names}. Once the cluster is running, ${code('raftyard apply')} ${secure.acl ? 'creates their policies and tokens, and ' : ''}writes their env files to ${directory}; ${code('raftyard app env')} prints one.`,
+    `这些文件不会为 ${names} 配置访问权限。集群运行后，${code('raftyard apply')} 会${secure.acl ? '创建策略和令牌，并' : ''}把环境变量文件写入 ${directory}；${code('raftyard app env')} 可输出其内容。`,
+    ...(secure.acl
+      ? ['Their policies / 策略内容：', ['```hcl', policies.join('\n\n'), '```'].join('\n')]
+      : []),
+  ];
+}
+
+export const applicationsExport: ExportPart = {
+  omissions: applicationNotes,
+  files: null,
+  beforeStart: null,
+  afterStart: null,
+  ansible: null,
+};

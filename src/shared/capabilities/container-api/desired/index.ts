@@ -1,0 +1,24 @@
+import { bridgeAddress, bridgeOn } from '../../../desired/discovered.js';
+import type { AgentListeners } from '../../../desired/types.js';
+import type { DesiredPart, Placement } from '../../contract/desired.js';
+
+function httpListeners({ topology, host, found }: Placement): AgentListeners {
+  const none = { settings: {}, options: [], env: [] };
+  if (topology.api !== 'containers') return none;
+  const http = `127.0.0.1 ${bridgeAddress(bridgeOn(host, found))}`;
+  return topology.bootstrap === 'classic'
+    ? { ...none, options: [`-hcl=addresses { http = ${JSON.stringify(http)} }`] }
+    : { ...none, settings: { addresses: { http } } };
+}
+
+export const containerApiDesired: DesiredPart = {
+  onNode: ({ topology, host, found }) =>
+    topology.api === 'containers' ? { containerApi: { bridge: bridgeOn(host, found) } } : {},
+  listeners: httpListeners,
+  image: null,
+  containerLabel: null,
+  acls: null,
+  nodeToken: null,
+  nodePolicyPrefix: null,
+  overlappingTokens: null,
+};

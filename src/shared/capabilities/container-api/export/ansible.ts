@@ -1,0 +1,53 @@
+/** The variables and tasks with which the playbook installs the guard of `api: containers`. */
+import { baseName } from '../../../desired/paths.js';
+import type { DesiredNode } from '../../../desired/types.js';
+import { probeTask, type Task } from '../../../export/ansible/tasks.js';
+import { folder, octal } from '../../../export/nodes.js';
+import { literal } from '../../../export/yaml.js';
+import { guardLayout } from '../desired/guard.js';
+import { guardFilesOf } from './files.js';
+
+/** Returns a host's variables for {@link API_GUARD}; none without `api: containers`. */
+export function guardVariables(node: DesiredNode): Record<string, unknown> {
+  if (node.containerApi === undefined) return {};
+  const { script, unit } = guardLayout(node.clusterId, node.workdir);
+  return {
+    raftyard_guard_script: literal(script),
+    raftyard_guard_unit: literal(unit),
+    raftyard_guard_files: guardFilesOf(node).map(({ path, mode }) => ({
+      src: literal(`${folder(node.host)}/${baseName(path)}`),
+      dest: literal(path),
+      mode: octal(mode),
+    })),
+  };
+}
+
+export const API_GUARD: Task = {
+  name: 'Block remote access to the container API',
+  when: 'raftyard_guard_script is defined',
+  block: [
+    {
+      name: 'Copy the script and the systemd unit',
+      'ansible.builtin.copy': { src: '{{ item.src }}', dest: '{{ item.dest }}', mode: '{{ item.mode }}' },
+      loop: '{{ raftyard_guard_files }}',
+      loop_control: { label: '{{ item.dest }}' },
+      register: 'raftyard_guard_copied',
+    },
+    probeTask(
+      'Check whether the rules are installed',
+      ['/bin/sh', '{{ raftyard_guard_script }}', '--check'],
+      'raftyard_guard_set',
+    ),
+    {
+      name: 'Start and enable the service',
+      'ansible.builtin.systemd': {
+        name: '{{ raftyard_guard_unit }}',
+        enabled: true,
+        daemon_reload: '{{ raftyard_guard_copied is changed }}',
+        state:
+          "{{ 'restarted' if raftyard_guard_copied is changed or raftyard_guard_set.rc != 0 else 'started' }}",
+      },
+      when: 'not ansible_check_mode',
+    },
+  ],
+};

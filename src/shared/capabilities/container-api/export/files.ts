@@ -1,0 +1,79 @@
+/** `api: containers` in the exports: the guard's files, and how to install them. */
+import { API_PORT } from '../../../consul/index.js';
+import { baseName } from '../../../desired/paths.js';
+import type { DesiredFile, DesiredNode } from '../../../desired/types.js';
+import { code, shellBlock } from '../../../export/text.js';
+import type { ExportedFile } from '../../../export/types.js';
+import { openCommands } from '../../../shell/firewall.js';
+import { insertShown } from '../../../shell/packet-filter.js';
+import { commandLine } from '../../../shell/quote.js';
+import { bridgeRules } from '../desired/firewall.js';
+import { guardFiles, guardLayout } from '../desired/guard.js';
+
+/** Returns the guard's script and service with their paths on the host; none without `api: containers`. */
+export const guardFilesOf = ({ containerApi, clusterId, workdir }: DesiredNode): readonly DesiredFile[] =>
+  containerApi === undefined ? [] : guardFiles(guardLayout(clusterId, workdir), containerApi.bridge);
+
+/** Returns the same files by their names in a host's folder. */
+export const containerApiFiles = (node: DesiredNode): ExportedFile[] =>
+  guardFilesOf(node).map((file) => ({ ...file, path: baseName(file.path) }));
+
+/** Returns the rules that let containers through a firewall; none without `api: containers`. */
+export const containerRules = (
+  { containerApi, clusterId }: DesiredNode,
+  kind: 'ufw' | 'iptables',
+): string[] =>
+  containerApi === undefined ? [] : bridgeRules(kind, { clusterId, bridge: containerApi.bridge });
+
+const listens = (bridge: string): string =>
+  `The agent also serves its HTTP API on port ${API_PORT} of Docker’s bridge ${code(bridge)}, for containers on the same host. agent 还会在 Docker 网桥的 ${API_PORT} 端口上为同一主机上的容器提供 HTTP API。`;
+
+const removal = (node: DesiredNode): string => {
+  const { unit, script, service } = guardLayout(node.clusterId, node.workdir);
+  return shellBlock([
+    commandLine(['systemctl', 'disable', '--now', unit]),
+    commandLine(['sh', script, '--remove']),
+    commandLine(['rm', script, service]),
+  ]);
+};
+
+const AFTER_AGENT = 'To undo this after the agent is removed / 移除 agent 之后可这样撤销：';
+
+/** Returns the section of a host's README that precedes the start of the agent; none without `api: containers`. */
+export function containerApiSection(node: DesiredNode): string[] {
+  const { containerApi, clusterId, workdir, firewall } = node;
+  if (containerApi === undefined) return [];
+  return [
+    '## API for containers (供容器使用的 API)',
+    listens(containerApi.bridge),
+    'Before you start the agent, install the rule that drops connections from other machines. Run as root in this directory:',
+    '启动 agent 之前，请先安装拦截其他机器连接的规则。以 root 身份在本目录中执行：',
+    shellBlock([
+      ...guardFilesOf(node).map(({ path, mode }) =>
+        commandLine(['install', '-D', '-m', mode.toString(8), baseName(path), path]),
+      ),
+      commandLine(['systemctl', 'enable', '--now', guardLayout(clusterId, workdir).unit]),
+    ]),
+    ...(firewall.mode === 'disable'
+      ? []
+      : [
+          'firewalld allows container traffic by default. With ufw / firewalld 默认放行容器；使用 ufw 时执行：',
+          shellBlock(openCommands('ufw', containerRules(node, 'ufw')).map(commandLine)),
+          'If you manage iptables yourself / 自行维护 iptables 时执行：',
+          shellBlock(containerRules(node, 'iptables').map((rule) => insertShown('iptables', rule))),
+        ]),
+    AFTER_AGENT,
+    removal(node),
+  ];
+}
+
+/** Returns the paragraphs of the Ansible README; none without `api: containers`. */
+export const containerApiNotes = (node: DesiredNode): string[] =>
+  node.containerApi === undefined
+    ? []
+    : [
+        listens(node.containerApi.bridge),
+        'Before the agents start, the playbook installs a systemd service that drops connections to that port from other machines. If you manage iptables or nftables yourself, allow traffic to that port from Docker’s bridges. playbook 会在 agent 启动前安装一个 systemd 服务，拦截其他机器对该端口的连接；自行维护 iptables 或 nftables 时，请自行放行来自 Docker 网桥的该端口流量。',
+        AFTER_AGENT,
+        removal(node),
+      ];

@@ -1,0 +1,19 @@
+/** The container API in exports. */
+
+import type { ExportPart } from '../../contract/export.js';
+import { API_GUARD, guardVariables } from './ansible.js';
+import { containerApiFiles, containerApiNotes, containerApiSection, containerRules } from './files.js';
+
+export const containerApiExport: ExportPart = {
+  omissions: null,
+  files: containerApiFiles,
+  beforeStart: containerApiSection,
+  afterStart: null,
+  ansible: {
+    readme: containerApiNotes,
+    variables: guardVariables,
+    ufwRules: (node) => containerRules(node, 'ufw'),
+    tasks: [API_GUARD],
+    plays: [],
+  },
+};

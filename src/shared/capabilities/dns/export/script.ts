@@ -1,0 +1,257 @@
+/** DNS in exports: one script for every format, the manual equivalent of an apply's DNS steps on a host. */
+
+import type { DesiredDns, DesiredNode } from '../../../desired/types.js';
+import { code, shellBlock } from '../../../export/text.js';
+import type { ExportedFile } from '../../../export/types.js';
+import { commandLine, quote } from '../../../shell/quote.js';
+import { resolverFile } from '../desired/index.js';
+
+export const DNS_SCRIPT = 'consul-dns.sh';
+
+/**
+ * Adds our entries to the two lists of daemon.json; all else stays, and the whole text if there is nothing to add. Used only if the file
+ * has content.
+ */
+const MERGE = `import json, sys
+path, dns, search = sys.argv[1], sys.argv[2].split(), sys.argv[3].split()
+text = open(path).read()
+value, before = json.loads(text), json.loads(text)
+for key, ours in (("dns", dns), ("dns-search", search)):
+    there = [entry for entry in value.get(key, []) if entry not in ours]
+    new = ours[:1] + there + ours[1:] if key == "dns" else there + ours
+    if new:
+        value[key] = new
+if value == before:
+    sys.stdout.write(text)
+else:
+    json.dump(value, sys.stdout, indent=2)
+    print()`;
+
+/** Returns the variables that the following parts read. */
+const settings = (dns: DesiredDns, workdir: string): string[] => [
+  ...(dns.containers
+    ? [
+        `bridge=${quote(dns.bridge)}`,
+        `upstream=${quote(dns.upstream.join(' '))}`,
+        `search=${quote(dns.search.join(' '))}`,
+        `keep=${quote(`${workdir}/dns-before`)}`,
+        'daemon=/etc/docker/daemon.json',
+        `merge=${quote(MERGE)}`,
+      ]
+    : []),
+  ...(dns.hosts ? [`resolver=${quote(dns.resolverPath)}`] : []),
+];
+
+const HEAD = [
+  '#!/bin/sh',
+  '# Lets this host’s containers ask Consul for names, or the host itself. Written by Raftyard.',
+  '#',
+  '#   consul-dns.sh          do it; the Docker engine is restarted where its file changes, and its containers with it',
+  '#   consul-dns.sh --undo   put back what was there',
+  '#',
+  '# Run it as root when the agent of this host answers; on one host after another.',
+  'set -eu',
+  'umask 022',
+];
+
+const FUNCTIONS = `say() {
+  printf '%s\\n' "$*"
+}
+fail() {
+  printf 'consul-dns.sh: %s\\n' "$*" >&2
+  exit 1
+}`;
+
+const RESTART = `# Writes beside the engine's file, and puts it in place when all of it is there: with half of one no engine starts.
+put() {
+  if { [ ! -e "$daemon" ] || cp -p "$daemon" "$daemon.new"; } && cat "$1" >"$daemon.new" && mv -f "$daemon.new" "$daemon"; then
+    return 0
+  fi
+  rm -f "$daemon.new"
+  return 1
+}
+# The file as it was before the first run.
+put_back() {
+  if [ ! -e "$keep/daemon.json" ]; then rm -f "$daemon"; else
+    cp -p "$keep/daemon.json" "$daemon.new" && mv -f "$daemon.new" "$daemon"
+  fi
+}
+# systemd starts Docker three times a minute and then no more: a run, its undo and another run are not too many.
+engine() {
+  systemctl reset-failed docker 2>/dev/null || true
+  systemctl restart docker
+}
+# The engine with another file, or with the one that it had.
+restart() {
+  if engine; then
+    say "changed: $daemon; the engine was restarted"
+    return 0
+  fi
+  put_back || fail "The engine does not start with the changed $daemon, and its former file cannot be put back from $keep/daemon.json"
+  engine || true
+  rm -f "$keep/written"
+  fail "The engine does not start with the changed $daemon; it has its former one again. See: journalctl -u docker"
+}`;
+
+const START = `undo=no
+case \${1-} in
+  '') ;;
+  --undo) undo=yes ;;
+  *)
+    say 'usage: consul-dns.sh [--undo]' >&2
+    exit 64
+    ;;
+esac
+[ "$(id -u)" = 0 ] || fail 'Run this script as root.'`;
+
+const UNDO_CONTAINERS = `  if [ -e "$keep/written" ]; then
+    cmp -s "$keep/written" "$daemon" ||
+      fail "$daemon was edited since; take dns and dns-search out of it by hand, restart Docker, and remove $keep"
+    put_back || fail "$daemon cannot be written; it is as it was before this run."
+    engine
+    say "changed: $daemon is as it was; the engine was restarted"
+    rm -rf "$keep"
+  fi`;
+
+const CONTAINERS = `# The address of Docker's bridge, on which Consul listens.
+address=$(ip -4 -o addr show dev "$bridge" 2>/dev/null | sed -n 's/.* inet \\([0-9.]*\\)\\/.*/\\1/p' | head -n 1)
+[ -n "$address" ] || fail "There is no bridge $bridge with an IPv4 address. Does Docker run?"
+if [ -z "$upstream" ]; then
+  # What the host asks now, stubs on loopback left out.
+  upstream=$(cat /run/systemd/resolve/resolv.conf /etc/resolv.conf 2>/dev/null |
+    sed -n 's/^nameserver[[:space:]]*\\([^[:space:]]*\\).*/\\1/p' |
+    grep -v -e '^127\\.' -e '^::1$' -e '^fe80:' -e "^$address$" | awk '!seen[$0]++' | tr '\\n' ' ')
+fi
+if [ -r /var/run/docker.pid ] && tr '\\000' '\\n' <"/proc/$(cat /var/run/docker.pid)/cmdline" | grep -q -e '^--dns'; then
+  fail 'The engine is started with --dns by its service, and refuses the same in daemon.json. Move the options there first.'
+fi
+mkdir -p "$keep" "\${daemon%/*}"
+chmod 700 "$keep"
+# What this script wrote is written anew from what was there before it.
+base=$daemon
+if [ -e "$keep/written" ] && cmp -s "$keep/written" "$daemon"; then base=$keep/daemon.json; fi
+if [ -s "$base" ]; then
+  command -v python3 >/dev/null 2>&1 ||
+    fail "Without python3 $daemon cannot be merged. Add to it by hand: dns with $address and then $upstream, dns-search with $search"
+  python3 -c "$merge" "$base" "$address $upstream" "$search" >"$keep/new" || fail "$daemon cannot be read; nothing was changed."
+else
+  list() {
+    for word in "$@"; do printf '%s"%s"' "\${comma-}" "$word"; comma=', '; done
+    comma=
+  }
+  # shellcheck disable=SC2086 # words
+  {
+    printf '{\\n  "dns": [%s]' "$(list $address $upstream)"
+    [ -z "$search" ] || printf ',\\n  "dns-search": [%s]' "$(list $search)"
+    printf '\\n}\\n'
+  } >"$keep/new"
+fi
+if cmp -s "$keep/new" "$daemon"; then
+  rm -f "$keep/new"
+  rmdir "$keep" 2>/dev/null || true
+  say "$daemon is as it should be"
+elif [ -e "$keep/written" ] && [ "$base" = "$daemon" ]; then
+  rm -f "$keep/new"
+  fail "$daemon was edited since; give it dns with $address and then $upstream, and dns-search with $search, by hand, and restart Docker"
+else
+  if [ ! -e "$keep/written" ]; then
+    rm -f "$keep/daemon.json"
+    [ ! -e "$daemon" ] || cp -p "$daemon" "$keep/daemon.json"
+  fi
+  put "$keep/new" || fail "$daemon cannot be written; nothing was changed."
+  mv -f "$keep/new" "$keep/written"
+  restart
+fi`;
+
+const UNDO_HOSTS = `  if [ -e "$resolver" ]; then
+    rm -f "$resolver"
+    systemctl restart systemd-resolved
+    say "changed: $resolver is gone"
+  fi`;
+
+function hostsPart(dns: DesiredDns): string[] {
+  const server = dns.at === 'bridge' ? '$address' : '127.0.0.1';
+  const text = resolverFile(server, dns.port).trimEnd();
+  return [
+    '# systemd-resolved asks Consul for .consul; other names are resolved as before.',
+    "systemctl -q is-active systemd-resolved || fail 'systemd-resolved does not run here.'",
+    `content="${text.replaceAll('`', '')}"`,
+    'if [ "$(cat "$resolver" 2>/dev/null)" != "$content" ]; then',
+    `  mkdir -p "\${resolver%/*}"`,
+    `  if ! printf '%s\\n' "$content" >"$resolver.new" || ! mv -f "$resolver.new" "$resolver"; then`,
+    '    rm -f "$resolver.new"',
+    '    fail "$resolver cannot be written; nothing was changed."',
+    '  fi',
+    '  systemctl restart systemd-resolved',
+    '  say "changed: $resolver"',
+    'fi',
+  ];
+}
+
+/** Returns consul-dns.sh of a node; undefined if the document does not enable DNS. */
+export function dnsScript({ dns, workdir }: DesiredNode): string | undefined {
+  if (dns === undefined) return undefined;
+  const lines = [
+    ...HEAD,
+    '',
+    ...settings(dns, workdir),
+    FUNCTIONS,
+    ...(dns.containers ? [RESTART] : []),
+    '',
+    START,
+    '',
+    'if [ "$undo" = yes ]; then',
+    ...(dns.hosts ? [UNDO_HOSTS] : []),
+    ...(dns.containers ? [UNDO_CONTAINERS] : []),
+    '  exit 0',
+    'fi',
+    '',
+    ...(dns.containers ? [CONTAINERS] : []),
+    ...(dns.hosts ? hostsPart(dns) : []),
+  ];
+  return `${lines.join('\n').replaceAll('’', "'")}\n`;
+}
+
+/** Returns the script for a host's folder; empty if there is none. */
+export function dnsFiles(node: DesiredNode): ExportedFile[] {
+  const content = dnsScript(node);
+  return content === undefined ? [] : [{ path: DNS_SCRIPT, mode: 0o755, content }];
+}
+
+/** Returns the README's lines on how containers pass the host's own packet filter. */
+export function bridgeRules({ dns, firewall }: DesiredNode): string[] {
+  if (dns?.containers !== true || firewall.mode === 'disable') return [];
+  const rule = (protocol: string): string =>
+    commandLine(
+      ['iptables', '-I', 'INPUT', '-i', dns.bridge, '-p', protocol].concat('--dport', '53', '-j', 'ACCEPT'),
+    );
+  return [
+    'firewalld allows containers to reach the bridge by default; ufw and iptables need a rule. firewalld 默认放行容器访问网桥；ufw 和 iptables 需要添加规则：',
+    shellBlock([
+      commandLine(['ufw', 'allow', 'in', 'on', dns.bridge, 'to', 'any', 'port', '53']),
+      ...['udp', 'tcp'].map(rule),
+    ]),
+  ];
+}
+
+/** Returns the DNS section of a host's README. */
+export function dnsSection(node: DesiredNode): string[] {
+  const { dns } = node;
+  if (dns === undefined) return [];
+  return [
+    '## DNS',
+    dns.containers
+      ? `Consul serves DNS on port ${dns.port} of Docker’s bridge ${code(dns.bridge)}. ${code(DNS_SCRIPT)} configures containers to use it: the script updates ${code('/etc/docker/daemon.json')} and restarts Docker Engine, which also restarts its containers. Containers that keep running use Consul DNS after their next restart. Run it on one host at a time, once the agent responds.`
+      : `${code(DNS_SCRIPT)} configures systemd-resolved on this host to forward .consul queries to Consul.`,
+    'agent 启动并正常响应后，以 root 身份逐台执行（容器 DNS 需重启 Docker 引擎）：',
+    shellBlock([`sh ${DNS_SCRIPT}`]),
+    ...(dns.upstream.length === 0
+      ? [
+          'The document specifies no upstream DNS servers. The script uses the host’s current servers, and Consul resolves only .consul names. 文档未指定上游 DNS 服务器，脚本将沿用主机当前的 DNS 服务器。',
+        ]
+      : []),
+    ...bridgeRules(node),
+    'Undo these changes before you remove the agents. 移除 agent 之前请先撤销上述变更：',
+    shellBlock([`sh ${DNS_SCRIPT} --undo`]),
+  ];
+}

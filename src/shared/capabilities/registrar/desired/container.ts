@@ -1,0 +1,100 @@
+/** Desired state of the registrar on a node's host. */
+import { API_PORT } from '../../../consul/index.js';
+import { CONFIG_LABEL } from '../../../desired/labels.js';
+import { secretPlaceholder } from '../../../desired/paths.js';
+import { DOCKER_SOCKET } from '../../../desired/services.js';
+import type { DesiredNode, RegistrarContainer } from '../../../desired/types.js';
+import { digestOf } from '../../../digest.js';
+import type { Topology } from '../../../topology/types.js';
+import {
+  canonicalAddress,
+  endpoint,
+  parseEndpoint,
+  parseImage,
+  runReference,
+} from '../../../values/index.js';
+import { type RegistrarSettings, registrarCommand } from '../labels/settings.js';
+import type { MappingOptions } from '../labels/types.js';
+import { registrarToken } from './acl.js';
+import { REGISTRAR_LABEL, registrarName, registrarPaths } from './paths.js';
+
+/** The Engine API's settings of every registrar. */
+export const REGISTRAR_HOST_CONFIG = {
+  NetworkMode: 'host',
+  UsernsMode: 'host',
+  RestartPolicy: { Name: 'always' },
+  ReadonlyRootfs: true,
+  CapDrop: ['ALL'],
+  // SELinux denies confined containers the Docker socket.
+  SecurityOpt: ['no-new-privileges', 'label=disable'],
+  LogConfig: { Type: 'json-file', Config: { 'max-size': '5m', 'max-file': '2' } },
+};
+
+/** Root owns the Docker socket and the registrar's files, whichever user the image has. */
+export const REGISTRAR_USER = '0:0';
+
+/** Returns the options with which a node's containers are mapped to services. */
+export const mappingOptions = (
+  { registerContainers }: Topology,
+  { node, advertise }: Pick<DesiredNode, 'node' | 'advertise'>,
+): MappingOptions => ({
+  node,
+  address: canonicalAddress(advertise),
+  ...(registerContainers?.services === undefined ? {} : { allowedNames: registerContainers.services }),
+});
+
+/** Returns the text of the settings file; with ACLs it has a placeholder for the token. */
+export function settingsTemplate(topology: Topology, node: DesiredNode): string {
+  const { address = '127.0.0.1', port = API_PORT } = parseEndpoint(node.httpApi ?? '') ?? {};
+  const settings: RegistrarSettings = {
+    agent: `http://${endpoint(address, Number(port))}`,
+    ...(topology.secure.acl ? { token: secretPlaceholder(registrarToken(node.node)) } : {}),
+    ...mappingOptions(topology, node),
+    dockerSocket: DOCKER_SOCKET,
+    statusFile: registrarPaths(node.workdir).status,
+  };
+  return `${JSON.stringify(settings, null, 2)}\n`;
+}
+
+/**
+ * Returns the registrar's container. Its configuration label changes with the image, the program and the settings, but not with the token.
+ * @param wanted `image` as in the document; `program` is the SHA-256 of the bundle
+ */
+export function registrarContainer(
+  { clusterId, workdir }: DesiredNode,
+  wanted: { readonly image: string; readonly program: string; readonly template: string },
+): RegistrarContainer {
+  const { config, state, program, settings } = registrarPaths(workdir);
+  const made = {
+    image: runReference(wanted.image),
+    command: registrarCommand(program, settings),
+    binds: [`${DOCKER_SOCKET}:${DOCKER_SOCKET}:ro`, `${config}:${config}:ro`, `${state}:${state}`],
+  };
+  const digest = parseImage(wanted.image).digest ?? '';
+  return {
+    name: registrarName(clusterId),
+    ...made,
+    labels: {
+      [REGISTRAR_LABEL]: clusterId,
+      [CONFIG_LABEL]: digestOf({ ...wanted, ...made, digest, host: REGISTRAR_HOST_CONFIG }),
+    },
+  };
+}
+
+/** Returns the `docker run` command that creates the same container. */
+export function runCommand({ name, image, command, labels, binds }: RegistrarContainer): readonly string[] {
+  const { NetworkMode, UsernsMode, RestartPolicy, CapDrop, SecurityOpt, LogConfig } = REGISTRAR_HOST_CONFIG;
+  const pairs = (values: object): string[] => Object.entries(values).map((pair) => pair.join('='));
+  const each = (flag: string, values: readonly string[]): string[] => values.flatMap((one) => [flag, one]);
+  return [
+    ...['docker', 'run', '-d', '--name', name, '--user', REGISTRAR_USER, '--read-only'],
+    ...['--network', NetworkMode, '--userns', UsernsMode, '--restart', RestartPolicy.Name],
+    ...each('--cap-drop', CapDrop),
+    ...each('--security-opt', SecurityOpt),
+    ...['--log-driver', LogConfig.Type, ...each('--log-opt', pairs(LogConfig.Config))],
+    ...each('--label', pairs(labels)),
+    ...each('-v', binds),
+    image,
+    ...command,
+  ];
+}

@@ -1,0 +1,17 @@
+/** The registrar in the desired state. */
+
+import type { DesiredPart } from '../../contract/desired.js';
+import { REGISTRAR_POLICY_PREFIX, registrarAcls, registrarToken } from './acl.js';
+import { registrarImage } from './image.js';
+import { REGISTRAR_LABEL } from './paths.js';
+
+export const registrarDesired: DesiredPart = {
+  onNode: null,
+  listeners: null,
+  image: registrarImage,
+  containerLabel: REGISTRAR_LABEL,
+  acls: registrarAcls,
+  nodeToken: { nameOn: registrarToken, revokedBy: 'core' },
+  nodePolicyPrefix: REGISTRAR_POLICY_PREFIX,
+  overlappingTokens: null,
+};

@@ -1,0 +1,116 @@
+/** The checks of a service: one from `SERVICE_CHECK_*`, and one that mirrors the container's HEALTHCHECK. */
+import { durationMs } from '../../../values/duration.js';
+import { holdsCredentials } from './credentials.js';
+import type { PortSettings } from './labels.js';
+import { healthCheckId, labelCheckId } from './ownership.js';
+import type { Reached } from './ports.js';
+import type { CheckDefinition, CheckStatus, DockerHealth, Reason, ValueKind } from './types.js';
+
+/** Long, so that services stay healthy while their registrar is down or being replaced. */
+export const HEALTH_TTL_MINUTES = 60;
+
+const STATUSES: readonly CheckStatus[] = ['passing', 'warning', 'critical'];
+
+const isDuration = (text: string): boolean => (durationMs(text) ?? 0) > 0;
+/** Without the slash, a value such as `@example.com` would send the agent's request to another host. */
+const isPath = (text: string): boolean =>
+  /^\/[^\s\p{Cc}]{0,2047}$/u.test(text) && !/%(?![\da-f]{2})/i.test(text);
+const isMethod = (text: string): boolean => /^[A-Za-z]{1,20}$/.test(text);
+
+const RULES: readonly (readonly [string, ValueKind, (text: string) => boolean])[] = [
+  ['check_http', 'path', isPath],
+  ['check_https', 'path', isPath],
+  ['check_http_method', 'method', isMethod],
+  ['check_https_method', 'method', isMethod],
+  ['check_ttl', 'duration', isDuration],
+  ['check_interval', 'duration', isDuration],
+  ['check_timeout', 'duration', isDuration],
+  ['check_deregister_after', 'duration', isDuration],
+  ['check_initial_status', 'status', (text) => STATUSES.some((status) => status === text)],
+];
+
+/** Returns why the check settings of a port are refused; undefined if they are valid. */
+export function checkProblem(settings: PortSettings): Reason | undefined {
+  const script = settings.get('check_script') ?? settings.get('check_cmd');
+  if (script !== undefined) return { code: 'script-check', key: script.key };
+  for (const [name, expected, isValid] of RULES) {
+    const setting = settings.get(name);
+    if (setting === undefined) continue;
+    if (!isValid(setting.value)) return { code: 'invalid-value', key: setting.key, expected };
+    // Consul puts the URL into the check's output.
+    if (holdsCredentials('', setting.value)) return { code: 'credentials-required', key: setting.key };
+  }
+  return undefined;
+}
+
+/** Returns the fields of the first check type that the settings specify, in registrator's order. */
+function probe(
+  settings: PortSettings,
+  { address, port }: Reached,
+): Omit<CheckDefinition, 'CheckID'> | undefined {
+  const value = (name: string): string | undefined => settings.get(`check_${name}`)?.value;
+  const isOn = (name: string): boolean => !/^(false|0|no|)$/i.test(value(name) ?? '');
+  const target = `${address.includes(':') ? `[${address}]` : address}:${port}`;
+  const timeout = value('timeout');
+  const timing = {
+    Interval: value('interval') ?? '10s',
+    ...(timeout === undefined ? {} : { Timeout: timeout }),
+  };
+  const verify = isOn('tls_skip_verify') ? { TLSSkipVerify: true } : {};
+
+  for (const scheme of ['http', 'https']) {
+    const path = value(scheme);
+    if (path === undefined) continue;
+    const method = value(`${scheme}_method`);
+    return {
+      Name: `${scheme.toUpperCase()} check`,
+      HTTP: `${scheme}://${target}${path}`,
+      ...(method === undefined ? {} : { Method: method.toUpperCase() }),
+      ...(scheme === 'https' ? verify : {}),
+      ...timing,
+    };
+  }
+  const ttl = value('ttl');
+  if (ttl !== undefined) return { Name: 'TTL check', TTL: ttl };
+  if (value('tcp') !== undefined) return { Name: 'TCP check', TCP: target, ...timing };
+  if (value('grpc') === undefined) return undefined;
+  return {
+    Name: 'gRPC check',
+    GRPC: target,
+    ...(isOn('grpc_use_tls') ? { GRPCUseTLS: true, ...verify } : {}),
+    ...timing,
+  };
+}
+
+/** Returns the status of the check that mirrors a HEALTHCHECK. A container that is still starting gets no traffic. */
+export const healthStatus = (health: DockerHealth): CheckStatus =>
+  health === 'healthy' ? 'passing' : 'critical';
+
+/** Returns the checks of a service whose settings {@link checkProblem} accepts. */
+export function serviceChecks(
+  id: string,
+  settings: PortSettings,
+  reached: Reached,
+  health: DockerHealth | undefined,
+): CheckDefinition[] {
+  const checks: CheckDefinition[] = [];
+  const fields = probe(settings, reached);
+  if (fields !== undefined) {
+    const status = STATUSES.find((one) => one === settings.get('check_initial_status')?.value);
+    const after = settings.get('check_deregister_after')?.value;
+    checks.push({
+      CheckID: labelCheckId(id),
+      ...fields,
+      ...(status === undefined ? {} : { Status: status }),
+      ...(after === undefined ? {} : { DeregisterCriticalServiceAfter: after }),
+    });
+  }
+  if (health !== undefined)
+    checks.push({
+      CheckID: healthCheckId(id),
+      Name: 'Docker HEALTHCHECK',
+      TTL: `${HEALTH_TTL_MINUTES}m`,
+      Status: healthStatus(health),
+    });
+  return checks;
+}

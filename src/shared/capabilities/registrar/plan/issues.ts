@@ -1,0 +1,84 @@
+/** Confirmations and warnings that a plan shows before it starts registrars. */
+import { desiredImage } from '../../../desired/image.js';
+import type { DesiredNode } from '../../../desired/types.js';
+import type { ReachableFacts } from '../../../plan/facts.js';
+import type { PlanIssue } from '../../../plan/types.js';
+import { type Message, msg, nameList, suggest } from '../../../text/index.js';
+import type { Topology } from '../../../topology/types.js';
+import { withoutDigest } from '../../../values/index.js';
+import { firstWith, has } from '../../../versions/index.js';
+import { REGISTRAR_IMAGE } from '../desired/image.js';
+import { registrarName } from '../desired/paths.js';
+import { ownRegistrar } from './removal.js';
+
+/** Returns why a host cannot have a registrar; undefined if it can. */
+export function registrarBlocker(node: DesiredNode, facts: ReachableFacts): PlanIssue | undefined {
+  const { host, version = '' } = node;
+  if (facts.registrar?.container !== undefined && ownRegistrar(node, facts) === undefined)
+    return {
+      severity: 'conflict',
+      code: 'foreign-container',
+      host,
+      message: msg`a container named ${registrarName(node.clusterId)} exists and is not the registrar of this cluster`,
+      hint: msg`Rename or remove that container.`,
+    };
+  if (has(node.version, 'key', 'services.meta')) return undefined;
+  return {
+    severity: 'blocker',
+    code: 'registrar-version',
+    host,
+    message: msg`${node.node} runs Consul ${version}, and registering containers needs ${firstWith('key', 'services.meta')} or later`,
+    hint: msg`Upgrade Consul first, or remove registerContainers.`,
+  };
+}
+
+/** Returns which names containers can claim. */
+export function claims({ registerContainers, secure }: Topology): Message {
+  const names = registerContainers?.services;
+  if (names === undefined) return msg`any container may claim any service name except consul`;
+  return secure.acl
+    ? msg`any container may claim these names, and the token allows no others: ${names}`
+    : msg`any container may claim these names, and without ACLs only the registrar refuses others: ${names}`;
+}
+
+/** Returns the confirmation for hosts whose Docker socket is given to a registrar for the first time. */
+export const socketIssue = (topology: Topology, hosts: readonly string[]): PlanIssue => ({
+  severity: 'confirm',
+  code: 'registrar-socket',
+  message: msg`The registrar mounts the Docker socket on ${nameList(hosts)}, which gives it root access to the host. From then on, ${claims(topology)}.`,
+  ...(topology.registerContainers?.services === undefined
+    ? {
+        hint: msg`A container that claims a name receives its traffic, and images can carry labels too. To limit the names, set registerContainers.services.`,
+      }
+    : {}),
+});
+
+/** Returns the confirmation for an image that is not Docker Hub's official one; none if it is. A mirror can serve anything under its name. */
+export function imageIssues(wanted: Pick<Topology, 'image' | 'pull'>): readonly PlanIssue[] {
+  if (withoutDigest(wanted.image) === REGISTRAR_IMAGE && wanted.pull?.mirror === undefined) return [];
+  return [
+    {
+      severity: 'confirm',
+      code: 'registrar-image',
+      message: msg`The registrar runs in ${desiredImage(wanted).from} instead of the official ${REGISTRAR_IMAGE}: whoever controls that image gets root access to the hosts.`,
+    },
+  ];
+}
+
+/** Returns the warning for hosts whose engine did not find the registrar's image at the registry; none if there are none. */
+export function pullIssues(
+  wanted: Pick<Topology, 'image' | 'pull'>,
+  pulling: readonly ReachableFacts[],
+): readonly PlanIssue[] {
+  const failing = pulling.filter(({ registrar }) => registrar?.pullProblem !== undefined);
+  const problem = failing[0]?.registrar?.pullProblem;
+  if (problem === undefined) return [];
+  return [
+    {
+      severity: 'warning',
+      code: 'image-unavailable',
+      message: msg`${failing.map(({ host }) => host)}: Docker could not query the registry for ${desiredImage(wanted).from}, and the pull may fail: ${problem}`,
+      hint: msg`Pull it once on this computer and send it over SSH, or load a saved image${suggest('image-archive')}.`,
+    },
+  ];
+}

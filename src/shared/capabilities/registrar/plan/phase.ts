@@ -1,0 +1,193 @@
+/** Plans the registrar of every node, once the agents run. */
+
+import { desiredImage } from '../../../desired/image.js';
+import { CONFIG_LABEL } from '../../../desired/labels.js';
+import type { RegistrarContainer } from '../../../desired/types.js';
+import { sha256Hex } from '../../../digest.js';
+import type { Lane, PlanBuilder } from '../../../plan/builder.js';
+import type { RegistrarAction } from '../../../plan/capability-data/registrar.js';
+import { type Draft, nodeWorkOf } from '../../../plan/draft.js';
+import type { ReachableFacts } from '../../../plan/facts.js';
+import { fileAt } from '../../../plan/host/files.js';
+import { addImageStep } from '../../../plan/host/image.js';
+import type { NodeWork } from '../../../plan/host/work.js';
+import { commandLine } from '../../../shell/quote.js';
+import { type Message, msg } from '../../../text/index.js';
+import type { Topology } from '../../../topology/types.js';
+import { registrarContainer, runCommand, settingsTemplate } from '../desired/container.js';
+import { registrarImage } from '../desired/image.js';
+import { registrarPaths } from '../desired/paths.js';
+import { claims, imageIssues, pullIssues, registrarBlocker, socketIssue } from './issues.js';
+import { addRegistrarRemoval, ownRegistrar } from './removal.js';
+
+type Wanted = Pick<Topology, 'image' | 'pull'>;
+type Cause = Extract<RegistrarAction, { kind: 'registrar-run' }>['cause'];
+
+const SETTINGS_MODE = 0o600;
+
+const BEFORE: Readonly<Record<Cause, Message>> = {
+  missing: msg`there is no registrar`,
+  stopped: msg`the registrar is not running`,
+  differs: msg`the registrar has a different image, program or settings`,
+  settings: msg`the registrar has its previous settings`,
+};
+
+/** The changes that a host's registrar needs. */
+interface Need extends Pick<NodeWork, 'node' | 'facts'> {
+  readonly cause: Cause;
+  readonly container: RegistrarContainer;
+  readonly program: string;
+  /** The settings file to write; absent if it is as it should be. */
+  readonly template?: string;
+  readonly lacksImage: boolean;
+  /** Set if this is the first time that a registrar, or this image, is given the Docker socket. */
+  readonly first: 'registrar' | 'image' | undefined;
+}
+
+/** Returns whether the host has the image; if it is pinned, pulled by that digest or verified when it was loaded. */
+function hasImage(wanted: Wanted, facts: ReachableFacts, proven: string): boolean {
+  const { image } = facts.registrar ?? {};
+  const { digest } = desiredImage(wanted);
+  if (image === undefined || digest === undefined) return image !== undefined;
+  return (
+    [image.id, ...image.digests].includes(digest) ||
+    fileAt(facts, proven)?.sha256 === sha256Hex(`${digest} ${image.id}\n`)
+  );
+}
+
+/** Returns the changes that a host's registrar needs; undefined if it matches the document. */
+function needOf({ topology, options }: Draft, wanted: Wanted, { node, facts }: NodeWork): Need | undefined {
+  const paths = registrarPaths(node.workdir);
+  const { program = '', image } = facts.registrar ?? {};
+  const template = settingsTemplate(topology, node);
+  const container = registrarContainer(node, { image: wanted.image, program, template });
+  const existing = ownRegistrar(node, facts);
+  const digest = topology.secure.acl ? options.secrets?.digest(template) : sha256Hex(template);
+  const file = fileAt(facts, paths.settings);
+  const writes = file === undefined || file.sha256 !== digest || (file.mode & 0o777) !== SETTINGS_MODE;
+  const lacksImage = !hasImage(wanted, facts, paths.proven);
+  const otherImage =
+    existing?.image !== container.image ||
+    (desiredImage(wanted).digest !== undefined && (lacksImage || existing.imageId !== image?.id));
+  const differs =
+    otherImage ||
+    existing?.labels[CONFIG_LABEL] !== container.labels[CONFIG_LABEL] ||
+    fileAt(facts, paths.program)?.sha256 !== program;
+  if (existing?.running === true && !differs && !writes) return undefined;
+  return {
+    node,
+    facts,
+    cause:
+      existing === undefined ? 'missing' : !existing.running ? 'stopped' : differs ? 'differs' : 'settings',
+    container,
+    program,
+    ...(writes ? { template } : {}),
+    lacksImage,
+    first: existing === undefined ? 'registrar' : otherImage || lacksImage ? 'image' : undefined,
+  };
+}
+
+function addSettings(
+  lane: Lane,
+  { secure }: Topology,
+  { node, facts, template }: Need,
+  needs: readonly string[],
+): void {
+  if (template === undefined) return;
+  const { root, settings: path } = registrarPaths(node.workdir);
+  const mode = SETTINGS_MODE;
+  const install = `install -D -m 600 /dev/stdin ${commandLine([path])}`;
+  lane.add(
+    secure.acl
+      ? { kind: 'secret-file', path, mode, root, template }
+      : { kind: 'file', path, mode, content: template },
+    {
+      title: msg`Write ${path}`,
+      before: fileAt(facts, path) === undefined ? msg`absent` : msg`an earlier version`,
+      after: msg`${path}, mode ${'600'}`,
+      needsRoot: true,
+      commands: [
+        `${install}   # ${secure.acl ? 'sent over SSH, not as an argument' : 'content: see the file'}`,
+      ],
+      undo: msg`destroy removes it`,
+      needs,
+    },
+  );
+}
+
+function addRun(lane: Lane, topology: Topology, need: Need, needs: readonly string[]): void {
+  const { node, cause, container, program } = need;
+  const allowed = topology.secure.acl ? topology.registerContainers?.services : undefined;
+  const replaces = cause !== 'missing';
+  lane.add(
+    { kind: 'registrar-run', container, program, cause, ...(allowed === undefined ? {} : { allowed }) },
+    {
+      title: replaces
+        ? msg`Recreate the registrar of ${node.node}`
+        : msg`Start the registrar of ${node.node}`,
+      before: BEFORE[cause],
+      after: msg`labeled containers are registered as services; ${claims(topology)}`,
+      ...(replaces ? { note: msg`Services with allowed names stay registered during the change.` } : {}),
+      risk: need.first === undefined ? 'low' : 'medium',
+      needsRoot: true,
+      commands: [
+        ...(replaces ? [commandLine(['docker', 'rm', '-f', container.name])] : []),
+        ...(allowed === undefined
+          ? []
+          : ['consul services deregister -id …   # each registrar service whose name is not allowed']),
+        `install -D -m 644 /dev/stdin ${commandLine([registrarPaths(node.workdir).program])}   # SHA-256 ${program}`,
+        commandLine(runCommand(container)),
+      ],
+      undo: msg`destroy removes it, as does applying without registerContainers`,
+      needs,
+    },
+  );
+}
+
+/**
+ * Adds the steps that start, recreate or remove registrars, with their issues.
+ * @param makeTokens returns the steps after which the tokens exist
+ */
+export function addRegistrars(
+  builder: PlanBuilder,
+  draft: Draft,
+  makeTokens: (needs: readonly string[]) => readonly string[],
+): void {
+  const { topology, options, ordered } = draft;
+  const ready = [...new Set([...ordered.proven, ...(ordered.given ?? [])])];
+  const wanted = registrarImage(topology);
+  if (wanted === undefined) {
+    for (const { node, facts } of nodeWorkOf(draft))
+      addRegistrarRemoval(builder.lane(node), facts, 'stays', ready);
+    return;
+  }
+  const changes = nodeWorkOf(draft).flatMap((work) => {
+    const blocker = registrarBlocker(work.node, work.facts);
+    if (blocker !== undefined) builder.issue(blocker);
+    return (blocker === undefined ? needOf(draft, wanted, work) : undefined) ?? [];
+  });
+  if (changes.length === 0) return;
+  const archive = options.archive === true && options.archiveKnown?.registrar === true;
+  const fresh = changes.flatMap(({ node, first }) => (first === 'registrar' ? [node.host] : []));
+  const pulling = changes.flatMap(({ facts, lacksImage }) => (lacksImage && !archive ? [facts] : []));
+  for (const issue of [
+    ...(fresh.length === 0 ? [] : [socketIssue(topology, fresh)]),
+    ...(changes.some(({ first }) => first !== undefined) ? imageIssues(wanted) : []),
+    ...pullIssues(wanted, pulling),
+  ])
+    builder.issue(issue);
+  const needs = topology.secure.acl ? [...new Set([...ready, ...makeTokens(ready)])] : ready;
+  for (const need of changes) {
+    const lane = builder.lane(need.node);
+    if (need.lacksImage)
+      addImageStep(lane, {
+        reference: need.container.image,
+        image: desiredImage(wanted),
+        present: need.facts.registrar?.image !== undefined,
+        archive,
+        proven: registrarPaths(need.node.workdir).proven,
+      });
+    addSettings(lane, topology, need, needs);
+    addRun(lane, topology, need, needs);
+  }
+}

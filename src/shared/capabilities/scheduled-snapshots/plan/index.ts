@@ -1,0 +1,36 @@
+/** Scheduled snapshots in planning. */
+
+import { nodeWorkOf } from '../../../plan/draft.js';
+import type { PlanPart } from '../../contract/plan.js';
+import {
+  addRevocation,
+  addTimerRemoval,
+  addTimers,
+  foreignTimerFiles,
+  recordsTimer,
+  timerIssue,
+  timerNeed,
+} from './timer.js';
+
+export const scheduledSnapshotsPlan: PlanPart = {
+  discover: null,
+  hostChecks: null,
+  hostIssues: ({ node, facts }) => [timerIssue(node, facts)].filter((issue) => issue !== null),
+  foreignFiles: foreignTimerFiles,
+  firewallRules: null,
+  hostState: (host) => (recordsTimer(host) ? { snapshots: true } : {}),
+  prepareHost: (host, { secrets }) => {
+    const timer = timerNeed(host, secrets?.digest);
+    const changes = timer.kind !== 'none';
+    return { changes, addSteps: null, deferred: () => (changes ? { timer } : {}) };
+  },
+  phase: (builder, draft, tokens) => addTimers(builder, nodeWorkOf(draft), tokens),
+  overlappingTokens: null,
+  beforeNodeLeaves: null,
+  beforeDestroy: addRevocation,
+  removeContainers: null,
+  removeFromHost: (lane, facts, { keepData }) => addTimerRemoval(lane, facts, !keepData),
+  forTwin: ({ dailySnapshots: _daily, snapshotToken: _token, ...topology }) => topology,
+  twinBefore: null,
+  onTwinHosts: null,
+};

@@ -1,0 +1,26 @@
+/** The capabilities in exports. No other file of this layer imports one. */
+
+import { applicationsExport } from '../capabilities/applications/export/index.js';
+import { containerApiExport } from '../capabilities/container-api/export/index.js';
+import type { ExportPart } from '../capabilities/contract/export.js';
+import type { Parts } from '../capabilities/contract/index.js';
+import { hooks } from '../capabilities/contract/index.js';
+import { dnsExport } from '../capabilities/dns/export/index.js';
+import { registrarExport } from '../capabilities/registrar/export/index.js';
+import { scheduledSnapshotsExport } from '../capabilities/scheduled-snapshots/export/index.js';
+import type { DesiredNode } from '../desired/types.js';
+import type { ExportedFile } from './types.js';
+
+export const EXPORT_PARTS: Parts<ExportPart> = {
+  'container-api': containerApiExport,
+  dns: dnsExport,
+  'scheduled-snapshots': scheduledSnapshotsExport,
+  registrar: registrarExport,
+  applications: applicationsExport,
+};
+
+export const capabilityFiles = (node: DesiredNode): ExportedFile[] =>
+  hooks(EXPORT_PARTS, 'files', 'dns').flatMap((files) => files(node));
+
+export const capabilitySections = (node: DesiredNode, place: 'beforeStart' | 'afterStart'): string[] =>
+  hooks(EXPORT_PARTS, place).flatMap((section) => section(node));

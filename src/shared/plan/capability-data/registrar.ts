@@ -1,0 +1,50 @@
+/** Facts, steps and issue codes of the registrar. */
+import type { RegistrarContainer } from '../../desired/types.js';
+
+/** Preflight facts about a host's registrar. */
+export interface RegistrarFacts {
+  /** The container with the registrar's name; absent if there is none. */
+  readonly container?: {
+    readonly id: string;
+    readonly image: string;
+    readonly imageId: string;
+    /** It is neither stopped, paused nor in a restart loop. */
+    readonly running: boolean;
+    readonly labels: Readonly<Record<string, string>>;
+  };
+  /** The document's image on the host; absent if the host does not have it, or needs none. */
+  readonly image?: { readonly id: string; readonly digests: readonly string[] };
+  /** Why the engine cannot get a missing image from the registry. */
+  readonly pullProblem?: string;
+  /** SHA-256 of the program that this Raftyard installs; absent if the host needs none. */
+  readonly program?: string;
+}
+
+export type RegistrarAction =
+  /** Writes the program, creates the container or replaces it, and waits until it has synchronized. */
+  | {
+      readonly kind: 'registrar-run';
+      readonly container: RegistrarContainer;
+      /** SHA-256 of the program. */
+      readonly program: string;
+      /** `settings`: only the settings file changes, which has a step of its own. */
+      readonly cause: 'missing' | 'stopped' | 'differs' | 'settings';
+      /** Allowed service names. Other instances are deregistered first, because the registrar's token loses access to them. */
+      readonly allowed?: readonly string[];
+    }
+  /** Stops the registrar, deregisters its services, and removes its files and its container. */
+  | {
+      readonly kind: 'registrar-remove';
+      /** ID of its container; absent if that is gone. */
+      readonly id?: string;
+      /** Folder of its files; absent if they stay. */
+      readonly folder?: string;
+      /** Absent if the services are deleted with the agent's data. */
+      readonly deregister?: {
+        readonly agent: { readonly name: string; readonly container: string };
+        /** false: the agent is about to be removed, and may not answer. */
+        readonly required: boolean;
+      };
+    };
+
+export type RegistrarIssueCode = 'registrar-image' | 'registrar-socket' | 'registrar-version';

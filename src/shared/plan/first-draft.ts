@@ -1,0 +1,37 @@
+/** The state of a plan before its first phase. */
+
+import { placedHosts } from '../topology/create.js';
+import type { Topology } from '../topology/types.js';
+import { NOTHING } from './builder.js';
+import { membershipOf } from './cluster/former-nodes.js';
+import { withoutReturnedAgents } from './cluster/gone.js';
+import { withJoiningServers } from './cluster/migration.js';
+import { desiredOn } from './discovered.js';
+import type { Draft } from './draft.js';
+import type { Facts } from './facts.js';
+import type { PlanOptions } from './options.js';
+import { rollOutOf } from './security/stages.js';
+
+/**
+ * Returns the draft that the first phase starts from.
+ * @returns a draft without steps and issues
+ */
+export function draftOf(topology: Topology, observed: Facts, options: PlanOptions = {}): Draft {
+  const placed = placedHosts(topology);
+  const facts = withoutReturnedAgents(topology.id, observed, placed);
+  const nodes = withJoiningServers(desiredOn(topology, facts), facts);
+  const rollOut = rollOutOf(nodes, facts, options.secrets?.rotate === true);
+  return {
+    topology,
+    facts,
+    observed,
+    options,
+    nodes,
+    rollOut,
+    membership: membershipOf(topology, nodes, facts),
+    datacenters: [],
+    saved: [],
+    ordered: { proven: [], ended: [], given: undefined },
+    ...NOTHING,
+  };
+}

@@ -1,0 +1,111 @@
+/** Converts the configuration files of imported agents into a document's `config` keys. */
+import type { Path } from '../report.js';
+import { show } from '../text.js';
+import { type AgentSettings, isFilled } from './keys.js';
+import { configProblems, consentEntries } from './rules.js';
+import { type ConfigValue, type ConsulConfig, isMapping } from './values.js';
+
+/** Keys that have a dedicated document key, or that have no effect on a running cluster. */
+const EXPRESSED =
+  /^(datacenter|node_name|server|bootstrap|bootstrap_expect|(retry|start)_join(_wan)?|retry_(interval|max)(_wan)?|advertise_addr(_wan)?|data_dir|client_addr|telemetry\.prometheus_retention_time)$/;
+
+/** Lists of mappings, which HCL writes as a block if they have one entry. */
+const LISTS: ReadonlySet<string> = new Set(['checks', 'watches', 'bootstrap', 'add_headers']);
+
+/** Depth that a node's `config` may have in a document. */
+const MAX_DEPTH = 12;
+
+const isTooDeep = (value: unknown, depth = 0): boolean =>
+  depth > MAX_DEPTH ||
+  (typeof value === 'object' &&
+    value !== null &&
+    Object.values(value).some((item) => isTooDeep(item, depth + 1)));
+
+/** Returns a value as Consul merges it into an earlier one: mappings key by key, and lists appended. */
+function merged(before: ConfigValue | undefined, value: ConfigValue, key = ''): ConfigValue {
+  if (LISTS.has(key) && isMapping(value)) return merged(before, [value]);
+  if (Array.isArray(value)) return [...(Array.isArray(before) ? before : []), ...value];
+  if (!isMapping(value)) return value;
+  const all = new Map(Object.entries(isMapping(before) ? before : {}));
+  for (const [name, item] of Object.entries(value))
+    if (item !== null) all.set(name, merged(all.get(name), item, name));
+  return Object.fromEntries(all);
+}
+
+/** Returns a file with its top-level keys in lower case, and `check` as an entry of `checks`, since each file may have one. */
+const spelled = (file: ConsulConfig): ConsulConfig[] =>
+  Object.entries(file).map(([key, value]) => ({
+    [/^check$/i.test(key) ? 'checks' : key.toLowerCase()]: value,
+  }));
+
+/** Returns a value without the entries at these paths. List entries are removed whole, as are mappings that become empty. */
+function without(value: ConfigValue, paths: readonly Path[]): ConfigValue | undefined {
+  if (paths.length === 0) return value;
+  if (typeof value !== 'object' || paths.some((path) => path.length === 0)) return undefined;
+  if (Array.isArray(value)) {
+    const items = value.filter((_item, index) => !paths.some(([first]) => first === index));
+    return items.length === 0 ? undefined : items;
+  }
+  const entries = Object.entries(value).flatMap(([key, item]) => {
+    const rest = without(
+      item,
+      paths.flatMap(([first, ...below]) => (first === key ? [below] : [])),
+    );
+    return rest === undefined ? [] : [[key, rest] as const];
+  });
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
+
+export interface CarriedConfig {
+  readonly config: ConsulConfig;
+  /** Keys (never values) that `config` rejects: secrets, commands, and settings that Raftyard manages. */
+  readonly leftOut: readonly string[];
+}
+
+/** Returns the part of an agent's files that a document can represent. @param files in the order in which the agent reads them */
+export function carriedConfig(files: readonly ConsulConfig[]): CarriedConfig {
+  const parts = files.flatMap(spelled);
+  const all = parts
+    .filter((part) => !isTooDeep(part))
+    .reduce<ConfigValue>((sum, part) => merged(sum, part), {});
+  const paths = [...configProblems(all), ...consentEntries(all)].map(({ path }) => path);
+  const config = without(all, paths);
+  const keys = [
+    ...paths.map((path) => path.filter((part) => typeof part === 'string').join('.')),
+    ...parts.filter((part) => isTooDeep(part)).flatMap((part) => Object.keys(part)),
+  ];
+  return {
+    config: isMapping(config) ? config : {},
+    leftOut: [...new Set(keys)].filter((key) => !EXPRESSED.test(key)).map(show),
+  };
+}
+
+const sameValue = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
+
+/** Returns the keys that have the same value in all configurations. */
+const common = ([first = {}, ...others]: readonly ConsulConfig[]): ConsulConfig =>
+  Object.fromEntries(
+    Object.entries(first).filter(([key, value]) => others.every((other) => sameValue(other[key], value))),
+  );
+
+const beyond = (config: ConsulConfig, shared: ConsulConfig): ConsulConfig =>
+  Object.fromEntries(Object.entries(config).filter(([key]) => !Object.hasOwn(shared, key)));
+
+type Agent = { readonly server: boolean; readonly config: ConsulConfig };
+
+/** Returns the settings shared by all agents or by a role, and a function that returns one agent's remaining settings. */
+export function sharedConfigs(agents: readonly Agent[]): {
+  readonly settings: AgentSettings;
+  readonly ownOf: (agent: Agent) => ConsulConfig;
+} {
+  const config = common(agents.map((agent) => agent.config));
+  const ofRole = (server: boolean): ConsulConfig =>
+    beyond(common(agents.filter((agent) => agent.server === server).map((agent) => agent.config)), config);
+  const [serverConfig, clientConfig] = [ofRole(true), ofRole(false)];
+  return {
+    settings: Object.fromEntries(
+      Object.entries({ config, serverConfig, clientConfig }).filter(([, own]) => isFilled(own)),
+    ),
+    ownOf: (agent) => beyond(agent.config, { ...config, ...(agent.server ? serverConfig : clientConfig) }),
+  };
+}

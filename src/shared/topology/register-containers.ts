@@ -1,0 +1,63 @@
+/** The document's `registerContainers`: a registrar on every host registers labeled containers as services. */
+import { z } from 'zod';
+import { msg } from '../text/message.js';
+import * as rule from './fields.js';
+import { custom } from './setting-kinds.js';
+import { show } from './text.js';
+import { refuse, text } from './text-shape.js';
+
+export interface RegisterContainers {
+  /** The only service names that containers may claim; absent: any name. */
+  readonly services?: readonly string[];
+  /** Node.js image that runs the registrar; absent: the official one. */
+  readonly image?: string;
+}
+
+/** Accepts the names that a label can give. They are safe inside an ACL rule. */
+const claimableName: rule.Rule = (value) => {
+  if (value.toLowerCase() === 'consul')
+    return {
+      code: 'reserved-service',
+      message: msg`containers cannot claim consul, the service of Consul's servers`,
+    };
+  return /^[A-Za-z0-9][\w.-]*$/.test(value)
+    ? undefined
+    : {
+        code: 'bad-service-name',
+        message: msg`"${show(value)}" is not a name that a container can claim: use letters, digits and . _ -, without wildcards`,
+      };
+};
+
+export const registrarOptions = z.strictObject({
+  services: z
+    .array(text(claimableName))
+    .min(1)
+    .max(100)
+    .optional()
+    .describe('The only names that containers can claim.'),
+  image: text(rule.imageReference).optional().describe('Node.js image that runs the registrar.'),
+});
+
+/** Not a union, which would hide validation errors inside the mapping. */
+const registerContainers = z.preprocess((written, context) => {
+  if (typeof written === 'boolean') return written ? {} : undefined;
+  if (written === undefined || (typeof written === 'object' && !Array.isArray(written))) return written;
+  refuse(context, {
+    code: 'wrong-type',
+    message: msg`must be true, false, or a mapping such as { services: [web, api] }`,
+  });
+  return undefined;
+}, registrarOptions.optional());
+
+export const registerContainersSetting = custom({
+  onChange: 'none',
+  schema: registerContainers.meta({ type: ['boolean', 'object'] }),
+  read(written): RegisterContainers | undefined {
+    if (written === undefined) return undefined;
+    const { services, image } = written;
+    return { ...(services === undefined ? {} : { services }), ...(image === undefined ? {} : { image }) };
+  },
+  write: (settings) => (Object.keys(settings).length === 0 ? true : settings),
+  section: 'containers',
+  description: "Register labelled containers on the nodes' hosts as services.",
+});
