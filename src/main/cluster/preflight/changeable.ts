@@ -22,7 +22,7 @@ EOF
       else
         open=
         case $mode in *[2367]) open=yes ;; *[2367]?) [ "$group" = 0 ] || [ "$group" = "$login_group" ] || open=yes ;; esac
-        # In a directory with the sticky bit, nobody replaces what root has made.
+        # The sticky bit prevents other users from replacing files that root owns.
         case $below$mode in yes*[1357]???) open= ;; esac
         if [ -n "$open" ]; then echo "$at"; exit; fi
       fi

@@ -85,7 +85,7 @@ elif have hostname; then hostname -I 2>/dev/null | tr ' ' '\\n' | sed -n 's/^\\(
 ${asFunction('look_at_listeners', LISTENERS_SCRIPT)}look_at_listeners
 docker=$(command -v docker 2>/dev/null) && {
   echo "docker-path=$(readlink -f "$docker" 2>/dev/null || echo "$docker")"
-  # The engine tells its own; podman's shim is a script or a link to podman.
+  # Docker Engine reports its version through the API. Podman's shim is a script or a link to podman.
   case $(readlink -f "$docker")$(head -c 2 "$docker" 2>/dev/null | tr -d '\\000') in
     *podman* | *'#!') docker --version 2>/dev/null </dev/null | head -n 1 | section docker-version ;;
   esac
@@ -99,10 +99,10 @@ fi
 workdir=$1; advertise=$2; names=$3; resolver=$4; count=$5; shift 5
 found=$(look_at_firewall "$advertise" </dev/null)
 [ -z "$found" ] || printf '%s\\n' "$found" | section ${FIREWALL}
-# Asked once in a look: where its D-Bus cannot be asked, its program takes a quarter of a second.
+# Reuse the state of firewalld: without D-Bus, each query takes a quarter of a second.
 firewalld_now=$(printf '%s\\n' "$found" | sed -n 's/^firewalld-state=//p')
 firewalld_now=\${firewalld_now:-not running}
-# A record that was cut short leaves a directory of ours with nothing in it, which counts as none.
+# An interrupted first write of the state leaves an empty directory, which counts as absent.
 if [ -d "$workdir" ] && { [ -f "$workdir/.raftyard/state.json" ] || [ ! -d "$workdir/.raftyard" ] ||
   [ -n "$(find "$workdir" ! -type d ! -name 'state.json.raftyard.*' 2>/dev/null | head -n 1)" ]; }; then
   echo workdir=yes
@@ -128,7 +128,7 @@ while [ "$i" -lt "$count" ]; do
   if [ -f "$1" ]; then
     mode=$(stat -c %a -- "$1" 2>/dev/null)
     sum=$(sha256sum < "$1" 2>/dev/null)
-    # Two files may differ in other things and have the same gossip key: it is told apart by a digest of its own.
+    # Hash the gossip key separately, because files that differ can still have the same key.
     key=$(sed -n 's/^.*"encrypt"[: ]*"\\([^"]*\\)".*$/\\1/p' "$1" 2>/dev/null | head -n 1)
     [ -z "$key" ] || key=$(printf %s "$key" | sha256sum)
     echo "file=$i $mode \${sum%% *} \${key%% *}"
@@ -136,7 +136,7 @@ while [ "$i" -lt "$count" ]; do
   i=$((i + 1)); shift
 done
 if have ip && [ $# -ge 1 ]; then
-  # All at once; busybox' ip knows no batch.
+  # Look up all routes in one call. The ip command of BusyBox has no batch mode.
   routes=$(for peer do echo "route get $peer"; done | ip -o -force -batch - 2>/dev/null)
   [ -n "$routes" ] || routes=$(for peer do ip -o route get "$peer" 2>/dev/null </dev/null; done)
   printf '%s\\n' "$routes" | section route

@@ -41,7 +41,7 @@ enter "\${part##*/}"
 trap 'rm -rf raft; cd /; rmdir -- "$part"' EXIT
 cp -a ../raft raft &
 copying=$!
-# Where a run was cancelled or has lost its connection, nobody reads the output any more, and the copy ends.
+# If the run is canceled or disconnected, the output is closed, which ends the copy.
 trap '' PIPE
 while kill -0 "$copying" 2>/dev/null; do
   echo copying 2>/dev/null || { kill "$copying" || :; wait "$copying" || :; exit 1; }

@@ -68,7 +68,7 @@ if have firewall-cmd; then
   else
     active firewalld
     if [ "$(id -u)" = 0 ] && have firewall-offline-cmd; then
-      # Each start of the program costs half a second; the file is where it reads it too.
+      # Read the file directly: the command reads the same file, and takes half a second to start.
       zone=$(sed -n 's/^DefaultZone=\\([A-Za-z0-9_-]*\\)[[:space:]]*$/\\1/p' /etc/firewalld/firewalld.conf 2>/dev/null | tail -n 1)
       [ -n "$zone" ] || zone=$(firewall-offline-cmd --get-default-zone 2>/dev/null)
       echo "zone=$zone"

@@ -44,7 +44,7 @@ set -e
 umask 022
 [ -z "$4" ] || mkdir -p -- "$4"
 umask 077
-# A name that nobody can know: a link that waits under it would be written through.
+# Use an unpredictable name, so that the write cannot follow a symbolic link created in advance.
 temporary=$(mktemp -- "$1.raftyard.XXXXXX")
 trap 'rm -f "$temporary"' EXIT
 cat > "$temporary"

@@ -44,12 +44,12 @@ const settings = (dns: DesiredDns, workdir: string): string[] => [
 
 const HEAD = [
   '#!/bin/sh',
-  '# Lets this host’s containers ask Consul for names, or the host itself. Written by Raftyard.',
+  '# Configures this host or its containers to use Consul DNS. Written by Raftyard.',
   '#',
-  '#   consul-dns.sh          do it; the Docker engine is restarted where its file changes, and its containers with it',
-  '#   consul-dns.sh --undo   put back what was there',
+  '#   consul-dns.sh          apply the settings; if daemon.json changes, Docker Engine and its containers restart',
+  '#   consul-dns.sh --undo   restore the previous settings',
   '#',
-  '# Run it as root when the agent of this host answers; on one host after another.',
+  '# Run it as root, on one host at a time, once the local agent responds.',
   'set -eu',
   'umask 022',
 ];
@@ -62,7 +62,7 @@ fail() {
   exit 1
 }`;
 
-const RESTART = `# Writes beside the engine's file, and puts it in place when all of it is there: with half of one no engine starts.
+const RESTART = `# Replaces daemon.json atomically: Docker does not start with an incomplete file.
 put() {
   if { [ ! -e "$daemon" ] || cp -p "$daemon" "$daemon.new"; } && cat "$1" >"$daemon.new" && mv -f "$daemon.new" "$daemon"; then
     return 0
@@ -70,18 +70,18 @@ put() {
   rm -f "$daemon.new"
   return 1
 }
-# The file as it was before the first run.
+# Restores daemon.json to its state before the first run.
 put_back() {
   if [ ! -e "$keep/daemon.json" ]; then rm -f "$daemon"; else
     cp -p "$keep/daemon.json" "$daemon.new" && mv -f "$daemon.new" "$daemon"
   fi
 }
-# systemd starts Docker three times a minute and then no more: a run, its undo and another run are not too many.
+# Restarts Docker, after resetting systemd's limit of three starts per minute.
 engine() {
   systemctl reset-failed docker 2>/dev/null || true
   systemctl restart docker
 }
-# The engine with another file, or with the one that it had.
+# Restarts Docker with the new file, and rolls back if that fails.
 restart() {
   if engine; then
     say "changed: $daemon; the engine was restarted"
@@ -117,7 +117,7 @@ const CONTAINERS = `# The address of Docker's bridge, on which Consul listens.
 address=$(ip -4 -o addr show dev "$bridge" 2>/dev/null | sed -n 's/.* inet \\([0-9.]*\\)\\/.*/\\1/p' | head -n 1)
 [ -n "$address" ] || fail "There is no bridge $bridge with an IPv4 address. Does Docker run?"
 if [ -z "$upstream" ]; then
-  # What the host asks now, stubs on loopback left out.
+  # Use the host's current DNS servers, except loopback stubs.
   upstream=$(cat /run/systemd/resolve/resolv.conf /etc/resolv.conf 2>/dev/null |
     sed -n 's/^nameserver[[:space:]]*\\([^[:space:]]*\\).*/\\1/p' |
     grep -v -e '^127\\.' -e '^::1$' -e '^fe80:' -e "^$address$" | awk '!seen[$0]++' | tr '\\n' ' ')
@@ -127,7 +127,7 @@ if [ -r /var/run/docker.pid ] && tr '\\000' '\\n' <"/proc/$(cat /var/run/docker.
 fi
 mkdir -p "$keep" "\${daemon%/*}"
 chmod 700 "$keep"
-# What this script wrote is written anew from what was there before it.
+# If this script wrote the current file, start again from the original.
 base=$daemon
 if [ -e "$keep/written" ] && cmp -s "$keep/written" "$daemon"; then base=$keep/daemon.json; fi
 if [ -s "$base" ]; then
@@ -173,7 +173,7 @@ function hostsPart(dns: DesiredDns): string[] {
   const server = dns.at === 'bridge' ? '$address' : '127.0.0.1';
   const text = resolverFile(server, dns.port).trimEnd();
   return [
-    '# systemd-resolved asks Consul for .consul; other names are resolved as before.',
+    '# Forward .consul queries from systemd-resolved to Consul. Other names are resolved as before.',
     "systemctl -q is-active systemd-resolved || fail 'systemd-resolved does not run here.'",
     `content="${text.replaceAll('`', '')}"`,
     'if [ "$(cat "$resolver" 2>/dev/null)" != "$content" ]; then',
