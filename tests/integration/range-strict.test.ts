@@ -2,7 +2,7 @@
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { findPracticeHosts } from '../../src/main/range/discovery.js';
 import { preparePracticeHosts } from '../../src/main/range/index.js';
-import { REGISTRAR_IMAGE } from '../../src/shared/features/registrar/image.js';
+import { REGISTRAR_IMAGE } from '../../src/shared/capabilities/registrar/desired/image.js';
 import { FOREIGN_LISTENER, REQUEST_LISTENER_CHECK } from '../../src/shared/shell/listener.js';
 import { quote } from '../../src/shared/shell/quote.js';
 import type { Host, Topology } from '../../src/shared/topology/types.js';
