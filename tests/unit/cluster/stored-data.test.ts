@@ -1,4 +1,4 @@
-/** What release d4b97d6e stored for the cluster `raised-by/d4b97d6e/applications.json`: this version reads all of it. */
+/** What release d4b97d6e stored for the cluster `deployed-by/d4b97d6e/applications.json`: this version reads all of it. */
 import { copyFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';

@@ -29,7 +29,7 @@ afterEach(() => {
 });
 
 const planOf = ({ topology, facts, options }: RecordedCluster): Plan => planApply(topology, facts, options);
-const FORMS = readdirSync(join(FIXTURES, 'raised-by/d311c59')).map((file) => file.replace('.json', ''));
+const FORMS = readdirSync(join(FIXTURES, 'deployed-by/d311c59')).map((file) => file.replace('.json', ''));
 
 describe('rewording every message', () => {
   it.each(FORMS)('changes no plan ID of the %s cluster', (form) => {

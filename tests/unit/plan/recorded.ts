@@ -1,4 +1,4 @@
-/** The recorded clusters of tests/fixtures/raised-by, as inputs of the planner. */
+/** The recorded clusters of tests/fixtures/deployed-by, as inputs of the planner. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sha256Hex } from '../../../src/shared/digest.js';
@@ -22,7 +22,9 @@ export function recordedCluster(
   situation: keyof typeof SITUATIONS = 'unchanged',
   commit = 'd311c59',
 ): RecordedCluster {
-  const recorded = JSON.parse(readFileSync(join(FIXTURES, 'raised-by', commit, `${form}.json`), 'utf8')) as {
+  const recorded = JSON.parse(
+    readFileSync(join(FIXTURES, 'deployed-by', commit, `${form}.json`), 'utf8'),
+  ) as {
     readonly document: string;
     readonly facts: Facts;
     readonly digests: Readonly<Record<string, string | null>>;

@@ -8,7 +8,7 @@ import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 
-const FOLDER = join(import.meta.dirname, '../../fixtures/raised-by');
+const FOLDER = join(import.meta.dirname, '../../fixtures/deployed-by');
 
 interface Recorded {
   readonly topology: Topology;
