@@ -101,6 +101,14 @@ describe('ACLs', () => {
     for (const value of Object.values(values)) expect(JSON.stringify(plan)).not.toContain(value);
   });
 
+  it('do not hide autopilot’s settings from a run that continues a first apply', () => {
+    const tuned = { ...acl, autopilot: { maxTrailingLogs: 500 } };
+    const plan = planApply(tuned, facts(true, true, freshTemplateOf), { secrets: known });
+    const steps = stepsOfKind(plan, 'autopilot');
+    expect(steps.map(({ action }) => action)).toMatchObject([{ minQuorum: 2 }, { maxTrailingLogs: 500 }]);
+    for (const step of steps) expect(before(plan, step)).toContain(stepsOfKind(plan, 'acl-tokens')[0]?.id);
+  });
+
   it('need no changes on a second plan, and are completed if a run stopped before the tokens', () => {
     expect(
       changeCount(

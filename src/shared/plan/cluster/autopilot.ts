@@ -5,6 +5,7 @@
  */
 
 import { type AutopilotValues, autopilotChanges } from '../../consul/index.js';
+import { READ_TOKEN } from '../../desired/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, suggest } from '../../text/index.js';
@@ -74,6 +75,13 @@ const inForce = (nodes: readonly DesiredNode[], facts: Facts): AutopilotValues |
     ...formerServers(nodes, facts).map((server) => server.facts),
   ].flatMap((found) => (found?.reachable === true ? (found.agent?.autopilot ?? []) : []))[0];
 
+/** Returns whether the settings are unreadable only because an interrupted first apply has not created the read token yet. */
+const awaitsReadToken = ({ steps }: PlanBuilder): boolean =>
+  !steps.some(({ action }) => action.kind === 'acl-bootstrap' && action.reset) &&
+  steps.some(
+    ({ action }) => action.kind === 'acl-tokens' && action.tokens.some(({ secret }) => secret === READ_TOKEN),
+  );
+
 const setConfig = (container: string, values: AutopilotValues): string =>
   commandLine([
     ...['docker', 'exec', container, 'consul', 'operator', 'autopilot', 'set-config'],
@@ -96,10 +104,8 @@ export function addSettings(
   const changes = autopilotChanges(wanted, now);
   if (server === undefined || changes.length === 0) return;
   const { datacenter, host, node, container, version } = server;
-  if (
-    now === undefined &&
-    (leadershipOf(nodes, facts) !== 'new' || !has(version, 'key', 'autopilot.min_quorum'))
-  ) {
+  const isNew = leadershipOf(nodes, facts) === 'new' || awaitsReadToken(builder);
+  if (now === undefined && (!isNew || !has(version, 'key', 'autopilot.min_quorum'))) {
     builder.issue({
       severity: 'warning',
       code: 'autopilot-unknown',
@@ -170,7 +176,8 @@ export function addMinQuorum(
   }
   // An unknown value of an existing cluster is left to the next preflight: the plan must not announce a change already in place.
   const deploying = works.some((other) => servers.includes(other.node) && other.need === 'run');
-  if (now === undefined && (leadershipOf(nodes, facts) !== 'new' || !deploying)) {
+  const isNew = (leadershipOf(nodes, facts) === 'new' && deploying) || awaitsReadToken(builder);
+  if (now === undefined && !isNew) {
     cannot(
       msg`no server of ${datacenter} reports the current MinQuorum`,
       msg`Check that the cluster has a leader, and that this computer has its tokens${suggest('vault')}; then plan again.`,
