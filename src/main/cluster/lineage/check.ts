@@ -11,7 +11,11 @@ import {
   standingOf,
 } from '../../../shared/plan/lineage/revisions.js';
 import type { KnownClusters, Lineage, Revision } from '../../../shared/plan/lineage/types.js';
-import { serversUnreachable, unreadRevisionIssue } from '../../../shared/plan/lineage/unreachable.js';
+import {
+  mayExistUnseen,
+  serversUnreachable,
+  unreadRevisionIssue,
+} from '../../../shared/plan/lineage/unreachable.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { operationOf, type RecordedRun } from '../../../shared/run/history.js';
 import { hostOf } from '../../../shared/topology/index.js';
@@ -122,15 +126,20 @@ export async function checkRevision(
   inspection: Inspection,
   overwrite: boolean,
   context: UseCaseContext,
-): Promise<{ readonly plan: Plan; readonly baseline: Baseline }> {
+): Promise<{ readonly plan: Plan; readonly baseline: Baseline | undefined }> {
   const { topology, facts, known, records, runs, startsEmpty } = inspection;
   const continued = continuedLineage(topology, facts, known);
+  // A new lineage would replace the evidence that the cluster exists.
+  if (continued === undefined && !startsEmpty && mayExistUnseen(topology, facts, known))
+    return { plan, baseline: undefined };
   const lineage = continued ?? newLineage(inspection);
   const seen = records.seen(lineage.id);
   const current = await currentRevision(inspection, lineage.id, seen, context);
   const appliedBefore = runs.some((run) => operationOf(run) === 'apply' && run.end?.result === 'done');
   const standing: Standing =
-    current === undefined ? { kind: 'current' } : standingOf(topology, { current, seen, appliedBefore });
+    current === undefined
+      ? { kind: 'current' }
+      : standingOf(topology, { current, seen: seen ?? records.seenBefore(lineage), appliedBefore });
   // A read-only or full disk must not prevent planning.
   await Promise.allSettled([
     remember(inspection),

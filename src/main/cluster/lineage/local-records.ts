@@ -49,6 +49,14 @@ export class LocalRecords {
     );
   }
 
+  /** Returns the latest revision that this computer saw of a cluster before it was rebuilt as this lineage. */
+  seenBefore({ id, name, follows }: Pick<Lineage, 'id' | 'name' | 'follows'>): Revision | undefined {
+    return this.lineages()
+      .filter(({ lineage }) => lineage.id !== id && (follows.includes(lineage.id) || lineage.name === name))
+      .flatMap(({ lineage }) => this.seen(lineage.id) ?? [])
+      .sort((a, b) => b.at.localeCompare(a.at))[0];
+  }
+
   /** Records that this computer's document has the changes of a revision. @throws RaftyardError io */
   async markSeen(revision: Revision): Promise<void> {
     await this.#write(`${revision.lineage}${REVISION}`, revision);

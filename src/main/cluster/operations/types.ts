@@ -47,7 +47,7 @@ export interface PlannedChange extends PreflightResult {
   readonly needsConfirmation: boolean;
   readonly imageArchive: string | undefined;
   readonly secrets: KeptSecrets;
-  /** Absent for a change that does not apply the document. */
+  /** Absent for a change that does not apply the document, or that cannot tell which lineage it changes. */
   readonly baseline?: Baseline | undefined;
 }
 

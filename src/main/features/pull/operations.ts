@@ -87,7 +87,8 @@ export async function fetchApplied(
         hint: msg`Check the status of the cluster, then pull from the host that is right.`,
       },
     );
-  const seen = new LocalRecords(cluster.connections.journalDir, topology.id).seen(revision.lineage);
+  const records = new LocalRecords(cluster.connections.journalDir, topology.id);
+  const seen = records.seen(revision.lineage);
   // Merging an older revision would undo the newer one in the document.
   if (seen?.earlier.some(({ id }) => id === revision.id) === true)
     throw new RaftyardError(
@@ -99,9 +100,13 @@ export async function fetchApplied(
   const listed = [revision, ...revision.earlier].find(({ number }) => number === seen?.number);
   const follows =
     seen !== undefined && (listed === undefined ? seen.number < revision.number : listed.id === seen.id);
+  const beforeRebuild =
+    seen === undefined
+      ? records.seenBefore({ id: revision.lineage, name: topology.name, follows: [] })
+      : undefined;
   return {
     revision,
-    base: follows ? seen.document : undefined,
+    base: (follows ? seen : beforeRebuild)?.document,
     notes: failures.map(
       ({ host = '', text }) => msg`${host} was not asked, and may have a later revision: ${text}`,
     ),

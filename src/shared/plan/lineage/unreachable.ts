@@ -1,16 +1,31 @@
 /** Only the servers' hosts have the revision. While none of them is reachable, a plan can still change the other hosts. */
+
 import { msg, nameList, suggest } from '../../text/index.js';
-import type { Topology } from '../../topology/types.js';
+import type { Host, Topology } from '../../topology/types.js';
 import type { Facts } from '../facts.js';
 import { changeCount } from '../plan.js';
 import type { Plan, PlanIssue } from '../types.js';
-import { hostsOfCluster, sharesHost } from './find.js';
-import type { Lineage, RevisionMark } from './types.js';
+import { currentLineages, hostsOfCluster, serverAddresses, sharesHost } from './find.js';
+import type { KnownClusters, Lineage, RevisionMark } from './types.js';
+import { withoutHosts } from './update.js';
 
-/** Returns whether a lineage has servers, and none of their hosts was inspected. */
-export const serversUnreachable = ({ hosts }: Topology, facts: Facts, lineage: Lineage): boolean =>
-  lineage.servers.length > 0 &&
-  !sharesHost(lineage, { hosts: hosts.filter(({ name }) => facts[name]?.reachable === true) });
+const reachableHosts = ({ hosts }: Topology, facts: Facts): readonly Host[] =>
+  hosts.filter(({ name }) => facts[name]?.reachable === true);
+
+/** Returns whether there are servers, and none of their hosts was inspected. */
+export const serversUnreachable = (
+  topology: Topology,
+  facts: Facts,
+  { servers }: Pick<Lineage, 'servers'>,
+): boolean => servers.length > 0 && !sharesHost({ servers }, { hosts: reachableHosts(topology, facts) });
+
+/** Returns whether no inspected host has the cluster, but it may run on hosts that were not inspected. */
+export function mayExistUnseen(topology: Topology, facts: Facts, known: KnownClusters): boolean {
+  if (hostsOfCluster(topology, facts).length > 0) return false;
+  if (serversUnreachable(topology, facts, { servers: serverAddresses(topology) })) return true;
+  const inspected = reachableHosts(topology, facts);
+  return currentLineages(known).some(({ servers }) => withoutHosts(servers, inspected).length > 0);
+}
 
 /**
  * Returns the issue of a plan that changes hosts which a later revision than `seen` has changed; null if there is none.

@@ -1,0 +1,105 @@
+/** What a plan compares with and records after a rebuild, and while hosts are unreachable. */
+import { randomUUID } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import { checkRevision } from '../../../src/main/cluster/lineage/check.js';
+import { LocalRecords } from '../../../src/main/cluster/lineage/local-records.js';
+import type { UseCaseContext } from '../../../src/main/cluster/types.js';
+import type { Facts } from '../../../src/shared/plan/facts.js';
+import { planApply } from '../../../src/shared/plan/index.js';
+import { serverAddresses } from '../../../src/shared/plan/lineage/find.js';
+import type { Lineage, Revision } from '../../../src/shared/plan/lineage/types.js';
+import { english } from '../../../src/shared/text/index.js';
+import { serialiseTopology } from '../../../src/shared/topology/index.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { temporaryFolder } from '../../temporary.js';
+import { bareFacts } from '../plan/fixture.js';
+import { deployed, servers, withUnreachable } from '../plan/six-hosts.js';
+
+const topology = servers(1);
+const at = '2026-01-02T03:04:05.000Z';
+
+const lineageOf = (of: Topology): Lineage => ({
+  id: randomUUID(),
+  follows: [],
+  name: of.name,
+  updated: at,
+  servers: serverAddresses(of),
+});
+
+const revisionOf = (of: Topology, { id: lineage }: Lineage, number: number): Revision => ({
+  clusterId: of.id,
+  lineage,
+  number,
+  id: randomUUID(),
+  who: 'bob@two',
+  at,
+  changed: [],
+  document: serialiseTopology(of),
+  earlier: [],
+});
+
+/** Checks a plan of the document on a computer that has seen it deployed as `before`. */
+async function check(
+  facts: Facts,
+  before: Lineage | undefined,
+  { onHosts, startsEmpty = false }: { onHosts?: Revision; startsEmpty?: boolean } = {},
+) {
+  const records = new LocalRecords(temporaryFolder('raftyard-records-'), topology.id);
+  if (before !== undefined) {
+    await records.keep({ lineage: before, unfinished: false });
+    await records.markSeen(revisionOf(topology, before, 7));
+  }
+  const connection = { readFile: async () => Buffer.from(JSON.stringify(onHosts)) };
+  const connector = { connect: async () => ({ connection, release: () => undefined }) };
+  const known = { lineages: before === undefined ? [] : [before] };
+  const inspection = { topology, facts, known, records, runs: [], startsEmpty };
+  return await checkRevision(planApply(topology, facts), inspection, false, {
+    connector,
+  } as unknown as UseCaseContext);
+}
+
+describe('a document from before another computer rebuilt the cluster', () => {
+  const changed = { ...topology, raftMultiplier: 4 };
+  async function issueAfter(before: Lineage) {
+    const lineage = lineageOf(changed);
+    const revision = revisionOf(changed, lineage, 1);
+    const facts = deployed(changed);
+    const server = facts['docker01'];
+    if (server?.reachable !== true) throw new Error('the server has no facts');
+    const docker01 = { ...server, workdir: { ...server.workdir, lineage, revision } };
+    const { plan } = await check({ ...facts, docker01 }, before, { onHosts: revision });
+    return plan.issues.find(({ code }) => code.startsWith('revision-'));
+  }
+
+  it('cannot undo what was changed since', async () => {
+    const issue = await issueAfter(lineageOf(topology));
+    expect(issue).toMatchObject({ severity: 'blocker', code: 'revision-unseen' });
+    expect(english(issue?.message ?? '')).toMatch(/bob@two.*raftMultiplier.* to 4/);
+  });
+
+  it('is not compared with the revision of another cluster', async () => {
+    expect(await issueAfter(lineageOf({ ...topology, name: 'staging' }))).toMatchObject({
+      code: 'revision-unknown',
+    });
+  });
+});
+
+describe('a run that finds no host with the cluster', () => {
+  const bare = bareFacts(topology);
+
+  it.each([
+    ['its server', 'docker01', lineageOf(topology)],
+    ['its server, of which there is no record', 'docker01', undefined],
+    ['a former server', 'docker03', lineageOf(servers(3))],
+  ])('starts no lineage while it cannot reach %s', async (_name, host, before) => {
+    expect((await check(withUnreachable(bare, host), before)).baseline).toBeUndefined();
+  });
+
+  it.each([
+    ['are empty', bare, false],
+    ['are declared gone', withUnreachable(bare, 'docker03'), true],
+  ])('starts a lineage if the former hosts %s', async (_name, facts, startsEmpty) => {
+    const before = lineageOf(servers(3));
+    expect((await check(facts, before, { startsEmpty })).baseline?.lineage.follows).toEqual([before.id]);
+  });
+});
