@@ -69,6 +69,10 @@ export const ENVIRONMENT = [
   ['XDG_CACHE_HOME', 'Parent of the image cache for practice hosts. Default: `~/.cache`'],
   ['RAFTYARD_DEBIAN_MIRROR', 'Debian mirror for building practice hosts. Default: the one that apt uses'],
   ['RAFTYARD_RANGE_REGISTRY', '`off` treats registries as unreachable when preparing practice hosts'],
+  [
+    'RAFTYARD_RANGE_STRICT',
+    '`1` creates new practice ranges as [test ranges](../design/practice-hosts.md#test-ranges)',
+  ],
   ['PATH', 'Locates programs such as `ssh`'],
   ['DBUS_SESSION_BUS_ADDRESS', 'Lets `doctor` check for a keyring on Linux'],
   [
