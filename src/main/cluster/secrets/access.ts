@@ -172,9 +172,11 @@ export class SecretAccess {
    * Returns the seal that decrypts data encrypted for a recovery kit: from the store, else from the kit's passphrase.
    * @param salt of the kit's passphrase
    * @param kit file of the kit; null if it is missing
+   * @param cluster ID of a cluster whose secrets file may have the seal
    * @throws RaftyardError secrets-needed, cancelled, io
    */
-  async sealOf(salt: string, kit: string | null): Promise<string> {
+  async sealOf(salt: string, kit: string | null, cluster?: string): Promise<string> {
+    if (cluster !== undefined) await this.#stores.sharedPath(cluster);
     const shared = await this.#stores.sharedSeal(salt).catch(() => undefined);
     if (shared !== undefined) return shared;
     // Ignore a locked or broken store: the kit has its own passphrase.

@@ -145,7 +145,11 @@ export async function open<T>(
   return await inFolder(async (folder) => {
     const out = join(folder, wanted.slice(wanted.indexOf(':') + 1).replace(/^.*[/\\]/, ''));
     if (here !== null && encryption !== null)
-      await decryptSnapshot(here, await cluster.secrets.sealOf(encryption.kit, kitOf(here)), out);
+      await decryptSnapshot(
+        here,
+        await cluster.secrets.sealOf(encryption.kit, kitOf(here), topology?.id),
+        out,
+      );
     else await download(cluster, documentOf(wanted, topology), wanted, { out }, signal);
     return await use(out);
   });
@@ -204,7 +208,7 @@ export function fromBucket(
     const encryption = await encryptionOf(archive);
     if (encryption === null)
       throw new RaftyardError('io', msg`${name} was modified, or is encrypted with another recovery kit`);
-    const seal = await cluster.secrets.sealOf(encryption.kit, kitPath(archive));
+    const seal = await cluster.secrets.sealOf(encryption.kit, kitPath(archive), topology.id);
     const kit = readFileSync(kitPath(archive), 'utf8');
     return await keepSnapshot(out ?? newSnapshotPath(record, true), decrypted(archive, seal), record, {
       kit,
