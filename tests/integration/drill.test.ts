@@ -67,20 +67,27 @@ describe('a twin', () => {
 });
 
 describe('a snapshot of a secured cluster', () => {
-  it('is restored in a drill, despite leftovers from a killed drill', async () => {
-    const topology = await rangeDocument(ALL);
+  it('is restored with its services in a drill, despite leftovers from a killed drill', async () => {
+    const three = await rangeDocument(ALL);
+    const servers = more.MORE ? 3 : 1;
+    const topology = {
+      ...three,
+      datacenters: three.datacenters.map(({ name, nodes }) => ({ name, nodes: nodes.slice(0, servers) })),
+    };
     await bareHosts(topology);
     const secrets = await secretsFor(topology);
     expect((await applyTo(topology, { secrets })).summary.failed).toEqual([]);
     await asking(topology, 'docker01', secrets.token(MANAGEMENT_TOKEN), (_api, connection) =>
       putKey(connection, 'color', 'blue'),
     );
+    const asManager = `docker exec -e CONSUL_HTTP_TOKEN=${secrets.token(MANAGEMENT_TOKEN)} consul01 consul`;
+    await rootScript(topology, 'docker01', `${asManager} services register -name web`);
     const out = join(temporaryFolder('raftyard-drill-'), 'shop.snap');
     const { path: archive } = await saveSnapshot(topology, { out }, sharedContext(topology), secrets);
     await ranges.rangeUp({ name: 'restore-drill', hosts: 1, isolated: true });
     const report = await drill({ ...quiet, ...given, cluster: topology, archive }, services);
     expect(report.returned.filter(({ good }) => !good)).toEqual([]);
-    expect(report).toMatchObject({ good: true, servers: 3, services: ['consul'] });
+    expect(report).toMatchObject({ good: true, servers, services: ['consul', 'web'] });
     expect(recordOf(archive)?.drill).toMatchObject({ good: true });
     expect(await ranges.rangeStatus('restore-drill')).toBeNull();
   }, 400_000);

@@ -88,6 +88,8 @@ async function restoreInto(
     signal,
     onPart: (title) => onProgress({ title }),
     before: join(folder, `before-${attempt}.snap`),
+    // The twin has none of the archive's agents, and removing their nodes would remove the services to compare.
+    keepCatalog: true,
   });
   return await snapshots.save(operations, topology, { out: join(folder, `after-${attempt}.snap`) }, signal);
 }

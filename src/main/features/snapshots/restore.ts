@@ -48,6 +48,8 @@ export interface RestoreOptions {
   readonly before?: string;
   /** Kept beside the snapshot of the present state. */
   readonly keys?: SnapshotKeys | undefined;
+  /** Leaves the catalog as the archive has it, including the nodes that this cluster lacks. */
+  readonly keepCatalog?: boolean;
 }
 
 /**
@@ -165,7 +167,7 @@ async function settle(
   { carried, roots, autopilot, nodes }: Present & Pick<SavedSnapshot, 'nodes'>,
   context: HostContext,
   secrets: ClusterSecrets | undefined | null,
-  onPart: RestoreOptions['onPart'],
+  { onPart, keepCatalog }: Required<Pick<RestoreOptions, 'onPart' | 'keepCatalog'>>,
 ): Promise<Omit<Restored, 'before'>> {
   const led = await pollUntil(
     { everyMs: EVERY_MS, withinMs: LEADER_WITHIN_MS },
@@ -200,6 +202,7 @@ async function settle(
           other,
         );
       }
+      if (keepCatalog) return { tokens, notes: [], found: null };
       onPart(msg`Registering the agents again`);
       await retryUntilReady(reach, () => releaseNodeNames(apiWith(WRITE_TOKEN), ids, place));
       await retryUntilReady(reach, async () => {
@@ -243,7 +246,7 @@ export async function restoreSnapshot(
   planned: PlannedRestore,
   context: UseCaseContext,
   secrets: ClusterSecrets | undefined | null,
-  { onPart, onSend, keys, breakLock = false, before: out }: RestoreOptions,
+  { onPart, onSend, keys, breakLock = false, keepCatalog = false, before: out }: RestoreOptions,
 ): Promise<Restored> {
   const { archive, datacenter, to } = planned;
   const locks = new HostLocks(topology, context, { breakLock, why: 'snapshot restore' });
@@ -281,7 +284,10 @@ export async function restoreSnapshot(
     if (failure !== null) throw failure.error;
     try {
       const { nodes } = before;
-      return { before, ...(await settle(topology, planned, { ...present, nodes }, whole, secrets, onPart)) };
+      return {
+        before,
+        ...(await settle(topology, planned, { ...present, nodes }, whole, secrets, { onPart, keepCatalog })),
+      };
     } catch (cause) {
       throw new RaftyardError(
         cause instanceof RaftyardError ? cause.code : 'internal',
