@@ -53,10 +53,10 @@ const ask = (method: 'GET' | 'PUT', path: string, body?: string) =>
 const started = (): Promise<string> => sh(`docker inspect -f '{{.Id}} {{.State.StartedAt}}' consul01`);
 const logConfig = async (): Promise<unknown> =>
   JSON.parse(await sh(`docker inspect -f '{{json .HostConfig.LogConfig}}' consul01`));
-/** Without the state file, whose history records a failed run too. */
+/** Without the state file and the revision, which record a failed run too. */
 const files = (): Promise<string> =>
   sh(
-    `find /opt/consul -type f ! -name state.json | sort | xargs sha256sum; docker ps -a --format '{{.Names}}'`,
+    `find /opt/consul -type f ! -name state.json ! -name revision.json | sort | xargs sha256sum; docker ps -a --format '{{.Names}}'`,
   );
 const configured = (config: ConsulConfig): Topology => ({ ...cluster, config: { ...CONFIG, ...config } });
 

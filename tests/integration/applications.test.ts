@@ -156,6 +156,7 @@ describe('applications', { timeout: 400_000 }, () => {
     await command(0, `snapshot restore FILE ${during} --replace apps`);
     expect(await valid()).toEqual([false, true]);
     await settled();
+    await consul(ENV, 'services deregister -id early');
   });
 
   more.it('keep both tokens on wiped hosts, from the recovery kit alone', async () => {

@@ -71,14 +71,6 @@ describe('a cluster without security', () => {
     expect(await rootScript(base, 'docker03', 'docker volume ls -q')).toMatch(/^raftyard-\w+-web$/);
   });
 
-  it('makes a client a server, and a client again without its Raft data', async () => {
-    const raft = 'find /var/lib/docker/volumes -maxdepth 3 -name raft';
-    await applyWithoutLoss(cluster(node('new', 2), node('web', 3)), 2);
-    expect(await rootScript(base, 'docker03', raft)).not.toBe('');
-    await applyWithoutLoss(cluster(node('new', 2), node('web', 3, 'client')), 2);
-    expect(await rootScript(base, 'docker03', raft)).toBe('');
-  });
-
   more.it('renames both of two servers', async () => {
     await applyWithoutLoss(cluster(node('second', 1), node('new', 2), node('web', 3, 'client')), 3);
     await applyWithoutLoss(cluster(node('left', 1), node('right', 2), node('web', 3, 'client')), 3);

@@ -129,7 +129,11 @@ describe('changes from outside', { timeout: 400_000 }, () => {
   afterAll(() => bareHosts(three), 240_000);
 
   it('a gossip key set by hand is drift, and is repaired before a new node starts', async () => {
-    const [ours, since] = [await replaceKey(), await started()];
+    const ours = await replaceKey();
+    // An agent without peers keeps these requests queued, and the first node that joins would run them in any order.
+    await on(SERVER, 'docker restart consul-server');
+    await until('the server is healthy', 90_000, async () => (await command(0, 'status FILE')) !== '');
+    const since = await started();
     expect(await command(2, 'drift FILE')).toContain('the primary gossip key of server was not installed by');
     expect(await command(0, 'status FILE')).toContain('new nodes cannot join');
     save(FIRST);
