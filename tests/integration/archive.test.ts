@@ -193,7 +193,7 @@ describe('an image archive', () => {
       await context.close();
     }
     expect((await images(HOST)).split('\n')).toContain(topology.image);
-    expect(await rootScript(topology, HOST, 'ls -A /opt/consul/.raftyard')).toBe('state.json');
+    expect(await rootScript(topology, HOST, 'ls -A /opt/consul/.raftyard')).toBe('revision.json\nstate.json');
     await bareHosts(topology);
     await rootScript(topology, HOST, `docker rmi -f ${range.images.join(' ')}`);
   }, 120_000);

@@ -277,7 +277,7 @@ describe('removing the DNS setup', () => {
       expect((await statusOf(plain)).problems).toEqual([]);
       expect(
         await at(0, 'ls /opt/consul/.raftyard; grep -c \'"dns"\' /opt/consul/.raftyard/state.json || true'),
-      ).toBe('state.json\n0');
+      ).toBe('revision.json\nstate.json\n0');
       expect((await applyTo(topology)).summary.failed).toEqual([]);
     },
   );

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { preflight } from '../../src/main/cluster/index.js';
 import type { ProgressEvent } from '../../src/main/cluster/types.js';
 import { history } from '../../src/main/features/history/read.js';
+import { holder } from '../../src/main/store/process-identity.js';
 import { changeCount, driftOf, planApply } from '../../src/shared/plan/index.js';
 import { changesHost } from '../../src/shared/plan/step-kinds.js';
 import type { Plan, Step } from '../../src/shared/plan/types.js';
@@ -168,8 +169,8 @@ describe('a live cluster whose document changes', () => {
     const { runs, unread } = await history(changed, sharedContext(changed));
     expect(unread).toEqual([]);
     expect(runs.slice(0, 2).map(({ who, kind, end }) => [who, kind, end?.result])).toEqual([
-      ['tests', 'apply', 'done'],
-      ['tests', 'apply', 'done'],
+      [holder(), 'apply', 'done'],
+      [holder(), 'apply', 'done'],
     ]);
   });
 
