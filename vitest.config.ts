@@ -17,7 +17,7 @@ const WINDOW_LANES = hasDisplay() ? 1 : LANES;
 
 /** Vitest starts with the largest files. These are small but take over a minute, and would leave one lane running alone at the end. */
 const LONG =
-  /\/(backups|drill|firewall|install|interrupted|lab|leaderless|leaving|lifecycle|lying-host|migration|production-cluster|team|tokens|twin)\.test\.ts$/;
+  /\/(drill|firewall|install|interrupted|lab|leaderless|leaving|lifecycle|lying-host|migration|production-cluster|team|tokens|twin)\.test\.ts$/;
 
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

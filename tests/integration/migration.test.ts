@@ -55,12 +55,12 @@ describe('a cluster without security', () => {
     expect(await rootScript(base, 'docker01', 'docker ps -aq; docker volume ls -q')).toBe('');
   });
 
-  it('moves its only server and keeps its name', async () => {
+  more.it('moves its only server and keeps its name', async () => {
     await applyWithoutLoss(cluster(node('new', 1), node('client', 3, 'client')), 3);
     expect(await rootScript(base, 'docker02', 'docker ps -aq; docker volume ls -q')).toBe('');
   });
 
-  it('renames its only server on its host', async () => {
+  more.it('renames its only server on its host', async () => {
     await applyWithoutLoss(cluster(node('other', 1), node('client', 3, 'client')), 3);
     expect(await rootScript(base, 'docker01', 'docker volume ls -q')).toMatch(/^raftyard-\w+-other$/);
     await applyWithoutLoss(cluster(node('new', 2), node('client', 3, 'client')), 3);

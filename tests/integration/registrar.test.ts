@@ -181,7 +181,7 @@ describe('containers that Compose scales on two hosts', () => {
   }, 120_000);
 });
 
-describe('a registrar', () => {
+more.describe('a registrar', () => {
   it('is reported in status and drift while stopped, and its stale instance can be removed', async () => {
     await run('docker02', 'api', '-p 8081:80 -l SERVICE_NAME=api');
     await resolvesTo('api', [`${addressOf('docker02')}:8081`]);
@@ -256,17 +256,13 @@ describe('a registrar', () => {
     expect(await changesLeft(topology, secrets)).toBe(0);
   }, 300_000);
 
-  more.it(
-    'starts again after a reboot',
-    async () => {
-      await on('docker02', 'docker update --restart always $(docker ps -q -f label=SERVICE_NAME=web)');
-      await reboot('docker02');
-      await until('the host is back', 120_000, async () => (await published('docker02')).length === 2);
-      await resolvesTo('late', []);
-      await resolvesTo('web', await published('docker01', 'docker02'));
-    },
-    400_000,
-  );
+  it('starts again after a reboot', async () => {
+    await on('docker02', 'docker update --restart always $(docker ps -q -f label=SERVICE_NAME=web)');
+    await reboot('docker02');
+    await until('the host is back', 120_000, async () => (await published('docker02')).length === 2);
+    await resolvesTo('late', []);
+    await resolvesTo('web', await published('docker01', 'docker02'));
+  }, 400_000);
 
   it('moves with a migration of the only server', async () => {
     topology = { ...topology, datacenters: placed('docker03', 'docker02') };
