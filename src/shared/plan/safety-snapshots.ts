@@ -1,4 +1,5 @@
 /** Saves a server's data before all other steps of a plan that deletes it: as a snapshot, or else as a copy of its data directory. */
+import { imageFamily } from '../consul/index.js';
 import { primaryDatacenter } from '../desired/index.js';
 import { commandLine } from '../shell/quote.js';
 import { isMessage, type Message, msg, suggest } from '../text/index.js';
@@ -135,7 +136,9 @@ function savingOf(
   // Without a token, an agent with ACLs appears unreachable.
   if (acl && !token && state.servers.some(({ container }) => container?.running === true)) return 'no-token';
   if (best === undefined) return 'silent';
-  if (!has(best.agent.version, 'command', 'consul snapshot')) return 'too-old';
+  // On practice hosts, progrium/consul has the API of Consul 0.5, but reports a later version.
+  const isProgrium = imageFamily(best.container.image).family === 'progrium';
+  if (isProgrium || !has(best.agent.version, 'command', 'consul snapshot')) return 'too-old';
   const primary = primaryDatacenter(topology);
   const forwarded = acl && datacenter !== primary;
   const [main] = statesOf(primary, all);
