@@ -49,8 +49,8 @@ beforeAll(async () => {
   const lost = await secretsFor(base);
   secrets = await secretsFor(base);
   const applied = await Promise.all([
-    applyTo(serverOn('docker01'), { secrets: lost }),
-    applyTo(serverOn('docker02'), { secrets }),
+    applyTo(serverOn('docker01'), { secrets: lost, startEmpty: ['dc1'] }),
+    applyTo(serverOn('docker02'), { secrets, startEmpty: ['dc1'] }),
   ]);
   expect(applied.map(({ summary }) => summary.failed)).toEqual([[], []]);
   await rootScript(
@@ -129,7 +129,8 @@ it.each(more.MORE ? ['server-rename', 'quorum', 'leave'] : ['quorum'])(
       },
     });
     expect(moved.summary.result).toBe('cancelled');
-    expect((await applyTo(both(), { secrets })).summary).toMatchObject({ result: 'done', failed: [] });
+    const { summary } = await applyTo(both(), { secrets });
+    expect(summary, JSON.stringify(summary.failed)).toMatchObject({ result: 'done', failed: [] });
     expect(await consul(`kv get ${kind}`)).toBe('kept');
     expect(await changesLeft(both(), secrets)).toBe(0);
     expect(await rootScript(base, 'docker01', 'docker ps -aq; docker volume ls -q')).toBe('');

@@ -5,7 +5,7 @@ import { RaftyardError } from '../../shared/errors.js';
 import { chunksOf, type StreamBounds } from '../host/docker/stream.js';
 import { answerLost, readBody } from '../host/ssh/agent.js';
 import type { HttpRequest } from '../host/types.js';
-import { pollUntil } from '../lib/wait.js';
+import { pollUntil, retry } from '../lib/wait.js';
 import type { Requester } from './acl.js';
 import type { OtherDatacenter } from './other-datacenter.js';
 import { keysAnswer } from './schemas.js';
@@ -21,6 +21,10 @@ export const AWAITS_ENTRY = /cannot take snapshot now, wait until the configurat
 /** The leader closes the connection after a refusal, and the server that forwarded the request sometimes sees only that. */
 const REFUSAL_LOST = /^failed to decode response: .*(connection reset by peer|EOF)/;
 const NEXT_ENTRY = { everyMs: 500, withinMs: 75_000 };
+
+/** Returns whether the connection was closed before any response, which can happen right after a change of servers. */
+const isReset = (error: unknown): boolean =>
+  error instanceof Error && (('code' in error && error.code === 'ECONNRESET') || isReset(error.cause));
 
 export interface SnapshotApi {
   /**
@@ -76,7 +80,10 @@ export function snapshotMethods(
       const { response, refusal } = await pollUntil(
         { ...NEXT_ENTRY, signal, host },
         async () => {
-          const response = await stream('GET', path, { timeoutMs: ANSWER_MS });
+          const response = await retry(
+            { ...NEXT_ENTRY, attempts: 3, isTransient: isReset, signal, host },
+            () => stream('GET', path, { timeoutMs: ANSWER_MS }),
+          );
           return { response, refusal: response.statusCode === 200 ? null : await readBody(response, host) };
         },
         // Without a leader, no further entry will come.
