@@ -41,15 +41,15 @@ async function membersOf(
   leader: Promise<string>,
 ): Promise<Pick<AgentFacts, 'members' | 'reserved'>> {
   if (!sameAddress(addressOf(await leader), advertise)) return {};
-  const [members, catalog] = await Promise.all([api.members(), api.catalogNodes().catch(fallBackTo([]))]);
+  const [listed, catalog] = await Promise.all([api.members(), api.catalogNodes().catch(fallBackTo([]))]);
+  // Consul lists members in random order, which would change the order of steps, and with it the plan's ID.
+  const members = listed.toSorted((a, b) => a.name.localeCompare(b.name, 'en'));
   // Without a token that can read them, Consul omits members.
   if (!members.some(({ address }) => sameAddress(address, advertise))) return {};
   const ids = new Map(catalog.map(({ name, id }) => [name, id]));
-  const reserved = members
-    .flatMap(({ name, status, tags: { id = '' } }) =>
-      status === 'alive' && id !== '' && (ids.get(name) || id) !== id ? [{ name, id }] : [],
-    )
-    .sort((a, b) => a.name.localeCompare(b.name));
+  const reserved = members.flatMap(({ name, status, tags: { id = '' } }) =>
+    status === 'alive' && id !== '' && (ids.get(name) || id) !== id ? [{ name, id }] : [],
+  );
   return {
     members: members.map(({ name, address, status }) => ({
       name,

@@ -228,7 +228,9 @@ async function image(docker: Docker, node: DesiredNode, registry: Registry): Pro
 }
 
 async function labeledVolume(docker: Docker, label: string[]) {
-  const [found] = (await docker.listVolumes({ filters: { label } })).Volumes ?? [];
+  const volumes = (await docker.listVolumes({ filters: { label } })).Volumes ?? [];
+  // Docker does not sort volumes, and each plan must choose the same one.
+  const [found] = volumes.toSorted((a, b) => a.Name.localeCompare(b.Name, 'en'));
   return found === undefined ? undefined : { name: found.Name, labels: found.Labels ?? {} };
 }
 
