@@ -4,3 +4,5 @@ export class TestReport {
   addDurations(files: readonly { file: string; took: number }[]): void;
   run(name: string, work: () => Promise<void>): Promise<number>;
 }
+
+export function failureEntry(file: string, test: string, messages: readonly string[]): string;

@@ -111,12 +111,12 @@ export class TestReport {
     );
     for (const file of result.testResults) {
       if (broken.includes(file))
-        this.#failures.push(entry(file.name, 'failed to load or set up', file.message));
+        this.#failures.push(failureEntry(file.name, 'failed to load or set up', [file.message ?? '']));
       for (const test of file.assertionResults) {
-        const [message] = test.failureMessages ?? [];
-        if (test.status === 'failed') this.#failures.push(entry(file.name, test.fullName, message));
-        else if (test.status === 'passed' && message !== undefined)
-          this.#secondTries.push(entry(file.name, test.fullName, message));
+        const messages = test.failureMessages ?? [];
+        if (test.status === 'failed') this.#failures.push(failureEntry(file.name, test.fullName, messages));
+        else if (test.status === 'passed' && messages.length > 0)
+          this.#secondTries.push(failureEntry(file.name, test.fullName, messages));
       }
     }
     return result.numFailedTests + broken.length;
@@ -181,11 +181,19 @@ function list(title, lines) {
   for (const line of lines) console.log(line);
 }
 
-function entry(file, test, message = '') {
-  const all = stripVTControlCharacters(message).split('\n');
-  const lines =
-    all.length <= FIRST_LINES + LAST_LINES
-      ? all
-      : [...all.slice(0, FIRST_LINES), '…', ...all.slice(-LAST_LINES)];
-  return `${relative(root, file)}: ${test}\n${lines.map((line) => `    ${line}`).join('\n')}`;
+/** Returns the lines of an error. Of its stack, only the frame in the test file is kept: Vitest has already printed the rest. */
+function summaryOf(message, file) {
+  const lines = stripVTControlCharacters(message).split('\n');
+  const isFrame = (line) => /^\s+at /.test(line);
+  const own = lines.findIndex((line) => isFrame(line) && line.includes(file));
+  const all = lines.filter((line, index) => !isFrame(line) || index === own);
+  return all.length <= FIRST_LINES + LAST_LINES
+    ? all
+    : [...all.slice(0, FIRST_LINES), '…', ...all.slice(-LAST_LINES)];
+}
+
+/** Returns a test's name and the error of each attempt: a retry can fail for another reason. */
+export function failureEntry(file, test, messages) {
+  const lines = [...new Set(messages)].flatMap((message) => summaryOf(message, file));
+  return [`${relative(root, file)}: ${test}`, ...lines.map((line) => `    ${line}`)].join('\n');
 }

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Stop } from '../../../scripts/lib/run.mjs';
-import { TestReport } from '../../../scripts/lib/test-report.mjs';
+import { failureEntry, TestReport } from '../../../scripts/lib/test-report.mjs';
 
 let output: string[];
 let complained: unknown[];
@@ -65,4 +65,14 @@ describe('the report of a test run', () => {
     expect(output).toEqual(expect.arrayContaining(['tests', 'clean-up: it is still there']));
     expect(output.at(-1)).toBe('0 passed, 2 failed');
   });
+});
+
+it('summarizes a failure with the error of each attempt and its place in the test', () => {
+  const file = '/tests/a.test.ts';
+  const first = `Error: refused\n    at apply (/src/apply.ts:1:1)\n    at ${file}:5:3\n    at ${file}:4:1`;
+  expect(failureEntry(file, 'applies', [first, 'Error: timed out']).split('\n').slice(1)).toEqual([
+    '    Error: refused',
+    `        at ${file}:5:3`,
+    '    Error: timed out',
+  ]);
 });
