@@ -127,11 +127,15 @@ export class RunningApp {
 
   /** Chooses a menu entry by its command, as clicking it does. */
   async menu(id: string): Promise<void> {
-    await this.electron.evaluate(({ Menu }, wanted) => {
+    const clicked = this.electron.evaluate(({ Menu }, wanted) => {
       const item = Menu.getApplicationMenu()?.getMenuItemById(wanted);
       if (item === null || item === undefined) throw new Error(`no menu item ${wanted}`);
       item.click();
     }, id);
+    // The function has run, but V8 can collect its result before the inspector reads it.
+    await clicked.catch((error: unknown) => {
+      if (!String(error).includes('promise was garbage collected')) throw error;
+    });
   }
 
   async resize(width: number, height: number): Promise<void> {
