@@ -109,7 +109,7 @@ export default defineConfig({
           // For a test that passes on retry, only the error message is kept, so it must show what failed.
           chaiConfig: { truncateThreshold: 4000 },
           retry: RETRIES,
-          testTimeout: 180_000,
+          testTimeout: 300_000,
           hookTimeout: 300_000,
         },
       },

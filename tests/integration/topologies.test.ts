@@ -2,7 +2,16 @@
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Node, Topology } from '../../src/shared/topology/types.js';
 import { more } from './steps.js';
-import { applyTo, bareHosts, changesLeft, planFor, rangeDocument, rootScript, statusOf } from './support.js';
+import {
+  applyTo,
+  bareHosts,
+  changesLeft,
+  planFor,
+  rangeDocument,
+  rootScript,
+  SHORT_TIMERS,
+  statusOf,
+} from './support.js';
 import { lostOf, writingWhile } from './writing.js';
 
 beforeEach(async () => {
@@ -32,7 +41,7 @@ function withNodes(
 
 describe('one server', () => {
   it('elects itself, grows to three servers with its data, and shrinks back without losing a write', async () => {
-    const three = await rangeDocument();
+    const three = await rangeDocument(SHORT_TIMERS);
     const one = withNodes(three, { dc1: [{}] });
     expect((await applyTo(one)).summary.result).toBe('done');
     await rootScript(one, 'docker01', 'docker exec consul01 consul kv put before one');
