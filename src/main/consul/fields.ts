@@ -1,6 +1,6 @@
 /**
- * Location of each field in an agent's `/v1/agent/self` response, by Consul version. If a field is missing or has another type in a version
- * known to have it, the response is rejected; no default is assumed.
+ * Location of each field in an agent's `/v1/agent/self` response, by Consul version. Consul does not guarantee the format of `DebugConfig`,
+ * so each reader decides what a missing field means: see self.ts.
  */
 import { z } from 'zod';
 import { msg, type Text } from '../../shared/text/index.js';
@@ -139,7 +139,7 @@ export function versionOf(build: string): string {
 /** Fields present in every version. */
 export const selfBase = z.looseObject({
   Config: z.looseObject({ Version: text }),
-  Member: z.object({ Name: text, Addr: text, Tags: z.record(text, text) }),
+  Member: z.object({ Name: text, Addr: text, Port: number.optional(), Tags: z.record(text, text) }),
 });
 
 function valueAt(answer: unknown, at: string): unknown {

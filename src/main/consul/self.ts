@@ -1,16 +1,37 @@
-/** Parses an agent's `/v1/agent/self` response: https://developer.hashicorp.com/consul/api-docs/agent#read-configuration */
+/**
+ * Parses an agent's `/v1/agent/self` response: https://developer.hashicorp.com/consul/api-docs/agent#read-configuration
+ * A missing field that only informs gets a fallback. One that safety depends on never does: it fails the operations that need it.
+ */
+import type { z } from 'zod';
+import {
+  notReported,
+  type ReportedPart,
+  UNREPORTED_HINT,
+  type Unreported,
+} from '../../shared/consul/unreported.js';
+import { RaftyardError } from '../../shared/errors.js';
 import type { DnsSettings } from '../../shared/live/index.js';
 import { english } from '../../shared/text/index.js';
-import { endpoint, isPort, measuredMs, parseEndpoint } from '../../shared/values/index.js';
+import { endpoint, isPort, measuredMs, parseEndpoint, reaches } from '../../shared/values/index.js';
 import { fieldReader, type ReadField, SELF, selfBase } from './fields.js';
 
+type Answer = z.output<typeof selfBase>;
+
+/** Returns a reader that rejects the response if a field is missing. */
+const requiredFields = (answer: Answer, context: z.RefinementCtx): ReadField =>
+  fieldReader(answer, (at, text) => {
+    context.addIssue({ code: 'custom', path: at.split('.'), message: english(text), params: { text } });
+  });
+
+/** Returns a reader that gives null for a missing field. */
+const optionalFields = (answer: Answer): ReadField => fieldReader(answer, () => undefined);
+
 /** Returns a server's Raft state; null before 0.7, which reports no statistics. */
-function raftOf(read: ReadField) {
-  const contact = read(SELF.lastContact);
+function raftOf(read: ReadField, optional: ReadField) {
   const lastIndex = read(SELF.lastIndex);
   const appliedIndex = read(SELF.appliedIndex);
-  if (contact === null || lastIndex === null || appliedIndex === null) return null;
-  return { lastContactMs: measuredMs(contact), lastIndex, appliedIndex };
+  if (lastIndex === null || appliedIndex === null) return null;
+  return { lastContactMs: measuredMs(optional(SELF.lastContact) ?? ''), lastIndex, appliedIndex };
 }
 
 /** Returns an agent's gossip encryption settings; null if its version does not report them. */
@@ -47,15 +68,24 @@ function aclOf(read: ReadField) {
   const enabled = read(SELF.aclsEnabled);
   const policy = read(SELF.aclDefaultPolicy);
   if (enabled === null || policy === null) return null;
-  return { enabled, deny: enabled && policy === 'deny', primary: read(SELF.primaryDatacenter) ?? '' };
+  return { enabled, deny: enabled && policy === 'deny' };
 }
 
 /** Schema of `/v1/agent/self`: identity, encryption and ACL settings, and the Raft state of servers. */
 export const selfAnswer = selfBase.transform((answer, context) => {
-  const read = fieldReader(answer, (at, text) => {
-    context.addIssue({ code: 'custom', path: at.split('.'), message: english(text), params: { text } });
-  });
+  const read = requiredFields(answer, context);
+  let unreported: Unreported | undefined;
+  /** Returns a part of the settings; null if any of its fields is missing. */
+  const part = <T>(name: ReportedPart, parse: (fields: ReadField) => T): T | null => {
+    const missing: string[] = [];
+    const value = parse(fieldReader(answer, (at) => missing.push(at)));
+    if (missing.length === 0) return value;
+    unreported = { ...unreported, [name]: missing };
+    return null;
+  };
   const server = read(SELF.server) === true;
+  const acl = part('acl', aclOf);
+  const primary = part('primary', (fields) => fields(SELF.primaryDatacenter)) ?? '';
   return {
     nodeName: read(SELF.nodeName) ?? '',
     datacenter: read(SELF.datacenter) ?? '',
@@ -64,23 +94,36 @@ export const selfAnswer = selfBase.transform((answer, context) => {
     address: answer.Member.Addr,
     tags: answer.Member.Tags,
     /** null for clients. */
-    raft: server ? raftOf(read) : null,
-    gossip: gossipOf(read),
-    tls: tlsOf(read),
-    acl: aclOf(read),
+    raft: server ? part('raft', (fields) => raftOf(fields, optionalFields(answer))) : null,
+    gossip: part('gossip', gossipOf),
+    tls: part('tls', tlsOf),
+    acl: acl && { ...acl, primary },
+    // A part that is listed here is unknown, not disabled.
+    ...(unreported === undefined ? {} : { unreported }),
   };
 });
 export type Self = ReturnType<typeof selfAnswer.parse>;
 
+/** Returns an agent's report for an operation that depends on these parts. @throws RaftyardError blocked, which names the missing fields */
+export function requireReported(self: Self, ...parts: readonly ReportedPart[]): Self {
+  const missing = notReported(self, parts);
+  if (missing === undefined) return self;
+  throw new RaftyardError('blocked', missing, { hint: UNREPORTED_HINT });
+}
+
 /** Schema of the same response, for how the agent was set up: needed to describe a cluster that Raftyard did not create. */
 export const setupAnswer = selfBase.transform((answer, context) => {
-  const read = fieldReader(answer, (at, text) => {
-    context.addIssue({ code: 'custom', path: at.split('.'), message: english(text), params: { text } });
-  });
-  const httpPort = read(SELF.httpPort) ?? 0;
+  const [read, optional] = [requiredFields(answer, context), optionalFields(answer)];
+  // A description without these would present a secured cluster as unsecured.
+  for (const security of [gossipOf, tlsOf, aclOf]) security(read);
+  // The agent's gossip entry repeats some of its settings.
+  const { Tags: tags, Port: memberPort } = answer.Member;
+  const bootstrap = optional(SELF.bootstrap) ?? tags['bootstrap'] === '1';
+  const httpPort = optional(SELF.httpPort) ?? 0;
   const client = read(SELF.clientAddress);
-  const http = read(SELF.httpAddresses) ?? (client === null ? [] : [`tcp://${endpoint(client, httpPort)}`]);
-  const advertise = read(SELF.advertise) ?? '';
+  const http =
+    optional(SELF.httpAddresses) ?? (client === null ? [] : [`tcp://${endpoint(client, httpPort)}`]);
+  const advertise = optional(SELF.advertise) ?? '';
   const isSet = (address: string | null): address is string => address !== null && address !== '';
   const wan = read(SELF.advertiseWan);
   return {
@@ -88,13 +131,13 @@ export const setupAnswer = selfBase.transform((answer, context) => {
     advertise: isSet(advertise) ? advertise : answer.Member.Addr,
     advertiseWan: isSet(wan) ? wan : answer.Member.Addr,
     /** Number of servers that it waited for before the first election; 1 with `-bootstrap`, 0 if it joined others. */
-    expect: read(SELF.bootstrap) === true ? 1 : (read(SELF.bootstrapExpect) ?? 0),
+    expect: bootstrap ? 1 : (optional(SELF.bootstrapExpect) ?? Number(tags['expect'] ?? 0)),
     dataDir: read(SELF.dataDir) ?? '',
     /** Whether it serves metrics in the format of Prometheus. */
-    prometheus: (read(SELF.prometheusRetention) ?? '0s') !== '0s',
-    serverPort: read(SELF.serverPort) ?? 0,
-    gossipPort: read(SELF.gossipPort) ?? 0,
-    /** Where its HTTP API listens; empty if it is off, or on a Unix socket only. */
+    prometheus: (optional(SELF.prometheusRetention) ?? '0s') !== '0s',
+    serverPort: optional(SELF.serverPort) ?? Number(tags['port'] ?? 0),
+    gossipPort: optional(SELF.gossipPort) ?? memberPort ?? 0,
+    /** Where its HTTP API listens; empty if it is off, on a Unix socket only, or not reported. */
     http: http.flatMap((text) => {
       const place = parseEndpoint(text.replace(/^tcp:\/\//, ''));
       return place?.port === undefined || !isPort(place.port)
@@ -108,6 +151,7 @@ export type Setup = ReturnType<typeof setupAnswer.parse>;
 const LOOPBACK = '127.0.0.1';
 /** Before 0.7 the limit was fixed: `maxServiceResponses` in Consul's command/agent/dns.go. */
 const UDP_LIMIT_OF_OLD = 3;
+const STALE_BY_DEFAULT = '0.7.0';
 
 /** Returns the address for DNS queries over TCP: the loopback if DNS listens there, else the first listener. */
 function listener(addresses: readonly string[]): { readonly address: string; readonly port?: number } {
@@ -120,20 +164,18 @@ function listener(addresses: readonly string[]): { readonly address: string; rea
   return found.find(({ address }) => address === LOOPBACK) ?? found[0] ?? { address: LOOPBACK };
 }
 
-/** Schema of the same response, for the agent's DNS settings. */
-export const dnsAnswer = selfBase.transform((answer, context): DnsSettings => {
-  const read = fieldReader(answer, (at, text) => {
-    context.addIssue({ code: 'custom', path: at.split('.'), message: english(text), params: { text } });
-  });
+/** Schema of the same response, for the agent's DNS settings. Consul's defaults replace those that are not reported. */
+export const dnsAnswer = selfBase.transform((answer): DnsSettings => {
+  const read = optionalFields(answer);
   const { address, port } = listener(read(SELF.dnsAddresses) ?? []);
   return {
-    domain: (read(SELF.dnsDomain) ?? '').replace(/\.$/, ''),
+    domain: (read(SELF.dnsDomain) ?? 'consul').replace(/\.$/, ''),
     address,
-    port: port ?? read(SELF.dnsPort) ?? 0,
+    port: port ?? read(SELF.dnsPort) ?? 8600,
     onlyPassing: read(SELF.dnsOnlyPassing) === true,
     // Versions without this setting have no limit.
     recordLimit: read(SELF.dnsRecordLimit) ?? 0,
     udpLimit: read(SELF.dnsUdpLimit) ?? UDP_LIMIT_OF_OLD,
-    allowStale: read(SELF.dnsAllowStale) === true,
+    allowStale: read(SELF.dnsAllowStale) ?? reaches(answer.Config.Version, STALE_BY_DEFAULT) !== false,
   };
 });
