@@ -1,6 +1,7 @@
 /** The codes of plan issues. Scripts read them from `--json`: add codes, but never rename one. */
 
 import type { ErrorCode } from '../errors.js';
+import type { AdoptionIssueCode } from './adoption/types.js';
 import type { ApplicationIssueCode } from './capability-data/applications.js';
 import type { ContainerApiIssueCode } from './capability-data/container-api.js';
 import type { RegistrarIssueCode } from './capability-data/registrar.js';
@@ -10,6 +11,7 @@ import type { KeyringIssueCode } from './security/keyring-types.js';
 /** A host whose Docker cannot be used reports the code of that error. */
 export type IssueCode =
   | ErrorCode
+  | AdoptionIssueCode
   | ContainerApiIssueCode
   | DockerInstallIssueCode
   | 'acl-off'

@@ -1,0 +1,94 @@
+/** Facts, steps and issue codes of an adoption. None of them contains a secret. */
+import type { DesiredContainer } from '../../desired/types.js';
+import type { DocumentPath, DocumentValue, SecurePart } from '../../topology/index.js';
+import type { Listen } from '../../topology/listen.js';
+
+/** What runs an agent that Raftyard did not create. */
+export type Origin =
+  | {
+      readonly form: 'container';
+      readonly id: string;
+      readonly name: string;
+      readonly restart: { readonly Name: string; readonly MaximumRetryCount: number };
+    }
+  | { readonly form: 'unit'; readonly unit: string; readonly enabled: boolean }
+  | { readonly form: 'process'; readonly pid: number };
+
+export type DocumentKeys = Readonly<Record<string, DocumentValue>>;
+
+export interface DocumentEdit {
+  readonly path: DocumentPath;
+  readonly value: DocumentValue;
+}
+
+/** An agent as it ran before its adoption. */
+export interface OldAgent {
+  readonly node: string;
+  readonly nodeId: string;
+  readonly datacenter: string;
+  readonly server: boolean;
+  readonly advertise: string;
+  readonly version: string;
+  readonly secured: readonly SecurePart[];
+  readonly origin: Origin;
+  /** Path on the host. */
+  readonly dataDir: string;
+  /** It would leave the cluster on SIGTERM. */
+  readonly leaves: boolean;
+  /** Where the host's applications reach it. */
+  readonly listen: Listen;
+  /** Agent options for those of its settings that `config` cannot hold. */
+  readonly options: readonly string[];
+  /** Keys that its node gets unless the document has them. */
+  readonly nodeKeys: DocumentKeys;
+  /** Top-level keys that the document gets unless it has them. */
+  readonly clusterKeys: DocumentKeys;
+}
+
+/** Kept on the host, to resume an adoption and to undo it. */
+export interface AdoptionRecord {
+  readonly agent: OldAgent;
+  /** Keys of the imported document that only an unmanaged agent has. */
+  readonly imported: { readonly host: DocumentKeys; readonly node: DocumentKeys };
+  /** Edits that describe the cluster's encryption and ACLs. */
+  readonly security: readonly DocumentEdit[];
+}
+
+/**
+ * Which copy of the data is current. `original`: the old agent's, which may be stopped. `copied`: the volume's. `adopted`: the same, and the
+ * new agent has been healthy.
+ */
+export type AdoptionStage = 'original' | 'copied' | 'adopted';
+
+export interface AdoptedHost {
+  readonly record: AdoptionRecord;
+  /** Absent if the old agent is untouched. */
+  readonly stage?: AdoptionStage;
+}
+
+export type AdoptionAction =
+  /** Replaces the old agent with a container that runs on a copy of its data. */
+  | {
+      readonly kind: 'agent-adopt';
+      readonly record: AdoptionRecord;
+      readonly container: DesiredContainer;
+      readonly volume: string;
+    }
+  /** Removes the container, and starts the old agent on the container's data. */
+  | { readonly kind: 'agent-return'; readonly record: AdoptionRecord; readonly volume: string };
+
+export type AdoptionIssueCode =
+  | 'adoption'
+  | 'adoption-certificates'
+  | 'adoption-document'
+  | 'adoption-impossible'
+  | 'adoption-keyring'
+  | 'adoption-loses'
+  | 'adoption-mismatch'
+  | 'adoption-not-ready'
+  | 'adoption-security'
+  | 'adoption-settings'
+  | 'adoption-token'
+  | 'adoption-undo'
+  | 'adoption-unfinished'
+  | 'not-managed';

@@ -1,0 +1,57 @@
+/** A host's `listen`: where applications reach its agent, in place of the addresses that `api` implies. */
+import { z } from 'zod';
+import { msg } from '../text/message.js';
+import { isIpAddress, isPort, parseEndpoint } from '../values/index.js';
+import type { Rule } from './fields.js';
+import { show } from './text.js';
+import { refuse, text } from './text-shape.js';
+
+export const PROTOCOLS = ['http', 'https', 'dns', 'grpc', 'grpcTls'] as const;
+export type Protocol = (typeof PROTOCOLS)[number];
+
+/** `address:port` by protocol. An empty list turns a protocol off. */
+export type Listen = { readonly [Key in Protocol]?: readonly string[] | undefined };
+
+export const portOf = (place: string): number => Number(parseEndpoint(place)?.port);
+
+const isPlace: Rule = (v) => {
+  const { address = '', port = '' } = parseEndpoint(v) ?? {};
+  return isIpAddress(address) && isPort(port)
+    ? undefined
+    : {
+        code: 'bad-listen',
+        message: msg`"${show(v)}" is not an IP address with a port such as 192.0.2.11:8500`,
+      };
+};
+
+const places = (description: string, least = 0) =>
+  z
+    .array(text(isPlace))
+    .min(least)
+    .max(16)
+    .superRefine((all, context) => {
+      if (new Set(all.map(portOf)).size > 1)
+        refuse(context, {
+          code: 'bad-listen',
+          message: msg`Consul uses the same port on all addresses of a protocol`,
+        });
+    })
+    .optional()
+    .describe(description);
+
+export const listenShape = z
+  .strictObject({
+    http: places('Such as `[192.0.2.11:8500]`. Loopback is always added.', 1),
+    https: places('Needs `secure.tls`. Loopback is always added.', 1),
+    dns: places('`[]` turns DNS off. Ignored if the document has `dns`.'),
+    grpc: places('Addresses for gRPC.'),
+    grpcTls: places('Addresses for gRPC with TLS.'),
+  })
+  .optional()
+  .describe('Where the agent listens, overriding `api`. Written by `raftyard adopt`; opens no firewall.');
+
+/** Returns the loopback address of the HTTP API if `listen` gives it another port than 8500. */
+export function movedApi({ listen }: { readonly listen?: Listen }): string | undefined {
+  const [first] = listen?.http ?? [];
+  return first === undefined || portOf(first) === 8500 ? undefined : `127.0.0.1:${portOf(first)}`;
+}
