@@ -5,6 +5,7 @@ import { looksLikeConsul } from '../../cluster/preflight/docker.js';
 import { eachContainer } from '../../cluster/preflight/each-container.js';
 import { agentOptionsOf } from '../../cluster/preflight/run-options.js';
 import { dockerStatus } from '../../host/docker/errors.js';
+import type { AgentProcess } from './processes.js';
 
 export interface AgentContainer {
   readonly id: string;
@@ -86,13 +87,21 @@ function agentContainer(info: Docker.ContainerInspectInfo): AgentContainer {
   };
 }
 
-/** Returns the containers that run a Consul agent. @throws Docker's errors */
-export async function agentContainers(docker: Docker): Promise<AgentContainer[]> {
+/**
+ * Returns the containers that run a Consul agent.
+ * @param processes of agents; they reveal one that a script starts in any image
+ * @throws Docker's errors
+ */
+export async function agentContainers(
+  docker: Docker,
+  processes: readonly AgentProcess[] = [],
+): Promise<AgentContainer[]> {
   const running = await docker.listContainers();
   const found = await eachContainer(running, async ({ Id }) => {
     try {
       const info = await docker.getContainer(Id).inspect();
-      return info.State.Running && isAgent(info) ? agentContainer(info) : null;
+      const hasAgent = isAgent(info) || processes.some(({ cgroup }) => cgroup.includes(Id));
+      return info.State.Running && hasAgent ? agentContainer(info) : null;
     } catch (error) {
       // Started with --rm, and gone since.
       if (dockerStatus(error) === 404) return null;

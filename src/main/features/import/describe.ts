@@ -12,8 +12,8 @@ import {
 import { dataLocation, usualDataDir } from '../../cluster/preflight/run-options.js';
 import type { ApiEndpoint } from '../../consul/client.js';
 import type { AgentAnswers, NoAnswer } from './agent.js';
-import type { ImportedConfig } from './agent-config.js';
 import type { AgentContainer } from './containers.js';
+import type { ImportedConfig } from './settings.js';
 
 /** A host with its only agent. */
 export interface Found {

@@ -8,13 +8,14 @@ import { imageOfContainer, unsupportedOptions } from '../../cluster/preflight/ru
 import type { HostConnection } from '../../host/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { askContainer } from './agent.js';
-import { importConfig } from './agent-config.js';
 import { servesBridgeOnly } from './bridge.js';
-import { type AgentContainer, agentContainers } from './containers.js';
+import type { AgentContainer } from './containers.js';
 import { answers, type Described, describe, type Found } from './describe.js';
+import { discoverAgents } from './discovery.js';
 import { documentOf, imageNote } from './document.js';
 import { listening } from './listening.js';
 import { notesOn } from './notes.js';
+import { importConfig } from './settings.js';
 
 export interface Imported {
   /** A `.raftyard` document. */
@@ -45,9 +46,11 @@ async function severalOn(connection: HostConnection, all: readonly AgentContaine
 async function findOn(host: Host, context: HostContext): Promise<Found> {
   return await withHost(host, context, async (connection) => {
     const docker = await connection.docker();
-    const all = await agentContainers(docker);
+    const { agents } = await discoverAgents(connection);
+    const running = agents.find(({ form }) => form === 'container');
+    const all = agents.flatMap((one) => one.container ?? []);
     const [container] = all;
-    if (container === undefined)
+    if (running === undefined || container === undefined)
       throw new RaftyardError('conflict', msg`no container with a running Consul agent`, {
         host: host.name,
         hint: msg`Start it first, or leave this host out. Agents that run without Docker cannot be imported.`,
@@ -57,7 +60,7 @@ async function findOn(host: Host, context: HostContext): Promise<Found> {
       askContainer(connection, container, context.signal),
       imageOfContainer(docker, container.info),
       docker.info(),
-      importConfig(docker, container),
+      importConfig(running),
     ]);
     const dataDir = answers(agent) ? agent.setup.dataDir : undefined;
     const onBridge =

@@ -10,7 +10,11 @@ const EXPRESSED =
   /^(datacenter|node_name|server|bootstrap|bootstrap_expect|(retry|start)_join(_wan)?|retry_(interval|max)(_wan)?|advertise_addr(_wan)?|data_dir|client_addr|telemetry\.prometheus_retention_time)$/;
 
 /** Lists of mappings, which HCL writes as a block if they have one entry. */
-const LISTS: ReadonlySet<string> = new Set(['checks', 'watches', 'bootstrap', 'add_headers']);
+const LISTS: ReadonlySet<string> = new Set(['services', 'checks', 'watches', 'bootstrap', 'add_headers']);
+
+/** Mappings, which are read as a list if a file repeats their block. */
+const BLOCKS =
+  /^(acl|tokens|addresses|ports|tls|defaults|https|internal_rpc|connect|autopilot|auto_encrypt|dns_config|http_config|ui_config|limits|node_meta|performance|telemetry)$/;
 
 /** Depth that a node's `config` may have in a document. */
 const MAX_DEPTH = 12;
@@ -24,6 +28,8 @@ const isTooDeep = (value: unknown, depth = 0): boolean =>
 /** Returns a value as Consul merges it into an earlier one: mappings key by key, and lists appended. */
 function merged(before: ConfigValue | undefined, value: ConfigValue, key = ''): ConfigValue {
   if (LISTS.has(key) && isMapping(value)) return merged(before, [value]);
+  if (BLOCKS.test(key) && Array.isArray(value) && value.every(isMapping))
+    return value.reduce<ConfigValue>((sum, block) => merged(sum, block), before ?? {});
   if (Array.isArray(value)) return [...(Array.isArray(before) ? before : []), ...value];
   if (!isMapping(value)) return value;
   const all = new Map(Object.entries(isMapping(before) ? before : {}));
@@ -32,11 +38,17 @@ function merged(before: ConfigValue | undefined, value: ConfigValue, key = ''): 
   return Object.fromEntries(all);
 }
 
-/** Returns a file with its top-level keys in lower case, and `check` as an entry of `checks`, since each file may have one. */
+/** Returns a file with its top-level keys in lower case, and `check` and `service` as list entries, since each file may have one. */
 const spelled = (file: ConsulConfig): ConsulConfig[] =>
   Object.entries(file).map(([key, value]) => ({
-    [/^check$/i.test(key) ? 'checks' : key.toLowerCase()]: value,
+    [key.toLowerCase().replace(/^(check|service)$/, '$1s')]: value,
   }));
+
+/** Returns the configuration that results from an agent's files. @param files in the order in which the agent reads them */
+export function mergedFiles(files: readonly ConsulConfig[]): ConsulConfig {
+  const all = files.flatMap(spelled).reduce<ConfigValue>((sum, part) => merged(sum, part), {});
+  return isMapping(all) ? all : {};
+}
 
 /** Returns a value without the entries at these paths. List entries are removed whole, as are mappings that become empty. */
 function without(value: ConfigValue, paths: readonly Path[]): ConfigValue | undefined {
@@ -65,9 +77,7 @@ export interface CarriedConfig {
 /** Returns the part of an agent's files that a document can represent. @param files in the order in which the agent reads them */
 export function carriedConfig(files: readonly ConsulConfig[]): CarriedConfig {
   const parts = files.flatMap(spelled);
-  const all = parts
-    .filter((part) => !isTooDeep(part))
-    .reduce<ConfigValue>((sum, part) => merged(sum, part), {});
+  const all = mergedFiles(parts.filter((part) => !isTooDeep(part)));
   const paths = [...configProblems(all), ...consentEntries(all)].map(({ path }) => path);
   const config = without(all, paths);
   const keys = [
