@@ -1,0 +1,58 @@
+/** Practice hosts for clusters that Raftyard did not create. */
+import type { RangeStatus } from '../../src/main/range/index.js';
+import { Agent } from '../lifecycle/agent.js';
+import { Machine } from '../lifecycle/machine.js';
+import { until } from '../until.js';
+
+export const START_MS = 120_000;
+
+export const machinesOf = (range: RangeStatus): Machine[] =>
+  range.hosts.map((host) => new Machine(range, host));
+
+/** Returns node1 for the range's first host, and so on. */
+export const nodeName = ({ range, host }: Machine): string => `node${range.hosts.indexOf(host) + 1}`;
+
+/** Opens Consul's cluster ports with rich rules, which a wipe removes without restarting firewalld. */
+export const OPEN_PORTS = `firewall-cmd -q ${['tcp', 'udp']
+  .map((protocol) => `--add-rich-rule='rule port port=8300-8302 protocol=${protocol} accept'`)
+  .join(' ')}`;
+
+/** Returns the arguments of `raftyard import` for these hosts. */
+export const importArguments = (machines: readonly Machine[]): string[] => [
+  ...machines.flatMap(({ host }) => ['--host', `root@127.0.0.1:${host.sshPort}`]),
+  ...machines.slice(0, 1).flatMap(({ range }) => ['--identity', range.identity]),
+];
+
+/** Waits until all servers vote, and every agent finds all nodes in the catalog. */
+export async function formed(
+  servers: readonly Machine[],
+  clients: readonly Machine[] = [],
+  token = '',
+): Promise<void> {
+  const all = [...servers, ...clients];
+  for (const machine of all)
+    await until(`${machine.name} is in a cluster of ${all.length}`, START_MS, async () => {
+      const agent = new Agent(machine, token);
+      const { Servers } = await agent.get<{ Servers: { Voter: boolean }[] }>('operator/raft/configuration');
+      const nodes = await agent.get<unknown[]>('catalog/nodes');
+      return Servers.filter(({ Voter }) => Voter).length === servers.length && nodes.length === all.length;
+    });
+}
+
+const REMOVE_UNIT = `if [ -e /usr/local/bin/consul ]; then
+  systemctl disable -q --now consul
+  rm -rf /etc/systemd/system/consul.service* /etc/consul.d /usr/local/bin/consul
+  systemctl daemon-reload
+fi`;
+
+/** Removes the agents, adopted or not, and closes the connections, which reopen on use. */
+export async function removeAgents(machines: readonly Machine[]): Promise<void> {
+  await Promise.all(
+    machines.map(async (machine) => {
+      await machine.run(REMOVE_UNIT);
+      await machine.wipe();
+      await machine.run('rm -rf /opt/raftyard*');
+      await machine.close();
+    }),
+  );
+}
