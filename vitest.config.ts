@@ -19,6 +19,9 @@ const WINDOW_LANES = hasDisplay() ? 1 : LANES;
 const LONG =
   /\/(drill|firewall|install|interrupted|lab|leaderless|leaving|lifecycle|lying-host|migration|production-cluster|team|tokens|twin)\.test\.ts$/;
 
+/** Loading the product's modules takes seconds, so a worker keeps them between files. */
+const SHARED_MODULES = { isolate: false, setupFiles: ['tests/each-file.ts'] };
+
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
@@ -46,6 +49,7 @@ export default defineConfig({
       {
         test: {
           name: 'story',
+          ...SHARED_MODULES,
           include: ['tests/story/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts', 'tests/e2e/setup.ts'],
           maxWorkers: WINDOW_LANES,
@@ -57,6 +61,7 @@ export default defineConfig({
       {
         test: {
           name: 'compatibility',
+          ...SHARED_MODULES,
           include: ['tests/compatibility/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts', 'tests/integration/setup.ts'],
           fileParallelism: false,
@@ -69,6 +74,7 @@ export default defineConfig({
       {
         test: {
           name: 'soak',
+          ...SHARED_MODULES,
           include: ['tests/soak/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts', 'tests/e2e/setup.ts'],
           fileParallelism: false,
@@ -80,6 +86,7 @@ export default defineConfig({
       {
         test: {
           name: 'e2e',
+          ...SHARED_MODULES,
           include: ['tests/e2e/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts', 'tests/e2e/setup.ts'],
           maxWorkers: WINDOW_LANES,
@@ -102,6 +109,7 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
+          ...SHARED_MODULES,
           include: ['tests/integration/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts', 'tests/integration/setup.ts'],
           // Hosts that tests break on purpose: no two files share a range.

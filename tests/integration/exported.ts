@@ -1,10 +1,11 @@
 /** What the tests of the exports share: files written, put onto hosts, and containers compared with apply's. */
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, expect } from 'vitest';
+import { expect } from 'vitest';
 import { type ExportFormat, exportTopology } from '../../src/shared/export/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { afterEachFile } from '../after-file.js';
 import { temporaryFolder } from '../temporary.js';
 import { containersOf } from './inspect.js';
 import {
@@ -23,7 +24,6 @@ import {
 export const HOSTILE = `-pid-file=/tmp/{{ 7 * 7 }} $HOME $$ it's.pid`;
 
 export const folder = temporaryFolder('raftyard-exports-');
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 export interface CommandResult {
   readonly code: number;
@@ -113,8 +113,10 @@ export async function sameAsApply(topology: Topology): Promise<void> {
 }
 
 let used: Topology | undefined;
-afterAll(async () => {
-  if (used !== undefined) await bareHosts(used);
+afterEachFile(async () => {
+  const last = used;
+  used = undefined;
+  if (last !== undefined) await bareHosts(last);
 });
 /** Resets the hosts before each test, and after the last one. */
 export async function using(topology: Topology): Promise<Topology> {

@@ -6,7 +6,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import Docker from 'dockerode';
-import { afterAll, inject } from 'vitest';
+import { inject } from 'vitest';
 import {
   ClusterOperations,
   type ClusterSecrets,
@@ -35,6 +35,7 @@ import { type Rendered, renderMessages } from '../../src/shared/text/index.js';
 import { readTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import type { ImageFamilyName } from '../../src/shared/values/index.js';
+import { afterEachFile } from '../after-file.js';
 import { ownOf } from '../lane.js';
 import { temporaryFolder } from '../temporary.js';
 import { sourceOf } from './secrets.js';
@@ -123,14 +124,17 @@ export function newContext(
  * redialled. The command line logs in on each run.
  */
 const shared = new Map<string, HostConnector>();
-const sharedHome = temporaryFolder('raftyard-test-');
-afterAll(async () => {
-  await Promise.all([...shared.values()].map((connector) => connector.close()));
-  shared.clear();
-});
-
+let sharedHome = temporaryFolder('raftyard-test-');
 let loginEachTime = false;
 let logins = 0;
+
+afterEachFile(async () => {
+  const connectors = [...shared.values()];
+  shared.clear();
+  sharedHome = temporaryFolder('raftyard-test-');
+  loginEachTime = false;
+  await Promise.all(connectors.map((connector) => connector.close()));
+});
 
 /** For files that change SSH access (sshd, users, shells): every operation logs in again, so that it sees the change. */
 export function withoutSharedConnections(): void {
