@@ -1,6 +1,7 @@
 /** Facts that preflight collects from a host. Serializable; a plan is a pure function of these facts and the document. */
 
 import type { AutopilotValues } from '../consul/index.js';
+import type { Unreported } from '../consul/unreported.js';
 import type { LogState } from '../desired/agent-config/log.js';
 import type { RegisteredService, Stage } from '../desired/types.js';
 import type { ErrorEnvelope } from '../errors.js';
@@ -278,6 +279,8 @@ export interface AgentFacts {
     /** Voters of its Raft configuration; empty if access is denied. */
     readonly voters: readonly { readonly id: string; readonly address: string }[];
   };
+  /** Parts that are unknown although this version should report them; absent if there are none. */
+  readonly unreported?: Unreported;
   /** Gossip encryption settings; absent if this Consul does not report them. */
   readonly gossip?: {
     readonly encrypted: boolean;

@@ -42,6 +42,7 @@ import { aclSeen } from './security/seen.js';
 import { tokensOf } from './security/token-state.js';
 import { addLeftoverRemoval, addNodeTokenRemoval, writeTokens } from './security/tokens.js';
 import { changesHost } from './step-kinds.js';
+import { checkUnreported } from './unreported.js';
 
 /** Reports risky choices in the document. */
 const checkDocument = phase((builder, { topology, nodes }) => documentIssues(topology, nodes, builder));
@@ -304,6 +305,7 @@ export const APPLY = {
   reportLeaderless,
   reportReturnedServers,
   checkObstacles,
+  checkUnreported,
   checkLimit: phase(limitIssues),
   validateConfigFirst: validateFirst,
   snapshotBeforeDataLoss,

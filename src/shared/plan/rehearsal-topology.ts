@@ -89,7 +89,7 @@ function present(
   const server = servers.find(({ container }) => container.image !== after.image) ?? servers[0];
   if (server === undefined) return null;
   const { image, command, mounts } = server.container;
-  const { gossip, tls, acl } = server.host.agent ?? {};
+  const { gossip, tls, acl, unreported = {} } = server.host.agent ?? {};
   const { prometheus, ...rest } = after;
   const { autopilot: _, ...untuned } = rest;
   const workdirs = [after.workdir, server.host.workdir.previous];
@@ -103,9 +103,9 @@ function present(
     bootstrap: robust ? 'robust' : 'classic',
     data: server.host.volume === undefined || hasAnonymousData(server.container) ? 'anonymous' : 'volume',
     secure: {
-      gossip: gossip?.encrypted === true,
-      tls: tls?.configured === true,
-      acl: acl?.enabled === true,
+      gossip: gossip?.encrypted ?? ('gossip' in unreported && after.secure.gossip),
+      tls: tls?.configured ?? ('tls' in unreported && after.secure.tls),
+      acl: acl?.enabled ?? ('acl' in unreported && after.secure.acl),
     },
     datacenters: [
       { name, nodes: running.map(({ node }) => ({ ...node, bootstrap: node === servers[0]?.node })) },

@@ -4,6 +4,7 @@ import { msg, type Text } from '../../../shared/text/index.js';
 import { addressOf, quorumOf } from '../../../shared/values/index.js';
 import type { AutopilotHealth, Self } from '../../consul/client.js';
 import { raftInfo } from '../../consul/raft-info.js';
+import { requireReported } from '../../consul/self.js';
 import type { HostConnection } from '../../host/types.js';
 import {
   agentApi,
@@ -159,7 +160,11 @@ async function statesByRaft(
     voterAddresses(asked.api),
     Promise.all(
       answering.map(async ({ node: { name, host, container }, api }) => {
-        const raft = await raftOf(await context.connectionOf(host), container, await api.self());
+        const raft = await raftOf(
+          await context.connectionOf(host),
+          container,
+          requireReported(await api.self(), 'raft'),
+        );
         return [name, raft] as const;
       }),
     ),

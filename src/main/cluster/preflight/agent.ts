@@ -110,6 +110,7 @@ export async function agentFacts(api: ConsulApi, advertise: string): Promise<Age
     ...(self.gossip === null ? {} : { gossip: self.gossip }),
     ...(self.tls === null ? {} : { tls: self.tls }),
     ...(self.acl === null ? {} : { acl: self.acl }),
+    ...(self.unreported === undefined ? {} : { unreported: self.unreported }),
   };
 }
 

@@ -13,6 +13,7 @@ import { queryWithManagementToken, requireManagementToken } from '../../cluster/
 import { datacenterOf, queryAgent } from '../../cluster/sessions/query-agent.js';
 import { nodeLocations } from '../../cluster/sessions/servers.js';
 import { readLineageId } from '../../cluster/state-file.js';
+import { requireReported } from '../../consul/self.js';
 import type { HostContext } from '../../host/with-host.js';
 import { keepSnapshot, newSnapshotPath, type SnapshotKeys } from './store/index.js';
 
@@ -52,11 +53,14 @@ async function furthestServer(
     servers.map(({ name }) =>
       queryAgent(topology, { node: name }, context, async ({ api }) => ({
         name,
-        index: (await api.self()).raft?.appliedIndex ?? 0,
+        self: await api.self(),
       })).catch(() => null),
     ),
   );
-  return found.filter((one) => one !== null).sort((a, b) => b.index - a.index)[0]?.name;
+  return found
+    .filter((one) => one !== null)
+    .map(({ name, self }) => ({ name, index: requireReported(self, 'raft').raft?.appliedIndex ?? 0 }))
+    .sort((a, b) => b.index - a.index)[0]?.name;
 }
 
 /**

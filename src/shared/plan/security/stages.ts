@@ -74,7 +74,8 @@ export function rollOutOf(nodes: readonly DesiredNode[], facts: Facts, rotate: b
     const due = found?.reachable === true ? restartDueOf(found) : undefined;
     const reaches = new Map(
       secret.parts.map(({ part }) => {
-        const reported = STAGE_OF[part](agent);
+        // For an unreported part, checkUnreported blocks the plan unless the host's file confirms this.
+        const reported = agent.unreported?.[part] === undefined ? STAGE_OF[part](agent) : LAST_STAGE;
         return [part, Math.min(reported, due?.inForce[part] ?? reported) as Reached] as const;
       }),
     );
