@@ -30,6 +30,7 @@ export interface NewHost {
   readonly advertiseWan?: string;
   readonly httpApi?: string;
   readonly token?: string;
+  readonly unmanaged?: Host['unmanaged'];
   readonly ssh?: Partial<SshSettings>;
 }
 
@@ -90,6 +91,7 @@ export function newTopology(options: NewTopology): Topology {
       ...(host.advertiseWan === undefined ? {} : { advertiseWan: host.advertiseWan }),
       ...(host.httpApi === undefined ? {} : { httpApi: host.httpApi }),
       ...(host.token === undefined ? {} : { token: host.token }),
+      ...(host.unmanaged === undefined ? {} : { unmanaged: host.unmanaged }),
       ssh: sshSettings(host.ssh),
     })),
   };

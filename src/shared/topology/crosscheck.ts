@@ -235,7 +235,7 @@ function checkAddresses(report: Report, hosts: readonly DraftHost[], nodes: read
       // A missing address is reported once, not also as a duplicate.
       h.address === undefined || h.address === ''
         ? undefined
-        : [canonicalAddress(h.address), h.port, h.httpApi, ...h.jump].join('\n'),
+        : [canonicalAddress(h.address), h.port, h.httpApi, h.unmanaged?.['container'], ...h.jump].join('\n'),
     (h, first) => ({
       code: 'duplicate-address',
       path: [...h.path, 'address'],
@@ -254,14 +254,17 @@ function checkAddresses(report: Report, hosts: readonly DraftHost[], nodes: read
         const message = msg`the address of "${show(host.name ?? '')}" is a host name: set advertise to its IP address in the cluster`;
         report.add('advertise-missing', [...host.path, 'address'], message);
       }
-    } else if (isLoopback(advertise) && nodes.length > 1) {
+    } else if (isLoopback(advertise) && nodes.length > 1 && host.unmanaged === undefined) {
       const message = msg`"${show(advertise)}" is a loopback address: other nodes cannot reach it; set advertise`;
       report.add('advertise-loopback', where(host), message);
     }
   }
   noRepeats(
     report,
-    members.map((h) => ({ path: where(h), name: h.name, advertise: advertised(h) })),
+    // Unmanaged agents may share an address, with different ports.
+    members
+      .filter((h) => h.unmanaged === undefined)
+      .map((h) => ({ path: where(h), name: h.name, advertise: advertised(h) })),
     (h) =>
       h.advertise === undefined || !isIpAddress(h.advertise) || isLoopback(h.advertise)
         ? undefined
@@ -272,7 +275,11 @@ function checkAddresses(report: Report, hosts: readonly DraftHost[], nodes: read
       message: msg`${named(first.name, msg`another host`)} advertises the same address`,
     }),
   );
-  checkWanAddresses(report, members, advertised);
+  checkWanAddresses(
+    report,
+    members.filter((h) => h.unmanaged === undefined),
+    advertised,
+  );
   const families = new Set(members.flatMap((h) => ipFamily(advertised(h) ?? '') ?? []));
   if (families.size > 1) {
     const message = msg`some nodes advertise IPv4 and some IPv6: they cannot reach each other`;

@@ -40,6 +40,7 @@ export interface DraftHost {
   readonly advertiseWan: string | undefined;
   readonly httpApi: string | undefined;
   readonly token: string | undefined;
+  readonly unmanaged: Fields | undefined;
   readonly port: number;
   readonly jump: readonly (string | undefined)[];
   /** Where `jump` is written: at the host, or in the shared settings. */
@@ -103,6 +104,7 @@ function draftHost(f: Fields, index: number, shared: unknown): DraftHost {
     advertiseWan: text(f['advertiseWan']),
     httpApi: text(f['httpApi']),
     token: text(f['token']),
+    unmanaged: f['unmanaged'] === undefined ? undefined : fields(f['unmanaged']),
     port: typeof port === 'number' ? port : 22,
     jump: list(ssh['jump']).map(text),
     jumpPath: fields(f['ssh'])['jump'] === undefined ? ['ssh', 'jump'] : ['hosts', index, 'ssh', 'jump'],

@@ -73,6 +73,7 @@ function hostFrom(written: WrittenHost, shared: WrittenDocument['ssh']): Host {
     ...(written.advertiseWan === undefined ? {} : { advertiseWan: written.advertiseWan }),
     ...(written.httpApi === undefined ? {} : { httpApi: written.httpApi }),
     ...(written.token === undefined ? {} : { token: written.token }),
+    ...(written.unmanaged === undefined ? {} : { unmanaged: written.unmanaged }),
     ssh: sshSettings(inheritedSsh(shared, written)),
   };
 }

@@ -16,6 +16,7 @@ import { SETTINGS } from './settings.js';
 import { didYouMean, show, tooMany } from './text.js';
 import { secret, text } from './text-shape.js';
 import { DOCUMENT_VERSION } from './types.js';
+import { unmanagedAgent } from './unmanaged.js';
 
 const ssh = z.strictObject({
   client: z.enum(['builtin', 'openssh']).optional().describe("Raftyard's SSH client, or the `ssh` program."),
@@ -47,6 +48,9 @@ const host = z.strictObject({
     .optional()
     .meta({ description: 'HTTP API of an adopted agent.', default: '127.0.0.1:8500' }),
   token: secret.optional().describe('Reference to an ACL token for an adopted agent.'),
+  unmanaged: unmanagedAgent
+    .optional()
+    .describe('An imported agent that is only watched until it is adopted.'),
   ssh: ssh.optional().describe('How to log in. Each key overrides the top-level `ssh`.'),
 });
 
@@ -126,6 +130,7 @@ export function knownKeys(path: Path): readonly string[] {
     ssh: sharedSsh.shape,
     'hosts/#': host.shape,
     'hosts/#/ssh': ssh.shape,
+    'hosts/#/unmanaged': unmanagedAgent.shape,
   };
   const pattern = path.map((s) => (typeof s === 'number' ? '#' : s)).join('/');
   return Object.keys(shapes[pattern] ?? shapes[pattern.replace('/clients/', '/nodes/')] ?? {});

@@ -5,6 +5,7 @@ import type { ConsulConfig } from './agent-config/values.js';
 import type { Finding } from './report.js';
 import type { Values } from './setting-kinds.js';
 import type { SETTINGS } from './settings.js';
+import type { UnmanagedAgent } from './unmanaged.js';
 
 export type { Finding } from './report.js';
 export type { Secure } from './secure-parts.js';
@@ -91,6 +92,8 @@ export interface Host {
   readonly advertiseWan?: string;
   /** Where the HTTP API of an adopted agent answers, `192.0.2.11:8500`; absent: port 8500 of the loopback, as Raftyard sets it up. */
   readonly httpApi?: string;
+  /** Set if Raftyard only watches the host's agent, until it is adopted. */
+  readonly unmanaged?: UnmanagedAgent;
   /** Reference to an ACL token for an adopted agent: `env:NAME`, `file:PATH` or `prompt`, never the token itself. */
   readonly token?: string;
   readonly ssh: SshSettings;
