@@ -8,6 +8,7 @@ import { oncePer } from '../memo.js';
 import { msg } from '../text/message.js';
 import { configOf } from '../topology/agent-config/keys.js';
 import { wanAddress } from '../topology/create.js';
+import { keptSettingsOf } from '../topology/kept-security.js';
 import { show } from '../topology/text.js';
 import type { Datacenter, Host, Node, Topology } from '../topology/types.js';
 import { runReference } from '../values/index.js';
@@ -19,6 +20,7 @@ import { type DiscoveredByHost, KEEP_USER, readsVariable } from './discovered.js
 import { fileSettingsOf } from './file-settings.js';
 import { desiredFirewall } from './firewall.js';
 import { desiredImage } from './image.js';
+import { keptAtStart } from './kept-security.js';
 import { CLUSTER_LABEL, CONFIG_LABEL, FILES_LABEL, NODE_LABEL } from './labels.js';
 import { agentListeners } from './listeners.js';
 import { startScript } from './script.js';
@@ -240,7 +242,7 @@ function desiredContainer(
     ...(docker.dockerUser === undefined ? {} : { dockerUser: docker.dockerUser }),
     ...(topology.logLimit === undefined ? {} : { logOptions: logOptions(topology.logLimit) }),
   };
-  const settings = settingsLabels(node.config);
+  const settings = settingsLabels({ ...node.config, ...keptAtStart(keptSettingsOf(topology, node)) });
   assertCarriable(made);
   const contents = files.map(({ path, content }) => ({ path, content }));
   return {

@@ -1,6 +1,7 @@
 /** Desired state of every host: the only source for plan and export. */
 
 import type { ConsulConfig } from '../topology/agent-config/values.js';
+import type { KeptSettings } from '../topology/kept-security.js';
 import type { SecurePart } from '../topology/secure-parts.js';
 import type { FirewallMode, Role } from '../topology/types.js';
 import type { FileSettings } from './file-settings.js';
@@ -51,6 +52,8 @@ export interface SecretFile {
   /** Root-only parent directory, mode 0700. */
   readonly root: string;
   readonly parts: readonly SecretPart[];
+  /** Present in an adopted cluster. */
+  readonly kept?: KeptSettings;
   /** Files in the same directory, with the same mode. */
   readonly files: readonly { readonly path: string; readonly template: string }[];
 }

@@ -11,6 +11,7 @@ import { configSetting, DEFAULT_LOG_LIMIT, logLimit } from './agent-config/keys.
 import { application, applicationsFrom, writeApplication } from './applications.js';
 import * as rule from './fields.js';
 import { installDockerSetting } from './install-docker.js';
+import { keptSecuritySetting } from './kept-security.js';
 import { type Fields, writtenAt } from './lenient.js';
 import { pullSetting } from './pull.js';
 import { registerContainersSetting } from './register-containers.js';
@@ -178,6 +179,7 @@ export const SETTINGS = {
       "Consul's data is in a named volume, or in an anonymous one that is lost if the container is replaced without Raftyard.",
   }),
   secure: secureSetting,
+  keptSecurity: keptSecuritySetting,
   certificateLifetime: duration({
     onChange: 'none',
     min: '1m',

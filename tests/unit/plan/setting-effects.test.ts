@@ -33,6 +33,7 @@ const VALUES: Record<Exclude<Key, 'dns' | 'autopilot' | 'installDocker'>, readon
   networks: [undefined, ['192.0.2.0/24']],
   data: ['volume', 'anonymous'],
   secure: [undefined, { gossip: true }],
+  keptSecurity: [undefined, { anonymousAccess: true }, { servers: { downPolicy: 'deny' } }],
   certificateLifetime: [undefined, '2160h'],
   'dns.containers': [undefined, true],
   'dns.hosts': [undefined, true],
