@@ -1,6 +1,7 @@
 /** IPC types in addition to the domain's own. */
 
 import type { ErrorEnvelope } from '../errors.js';
+import type { AddressConsent } from '../features/connect/consent.js';
 import type { StepResult } from '../lab/types.js';
 import type { Hop, LiveCheck, LiveService, Presence } from '../live/index.js';
 import type { LiveEvent, LiveState } from '../live/types.js';
@@ -173,6 +174,8 @@ export type Question =
       /** Name of the document; absent if the hosts belong to none. */
       readonly document?: string;
       readonly hosts: readonly ConsentHost[];
+      /** For a cluster that is connected by address; `hosts` is then empty. */
+      readonly address?: AddressConsent;
     }
   | {
       readonly id: string;

@@ -31,6 +31,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'leader-disputed': 'error',
   'quorum-lost': 'error',
   'token-needed': 'error',
+  'access-limited': 'error',
   unreadable: 'error',
   returned: 'error',
   'split-servers': 'error',

@@ -69,6 +69,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'quorum-lost': (problem) => [log(problem), PLAN, { kind: 'hint', action: 'recover' }],
   'quorum-at-risk': (problem) => [place(problem)],
   'token-needed': () => [{ kind: 'unlock' }, { kind: 'hint', action: 'restore-kit' }],
+  'access-limited': () => [{ kind: 'reconnect' }],
   unreadable: (problem) => [{ kind: 'reconnect' }, log(problem)],
   unchecked: (problem) =>
     problem.hint === undefined ? [{ kind: 'reconnect' }] : [{ kind: 'unlock' }, ...suggestedBy(problem)],

@@ -2,7 +2,15 @@
 import type { Message } from '../text/index.js';
 import { maintenanceOf } from './maintenance.js';
 import type { ObservedDatacenter } from './observations.js';
-import type { LiveNode, LiveProblem, LiveProblemCode, LiveSecurity, LiveState, LiveStatus } from './types.js';
+import type {
+  LiveConnection,
+  LiveNode,
+  LiveProblem,
+  LiveProblemCode,
+  LiveSecurity,
+  LiveState,
+  LiveStatus,
+} from './types.js';
 
 export interface NodeStatus {
   readonly name: string;
@@ -59,6 +67,19 @@ export interface ClusterStatus {
   readonly asOf: string;
   /** Absent if the cluster has no secrets, or their store is locked. */
   readonly kit?: KitState;
+  /** Only for a cluster that is connected by address. */
+  readonly connection?: LiveConnection;
+}
+
+const OUT_OF_SIGHT: ReadonlySet<LiveProblemCode> = new Set(['access-limited', 'stale', 'unreadable']);
+
+/** Returns whether a cluster that is connected by address shows no failure, but cannot be seen completely. */
+export function isHealthUnknown({
+  connection,
+  problems,
+}: Pick<LiveState, 'connection' | 'problems'>): boolean {
+  const errors = problems.filter(({ severity }) => severity === 'error');
+  return connection !== undefined && errors.length > 0 && errors.every(({ code }) => OUT_OF_SIGHT.has(code));
 }
 
 /** Problems that mean a datacenter has no agreed leader. */
@@ -118,5 +139,6 @@ export function statusOf(
     warnings: found('warning'),
     notes: found('note'),
     asOf,
+    ...(liveState.connection === undefined ? {} : { connection: liveState.connection }),
   };
 }

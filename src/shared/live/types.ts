@@ -148,6 +148,7 @@ export type LiveProblemCode =
   | 'wan-cut'
   | 'certificate-ends'
   | 'token-needed'
+  | 'access-limited'
   | 'unreadable'
   | 'returned'
   | 'split-servers'
@@ -196,7 +197,36 @@ export interface LiveProblem {
   readonly sets?: readonly ServerSet[];
 }
 
+/** What an ACL token, or a load balancer, can make unavailable. `raft`: voters, quorum and autopilot. */
+export type AddressFeature =
+  | 'nodes'
+  | 'services'
+  | 'raft'
+  | 'keys'
+  | 'key-changes'
+  | 'metrics'
+  | 'logs'
+  | 'snapshots';
+
+export interface Unavailable {
+  /** What is missing. */
+  readonly message: Message;
+  /** The permission or step that provides it. */
+  readonly hint: Message;
+}
+
+/** How a cluster that is connected by address is seen. */
+export interface LiveConnection {
+  readonly address: string;
+  /** The agent that answers; null if the token may not read it, or if a load balancer picks one for each request. */
+  readonly agent: string | null;
+  /** `nodes`, `services`, `keys` and `key-changes` may still be available for some names. */
+  readonly unavailable: Readonly<Partial<Record<AddressFeature, Unavailable>>>;
+}
+
 export interface LiveState {
+  /** Only for a cluster that is connected by address. Its datacenters are empty until the address has answered. */
+  readonly connection?: LiveConnection;
   readonly cluster: string;
   /** ISO 8601 */
   readonly asOf: string;

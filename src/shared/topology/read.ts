@@ -3,12 +3,14 @@
 import { hooks } from '../capabilities/contract/index.js';
 import { msg } from '../text/message.js';
 import { isIpAddress, MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
+import { DEFAULT_IMAGE } from '../versions/index.js';
 import { configOf } from './agent-config/keys.js';
 import { checkConfigs } from './agent-config/rules.js';
 import { checkAgentOptions } from './agent-options.js';
 import { DOCUMENT_PARTS } from './capabilities.js';
 import { checkCertificateLifetime } from './certificate-lifetime.js';
 import { expandGroups } from './client-groups.js';
+import { baseUrl } from './connection.js';
 import { crossCheck } from './crosscheck.js';
 import { type Draft, defaultContainer, draftOf } from './draft.js';
 import { fields, list } from './lenient.js';
@@ -16,7 +18,7 @@ import { checkNetworks } from './networks.js';
 import { checkPull } from './pull.js';
 import type { Report } from './report.js';
 import { checkRisks, checkSecure } from './risks.js';
-import { checkShape, type WrittenDocument } from './schema.js';
+import { addressDocumentSchema, checkShape, documentSchema, type WrittenDocument } from './schema.js';
 import { checkServices } from './services.js';
 import { servicesFrom } from './services-shape.js';
 import { readSettings } from './setting-kinds.js';
@@ -161,6 +163,21 @@ function isOversized(value: unknown): boolean {
   return sizes.length > MAX_DATACENTERS || sizes.reduce((sum, size) => sum + size, 0) > MAX_HOSTS;
 }
 
+function checkAddressDocument(value: unknown, report: Report): ReadResult {
+  const written = checkShape(addressDocumentSchema, value, report);
+  const findings = report.findings();
+  if (written === undefined || report.hasErrors) return { findings };
+  const topology: Topology = {
+    version: written.raftyard,
+    id: written.id.toLowerCase(),
+    ...readSettings(SETTINGS, { ...written, image: DEFAULT_IMAGE }),
+    connection: { ...written.connection, address: baseUrl(written.connection.address) },
+    datacenters: [],
+    hosts: [],
+  };
+  return { topology, findings };
+}
+
 /** Validates an already parsed text; findings are added to its report. */
 function checkSource({ value, report, readable }: Source, draft: Draft): ReadResult {
   if (!readable || refuseVersion(value, report)) return { findings: report.findings() };
@@ -173,7 +190,8 @@ function checkSource({ value, report, readable }: Source, draft: Draft): ReadRes
     );
     return { findings: report.findings() };
   }
-  const written = checkShape(value, report);
+  if ('connection' in fields(value)) return checkAddressDocument(value, report);
+  const written = checkShape(documentSchema, value, report);
   crossCheck(draft, report);
   checkRisks(draft, report);
   checkNetworks(value, draft, report);

@@ -6,6 +6,7 @@ import { MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
 import { consulConfig } from './agent-config/values.js';
 import { application, applicationKeys } from './applications.js';
 import { DEFAULT_GROUP_NAME, GROUP_CONTAINER } from './client-groups.js';
+import { connectionSchema } from './connection.js';
 import * as rule from './fields.js';
 import { writtenAt } from './lenient.js';
 import { registrarOptions } from './register-containers.js';
@@ -105,6 +106,15 @@ export const documentSchema = z.strictObject({
   hosts: z.array(host).min(1).max(MAX_HOSTS).describe('Machines that run nodes or serve as jump hosts.'),
 });
 
+/** The document of a cluster that is connected by address. */
+export const addressDocumentSchema = z.strictObject({
+  ...documentSchema.pick({ raftyard: true, id: true }).shape,
+  ...shapeOf({ name: SETTINGS.name, label: SETTINGS.label }),
+  connection: connectionSchema.describe(
+    'HTTP API of a running cluster, in place of `datacenters` and `hosts`.',
+  ),
+});
+
 /** A document as written, with a valid schema but without defaults. */
 export type WrittenDocument = z.infer<typeof documentSchema>;
 
@@ -117,6 +127,7 @@ export function knownKeys(path: Path): readonly string[] {
         schema instanceof z.ZodObject ? [[key, schema.shape]] : [],
       ),
     ),
+    connection: connectionSchema.shape,
     'applications/#': application.shape,
     'applications/#/keys': applicationKeys.shape,
     registerContainers: registrarOptions.shape,
@@ -157,9 +168,9 @@ const EMPTY: Readonly<Record<string, Message>> = {
 const INVALID = msg`is not valid here`;
 
 /** null: zod passes its issues on as arguments, and some 100,000 of them overflow the stack. */
-function parsed(value: unknown) {
+function parsed<Written>(schema: z.ZodType<Written>, value: unknown) {
   try {
-    return documentSchema.safeParse(value);
+    return schema.safeParse(value);
   } catch (error) {
     if (error instanceof RangeError) return null;
     throw error;
@@ -167,8 +178,12 @@ function parsed(value: unknown) {
 }
 
 /** Reports schema errors as findings. Returns the document if there are none, else undefined. */
-export function checkShape(value: unknown, report: Report): WrittenDocument | undefined {
-  const result = parsed(value);
+export function checkShape<Written>(
+  schema: z.ZodType<Written>,
+  value: unknown,
+  report: Report,
+): Written | undefined {
+  const result = parsed(schema, value);
   if (result === null) {
     report.add('too-large', [], msg`the document has too many keys and values`);
     return undefined;
@@ -182,7 +197,10 @@ export function checkShape(value: unknown, report: Report): WrittenDocument | un
         report.add(
           'unknown-key',
           [...path, key],
-          () => didYouMean(msg`unknown key "${show(key)}"`, key, knownKeys(path)),
+          () =>
+            path.length === 0 && knownKeys(path).includes(key)
+              ? msg`${key} is for clusters with hosts, and cannot be combined with connection`
+              : didYouMean(msg`unknown key "${show(key)}"`, key, knownKeys(path)),
           { at: 'key' },
         );
       }

@@ -58,6 +58,19 @@ export function writeHost(host: Host): Record<string, unknown> {
   };
 }
 
+/** Returns the document of a cluster that is connected by address. */
+export function addressDocument({
+  id,
+  name,
+  label,
+  connection,
+}: Pick<Topology, 'id' | 'name' | 'label' | 'connection'>): string {
+  const document = new Document({ raftyard: DOCUMENT_VERSION, id, name, label, connection }, PARSE_OPTIONS);
+  document.commentBefore =
+    ' A Consul cluster that is connected by address. Check it with: raftyard status FILE';
+  return document.toString(PRINT_OPTIONS);
+}
+
 /** Parts of a document that a topology does not keep, since reading expands them. */
 interface Shorthands {
   /** SSH settings for all hosts. */
@@ -71,6 +84,7 @@ interface Shorthands {
  * TopologyDocument}, which keeps comments.
  */
 export function serialiseTopology(topology: Topology, { ssh = {}, clients = [] }: Shorthands = {}): string {
+  if (topology.connection !== undefined) return addressDocument(topology);
   const document = new Document(
     {
       raftyard: DOCUMENT_VERSION,

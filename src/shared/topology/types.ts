@@ -2,6 +2,7 @@
 
 import type { CheckOptions, ServiceOptions } from './agent-config/services.js';
 import type { ConsulConfig } from './agent-config/values.js';
+import type { Connection } from './connection.js';
 import type { Finding } from './report.js';
 import type { Values } from './setting-kinds.js';
 import type { SETTINGS } from './settings.js';
@@ -24,6 +25,8 @@ export interface Topology extends Values<typeof SETTINGS> {
   readonly version: typeof DOCUMENT_VERSION;
   /** UUID; the cluster's identity on hosts (label `raftyard.cluster`). */
   readonly id: string;
+  /** Set for a cluster that is connected by address. It has no datacenters or hosts, and of the settings only `name` and `label` apply. */
+  readonly connection?: Connection;
   readonly datacenters: readonly Datacenter[];
   readonly hosts: readonly Host[];
 }

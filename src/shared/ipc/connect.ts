@@ -1,0 +1,32 @@
+/** Channels for connecting to a cluster by address. */
+import { z } from 'zod';
+import type { Text } from '../text/index.js';
+import type { Connection } from '../topology/connection.js';
+import { ask } from './channel.js';
+import { name, nothing, path, task } from './fields.js';
+
+export const connectChannels = {
+  /** What the app's own `CONSUL_…` variables say; never a token's value. */
+  'connect:defaults': ask(nothing).answers<{
+    readonly connection: Connection;
+    readonly notes: readonly Text[];
+  }>(),
+  /** Tries a connection that the user has seen in full, and returns a new document for it. */
+  'connect:open': ask(
+    z.strictObject({
+      task,
+      connection: z.strictObject({
+        address: path,
+        token: path.optional(),
+        caFile: path.optional(),
+        certFile: path.optional(),
+        keyFile: path.optional(),
+        serverName: name.optional(),
+      }),
+      /** A token that the user typed; the document then has `token: prompt`. `keep` stores it in the keyring. */
+      typed: z.strictObject({ secret: z.string().min(1).max(4096), keep: z.boolean() }).optional(),
+      /** The user has already accepted plain HTTP. */
+      plainHttp: z.boolean().optional(),
+    }),
+  ).answers<{ readonly text: string; readonly notes: readonly Text[] }>(),
+};

@@ -1,0 +1,75 @@
+/** `connection`: a cluster that is reached at the address of its HTTP API, without hosts. */
+import { z } from 'zod';
+import { RaftyardError } from '../errors.js';
+import { type Message, msg } from '../text/message.js';
+import { isLoopback } from '../values/index.js';
+import { type Rule, SECRET_VALUE } from './fields.js';
+import { refuse, secret, text } from './text-shape.js';
+
+const MAX_PATH = 4096;
+
+/** Messages never repeat the address, which may contain a password or a token. */
+const address: Rule = (value) => {
+  if (!/^https?:\/\/[^\s/\\][^\s\\]*$/i.test(value) || !URL.canParse(value))
+    return { code: 'bad-address', message: msg`must be a URL such as https://consul.example.com:8501` };
+  return /[@?#]/.test(value)
+    ? { code: SECRET_VALUE, message: msg`must not contain a user, a password, a query or a fragment` }
+    : undefined;
+};
+
+/** A network path is refused, because Windows logs in to its server to read it. */
+const localFile: Rule = (value) =>
+  /^(~\/|\/(?![/\\?])|[A-Za-z]:[/\\])/.test(value)
+    ? undefined
+    : { code: 'bad-path', message: msg`must be the absolute path of a local file, or begin with ~/` };
+
+const serverName: Rule = (value) =>
+  /^[\w.:-]+$/.test(value)
+    ? undefined
+    : { code: 'bad-name', message: msg`must be a name such as server.dc1.consul` };
+
+export const TLS_KEYS = ['caFile', 'certFile', 'keyFile', 'serverName'] as const;
+
+export const connectionSchema = z
+  .strictObject({
+    address: text(address, 2048).describe(
+      'URL of an agent or a load balancer, optionally with a path prefix.',
+    ),
+    token: secret.optional().describe('Reference to the ACL token.'),
+    caFile: text(localFile, MAX_PATH).optional().describe('CA certificates that verify the address, in PEM.'),
+    certFile: text(localFile, MAX_PATH).optional().describe('Client certificate, in PEM.'),
+    keyFile: text(localFile, MAX_PATH).optional().describe('Private key of the client certificate.'),
+    serverName: text(serverName)
+      .optional()
+      .describe("Name in the server's certificate, if not that of `address`."),
+  })
+  .superRefine((written, context) => {
+    if ((written.certFile === undefined) !== (written.keyFile === undefined))
+      refuse(
+        context,
+        { code: 'missing', message: msg`a client certificate needs both certFile and keyFile` },
+        [written.certFile === undefined ? 'keyFile' : 'certFile'],
+      );
+    for (const key of TLS_KEYS)
+      if (written[key] !== undefined && /^http:/i.test(written.address))
+        refuse(context, { code: 'invalid', message: msg`${key} requires an https:// address` }, [key]);
+  });
+
+export type Connection = Readonly<z.infer<typeof connectionSchema>>;
+
+/** Returns a valid address as it is requested, shown and consented to: with an ASCII host name, and without a trailing slash. */
+export const baseUrl = (written: string): string => new URL(written).href.replace(/\/+$/, '');
+
+/** Returns whether requests to a valid address leave this computer unencrypted. */
+export function isPlainHttp(written: string): boolean {
+  const { protocol, hostname } = new URL(written);
+  return protocol === 'http:' && hostname !== 'localhost' && !isLoopback(hostname.replace(/^\[|\]$/g, ''));
+}
+
+/** Returns the error for an operation that a cluster connected by address does not have. */
+export const hostsNeeded = (
+  what: Message = msg`this is unavailable for a cluster that is connected by address, because it needs the hosts`,
+): RaftyardError =>
+  new RaftyardError('blocked', what, {
+    hint: msg`Import the cluster over SSH (raftyard import --host USER@ADDRESS), then adopt it (raftyard adopt FILE).`,
+  });
