@@ -22,6 +22,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'accept-host-keys': null,
   'acl-reset': { label: msg`Reset tokens…`, run: () => showPlan({ resetAcl: true }) },
   adopt: { label: msg`Adopt existing containers`, run: () => showPlan({ ...applyOptions(), adopt: true }) },
+  'allow-plain-http': null,
   'allow-secret-references': null,
   'app-env': applications,
   'app-finish': applications,

@@ -6,6 +6,7 @@ const COMMANDS = {
   'accept-host-keys': '--accept-new-host-keys',
   'acl-reset': 'raftyard acl-reset',
   adopt: 'raftyard apply --adopt',
+  'allow-plain-http': '--allow-plain-http',
   'allow-secret-references': '--allow-secret-references',
   'app-env': 'raftyard app env FILE NAME',
   'app-finish': 'raftyard app rotate FILE * --finish',

@@ -6,6 +6,7 @@ import {
   type LiveProblem,
   mergedMembers,
   type ObservedDatacenter,
+  type ObservedMember,
   problem,
 } from '../../../shared/live/index.js';
 import { clockOf, diskOf, type HostVitals } from '../../../shared/plan/checks/vitals.js';
@@ -196,7 +197,10 @@ function snapshotProblems(
 }
 
 /** Returns a warning if autopilot reports the datacenter as unhealthy: a server may run and respond, yet add no failure tolerance. */
-function autopilotProblems(datacenter: string, health: AutopilotHealth | null): readonly LiveProblem[] {
+export function autopilotProblems(
+  datacenter: string,
+  health: AutopilotHealth | null,
+): readonly LiveProblem[] {
   const unhealthy = (health?.servers ?? []).filter(({ healthy }) => !healthy).map(({ name }) => name);
   // A new leader reports the datacenter as unhealthy until it has checked the servers.
   if (health === null || health.healthy || unhealthy.length === 0) return [];
@@ -210,16 +214,18 @@ function autopilotProblems(datacenter: string, health: AutopilotHealth | null): 
 }
 
 /** Returns a warning for each version that runs and receives no fixes. Some Enterprise releases are supported for longer. */
-function versionProblems(image: string, seen: ObservedDatacenter): readonly LiveProblem[] {
-  // Members are not queried again from every server, so one server's list can predate an upgrade.
-  const members = mergedMembers(seen) ?? [];
+export function versionProblems(
+  image: string,
+  datacenter: string,
+  members: readonly ObservedMember[],
+): readonly LiveProblem[] {
   const versions = new Set(members.flatMap(({ status, version }) => (status === 'alive' ? [version] : [])));
   return [...versions]
     .filter((version) => isOutOfSupport(version) === true && !isEnterprise(image, version))
     .map((version) =>
       problem(
         'version-unsupported',
-        { datacenter: seen.name },
+        { datacenter },
         msg`Consul ${version} is no longer supported and receives no fixes`,
       ),
     );
@@ -250,7 +256,8 @@ export function hostAndAgentProblems(
     ),
     ...datacenters.flatMap(({ seen, health }) => [
       ...autopilotProblems(seen.name, health),
-      ...versionProblems(topology.image, seen),
+      // Members are not queried again from every server, so one server's list can predate an upgrade.
+      ...versionProblems(topology.image, seen.name, mergedMembers(seen) ?? []),
     ]),
     ...hostHealth.flatMap((one) => hostProblems(datacenterOf(one.host), one)),
     ...snapshotProblems(topology, hostHealth, saved),
