@@ -5,6 +5,7 @@ import type { z } from 'zod';
 import { API_PORT } from '../../shared/consul/index.js';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
+import { httpApiOf } from '../../shared/topology/listen.js';
 import type { Host } from '../../shared/topology/types.js';
 import { parseEndpoint } from '../../shared/values/index.js';
 import { readBody } from '../host/ssh/agent.js';
@@ -63,8 +64,8 @@ export interface ApiEndpoint {
 }
 
 /** Returns the API address of a host's agent: Raftyard's default, or the document's `httpApi` for an adopted agent. */
-export function apiEndpoint({ httpApi }: Pick<Host, 'httpApi'>): Required<ApiEndpoint> {
-  const { address = '127.0.0.1', port = String(API_PORT) } = parseEndpoint(httpApi ?? '') ?? {};
+export function apiEndpoint(host: Pick<Host, 'httpApi' | 'listen'>): Required<ApiEndpoint> {
+  const { address = '127.0.0.1', port = String(API_PORT) } = parseEndpoint(httpApiOf(host) ?? '') ?? {};
   return { address, port: Number(port) };
 }
 

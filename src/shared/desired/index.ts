@@ -9,6 +9,7 @@ import { msg } from '../text/message.js';
 import { configOf } from '../topology/agent-config/keys.js';
 import { wanAddress } from '../topology/create.js';
 import { keptSettingsOf } from '../topology/kept-security.js';
+import { httpApiOf } from '../topology/listen.js';
 import { show } from '../topology/text.js';
 import type { Datacenter, Host, Node, Topology } from '../topology/types.js';
 import { runReference } from '../values/index.js';
@@ -296,6 +297,7 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     ...(secret === undefined ? {} : { secret }),
     ...(services === undefined ? {} : { services }),
   };
+  const httpApi = httpApiOf(host);
   let text: string | undefined;
   const script = {
     path: `${topology.workdir}/consul-start.sh`,
@@ -313,7 +315,7 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     bootstrapFlag: node.bootstrap,
     advertise: host.advertise,
     wanAddress: wanAddress(host),
-    ...(host.httpApi === undefined ? {} : { httpApi: host.httpApi }),
+    ...(httpApi === undefined ? {} : { httpApi }),
     workdir: topology.workdir,
     files: [script, ...all],
     ...(node.role === 'server' && files.length > 0 ? { fileSettings: fileSettingsOf(topology) } : {}),

@@ -50,6 +50,12 @@ export const listenShape = z
   .optional()
   .describe('Where the agent listens, overriding `api`. Written by `raftyard adopt`; opens no firewall.');
 
+/** Returns the address of a host's HTTP API; undefined for port 8500 of loopback. */
+export const httpApiOf = (host: {
+  readonly httpApi?: string;
+  readonly listen?: Listen;
+}): string | undefined => host.httpApi ?? movedApi(host);
+
 /** Returns the loopback address of the HTTP API if `listen` gives it another port than 8500. */
 export function movedApi({ listen }: { readonly listen?: Listen }): string | undefined {
   const [first] = listen?.http ?? [];

@@ -76,6 +76,7 @@ function hostFrom(written: WrittenHost, shared: WrittenDocument['ssh']): Host {
     ...(written.httpApi === undefined ? {} : { httpApi: written.httpApi }),
     ...(written.token === undefined ? {} : { token: written.token }),
     ...(written.unmanaged === undefined ? {} : { unmanaged: written.unmanaged }),
+    ...(written.listen === undefined ? {} : { listen: written.listen }),
     ssh: sshSettings(inheritedSsh(shared, written)),
   };
 }

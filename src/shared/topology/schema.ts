@@ -9,6 +9,7 @@ import { DEFAULT_GROUP_NAME, GROUP_CONTAINER } from './client-groups.js';
 import { connectionSchema } from './connection.js';
 import * as rule from './fields.js';
 import { writtenAt } from './lenient.js';
+import { listenShape } from './listen.js';
 import { registrarOptions } from './register-containers.js';
 import type { Path, Report } from './report.js';
 import { check, service } from './services-shape.js';
@@ -52,6 +53,7 @@ const host = z.strictObject({
   unmanaged: unmanagedAgent
     .optional()
     .describe('An imported agent that is only watched until it is adopted.'),
+  listen: listenShape,
   ssh: ssh.optional().describe('How to log in. Each key overrides the top-level `ssh`.'),
 });
 
@@ -141,6 +143,7 @@ export function knownKeys(path: Path): readonly string[] {
     ssh: sharedSsh.shape,
     'hosts/#': host.shape,
     'hosts/#/ssh': ssh.shape,
+    'hosts/#/listen': listenShape.unwrap().shape,
     'hosts/#/unmanaged': unmanagedAgent.shape,
   };
   const pattern = path.map((s) => (typeof s === 'number' ? '#' : s)).join('/');

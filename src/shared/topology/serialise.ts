@@ -53,6 +53,7 @@ export function writeHost(host: Host): Record<string, unknown> {
     ...unless(host.advertiseWan === undefined, 'advertiseWan', host.advertiseWan),
     ...unless(host.httpApi === undefined, 'httpApi', host.httpApi),
     ...unless(host.token === undefined, 'token', host.token),
+    ...unless(host.listen === undefined, 'listen', host.listen),
     ...unless(host.unmanaged === undefined, 'unmanaged', host.unmanaged),
     ...unless(Object.keys(ssh).length === 0, 'ssh', ssh),
   };

@@ -3,6 +3,7 @@
 import type { CheckOptions, ServiceOptions } from './agent-config/services.js';
 import type { ConsulConfig } from './agent-config/values.js';
 import type { Connection } from './connection.js';
+import type { Listen } from './listen.js';
 import type { Finding } from './report.js';
 import type { Values } from './setting-kinds.js';
 import type { SETTINGS } from './settings.js';
@@ -95,6 +96,8 @@ export interface Host {
   readonly advertiseWan?: string;
   /** Where the HTTP API of an adopted agent answers, `192.0.2.11:8500`; absent: port 8500 of the loopback, as Raftyard sets it up. */
   readonly httpApi?: string;
+  /** Where the agent listens, if not where `api` implies. */
+  readonly listen?: Listen;
   /** Set if Raftyard only watches the host's agent, until it is adopted. */
   readonly unmanaged?: UnmanagedAgent;
   /** Reference to an ACL token for an adopted agent: `env:NAME`, `file:PATH` or `prompt`, never the token itself. */

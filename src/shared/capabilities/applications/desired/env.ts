@@ -1,6 +1,8 @@
 /** The env file of an application. Values are unquoted and have no `$`, `#` or blank, so `docker run` and Compose read them alike. */
+
 import { API_PORT } from '../../../consul/index.js';
 import { secretPlaceholder } from '../../../desired/paths.js';
+import { httpApiOf } from '../../../topology/listen.js';
 import type { Topology } from '../../../topology/types.js';
 import { bracketed, endpoint, parseEndpoint } from '../../../values/index.js';
 import { type BridgeOnHost, containerEndpoint } from '../../container-api/desired/endpoint.js';
@@ -19,7 +21,7 @@ export const envMarker = (clusterId: string): string => `# Written by Raftyard f
 /** Returns the `host:port` of a host's agent for applications: the one for containers if there is one, else the host's own. */
 export const agentAddress = (topology: Topology, facts: BridgeOnHost): string =>
   containerEndpoint(topology, facts) ??
-  topology.hosts.find(({ name }) => name === facts.host)?.httpApi ??
+  httpApiOf(topology.hosts.find(({ name }) => name === facts.host) ?? {}) ??
   endpoint('127.0.0.1', API_PORT);
 
 /** Spring reads the token for discovery and the one for configuration separately. */

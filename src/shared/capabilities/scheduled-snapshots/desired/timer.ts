@@ -9,6 +9,7 @@ import { sha256Hex } from '../../../digest.js';
 import { LISTENER_CHECK } from '../../../shell/listener.js';
 import { quote, SEARCH_PATH } from '../../../shell/quote.js';
 import { unitQuote } from '../../../shell/systemd.js';
+import { httpApiOf, portOf } from '../../../topology/listen.js';
 import type { Host, Node, Topology } from '../../../topology/types.js';
 import { has } from '../../../versions/index.js';
 import { snapshotToken } from './acl.js';
@@ -19,10 +20,11 @@ const MINUTES_A_DAY = 1440;
  * Returns a command that runs a script in the container `$container` with the token from a file, after verifying that this container owns
  * the API port. The token is passed on standard input. If the agent exits after the check, so does the script: they share a PID namespace.
  */
-export function withTokenOf(file: string, inside: string): string {
-  const reading = `read -r CONSUL_HTTP_TOKEN && export CONSUL_HTTP_TOKEN CONSUL_HTTP_ADDR=127.0.0.1:${API_PORT} && ${inside}`;
-  return `sh -c ${quote(LISTENER_CHECK)} sh ${API_PORT} "$(docker inspect -f '{{.State.Pid}}' "$container")" ||
-  { echo "Port ${API_PORT} does not belong to $container: the token is not sent." >&2; exit 1; }
+export function withTokenOf(file: string, inside: string, httpApi?: string): string {
+  const port = httpApi === undefined ? API_PORT : portOf(httpApi);
+  const reading = `read -r CONSUL_HTTP_TOKEN && export CONSUL_HTTP_TOKEN CONSUL_HTTP_ADDR=127.0.0.1:${port} && ${inside}`;
+  return `sh -c ${quote(LISTENER_CHECK)} sh ${port} "$(docker inspect -f '{{.State.Pid}}' "$container")" ||
+  { echo "Port ${port} does not belong to $container: the token is not sent." >&2; exit 1; }
 docker exec -i -u 0 "$container" sh -c ${quote(reading)} < ${quote(file)}`;
 }
 
@@ -83,7 +85,7 @@ container=${quote(container)}
 keep=${keep}
 mkdir -p -- "$folder"
 new=$folder/.new
-${saved(secure.acl ? withTokenOf(token, save) : `docker exec "$container" sh -c ${quote(save)}`)}
+${saved(secure.acl ? withTokenOf(token, save, httpApi) : `docker exec "$container" sh -c ${quote(save)}`)}
 mv -- "$new" "$folder/$(date -u +%Y-%m-%dT%H-%M-%SZ).snap"
 
 # Only what this script has saved; the newest one always stays.
@@ -103,9 +105,10 @@ ${byAge}`;
 export function desiredSnapshots(
   topology: Topology,
   node: Node,
-  { httpApi }: Host,
+  host: Host,
   { version }: ImageFamily,
 ): DesiredSnapshots | undefined {
+  const httpApi = httpApiOf(host);
   const keep = dailyKept(topology, node);
   if (keep === undefined || !has(version, 'command', 'consul snapshot')) return undefined;
   const places = snapshotPaths(topology.id, topology.workdir);

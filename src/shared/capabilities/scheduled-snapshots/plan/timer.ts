@@ -150,7 +150,7 @@ export function addRevocation(builder: PlanBuilder, hosts: readonly OnHost[]): r
   if (node === undefined) return [];
   const { unit, token } = pathsOf(node);
   const command = `consul acl policy delete -name ${SNAPSHOT_POLICY.name}`;
-  const revoke = `container=${quote(node.container.name)}\n${withTokenOf(token, command)}`;
+  const revoke = `container=${quote(node.container.name)}\n${withTokenOf(token, command, node.httpApi)}`;
   const id = builder.lane(node).add(
     { kind: 'snapshot-timer', unit, on: false, revoke },
     {
