@@ -23,6 +23,11 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'acl-reset': { label: msg`Reset tokens…`, run: () => showPlan({ resetAcl: true }) },
   adopt: { label: msg`Adopt existing containers`, run: () => showPlan({ ...applyOptions(), adopt: true }) },
   'allow-plain-http': null,
+  adoption: { label: msg`Adopt the cluster…`, run: () => showPlan({ adoption: {} }) },
+  'adoption-undo': {
+    label: msg`Go back to the old agents…`,
+    run: () => showPlan({ adoption: { undo: true } }),
+  },
   'allow-secret-references': null,
   'app-env': applications,
   'app-finish': applications,

@@ -14,6 +14,9 @@ export const layout = z.record(z.string().max(300), position);
 export const bounds = z.strictObject({ x: number, y: number, width: number.min(0), height: number.min(0) });
 export const options = z.strictObject({
   adopt: z.boolean().optional(),
+  adoption: z
+    .strictObject({ token: path.optional(), caKey: path.optional(), undo: z.boolean().optional() })
+    .optional(),
   imageArchive: path.optional(),
   rotate: z.boolean().optional(),
   rotation: z.strictObject({ application: name, step: z.enum(['begin', 'finish']) }).optional(),

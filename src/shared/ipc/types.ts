@@ -87,7 +87,18 @@ export interface Recoverable {
   readonly savedAt: string;
 }
 
+export interface AdoptionRequest {
+  /** Reference to a management token; default: the document's. */
+  readonly token?: string | undefined;
+  /** Path of the private key of the cluster's CA. */
+  readonly caKey?: string | undefined;
+  /** Go back to the old agents. */
+  readonly undo?: boolean | undefined;
+}
+
 export interface PlanOptionsInput {
+  /** Replace imported agents with Raftyard's containers. */
+  readonly adoption?: AdoptionRequest | undefined;
   /** Go on although the plan undoes changes from another computer. */
   readonly overwrite?: boolean | undefined;
   /** Datacenters that may start without data. */
@@ -139,6 +150,8 @@ export interface PlanView {
   readonly rehearsal?: Rehearsal;
   /** Whether preflight found any part of the cluster on the hosts. */
   readonly hostPresence: Presence;
+  /** For an adoption: the text that replaces the document once the run is done. */
+  readonly document?: string;
 }
 
 /** A saved plan that main has read: what the renderer needs to request the same plan again. */

@@ -10,6 +10,8 @@ const PLANNED = [
   'key-rotation',
   'token-reset',
   'docker-install',
+  'adoption',
+  'adoption-undo',
 ] as const;
 
 /** Operations on a single agent. */

@@ -7,6 +7,8 @@ const COMMANDS = {
   'acl-reset': 'raftyard acl-reset',
   adopt: 'raftyard apply --adopt',
   'allow-plain-http': '--allow-plain-http',
+  adoption: 'raftyard adopt FILE',
+  'adoption-undo': 'raftyard adopt FILE --undo',
   'allow-secret-references': '--allow-secret-references',
   'app-env': 'raftyard app env FILE NAME',
   'app-finish': 'raftyard app rotate FILE * --finish',

@@ -32,6 +32,8 @@ const PURPOSES: Readonly<Record<PlannedOperation, (cluster: string) => Message>>
   images: (cluster) => msg`This copies images to the hosts of ${cluster}.`,
   'key-rotation': (cluster) => msg`This rotates the gossip key of ${cluster}.`,
   'docker-install': (cluster) => msg`This installs Docker on hosts of ${cluster}.`,
+  adoption: (cluster) => msg`This replaces the agents of ${cluster} with Raftyard’s containers.`,
+  'adoption-undo': (cluster) => msg`This goes back to the old agents of ${cluster}.`,
   'token-reset': (cluster) => msg`This resets the ACL tokens of ${cluster}.`,
 };
 

@@ -30,6 +30,8 @@ const resultLabels = (name: string) => ({
   upgrade: msg`Consul was upgraded`,
   images: msg`The images are on the hosts`,
   'key-rotation': msg`The gossip key was rotated`,
+  adoption: msg`The cluster was adopted`,
+  'adoption-undo': msg`The old agents are running again`,
   'docker-install': msg`Docker was installed`,
   'token-reset': msg`The ACL tokens were reset`,
   partial: msg`Partly done`,

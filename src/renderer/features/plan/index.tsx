@@ -284,6 +284,8 @@ const TITLES = {
   upgrade: msg`Upgrade plan`,
   images: msg`Image transfer plan`,
   'key-rotation': msg`Key rotation plan`,
+  adoption: msg`Adoption plan`,
+  'adoption-undo': msg`Plan to go back`,
   'docker-install': msg`Docker installation plan`,
   'token-reset': msg`Token reset plan`,
 };

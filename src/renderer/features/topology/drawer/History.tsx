@@ -81,6 +81,8 @@ const HISTORY_OPERATION_LABELS = {
   upgrade: msg`Upgrade`,
   images: msg`Image transfer`,
   'key-rotation': msg`Key rotation`,
+  adoption: msg`Adoption`,
+  'adoption-undo': msg`Adoption undone`,
   'docker-install': msg`Docker installation`,
   'token-reset': msg`Token reset`,
   restore: msg`Restore`,
