@@ -8,6 +8,7 @@ import type { Topology } from '../../shared/topology/types.js';
 import type { StepHandlers } from '../cluster/apply/context.js';
 import type { Engine } from '../cluster/preflight/docker.js';
 import type { ClusterSecrets } from '../cluster/secrets/index.js';
+import type { WithSecrets } from '../cluster/sessions/identities.js';
 import type { NodeLocation } from '../cluster/sessions/servers.js';
 import type { AclTokenAnswer } from '../consul/acl.js';
 import type { ConsulApi } from '../consul/client.js';
@@ -50,6 +51,7 @@ export interface HealthCheck {
     topology: Topology,
     node: NodeLocation,
     connection: HostConnection,
+    access: WithSecrets,
   ): Promise<readonly LiveProblem[]>;
 }
 

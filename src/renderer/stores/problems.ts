@@ -35,7 +35,10 @@ export const isDeploying = ({ phase, view }: RunState): boolean =>
 
 /** Returns the problems that a running cluster has until a changed setting is applied. */
 function expectedAfter(applied: Topology, edited: Topology): LiveProblemCode[] {
+  const envFiles = ({ applications = [], api, secure, workdir }: Topology): string =>
+    JSON.stringify([applications.map(({ name, hosts }) => [name, hosts]), api, secure, workdir]);
   return [
+    ...(envFiles(applied) === envFiles(edited) ? [] : (['env-file-outdated'] as const)),
     ...(applied.registerContainers === undefined ? (['registrar-down'] as const) : []),
     ...(applied.api === edited.api ? [] : (['port-open'] as const)),
     ...(applied.secure.acl === edited.secure.acl ? [] : (['unchecked', 'token-rejected'] as const)),

@@ -30,6 +30,7 @@ const OF_HOSTS: readonly LiveProblemCode[] = [
   'port-open',
   'keyring-differs',
   'snapshot-old',
+  'env-file-outdated',
   'registrar-down',
   'registrar-lagging',
 ];

@@ -62,6 +62,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'clock-apart': 'warning',
   'disk-filling': 'warning',
   'port-open': 'warning',
+  'env-file-outdated': 'warning',
   'keyring-differs': 'warning',
   'snapshot-old': 'warning',
   'services-truncated': 'warning',

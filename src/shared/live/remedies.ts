@@ -95,6 +95,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'token-rejected': suggestedOrPlan,
   'certificate-expired': suggestedOrPlan,
   'certificate-ends': suggestedOrPlan,
+  'env-file-outdated': suggestedOrPlan,
   'registrar-down': suggestedOrPlan,
   'registrar-lagging': () => [{ kind: 'page', page: 'services' }, PLAN],
   'autopilot-unhealthy': () => [{ kind: 'page', page: 'metrics' }],

@@ -165,6 +165,7 @@ export type LiveProblemCode =
   | 'node-differs'
   | 'token-rejected'
   | 'certificate-expired'
+  | 'env-file-outdated'
   | 'registrar-down'
   | 'registrar-lagging'
   | 'unchecked';

@@ -29,6 +29,7 @@ export type IssueCode =
   | 'ca-expires'
   | 'cluster-remains'
   | 'config-adopted'
+  | 'config-lockout'
   | 'config-overridden'
   | 'data-anonymous'
   | 'data-kept'

@@ -117,7 +117,9 @@ export async function usabilityProblems(
         ? []
         : hooks(MAIN_PARTS, 'health')
             .filter(({ isEnabled }) => isEnabled(topology))
-            .map(({ problems }) => survey.on(host, (connection) => problems(topology, own, connection)));
+            .map(({ problems }) =>
+              survey.on(host, (connection) => problems(topology, own, connection, survey)),
+            );
     // A host without a node, such as a jump host, need not have Docker; one with a node is reported through its agent.
     return [...certificates, ...keyring, ...capabilities, former].map((found) => found.catch(() => []));
   });
