@@ -3,6 +3,7 @@
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import type { Host } from '../../shared/topology/types.js';
+import { delegateTo } from '../host/delegate.js';
 import type { HostConnection, HostConnector, HostLease, HttpRequest, Listener } from '../host/types.js';
 
 export const TOKEN_HEADER = 'x-consul-token';
@@ -32,18 +33,7 @@ const withoutToken = ({
  */
 function bearingConnection(connection: HostConnection, token: TokenSource): HostConnection {
   return {
-    host: connection.host,
-    user: connection.user,
-    hostKey: connection.hostKey,
-    readyMs: connection.readyMs,
-    closed: connection.closed,
-    exec: (argv, options) => connection.exec(argv, options),
-    script: (text, args, options) => connection.script(text, args, options),
-    writeFile: (path, content, mode, options) => connection.writeFile(path, content, mode, options),
-    readFile: (path) => connection.readFile(path),
-    docker: () => connection.docker(),
-    forward: (address, port) => connection.forward(address, port),
-    token: async () => (await connection.token?.()) ?? null,
+    ...delegateTo(connection),
     async http(request) {
       const secret = request.headers?.[TOKEN_HEADER] ?? (await token(connection));
       if (secret === null) return await connection.http(request);
@@ -81,14 +71,16 @@ export function authorised(connector: HostConnector, token: TokenSource): HostCo
 
 /**
  * Returns the only program that may receive non-read requests; undefined if that is unrestricted or cannot be verified. The listening
- * program can be verified only on loopback.
+ * program of a managed node can be verified only on loopback.
  */
 export const recipientOf = (
-  { token }: Host,
+  { token, unmanaged }: Host,
   address: string | undefined,
   container: string | undefined,
 ): Listener | undefined =>
-  token !== undefined && container !== undefined && address === '127.0.0.1' ? { container } : undefined;
+  token !== undefined && container !== undefined && (address === '127.0.0.1' || unmanaged !== undefined)
+    ? { container }
+    : undefined;
 
 /**
  * Returns the recipient of a snapshot, which contains all ACL tokens.

@@ -26,12 +26,6 @@ export const unmanagedAgent = z.strictObject({
     .exactOptional()
     .meta({ description: 'User ID that must own the port of its API.', default: 0 }),
   logFile: path.describe('Its log file on the host.'),
-  serverPort: z
-    .int()
-    .min(1)
-    .max(65535)
-    .exactOptional()
-    .meta({ description: 'RPC port of a server.', default: 8300 }),
   inside: z.boolean().exactOptional().describe('`httpApi` is reachable only inside the container.'),
   https: z.boolean().exactOptional().describe('`httpApi` accepts only HTTPS.'),
   certFile: path.describe('Client certificate for `verify_incoming`, on the host or in the container.'),

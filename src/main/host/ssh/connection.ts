@@ -34,6 +34,7 @@ import { loginShellSafe, openExec, runCommand } from './exec.js';
 import { VerifiedListeners } from './listener.js';
 import { newMark, skipPreface } from './marker-stream.js';
 import type { Secrets } from './secrets.js';
+import { UnmanagedRoutes } from './unmanaged.js';
 
 /** sshd's MaxSessions is 10 by default; the rest is reserved for `docker system dial-stdio` streams. */
 const MAX_EXEC = 6;
@@ -65,6 +66,7 @@ export class SshConnection implements HostConnection {
   #elevation: { readonly client: SshClient; readonly elevation: Promise<Elevation> } | undefined;
   readonly #agents = new Map<string, ChannelAgent>();
   readonly #proven = new VerifiedListeners(this);
+  readonly #unmanaged = new UnmanagedRoutes(this);
   #forwardingRefused = false;
 
   constructor(
@@ -352,6 +354,8 @@ export class SshConnection implements HostConnection {
   }
 
   async httpStream(request: HttpRequest, body?: Readable): Promise<IncomingMessage> {
+    const route = this.#unmanaged.of(request);
+    if (route !== undefined) return await route.stream(request, body);
     if (request.listener !== undefined) return await this.#proven.stream(request, request.listener, body);
     const { address = '127.0.0.1', port } = request;
     const place = endpoint(address, port);
@@ -364,6 +368,8 @@ export class SshConnection implements HostConnection {
   }
 
   async http(request: HttpRequest): Promise<HttpResponse> {
+    const route = this.#unmanaged.of(request);
+    if (route !== undefined) return await route.http(request);
     if (request.listener !== undefined) return await this.#proven.http(request, request.listener);
     if (!this.#forwardingRefused) {
       try {

@@ -13,18 +13,24 @@ const TRAILER_BYTES = 4;
 /**
  * Sends an HTTP request with the host's own curl, if sshd forwards no TCP. Address, headers and body go through standard input, because the
  * headers carry tokens. The login's `.curlrc` and proxy settings are ignored.
+ * @param tls selects HTTPS, with these options of curl; the caller must have verified who listens on the port
  * @throws RaftyardError forwarding-refused without curl; consul-api if the port does not answer, or the response is too large
  */
 export async function curlRequest(
   connection: Pick<HostConnection, 'host' | 'exec'>,
   request: HttpRequest,
+  tls?: readonly (readonly [string, string])[],
 ): Promise<HttpResponse> {
   const timeoutMs = request.timeoutMs ?? 10_000;
   const { body, maxBytes = MAX_BODY } = request;
   const totalMs = timeoutMs + (maxBytes > MAX_BODY ? DOWNLOAD_MS : 0);
   const config = curlConfig([
-    ['url', `http://${endpoint(request.address ?? '127.0.0.1', request.port)}${request.path}`],
+    [
+      'url',
+      `${tls === undefined ? 'http' : 'https'}://${endpoint(request.address ?? '127.0.0.1', request.port)}${request.path}`,
+    ],
     ['request', request.method],
+    ...(tls ?? []),
     ['noproxy', '*'],
     // Gives up after `timeoutMs` without data, however long the download may take.
     ['speed-limit', '1'],
@@ -35,7 +41,7 @@ export async function curlRequest(
     ...(body === undefined ? [] : [[body.startsWith('@') ? 'data-raw' : 'data-binary', body] as const]),
   ]);
   const argv = ['curl', '-q', '-sS', '-g', '--max-time', String(Math.ceil(totalMs / 1000)), '--config', '-'];
-  const result = await connection.exec(argv, {
+  const result = await connection.exec(tls === undefined ? argv : [...argv, '--insecure'], {
     timeoutMs: totalMs + 5000,
     maxBytes: maxBytes + TRAILER_BYTES,
     stdin: config,
