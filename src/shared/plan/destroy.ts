@@ -9,6 +9,7 @@ import { membershipOf } from './cluster/former-nodes.js';
 import type { Facts } from './facts.js';
 import { type DestroyOptions, removeNode } from './host/removal.js';
 import { otherWorkdirBlockers } from './host/workdir-move.js';
+import { whileUnmanaged } from './not-managed.js';
 import { asFound, reportOtherNode, reportRemaining } from './outdated-destroy.js';
 import { finishPlan } from './plan.js';
 import { type SnapshotOptions, withSafetySnapshots } from './safety-snapshots.js';
@@ -24,6 +25,8 @@ export function planDestroy(
   facts: Facts,
   options: DestroyOptions & SnapshotOptions = {},
 ): Plan {
+  const blocked = whileUnmanaged(topology);
+  if (blocked !== undefined) return finishPlan('destroy', topology, facts, blocked);
   const builder = new PlanBuilder();
   for (const issue of otherWorkdirBlockers(topology, facts)) builder.issue(issue);
   const nodes = desiredNodes(topology);

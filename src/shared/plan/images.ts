@@ -6,6 +6,7 @@ import { desiredOn } from './discovered.js';
 import type { Facts } from './facts.js';
 import { addImage, archiveBlocker, imageBlocker, pullWarning } from './host/image.js';
 import { changeableBlockers, unreachableHost } from './host/issues.js';
+import { whileUnmanaged } from './not-managed.js';
 import type { PlanOptions } from './options.js';
 import { finishPlan } from './plan.js';
 import type { Plan } from './types.js';
@@ -19,6 +20,8 @@ export function planImages(
   facts: Facts,
   { archive = false, archiveKnown }: Pick<PlanOptions, 'archive' | 'archiveKnown'> = {},
 ): Plan {
+  const blocked = whileUnmanaged(topology);
+  if (blocked !== undefined) return finishPlan('apply', topology, facts, blocked);
   const builder = new PlanBuilder();
   const nodes = desiredOn(topology, facts);
   for (const node of nodes) {

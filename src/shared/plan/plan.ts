@@ -8,6 +8,7 @@ import { draftOf } from './first-draft.js';
 import { ADOPTED_STAYS } from './host/issues.js';
 import { planId } from './identity.js';
 import type { IssueCode } from './issue-codes.js';
+import { whileUnmanaged } from './not-managed.js';
 import type { PlanOptions } from './options.js';
 import { APPLY } from './phases.js';
 import { factsDigest } from './relevant.js';
@@ -28,6 +29,8 @@ export const HOST_LOCK = '/run/raftyard-host.lock';
  * with the same ID. Blockers and conflicts are issues of the plan, never thrown.
  */
 export function planApply(topology: Topology, facts: Facts, options: PlanOptions = {}): Plan {
+  const blocked = whileUnmanaged(topology);
+  if (blocked !== undefined) return finishPlan('apply', topology, facts, blocked);
   const draft = Object.values(APPLY).reduce(
     (before, phase) => phase(before),
     draftOf(topology, facts, options),

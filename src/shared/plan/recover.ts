@@ -18,6 +18,7 @@ import type { Facts, GoneServer } from './facts.js';
 import { changeableBlockers } from './host/issues.js';
 import { addRecord } from './host/steps.js';
 import type { IssueCode } from './issue-codes.js';
+import { whileUnmanaged } from './not-managed.js';
 import { finishPlan } from './plan.js';
 import { type SnapshotOptions, withSafetySnapshots } from './safety-snapshots.js';
 import type { Plan, PlanIssue } from './types.js';
@@ -221,6 +222,8 @@ function addRecovery(builder: PlanBuilder, outage: Outage, at: string): void {
 
 /** Plans the recovery of all datacenters that have lost their quorum. Pure, like {@link planApply}. */
 export function planRecover(topology: Topology, facts: Facts, options: RecoverOptions): Plan {
+  const blocked = whileUnmanaged(topology);
+  if (blocked !== undefined) return finishPlan('apply', topology, facts, blocked);
   const { gone, at } = options;
   const builder = new PlanBuilder();
   const outages = outagesOf(topology, facts, gone);

@@ -223,7 +223,7 @@ export function checkHosts(
     };
     system(subject);
     root(subject);
-    if (node === undefined) continue;
+    if (node === undefined || host.unmanaged !== undefined) continue;
     docker(subject);
     image(subject);
     ports(subject);
