@@ -4,6 +4,7 @@ import type Docker from 'dockerode';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { statePath } from '../../../shared/plan/host/steps.js';
+import { notManaged } from '../../../shared/plan/not-managed.js';
 import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Host, Node, Topology } from '../../../shared/topology/types.js';
@@ -16,6 +17,14 @@ export function locateNode(topology: Topology, name: string): { readonly node: N
   const found = allNodes(topology).find((entry) => entry.node.name === name);
   if (found === undefined) throw new RaftyardError('usage', msg`no node ${name} in the document`);
   return found;
+}
+
+/** @throws RaftyardError conflict if Raftyard only watches this node */
+export function requireManaged(topology: Topology, name: string): void {
+  const { host } = locateNode(topology, name);
+  if (host.unmanaged === undefined) return;
+  const { message, hint } = notManaged(topology, [name]);
+  throw new RaftyardError('conflict', message, { host: host.name, hint });
 }
 
 async function isAdopted(connection: HostConnection, topology: Topology, node: Node): Promise<boolean> {
@@ -40,7 +49,7 @@ export async function namedContainer(connection: HostConnection, node: Node): Pr
     if (dockerStatus(error) !== 404) throw dockerError(host, msg`cannot inspect ${node.container}`, error);
     throw new RaftyardError('conflict', msg`there is no container ${node.container}`, {
       host,
-      hint: msg`Apply the document to create it.`,
+      hint: connection.host.unmanaged === undefined ? msg`Apply the document to create it.` : undefined,
     });
   }
   return { container: docker.getContainer(info.Id), info };
@@ -55,6 +64,7 @@ export async function ownContainer(
   topology: Topology,
   node: Node,
 ): Promise<Found> {
+  requireManaged(topology, node.name);
   const found = await namedContainer(connection, node);
   const labels = found.info.Config.Labels ?? {};
   const ours = labels[CLUSTER_LABEL] === topology.id && labels[NODE_LABEL] === node.name;

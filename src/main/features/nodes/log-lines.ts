@@ -4,7 +4,7 @@ import type { LogLine } from '../../../shared/ipc/types.js';
 import { FrameSplitter, LineSplitter } from '../../host/docker/stream.js';
 
 /** Longer lines are cut, because the app would have to render them. */
-const LONGEST = 16 * 1024;
+export const LONGEST = 16 * 1024;
 
 /** `2026-11-23T05:00:00.123456789Z text`, the format of Docker's `timestamps` option. */
 const STAMPED = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)) ?(.*)$/s;

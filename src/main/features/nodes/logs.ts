@@ -1,4 +1,4 @@
-/** Reads an agent's log from its container. */
+/** Reads an agent's log, wherever it is kept. */
 
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
@@ -12,6 +12,7 @@ import type { HostConnection } from '../../host/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { pause } from '../../lib/wait.js';
 import { locateNode, namedContainer, ownContainer } from './container.js';
+import { HostLog } from './host-log.js';
 import { LogSplitter } from './log-lines.js';
 
 export interface LogOptions {
@@ -88,6 +89,8 @@ export async function agentLogs(
 ): Promise<void> {
   const place = locateNode(topology, node);
   const reading = new Reading(options);
+  const onHost = new HostLog(options);
+  const { unmanaged } = place.host;
   const { signal } = options;
   const stopped = (): boolean => signal?.aborted === true || context.signal?.aborted === true;
   // An abort ends the log without an error.
@@ -96,8 +99,15 @@ export async function agentLogs(
   for (let failures = 0; !stopped(); ) {
     try {
       await withHost(place.host, context, async (connection) => {
-        const { container, info } = await (options.byHand === true
-          ? namedContainer(connection, place.node)
+        if (unmanaged !== undefined && unmanaged.form !== 'container') {
+          reported = false;
+          return await onHost.read(connection, unmanaged);
+        }
+        const { container, info } = await (options.byHand === true || unmanaged !== undefined
+          ? namedContainer(connection, {
+              ...place.node,
+              container: unmanaged?.container ?? place.node.container,
+            })
           : ownContainer(connection, topology, place.node));
         reported = false;
         if (failures > 0 && options.follow && !info.State.Running) return;

@@ -23,7 +23,7 @@ import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 import { type ConnectionOf, type HostContext, withHosts } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
-import { locateNode, ownContainer } from './container.js';
+import { locateNode, ownContainer, requireManaged } from './container.js';
 
 export type ContainerOperation = 'start' | 'stop' | 'restart';
 
@@ -199,6 +199,7 @@ export async function leadershipTransfer(
   context: HostContext,
   { secrets, onEnd }: Pick<OperationOptions, 'secrets' | 'onEnd'>,
 ): Promise<{ readonly leader: string }> {
+  requireManaged(topology, node);
   const host = locateNode(topology, node).host.name;
   return await withHosts(topology.hosts, context, async (connectionOf) => {
     const gate = gateOf(topology, await connectionOf(host), connectionOf, { secrets }, context.signal);
