@@ -17,5 +17,7 @@ export const importChannels = {
     readonly notes: readonly Text[];
     /** Why the document is not valid yet; empty if it is. */
     readonly errors: readonly Text[];
+    /** Nodes that are only watched until they are adopted. */
+    readonly unmanaged?: readonly string[];
   }>(),
 };

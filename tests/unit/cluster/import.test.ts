@@ -341,12 +341,15 @@ describe('an API on a non-default address', () => {
     expect(leader).toMatch(/:8300$/);
   });
 
-  it('over HTTPS only is refused with a hint', async () => {
-    await expect(
-      read(one({ agent: server(1, { http: '127.0.0.1:8501', https: true }) })),
-    ).rejects.toMatchObject({
+  it('over HTTPS only is watched', async () => {
+    const { topology } = await read(one({ agent: server(1, { http: '127.0.0.1:8501', https: true }) }));
+    expect(topology?.hosts).toMatchObject([{ httpApi: '127.0.0.1:8501', unmanaged: { https: true } }]);
+  });
+
+  it('on an address that the document does not know is refused with a hint', async () => {
+    await expect(read(one({ agent: server(1, { http: '198.51.100.1:8500' }) }))).rejects.toMatchObject({
       code: 'conflict',
-      message: 'the HTTP API of s1 accepts only HTTPS, at 127.0.0.1:8501',
+      message: 'the HTTP API of s1 is reachable only at 198.51.100.1:8500',
     });
   });
 
@@ -355,19 +358,16 @@ describe('an API on a non-default address', () => {
     ['at 172.17.0.2:8500', '0.0.0.0:8500', undefined],
     // Another interface of the host, of which the document does not know.
     ['at 198.51.100.1:8500', '0.0.0.0:8500', '198.51.100.1'],
-  ])('only %s is refused with a hint', async (where, http, HostIp) => {
+  ])('only %s is queried from inside', async (_where, http, HostIp) => {
     const bindings = HostIp === undefined ? {} : { '8500/tcp': [{ HostIp, HostPort: '8500' }] };
-    const refused = read(
+    const { topology } = await read(
       one({
         bridged: '172.17.0.2',
         config: { PortBindings: bindings },
         agent: server(1, { expect: 1, http }),
       }),
     );
-    await expect(refused).rejects.toMatchObject({
-      code: 'conflict',
-      message: `the HTTP API of s1 is reachable only ${where}`,
-    });
+    expect(topology?.hosts[0]?.unmanaged).toEqual({ form: 'container', container: 's1', inside: true });
   });
 
   it('with several listeners is queried at one that the document can express', async () => {
@@ -648,18 +648,20 @@ describe('import finds agents only', () => {
     },
   );
 
-  it('refuses several on one host, lists their ports, and does not advise stopping servers', async () => {
+  it('gives each of several on one machine its own host entry', async () => {
     const containers = [1, 2, 3].map((n) => ({
       name: `s${n}`,
       command: ['agent', '-server'],
-      agent: server(n, { http: `127.0.0.1:${8500 + 100 * n}` }),
+      agent: server(n, { advertise: address(1), http: `127.0.0.1:${9500 + n}` }),
     }));
-    const refused = await read([{ address: address(1), containers }]).catch((error: unknown) => error);
-    expect(refused).toMatchObject({
-      code: 'conflict',
-      message:
-        'several Consul agents are running on this host: s1 (8300 8600), s2 (8300 8700), s3 (8300 8800)',
-    });
-    expect(String((refused as { hint?: unknown }).hint)).toContain('Keep the agents running');
+    const found = await read([{ address: address(1), containers }]);
+    expect(nodesOf(found)).toEqual(SERVERS);
+    expect(found.topology?.hosts).toMatchObject(
+      [1, 2, 3].map((n) => ({
+        name: `host1-s${n}`,
+        httpApi: `127.0.0.1:${9500 + n}`,
+        unmanaged: { container: `s${n}` },
+      })),
+    );
   });
 });

@@ -240,18 +240,22 @@ export function madeByHand(
       getImage: () => ({ inspect: async () => IMAGE }),
       info: async () => ({ LoggingDriver: 'json-file', DefaultRuntime: 'runc' }),
     };
-    const http = async (request: HttpRequest) => {
-      const { address = '127.0.0.1', port } = request;
-      const found = containers.find((container) => reaches(container, address, port))?.agent;
+    const http = async (request: HttpRequest & { readonly via?: Host }) => {
+      const { address = '127.0.0.1', port, via: { unmanaged } = host } = request;
+      const found = containers.find((container) =>
+        unmanaged?.inside === true
+          ? container.name === unmanaged.container
+          : reaches(container, address, port),
+      )?.agent;
       if (found == null)
         throw new RaftyardError('connection-lost', 'connection refused', { host: host.name });
-      return await output(found, request);
+      return await output(found, request, unmanaged?.https);
     };
-    const output = async (found: MadeAgent, request: HttpRequest) => {
+    const output = async (found: MadeAgent, request: HttpRequest, https = false) => {
       const { path, headers } = request;
       const token = headers?.['x-consul-token'];
       asked.push({ host: host.name, path, token });
-      if (found.https === true)
+      if (found.https === true && !https)
         return { status: 400, headers: {}, body: 'Client sent an HTTP request to an HTTPS server.\n' };
       const { version = '1.21.4', form = 'plain', datacenter = 'dc1' } = found;
       if (form === 'secured' && token === undefined && !path.startsWith('/v1/status/'))

@@ -1,5 +1,6 @@
-/** Describes an imported agent for the document: from the agent's API if possible, else from its container's options. */
+/** Describes an imported agent for the document: from the agent's API if possible, else from its configuration. */
 import { API_PORT, DEFAULT_DATACENTER, imageFamily } from '../../../shared/consul/index.js';
+import { text } from '../../../shared/topology/lenient.js';
 import type { Host } from '../../../shared/topology/types.js';
 import {
   addressOf,
@@ -9,20 +10,22 @@ import {
   isUnspecified,
   sameAddress,
 } from '../../../shared/values/index.js';
-import { dataLocation, usualDataDir } from '../../cluster/preflight/run-options.js';
-import type { ApiEndpoint } from '../../consul/client.js';
-import type { AgentAnswers, NoAnswer } from './agent.js';
-import type { AgentContainer } from './containers.js';
+import { dataLocation } from '../../cluster/preflight/run-options.js';
+import { type AgentAnswers, canBeAsked, type NoAnswer } from './agent.js';
+import type { RunningAgent } from './discovery.js';
+import { type Route, settingOf, unmanagedOf } from './routes.js';
 import type { ImportedConfig } from './settings.js';
 
-/** A host with its only agent. */
+/** An agent with its own entry of `hosts`. */
 export interface Found {
   readonly host: Host;
-  readonly container: AgentContainer;
+  readonly running: RunningAgent;
+  /** Its machine also runs other agents. */
+  readonly shared: boolean;
   readonly agent: AgentAnswers | NoAnswer;
   /** Settings from its configuration files. */
   readonly settings: ImportedConfig;
-  /** `docker run` options that the document cannot represent. */
+  /** Agent and `docker run` options that the document cannot represent. */
   readonly beyond: readonly string[];
   /** Besides loopback, its HTTP API listens on Docker's default bridge only. */
   readonly onBridge?: boolean;
@@ -31,7 +34,7 @@ export interface Found {
 /** Returns whether an agent answered. */
 export const answers = (agent: AgentAnswers | NoAnswer): agent is AgentAnswers => 'self' in agent;
 
-export interface Described {
+export interface Described extends Pick<Host, 'unmanaged'> {
   readonly found: Found;
   readonly name: string;
   readonly server: boolean;
@@ -51,18 +54,21 @@ export interface Described {
   readonly dataIn?: string;
 }
 
-const keptIn = ({ container: { info } }: Found, dataDir: string): Pick<Described, 'dataIn'> => {
-  const dataIn = dataLocation(info, dataDir);
+const keptIn = ({ running }: Found, dataDir: string): Pick<Described, 'dataIn'> => {
+  const dataIn =
+    running.container === undefined
+      ? (running.dataDir ?? (dataDir || undefined))
+      : dataLocation(running.container.info, dataDir);
   return dataIn === undefined ? {} : { dataIn };
 };
 
-const httpApiOf = ({ address, port }: Required<ApiEndpoint>): Pick<Described, 'httpApi'> =>
+const httpApiOf = ({ address, port }: Route): Pick<Described, 'httpApi'> =>
   address === '127.0.0.1' && port === API_PORT ? {} : { httpApi: endpoint(address, port) };
 
 /** Describes a responding agent from its API. */
 function fromAgent(found: Found, { self, setup, place, listens }: AgentAnswers): Described {
   const { advertise, advertiseWan, http, dataDir, expect } = setup;
-  const published = Object.values(found.container.info.HostConfig.PortBindings ?? {}) as (
+  const published = Object.values(found.running.container?.info.HostConfig.PortBindings ?? {}) as (
     | { HostIp?: string }[]
     | null
   )[];
@@ -77,7 +83,7 @@ function fromAgent(found: Found, { self, setup, place, listens }: AgentAnswers):
     ...httpApiOf(place),
     prometheus: setup.prometheus,
     exposed:
-      found.container.address === undefined
+      found.running.container?.address === undefined
         ? (listens.length > 0 ? listens : http.map(({ address }) => address)).some(
             (address) => !isLoopback(address),
           )
@@ -86,39 +92,44 @@ function fromAgent(found: Found, { self, setup, place, listens }: AgentAnswers):
   };
 }
 
-/** Describes an agent from its container's options. */
-function fromContainer(found: Found, { peers, serves }: NoAnswer): Described {
-  const { container, host } = found;
-  const { options, localConfig, hostname } = container;
-  const value = (names: readonly string[], key: string): string | undefined => {
-    const option = options.findLast(({ name }) => names.includes(name))?.value;
-    const set = localConfig[key];
-    return option ?? (typeof set === 'string' || typeof set === 'number' ? String(set) : undefined);
-  };
-  const isSet = (name: string): boolean =>
-    localConfig[name.replaceAll('-', '_')] === true ||
-    options.some((option) => option.name === name && option.value !== 'false');
-  const written = value(['advertise'], 'advertise_addr');
-  const known = [written, host.address].find((text) => text !== undefined && isIpAddress(text));
-  const wan = value(['advertise-wan'], 'advertise_addr_wan');
-  const client = value(['client'], 'client_addr');
+/** Describes an agent from its files and options. */
+function fromConfiguration(found: Found, { peers, serves, place }: NoAnswer): Described {
+  const { running, host } = found;
+  const { container, nodeName, dataDir = '' } = running;
+  const value = (key: string): string | undefined => text(settingOf(running, key));
+  const isSet = (key: string): boolean => settingOf(running, key) === true;
+  const known = [value('advertise_addr'), value('bind_addr'), container?.address, host.address].find(
+    (address) => address !== undefined && isIpAddress(address) && !isUnspecified(address),
+  );
+  const wan = value('advertise_addr_wan');
+  const client = value('client_addr');
   return {
     found,
-    name: value(['node'], 'node_name') ?? hostname,
+    name: nodeName,
     // The servers' addresses are available without a token.
     server:
       isSet('server') ||
       serves ||
-      peers.some((peer) => known !== undefined && sameAddress(addressOf(peer), known)),
-    datacenter: (value(['datacenter', 'dc'], 'datacenter') ?? DEFAULT_DATACENTER).toLowerCase(),
-    expect: isSet('bootstrap') ? 1 : Number(value(['bootstrap-expect'], 'bootstrap_expect') ?? 0),
+      (!found.shared && peers.some((peer) => known !== undefined && sameAddress(addressOf(peer), known))),
+    datacenter: (value('datacenter') ?? DEFAULT_DATACENTER).toLowerCase(),
+    expect: isSet('bootstrap') ? 1 : Number(settingOf(running, 'bootstrap_expect') ?? 0),
     ...(known === undefined ? {} : { advertise: known }),
     ...(wan !== undefined && isIpAddress(wan) ? { advertiseWan: wan } : {}),
-    exposed: client === undefined ? imageFamily(container.image).listensEverywhere : isUnspecified(client),
-    ...keptIn(found, usualDataDir(container.info)),
+    ...(place !== undefined && canBeAsked(place, [known ?? '', host.address]) ? httpApiOf(place) : {}),
+    exposed:
+      client === undefined
+        ? container !== undefined && imageFamily(container.image).listensEverywhere
+        : isUnspecified(client),
+    ...keptIn(found, dataDir),
   };
 }
 
 /** Returns an agent's description for the document. */
-export const describe = (found: Found): Described =>
-  answers(found.agent) ? fromAgent(found, found.agent) : fromContainer(found, found.agent);
+export function describe(found: Found): Described {
+  const { agent, running, shared } = found;
+  const described = answers(agent) ? fromAgent(found, agent) : fromConfiguration(found, agent);
+  const unmanaged = unmanagedOf(running, agent.place);
+  // `apply --adopt` takes a machine's only container as it is.
+  const isUsual = running.form === 'container' && !shared && !unmanaged.https && !unmanaged.inside;
+  return isUsual ? described : { ...described, unmanaged };
+}

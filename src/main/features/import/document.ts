@@ -1,12 +1,17 @@
 /** Creates a cluster's document from its agents' descriptions. */
-import { carriedOptions } from '../../../shared/consul/index.js';
 import { groupBy } from '../../../shared/group-by.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { sharedConfigs } from '../../../shared/topology/agent-config/import.js';
 import { configOf } from '../../../shared/topology/agent-config/keys.js';
 import { newTopology, serialiseTopology } from '../../../shared/topology/index.js';
 import type { Datacenter, Node, Topology } from '../../../shared/topology/types.js';
+import { clusterSettings } from './cluster-settings.js';
 import type { Described } from './describe.js';
+import { settingOf } from './routes.js';
+import { imageOf } from './settings.js';
+
+/** Consul's packages keep their data in /opt/consul, the default `workdir`. */
+const SEPARATE_WORKDIR = '/opt/raftyard';
 
 /** Returns the values in order, each once. */
 export const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];
@@ -25,15 +30,16 @@ function datacenterOf(
   return {
     name,
     nodes: agents.map((entry): Node => {
-      const { container, host } = entry.found;
+      const { running, host, settings } = entry.found;
       return {
         name: entry.name,
         host: host.name,
         role: entry.server ? 'server' : 'client',
         bootstrap: entry === flagged,
-        container: container.name,
-        agentOptions: carriedOptions(container.options).filter((option) => !common.has(option)),
+        container: running.container?.name ?? `consul-${entry.name}`,
+        agentOptions: settings.agentOptions.filter((option) => !common.has(option)),
         ...own(entry),
+        services: settings.services,
       };
     }),
   };
@@ -52,15 +58,24 @@ function apiOf(agents: readonly Described[]): Topology['api'] {
   return outward.every(({ found }) => found.onBridge === true) ? 'containers' : 'exposed';
 }
 
-/** Returns whether the document gets the classic style, which has no `config`. */
+/** Returns whether the document gets the classic style, which has neither `config` nor `services`. */
 export const hasClassicStyle = (agents: readonly Described[]): boolean =>
+  agents.every(({ unmanaged, found }) => unmanaged === undefined && found.settings.services.length === 0) &&
   [...groupBy(agents, ({ datacenter }) => datacenter).values()].some(isClassic);
+
+const imagesOf = (agents: readonly Described[]): string[] =>
+  distinct(agents.map(({ found }) => imageOf(found.running)));
 
 /** Returns the document. */
 export function documentOf(agents: readonly Described[]): string {
-  const names = distinct(agents.map(({ datacenter }) => datacenter));
+  const primaries = agents.map(({ found }) =>
+    settingOf(found.running, 'primary_datacenter', 'acl_datacenter'),
+  );
+  const names = distinct(agents.map(({ datacenter }) => datacenter)).sort(
+    (a, b) => Number(primaries.includes(b)) - Number(primaries.includes(a)),
+  );
   const groups = names.map((name) => agents.filter(({ datacenter }) => datacenter === name));
-  const options = agents.map(({ found }) => carriedOptions(found.container.options));
+  const options = agents.map(({ found }) => found.settings.agentOptions);
   const common = new Set(options[0]?.filter((option) => options.every((other) => other.includes(option))));
   const classic = hasClassicStyle(agents);
   const configured = ({ server, found }: Described) => ({
@@ -70,14 +85,16 @@ export function documentOf(agents: readonly Described[]): string {
   const { settings, ownOf } = sharedConfigs(agents.map(configured));
   const base: Topology = newTopology({
     name: 'imported',
-    image: agents[0]?.found.container.image ?? '',
+    image: imagesOf(agents)[0] ?? '',
     bootstrap: classic ? 'classic' : 'robust',
     api: apiOf(agents),
     // The first plan must not change a running system: keep the owner's firewall.
     firewall: 'leave',
     disableUpdateCheck: false,
-    data: agents.every(({ dataIn }) => dataIn !== undefined) ? 'volume' : 'anonymous',
-    hosts: agents.map(({ found: { host }, advertise, advertiseWan, httpApi }) => ({
+    data: agents.every(({ dataIn, found }) => dataIn !== undefined || found.running.form !== 'container')
+      ? 'volume'
+      : 'anonymous',
+    hosts: agents.map(({ found: { host }, advertise, advertiseWan, httpApi, unmanaged }) => ({
       name: host.name,
       address: host.address,
       ssh: host.ssh,
@@ -85,10 +102,13 @@ export function documentOf(agents: readonly Described[]): string {
       ...(advertise === undefined ? {} : { advertise }),
       ...(advertiseWan === undefined ? {} : { advertiseWan }),
       ...(httpApi === undefined ? {} : { httpApi }),
+      unmanaged,
     })),
   });
   return serialiseTopology({
     ...base,
+    ...clusterSettings(agents).settings,
+    ...(agents.some(({ unmanaged }) => unmanaged !== undefined) ? { workdir: SEPARATE_WORKDIR } : {}),
     // Enable it if any agent has it, so that no recreated agent loses its metrics.
     ...(agents.some(({ prometheus }) => prometheus) ? { prometheus: true } : {}),
     agentOptions: [...common],
@@ -101,7 +121,7 @@ export function documentOf(agents: readonly Described[]): string {
 
 /** Returns a note if the hosts run different images: the document has one. */
 export function imageNote(agents: readonly Described[]): readonly Text[] {
-  const [image = '', ...others] = distinct(agents.map(({ found }) => found.container.image));
+  const [image = '', ...others] = imagesOf(agents);
   return others.length === 0
     ? []
     : [msg`the hosts run different images (${[image, ...others]}); the document uses ${image}`];

@@ -1,21 +1,21 @@
-/** Creates a document from running Consul agents, so that they can be adopted unchanged. */
+/** Creates a document from running Consul agents in any form. */
+
+import { droppedOptions } from '../../../shared/consul/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { readTopology } from '../../../shared/topology/index.js';
 import type { Host } from '../../../shared/topology/types.js';
-import { sameAddress } from '../../../shared/values/index.js';
+import { isHostEntryName, sameAddress } from '../../../shared/values/index.js';
 import { imageOfContainer, unsupportedOptions } from '../../cluster/preflight/run-options.js';
 import type { HostConnection } from '../../host/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
-import { askContainer } from './agent.js';
+import { askAgent } from './agent.js';
 import { servesBridgeOnly } from './bridge.js';
-import type { AgentContainer } from './containers.js';
 import { answers, type Described, describe, type Found } from './describe.js';
-import { discoverAgents } from './discovery.js';
+import { discoverAgents, type RunningAgent } from './discovery.js';
 import { documentOf, imageNote } from './document.js';
-import { listening } from './listening.js';
 import { notesOn } from './notes.js';
-import { importConfig } from './settings.js';
+import { imageOf, importConfig } from './settings.js';
 
 export interface Imported {
   /** A `.raftyard` document. */
@@ -24,55 +24,68 @@ export interface Imported {
   readonly notes: readonly Text[];
   /** Why the document is not valid yet; empty if it is. */
   readonly errors: readonly Text[];
+  /** Nodes that are only watched until they are adopted. */
+  readonly unmanaged?: readonly string[];
 }
 
-/** Returns the error for a host with several agents. Stopping some of them may cost their cluster its quorum. */
-async function severalOn(connection: HostConnection, all: readonly AgentContainer[]): Promise<RaftyardError> {
-  const places = await Promise.all(
-    all.map(async ({ name, pid, address }) => {
-      const ports = [...new Set((await listening(connection, pid)).map(({ port }) => port))].sort(
-        (a, b) => a - b,
-      );
-      const place = [...(address === undefined ? [] : [address]), ...ports].join(' ');
-      return place === '' ? name : `${name} (${place})`;
-    }),
-  );
-  return new RaftyardError('conflict', msg`several Consul agents are running on this host: ${places}`, {
-    host: connection.host.name,
-    hint: msg`Raftyard manages one agent per machine, so leave this host out. Keep the agents running: a cluster loses quorum without its servers. To watch them, write a document with one entry per agent under hosts, each with its httpApi.`,
-  });
+/** Options of a binary that name its files and ports, which other notes cover. */
+const NOTED = /^(config-(dir|file|format)|data-dir|hcl|(http|server|serf-lan)-port)$/;
+
+async function examine(
+  connection: HostConnection,
+  discovered: RunningAgent,
+  signal: AbortSignal | undefined,
+): Promise<Omit<Found, 'host' | 'shared'>> {
+  const agent = await askAgent(connection, discovered, signal);
+  const running = answers(agent) ? { version: agent.self.version, ...discovered } : discovered;
+  const { container, options } = running;
+  const found = { running, agent, settings: importConfig(running) };
+  if (container === undefined) {
+    const others = options.filter(({ name }) => !NOTED.test(name));
+    return { ...found, beyond: droppedOptions(others, imageOf(running)) };
+  }
+  const docker = await connection.docker();
+  const [image, engine] = await Promise.all([imageOfContainer(docker, container.info), docker.info()]);
+  return {
+    ...found,
+    onBridge: answers(agent) && container.address === undefined && (await servesBridgeOnly(docker, agent)),
+    beyond: unsupportedOptions(
+      container.info,
+      image,
+      engine,
+      answers(agent) ? agent.setup.dataDir : undefined,
+    ),
+  };
 }
 
-async function findOn(host: Host, context: HostContext): Promise<Found> {
+/** Returns a machine's agents. If there are several, each gets its own entry of `hosts`. */
+async function findOn(
+  host: Host,
+  context: HostContext,
+): Promise<{ readonly found: Found[]; readonly notes: Text[] }> {
   return await withHost(host, context, async (connection) => {
-    const docker = await connection.docker();
-    const { agents } = await discoverAgents(connection);
-    const running = agents.find(({ form }) => form === 'container');
-    const all = agents.flatMap((one) => one.container ?? []);
-    const [container] = all;
-    if (running === undefined || container === undefined)
-      throw new RaftyardError('conflict', msg`no container with a running Consul agent`, {
+    const { agents, elsewhere } = await discoverAgents(connection);
+    const pids = elsewhere.map(({ pid }) => String(pid));
+    const skipped = msg`agents in containers other than Docker’s cannot be imported over SSH (PID ${pids})`;
+    if (agents.length === 0)
+      throw new RaftyardError('conflict', pids.length > 0 ? skipped : msg`no Consul agent is running`, {
         host: host.name,
-        hint: msg`Start it first, or leave this host out. Agents that run without Docker cannot be imported.`,
+        hint:
+          pids.length > 0
+            ? msg`Connect to the cluster by its address instead.`
+            : msg`Start it first, or leave this host out.`,
       });
-    if (all.length > 1) throw await severalOn(connection, all);
-    const [agent, image, engine, settings] = await Promise.all([
-      askContainer(connection, container, context.signal),
-      imageOfContainer(docker, container.info),
-      docker.info(),
-      importConfig(running),
-    ]);
-    const dataDir = answers(agent) ? agent.setup.dataDir : undefined;
-    const onBridge =
-      answers(agent) && container.address === undefined && (await servesBridgeOnly(docker, agent));
-    return {
-      host,
-      container,
-      agent,
-      onBridge,
-      settings,
-      beyond: unsupportedOptions(container.info, image, engine, dataDir),
-    };
+    const shared = agents.length > 1;
+    const found = agents.map(async (running, index): Promise<Found> => {
+      const named = `${host.name}-${running.nodeName}`;
+      const name = isHostEntryName(named) ? named : `${host.name}-${index + 1}`;
+      return {
+        host: shared ? { ...host, name } : host,
+        shared,
+        ...(await examine(connection, running, context.signal)),
+      };
+    });
+    return { found: await Promise.all(found), notes: pids.length > 0 ? [msg`${host.name}: ${skipped}`] : [] };
   });
 }
 
@@ -88,31 +101,39 @@ function refuseTwoClusters(agents: readonly Described[]): void {
         other.datacenter === datacenter &&
         answers(other.found.agent) &&
         !members.some(
-          (member) => member.name === other.name || sameAddress(member.address, other.advertise ?? ''),
+          (member) =>
+            member.name === other.name ||
+            (!other.found.shared && sameAddress(member.address, other.advertise ?? '')),
         ),
     );
     if (outsider !== undefined)
       throw new RaftyardError(
         'conflict',
         msg`${name} and ${outsider.name} belong to different clusters, although both are in a datacenter named ${datacenter}`,
-        { host: outsider.found.host.name, hint: msg`Import each cluster into its own document.` },
+        {
+          host: outsider.found.host.name,
+          hint: outsider.found.shared
+            ? msg`Connect to the cluster by its address instead.`
+            : msg`Import each cluster into its own document.`,
+        },
       );
   }
 }
 
 /**
- * Creates a document from the Consul agents running on the given hosts, based on their own reports; changes nothing. `plan --adopt` and
- * `apply --adopt` then adopt their containers unchanged.
- * @throws RaftyardError conflict if a host runs none or several, or if they are not one cluster; errors of the host connection
+ * Creates a document from the Consul agents running on the given hosts, based on their own reports; changes nothing.
+ * @throws RaftyardError conflict if a host runs none, or if they are not one cluster; errors of the host connection
  */
 export async function importCluster(hosts: readonly Host[], context: HostContext): Promise<Imported> {
-  const agents = (await Promise.all(hosts.map((host) => findOn(host, context)))).map(describe);
+  const machines = await Promise.all(hosts.map((host) => findOn(host, context)));
+  const agents = machines.flatMap(({ found }) => found).map(describe);
   refuseTwoClusters(agents);
   const text = documentOf(agents);
   const { findings } = readTopology(text);
   return {
     text,
-    notes: [...imageNote(agents), ...notesOn(agents)],
+    notes: [...imageNote(agents), ...notesOn(agents), ...machines.flatMap(({ notes }) => notes)],
+    unmanaged: agents.flatMap(({ name, unmanaged }) => (unmanaged === undefined ? [] : name)),
     errors: findings.flatMap(({ severity, message }) => (severity === 'error' ? [message] : [])),
   };
 }

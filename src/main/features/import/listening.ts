@@ -1,15 +1,9 @@
-/** Finds the TCP ports on which a container's processes listen, however they were configured. */
-import { canonicalAddress } from '../../../shared/values/index.js';
+/** Finds the TCP ports on which an agent or its container listens, however it was configured. */
+import { type Listening, parseListening } from '../../host/sockets.js';
 import type { HostConnection } from '../../host/types.js';
 
-export interface Listening {
-  /** As in the container's network namespace. */
-  readonly address: string;
-  readonly port: number;
-}
-
 /**
- * $1 the container's first process. Prints the listening sockets that its processes hold, as the kernel writes them (state 0A).
+ * $1 a process. Prints the listening sockets that it or the other processes of its container hold, as the kernel writes them (state 0A).
  * The table is piped, because bash takes quadratic time to read it directly.
  * Source: https://docs.kernel.org/networking/proc_net_tcp.html
  */
@@ -24,18 +18,6 @@ for list in tcp tcp6; do
     case $held in *"socket:[$inode]"*) echo "$address" ;; esac
   done
 done`;
-
-/** `0100007F:2134` → 127.0.0.1 and 8500: words of 32 bits in the processor's byte order, little-endian on amd64 and arm64. */
-export function parseListening(line: string): Listening | undefined {
-  const [, hex = '', port = ''] = /^([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4})$/.exec(line.trim()) ?? [];
-  if (hex === '') return undefined;
-  const bytes = (hex.match(/.{8}/g) ?? []).flatMap((word) => (word.match(/../g) ?? []).reverse());
-  const address =
-    bytes.length === 4
-      ? bytes.map((byte) => Number.parseInt(byte, 16)).join('.')
-      : (bytes.join('').match(/.{4}/g) ?? []).join(':');
-  return { address: canonicalAddress(address), port: Number.parseInt(port, 16) };
-}
 
 /** Returns the ports; empty if the login user may not see them. */
 export async function listening(connection: HostConnection, pid: number): Promise<readonly Listening[]> {

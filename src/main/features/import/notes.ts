@@ -9,7 +9,10 @@ import {
   type Text,
 } from '../../../shared/text/index.js';
 import type { AgentAnswers } from './agent.js';
+import { clusterSettings } from './cluster-settings.js';
+import type { AgentContainer } from './containers.js';
 import { answers, type Described } from './describe.js';
+import type { RunningAgent } from './discovery.js';
 import { distinct, hasClassicStyle } from './document.js';
 
 const dataNote = ({ found, name, dataIn }: Described): Text =>
@@ -17,9 +20,29 @@ const dataNote = ({ found, name, dataIn }: Described): Text =>
     ? msg`${found.host.name}: the data of ${name} is not in a volume or directory and is lost with its container`
     : msg`${found.host.name}: the data of ${name} is in ${dataIn}`;
 
-function containerNotes(described: Described): readonly Text[] {
+/** Returns what runs an agent: its container, unit or process. */
+const runnerOf = ({ container, process, pid }: RunningAgent): string =>
+  container?.name ?? process?.unit ?? `PID ${pid}`;
+
+function binaryNotes(described: Described): readonly Text[] {
+  const { found, name, dataIn } = described;
+  const { host, beyond, running } = found;
+  const supervisor = running.process?.supervisor;
+  return [
+    ...(supervisor === undefined ? [] : [msg`${host.name}: ${name} was started by ${supervisor}`]),
+    ...(running.version === undefined
+      ? [msg`${host.name}: the Consul version of ${name} is unknown; correct image in the document`]
+      : []),
+    ...(dataIn === undefined ? [] : [dataNote(described)]),
+    ...(beyond.length === 0
+      ? []
+      : [msg`${host.name}: the document omits these start options of ${name}: ${beyond}`]),
+  ];
+}
+
+function containerNotes(described: Described, container: AgentContainer): readonly Text[] {
   const { found, name, advertise } = described;
-  const { container, host, beyond } = found;
+  const { host, beyond } = found;
   const { address, manager, temporary } = container;
   return [
     ...(address === undefined
@@ -44,8 +67,14 @@ function containerNotes(described: Described): readonly Text[] {
 
 function configNotes({ found: { host, settings }, name }: Described, classic: boolean): readonly Text[] {
   const keys = Object.keys(settings.config);
-  const { leftOut, unread } = settings;
+  const { leftOut, unread, services, omissions } = settings;
   return [
+    ...(services.length === 0
+      ? []
+      : [
+          msg`${host.name}: the document includes these services of ${name}: ${services.map(({ id }) => id)}`,
+        ]),
+    ...omissions.map((omission) => msg`${host.name}: ${omission}`),
     ...(keys.length === 0
       ? []
       : [
@@ -64,11 +93,16 @@ function configNotes({ found: { host, settings }, name }: Described, classic: bo
   ];
 }
 
-function agentNotes({ found, name, httpApi }: Described): readonly Text[] {
+function agentNotes({ found, name, httpApi, unmanaged }: Described): readonly Text[] {
   const { agent, host } = found;
   if (!answers(agent))
     return [
-      msg`${host.name}: cannot read the agent’s runtime configuration (${agent.problem}); the document uses its container’s start options`,
+      msg`${host.name}: cannot read the agent’s runtime configuration (${agent.problem}); the document uses its files and start options`,
+      ...(unmanaged?.https === true && !agent.denied
+        ? [
+            msg`${host.name}: if ${name} requires another client certificate, set unmanaged.certFile and unmanaged.keyFile in the document`,
+          ]
+        : []),
     ];
   const { serverPort, gossipPort } = agent.setup;
   const moved = [
@@ -79,6 +113,11 @@ function agentNotes({ found, name, httpApi }: Described): readonly Text[] {
     ...(moved.length === 0
       ? []
       : [msg`${host.name}: ${name} uses the non-default ports ${moved}; the document has no key for them`]),
+    ...(unmanaged?.keyFile === undefined
+      ? []
+      : [
+          msg`${host.name}: ${name} requires a client certificate; Raftyard reads ${unmanaged.keyFile} when it connects, and does not store it`,
+        ]),
     ...(httpApi === undefined
       ? []
       : [
@@ -95,14 +134,12 @@ function secureNotes(agents: readonly Described[]): readonly Text[] {
   const locked = denied || any(({ self }) => self.acl?.enabled === true);
   return [
     ...(any(({ self }) => self.gossip?.encrypted === true)
-      ? [msg`gossip is encrypted, and Raftyard does not have the key: containers that it creates cannot join`]
+      ? [msg`gossip is encrypted: Raftyard cannot add agents until adoption takes over the key`]
       : []),
     ...(any(({ self }) => self.tls?.configured === true)
-      ? [
-          msg`the agents use TLS, and Raftyard does not have their CA: containers that it creates get no certificate`,
-        ]
+      ? [msg`the agents use TLS: to renew certificates after adoption, Raftyard needs the key of their CA`]
       : []),
-    ...(locked ? [msg`ACLs are on: containers that Raftyard creates have no token and cannot register`] : []),
+    ...(locked ? [msg`ACLs are on: snapshots and adoption need a management token`] : []),
     ...(denied
       ? [
           msg`import again with an ACL token that has read access: use --token env:NAME, file:PATH or prompt on the command line, or the checkbox below the hosts in the app`,
@@ -161,15 +198,17 @@ function notesOnEach(agents: readonly Described[]): readonly Text[] {
   const classic = hasClassicStyle(agents);
   const notes = agents.flatMap((described) => {
     const { found, server, name } = described;
-    const { host, container } = found;
+    const { host, running } = found;
+    const { container, version = '' } = running;
+    const [runner, program] = [runnerOf(running), container?.image ?? `Consul ${version}`.trim()];
     return [
       server
-        ? msg`${host.name}: ${container.name} (${container.image}), server`
-        : msg`${host.name}: ${container.name} (${container.image}), client`,
+        ? msg`${host.name}: ${runner} (${program}), server`
+        : msg`${host.name}: ${runner} (${program}), client`,
       ...agentNotes(described),
-      ...containerNotes(described),
+      ...(container === undefined ? binaryNotes(described) : containerNotes(described, container)),
       ...configNotes(described, classic),
-    ].map((text) => ({ text, own: [host.name, container.name, name] }));
+    ].map((text) => ({ text, own: [host.name, runner, name] }));
   });
   const alike = groupBy(notes, patternOf);
   // Do not merge a note on only some agents: a long list of names is shortened to the first and last, which would hide the affected agents.
@@ -181,6 +220,7 @@ function notesOnEach(agents: readonly Described[]): readonly Text[] {
 /** Returns all notes: those on agents, then those on the whole cluster. */
 export const notesOn = (agents: readonly Described[]): readonly Text[] => [
   ...notesOnEach(agents),
+  ...clusterSettings(agents).notes,
   ...secureNotes(agents),
   ...prometheusNotes(agents),
   ...missingNotes(agents),

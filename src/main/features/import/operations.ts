@@ -4,7 +4,7 @@ import type { Host } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { type Imported, importCluster } from './index.js';
 
-/** Creates a document from the Consul containers running on these hosts. Changes nothing. @throws RaftyardError cancelled … */
+/** Creates a document from the Consul agents running on these hosts. Changes nothing. @throws RaftyardError cancelled … */
 export async function importDocument(
   cluster: ClusterOperations,
   hosts: readonly Host[],

@@ -1,6 +1,9 @@
 import { clean } from '../../../../shared/clean.js';
 import { RaftyardError } from '../../../../shared/errors.js';
+import { sharedMachines } from '../../../../shared/plan/document-issues.js';
+import { notManaged } from '../../../../shared/plan/not-managed.js';
 import { msg } from '../../../../shared/text/index.js';
+import { readTopology } from '../../../../shared/topology/index.js';
 import { isSecretReference } from '../../../../shared/values/index.js';
 import type { App } from '../../../cli/app.js';
 import { writeNew } from '../../../cli/documents.js';
@@ -32,7 +35,12 @@ export async function importHosts(app: App, options: ImportCommandOptions): Prom
     throw new RaftyardError('usage', msg`no host specified`, {
       hint: msg`Use --host USER@ADDRESS once for each host.`,
     });
-  const { text, notes, errors } = await importDocument(await app.cluster(), hosts, app.signal);
+  const {
+    text,
+    notes,
+    errors,
+    unmanaged = [],
+  } = await importDocument(await app.cluster(), hosts, app.signal);
   if (options.out !== undefined) await writeNew(options.out, text, options.force === true);
   const end = errors.length === 0 ? EXIT.good : EXIT.invalid;
   if (app.json) {
@@ -54,6 +62,12 @@ export async function importHosts(app: App, options: ImportCommandOptions): Prom
     app.out.line(msg`Wrote ${file}. Correct it, and check it with: raftyard validate ${file}`);
     return end;
   }
-  app.out.line(msg`Wrote ${file}. To adopt these containers as they are: raftyard apply ${file} --adopt`);
+  const { topology } = readTopology(text);
+  app.out.line(msg`Wrote ${file}. To check the cluster: raftyard status ${file}`);
+  if (topology !== undefined && sharedMachines(topology).length > 0)
+    app.out.line(notManaged(topology, unmanaged).hint);
+  else app.out.line(msg`To let Raftyard manage it: raftyard adopt ${file}`);
+  if (unmanaged.length === 0)
+    app.out.line(msg`To keep its containers as they are instead: raftyard apply ${file} --adopt`);
   return EXIT.good;
 }

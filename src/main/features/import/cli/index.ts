@@ -11,7 +11,7 @@ export function addImportCommand(program: Command, act: Act): void {
   program
     .command('import')
     .description(
-      msg`Generate a topology document from running Consul containers, without changing the hosts`.template,
+      msg`Generate a topology document from running Consul agents, without changing the hosts`.template,
     )
     .addOption(
       new Option('--host <[name=]user@address[:port]>', msg`Host to import; repeat for each host`.template)
