@@ -1,6 +1,6 @@
 /** Merges the views of several servers into one. */
-import { addressOf } from '../values/index.js';
 import type { ObservedDatacenter, ObservedMember, ObservedRaft, ServerView } from './observations.js';
+import { serverAt } from './server-place.js';
 
 /**
  * Returns the leader's address according to the responding servers; empty if there is none. A leader that responds and reports itself is
@@ -17,7 +17,7 @@ export function mergedLeader(
   if (answering.length === 0) return null;
   const named = new Map<string, { votes: number; since: number; confirmed: boolean }>();
   for (const view of answering) {
-    const address = addressOf(view.leader);
+    const address = serverAt(view.leader);
     if (address === '') continue;
     const entry = named.get(address) ?? { votes: 0, since: 0, confirmed: false };
     named.set(address, {
@@ -50,7 +50,7 @@ export function rivalLeaders(
   addressFor: (node: string) => string | undefined,
 ): readonly string[] {
   const leaders = servers.filter(
-    ({ answering, leader, node }) => answering === true && addressOf(leader) === addressFor(node),
+    ({ answering, leader, node }) => answering === true && serverAt(leader) === addressFor(node),
   );
   // undefined: the configuration is not read from every server.
   const has = ({ raft }: ServerView, { leader }: ServerView): boolean | undefined =>
@@ -63,7 +63,7 @@ export function rivalLeaders(
 
 /** Returns whether all responding servers report the same leader, or all report none. */
 export const isAgreed = (servers: readonly ServerView[]): boolean =>
-  new Set(servers.filter(({ answering }) => answering === true).map(({ leader }) => addressOf(leader)))
+  new Set(servers.filter(({ answering }) => answering === true).map(({ leader }) => serverAt(leader)))
     .size === 1;
 
 /** Returns whether a leader is the most recently reported one: it is new and has not been queried since its election. */

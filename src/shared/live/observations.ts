@@ -7,6 +7,8 @@ import type { CheckStatus, ContainerState, LiveProblem, LiveSecurity, LiveStatus
 export interface ObservedMember {
   readonly name: string;
   readonly address: string;
+  /** Set for a server whose RPC port is not the default. */
+  readonly rpcPort?: number;
   readonly status: LiveStatus;
   readonly server: boolean;
   readonly version: string;

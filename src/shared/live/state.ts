@@ -15,6 +15,7 @@ import type {
   PlannedNode,
 } from './observations.js';
 import { problemsOf } from './problems.js';
+import { placeOf, serverAt } from './server-place.js';
 import type {
   LiveCheck,
   LiveDatacenter,
@@ -53,12 +54,12 @@ interface DatacenterContext {
   readonly containers: ObservedCluster['containers'];
 }
 
-function voterOf(name: string, address: string, role: string, raft: ObservedRaft | null): boolean | null {
+function voterOf(name: string, place: string, role: string, raft: ObservedRaft | null): boolean | null {
   if (role !== 'server') return false;
   if (raft === null) return null;
   // Consul names a failed server '(unknown)' in the Raft configuration, so it is matched by address.
   return raft.servers.some(
-    (server) => server.voter && (server.node === name || addressOf(server.address) === address),
+    (server) => server.voter && (server.node === name || serverAt(server.address) === place),
   );
 }
 
@@ -83,7 +84,8 @@ function toNode(
     role,
     address,
     status: statusOf(member, context.members, answering),
-    voter: context.rivals.includes(name) || voterOf(name, address, role, context.raft),
+    voter:
+      context.rivals.includes(name) || voterOf(name, placeOf({ ...member, address }), role, context.raft),
     leader: context.leader === name || context.rivals.includes(name),
     version: member?.version ?? '',
     container: planned === null ? null : (context.containers[name] ?? null),
@@ -98,10 +100,13 @@ function toNode(
 }
 
 function nameOf(address: string, nodes: readonly PlannedNode[], members: readonly ObservedMember[]): string {
-  const here = members.filter((member) => member.address === address);
+  const here = members
+    .filter((member) => placeOf(member) === address)
+    .sort((a, b) => Number(b.server) - Number(a.server));
+  const [only, ...others] = nodes.filter((node) => node.address === addressOf(address));
   return (
     (here.find((member) => member.status === 'alive') ?? here[0])?.name ??
-    nodes.find((node) => node.address === address)?.name ??
+    (others.length === 0 ? only?.name : undefined) ??
     address
   );
 }
@@ -112,15 +117,15 @@ function raftName(
   nodes: readonly PlannedNode[],
   members: readonly ObservedMember[],
 ): string {
-  const ip = addressOf(address);
+  const place = serverAt(address);
   const present = members.filter(
-    (member) => member.address === ip && member.server && member.status !== 'left',
+    (member) => placeOf(member) === place && member.server && member.status !== 'left',
   );
   if (present.some(({ name }) => name === node)) return node;
   return (
     present[0]?.name ??
-    nodes.find((planned) => planned.address === ip && planned.role === 'server')?.name ??
-    (node === '' || node === '(unknown)' ? nameOf(ip, nodes, members) : node)
+    nodes.find((planned) => planned.address === place && planned.role === 'server')?.name ??
+    (node === '' || node === '(unknown)' ? nameOf(place, nodes, members) : node)
   );
 }
 
@@ -154,10 +159,12 @@ function toDatacenter(
   const members = mergedMembers(seen);
   const planned = new Map(nodes.map((node) => [node.name, node]));
   const known = new Map((members ?? []).map((member) => [member.name, member]));
-  const addressFor = (node: string): string | undefined =>
-    known.get(node)?.address ?? planned.get(node)?.address;
+  const addressFor = (node: string): string | undefined => {
+    const found = known.get(node) ?? planned.get(node);
+    return found === undefined ? undefined : placeOf(found);
+  };
   const address = mergedLeader(seen.servers, addressFor);
-  const resolve = (address: string): string => nameOf(addressOf(address), nodes, members ?? []);
+  const resolve = (address: string): string => nameOf(address, nodes, members ?? []);
   // While no server answers, the last known leader stays, marked as stale.
   const named = address === null ? (previous?.leader ?? null) : address === '' ? null : resolve(address);
   const rivals = rivalLeaders(seen.servers, addressFor);
@@ -180,7 +187,9 @@ function toDatacenter(
     ...nodes.map((node) => toNode(node, known.get(node.name), context)),
     ...others.map((member) => toNode(null, member, context)).sort(byName),
   ];
-  const voters = all.filter(({ name, address, role }) => voterOf(name, address, role, raft) === true);
+  const voters = all.filter(
+    ({ name, address, role }) => voterOf(name, addressFor(name) ?? address, role, raft) === true,
+  );
   const isServer = (name: string): boolean =>
     all.some((node) => node.name === name && node.role === 'server');
   const count = raft?.servers.filter((server) => server.voter).length ?? 0;

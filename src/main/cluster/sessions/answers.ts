@@ -9,6 +9,7 @@ import {
   type ObservedRaft,
   type WanView,
 } from '../../../shared/live/index.js';
+import { RPC_PORT } from '../../../shared/live/server-place.js';
 import type { SnapshotRecord } from '../../../shared/snapshots/index.js';
 import type {
   ConsulApi,
@@ -31,9 +32,10 @@ export function toCheck(check: HealthCheck): ObservedCheck {
 }
 
 /** Converts a member of the LAN pool. */
-export const toMember = ({ name, address, status, server, version }: Member): ObservedMember => ({
+export const toMember = ({ name, address, status, server, version, tags }: Member): ObservedMember => ({
   name,
   address,
+  ...(Number(tags['port'] ?? RPC_PORT) === RPC_PORT ? {} : { rpcPort: Number(tags['port']) }),
   status,
   server,
   version,
