@@ -15,6 +15,8 @@ export interface AclTokenAnswer {
   readonly secret: string;
   readonly description: string;
   readonly policies: readonly string[];
+  /** It expires, or is valid in one datacenter only. */
+  readonly limited?: boolean;
   /** Names of its roles; absent if it has none. */
   readonly roles?: readonly string[];
   /** Its identities and templated policies, as Consul reports them; absent if it has none. */
@@ -63,7 +65,7 @@ export interface AclApi {
   aclGrant(accessor: string, policy: string): Promise<void>;
   aclDeleteToken(accessor: string): Promise<void>;
   /** Sets one of the agent's tokens immediately; it lasts until the agent stops. */
-  setAgentToken(kind: 'agent' | 'replication', token: string): Promise<void>;
+  setAgentToken(kind: 'agent' | 'replication' | 'default' | 'dns', token: string): Promise<void>;
 }
 
 /** Request functions shared by the client's methods. */

@@ -263,6 +263,8 @@ export const tokenAnswer = z
     ServiceIdentities: identityList,
     NodeIdentities: identityList,
     TemplatedPolicies: identityList,
+    Local: z.boolean().optional(),
+    ExpirationTime: text.nullish(),
   })
   .transform((token) => {
     const roles = (token.Roles ?? []).map(({ Name }) => Name);
@@ -276,6 +278,7 @@ export const tokenAnswer = z
       policies: (token.Policies ?? []).map(({ Name }) => Name),
       ...(roles.length === 0 ? {} : { roles }),
       ...(identities.length === 0 ? {} : { identities }),
+      ...((token.Local || token.ExpirationTime != null) && { limited: true }),
     };
   });
 /** Before 1.10 the list does not include secrets. */

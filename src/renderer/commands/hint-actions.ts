@@ -3,7 +3,7 @@ import { type HintAction, type Message, msg } from '../../shared/text/index.js';
 import { applyOptions, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { showPlan } from './commands.js';
-import { importCa, mergeSecrets, restoreKit, saveKit } from './keys.js';
+import { importCa, mergeSecrets, restoreKit, saveKit, showKeys } from './keys.js';
 import { restoreBackup } from './pages.js';
 import { askNewId, askOverwrite, askStartEmpty, pullDocument, pullFromHost } from './pull.js';
 import { chooseUpgrade } from './upgrade.js';
@@ -76,6 +76,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'snapshot-stale': null,
   'start-empty': { label: msg`Start empty…`, run: askStartEmpty },
   status: { label: msg`Show problems`, run: () => useUi.getState().show('overview') },
+  'supply-certificate': { label: msg`Show certificates`, run: showKeys },
   upgrade: { label: msg`Upgrade…`, run: chooseUpgrade },
   vault: null,
   'wipe-returned': { label: msg`Plan to delete its old data`, run: () => showPlan({ recover: [] }) },

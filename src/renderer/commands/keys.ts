@@ -6,6 +6,7 @@ import { languageNow, sayNow } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';
 import { useDocument, validText } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
+import { usePages } from '../stores/pages.js';
 import { useUi } from '../stores/ui.js';
 import { notify, notifyError } from './notify.js';
 
@@ -18,11 +19,27 @@ declare module '../stores/ui.js' {
 
 const document = () => ({ text: validText() });
 
+export function showKeys(): void {
+  usePages.setState({ accessTab: 'keys' });
+  useUi.getState().show('access');
+}
+
 export function importCa(): void {
   call('secrets:ca', document()).then((done) => {
     if (done !== null)
       notify(
         sayNow(msg`The cluster uses this CA, which is valid until ${dateText(done.ends, languageNow())}.`),
+      );
+  }, notifyError);
+}
+
+export function supplyCertificate(node: string): void {
+  call('secrets:supply', { ...document(), node }).then((done) => {
+    if (done !== null)
+      notify(
+        sayNow(
+          msg`The certificate of ${node} is valid until ${dateText(done.ends, languageNow())}. Apply to install it.`,
+        ),
       );
   }, notifyError);
 }

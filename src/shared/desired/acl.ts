@@ -2,11 +2,13 @@
 
 import { hooks } from '../capabilities/contract/index.js';
 import { imageFamily } from '../consul/index.js';
+import type { KeptSettings } from '../topology/kept-security.js';
 import type { Node, Role, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
 import { nodePolicyName, quoted } from './acl-syntax.js';
 import { serviceNames } from './agent-config/services.js';
 import { DESIRED_PARTS } from './capabilities.js';
+import { keptTokensOf } from './kept-security.js';
 import type { AclObjects, AclPolicy, AclToken, Settings, Stage } from './types.js';
 
 /** Names of the cluster's tokens in the secret store. */
@@ -36,6 +38,8 @@ export interface AclAgent {
   readonly server: boolean;
   readonly datacenter: string;
   readonly primary: string;
+  readonly version?: string | undefined;
+  readonly kept?: KeptSettings | undefined;
 }
 
 /** Returns whether an agent replicates ACLs from the primary datacenter. */
@@ -52,7 +56,12 @@ export function aclSettings(
   stage: Stage | 'fresh',
   place: (name: string) => string,
 ): Settings {
+  const { kept = {}, version } = agent;
+  const recovery = has(version, 'key', 'acl.tokens.agent_recovery') ? 'agent_recovery' : 'agent_master';
   const tokens = {
+    ...Object.fromEntries(
+      keptTokensOf(kept).map(([kind, name]) => [kind === 'agent_recovery' ? recovery : kind, place(name)]),
+    ),
     agent: place(agentToken(agent.node)),
     ...(replicates(agent) ? { replication: place(REPLICATION_TOKEN) } : {}),
   };
@@ -60,8 +69,9 @@ export function aclSettings(
     primary_datacenter: agent.primary,
     acl: {
       enabled: true,
-      default_policy: stage === 'fresh' || stage >= 3 ? 'deny' : 'allow',
-      down_policy: 'extend-cache',
+      default_policy: kept.defaultPolicy ?? (stage === 'fresh' || stage >= 3 ? 'deny' : 'allow'),
+      down_policy: kept.downPolicy ?? 'extend-cache',
+      ...(kept.keyListPolicy && { enable_key_list_policy: true }),
       ...(replicates(agent) ? { enable_token_replication: true } : {}),
       ...(stage === 'fresh' || stage === 1 ? {} : { tokens }),
     },

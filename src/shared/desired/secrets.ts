@@ -29,11 +29,11 @@ const PLACE = /@@raftyard:([\w./-]+)@@/g;
  */
 export const LAST_STAGE = 3;
 
-function gossipPart(): SecretPart {
+function gossipPart({ kept }: TlsAgent): SecretPart {
   const settings = (stage: Stage): Settings => ({
     encrypt: secretPlaceholder(GOSSIP_KEY),
-    encrypt_verify_outgoing: stage >= 2,
-    encrypt_verify_incoming: stage >= 3,
+    encrypt_verify_outgoing: kept?.encryptVerifyOutgoing ?? stage >= 2,
+    encrypt_verify_incoming: kept?.encryptVerifyIncoming ?? stage >= 3,
   });
   return { part: 'gossip', stages: [settings(1), settings(2), settings(3)] };
 }
@@ -64,7 +64,7 @@ export function secretFileOf(topology: Topology, agent: TlsAgent): SecretFile | 
     mode: 0o444,
     root: secretRoot(workdir),
     parts: [
-      ...(secure.gossip ? [gossipPart()] : []),
+      ...(secure.gossip ? [gossipPart(agent)] : []),
       ...(secure.tls ? [tlsPart(agent, directory)] : []),
       ...(secure.acl
         ? [
@@ -73,10 +73,13 @@ export function secretFileOf(topology: Topology, agent: TlsAgent): SecretFile | 
               server: agent.role === 'server',
               datacenter: agent.datacenter,
               primary: primaryDatacenter(topology),
+              version: agent.family.version,
+              kept: agent.kept,
             }),
           ]
         : []),
     ],
+    ...(agent.kept && { kept: agent.kept }),
     files: secure.tls
       ? [
           { path: paths.ca, template: secretPlaceholder(CA_CERTIFICATE) },

@@ -1,6 +1,8 @@
 /** TLS between agents: the certificates of a cluster, and the TLS settings of its agents. */
+
 import { type ImageFamily, parseAgentCommand } from '../consul/index.js';
 import { wanAddress } from '../topology/create.js';
+import { type KeptSettings, keptSettingsOf } from '../topology/kept-security.js';
 import type { ApiExposure, Role, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
 import type { Settings, Stage } from './types.js';
@@ -12,6 +14,12 @@ export const CA_KEY = 'tls-ca-key';
 export const FORMER_CA = 'tls-ca-former';
 /** Prefix of the names of the agents' certificates; the node's name follows. */
 export const CERTIFICATE_PREFIX = 'tls-cert/';
+
+/** Returns the names of a node's certificate and key in the secret store. */
+export const certificateNames = (node: string): Pick<CertificateSpec, 'certificate' | 'key'> => ({
+  certificate: `${CERTIFICATE_PREFIX}${node}`,
+  key: `tls-key/${node}`,
+});
 
 /** https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#https_port */
 export const HTTPS_PORT = 8501;
@@ -27,6 +35,8 @@ export interface TlsAgent {
   readonly api: ApiExposure;
   /** Agent options; only `-domain` matters here. */
   readonly options: readonly string[];
+  /** Present in an adopted cluster. */
+  readonly kept?: KeptSettings;
 }
 
 /** A certificate that Raftyard issues for an agent. */
@@ -43,8 +53,9 @@ export interface CertificateSpec {
   readonly addresses: readonly string[];
 }
 
-/** Returns whether Consul supports auto-encrypt (1.5 and later), with which clients obtain and renew certificates from the servers. */
-const hasAutoEncrypt = (family: ImageFamily): boolean => has(family.version, 'key', 'auto_encrypt');
+/** Returns whether an agent uses auto-encrypt (1.5 and later), with which clients obtain and renew certificates from the servers. */
+const hasAutoEncrypt = ({ family, kept }: TlsAgent): boolean =>
+  kept?.autoEncrypt ?? has(family.version, 'key', 'auto_encrypt');
 
 /**
  * Returns whether Consul supports the `tls` block. The older keys are deprecated but still read, so they are safer if the version is
@@ -63,13 +74,12 @@ function domainOf(options: readonly string[]): string {
  * Source: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/tls#tls_internal_rpc_verify_server_hostname
  */
 export function certificateOf(agent: TlsAgent): CertificateSpec | undefined {
-  const { node, role, datacenter, advertise, wanAddress, family } = agent;
-  if (role === 'client' && hasAutoEncrypt(family)) return undefined;
+  const { node, role, datacenter, advertise, wanAddress, kept } = agent;
+  if (role === 'client' && (hasAutoEncrypt(agent) || kept?.certificate === false)) return undefined;
   const name = `${role}.${datacenter}.${domainOf(agent.options)}`;
   return {
     node,
-    certificate: `${CERTIFICATE_PREFIX}${node}`,
-    key: `tls-key/${node}`,
+    ...certificateNames(node),
     name,
     names: [name, `${node}.${name}`, 'localhost'],
     addresses: [...new Set([advertise, wanAddress, '127.0.0.1'])],
@@ -93,29 +103,44 @@ export const tlsPaths = (
  * options; auto_encrypt: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/encryption#auto_encrypt
  */
 export function tlsSettings(agent: TlsAgent, stage: Stage, directory: string): Settings {
-  const { role, family, api } = agent;
+  const { role, family, api, kept = {} } = agent;
   const server = role === 'server';
   const paths = tlsPaths(directory);
   const files = {
     ca_file: paths.ca,
     ...(certificateOf(agent) === undefined ? {} : { cert_file: paths.certificate, key_file: paths.key }),
   };
-  const strict = stage >= 3;
+  const {
+    verifyOutgoing = stage >= 2,
+    verifyServerHostname = stage >= 3,
+    verifyIncoming = stage >= 3,
+  } = kept;
+  const grpc = {
+    ...(kept.verifyIncomingGrpc && { verify_incoming: true }),
+    ...(kept.grpcAutoCert && { use_auto_cert: true }),
+  };
   const checks: Settings = hasTlsBlock(family)
     ? {
         tls: {
-          defaults: { ...files, verify_outgoing: stage >= 2 },
-          internal_rpc: { verify_server_hostname: strict, ...(server ? { verify_incoming: strict } : {}) },
+          defaults: { ...files, verify_outgoing: verifyOutgoing },
+          internal_rpc: {
+            verify_server_hostname: verifyServerHostname,
+            ...(server ? { verify_incoming: verifyIncoming } : {}),
+          },
+          ...(kept.verifyIncomingHttps && { https: { verify_incoming: true } }),
+          ...(Object.keys(grpc).length > 0 && { grpc }),
         },
       }
     : {
         ...files,
-        verify_outgoing: stage >= 2,
-        verify_server_hostname: strict,
-        ...(server ? { verify_incoming_rpc: strict } : {}),
+        verify_outgoing: verifyOutgoing,
+        verify_server_hostname: verifyServerHostname,
+        ...(server ? { verify_incoming_rpc: verifyIncoming } : {}),
+        ...(kept.verifyIncomingHttps && { verify_incoming_https: true }),
       };
   return {
     ...checks,
+    ...(kept.serverName !== undefined && { server_name: kept.serverName }),
     ...autoEncrypt(agent, stage),
     ...(server ? { ports: { https: HTTPS_PORT } } : {}),
     // Only the encrypted port is exposed.
@@ -124,10 +149,12 @@ export function tlsSettings(agent: TlsAgent, stage: Stage, directory: string): S
 }
 
 /** Returns the auto-encrypt settings; for clients from the second round on, since some servers may not issue certificates before. */
-function autoEncrypt({ role, family }: TlsAgent, stage: Stage): Settings {
-  if (!hasAutoEncrypt(family)) return {};
-  if (role === 'server') return { auto_encrypt: { allow_tls: true } };
-  return stage >= 2 ? { auto_encrypt: { tls: true } } : {};
+function autoEncrypt(agent: TlsAgent, stage: Stage): Settings {
+  if (!hasAutoEncrypt(agent)) return {};
+  if (agent.role === 'server') return { auto_encrypt: { allow_tls: true } };
+  const { dnsSan, ipSan } = agent.kept ?? {};
+  const names = { ...(dnsSan && { dns_san: dnsSan }), ...(ipSan && { ip_san: ipSan }) };
+  return stage >= 2 ? { auto_encrypt: { tls: true, ...names } } : {};
 }
 
 /** Returns a topology's agents with the properties that TLS depends on, in document order. */
@@ -145,6 +172,7 @@ export function tlsAgents(topology: Topology, familyOn: (host: string) => ImageF
         family: familyOn(node.host),
         api: topology.api,
         options: [...topology.agentOptions, ...node.agentOptions],
+        ...(topology.keptSecurity && { kept: keptSettingsOf(topology, node) }),
       };
     }),
   );

@@ -39,6 +39,10 @@ export const secretChannels = {
   } | null>(),
   /** Asks for the CA’s files. null if dismissed; `ends`: expiry, ISO 8601. */
   'secrets:ca': ask(z.strictObject({ text: documentText })).answers<{ readonly ends: string } | null>(),
+  /** The same for a node's certificate and key. */
+  'secrets:supply': ask(z.strictObject({ text: documentText, node: z.string().max(253) })).answers<{
+    readonly ends: string;
+  } | null>(),
   /** Asks for a directory, and writes each host's certificates to it. Creates a missing CA only with `createCa`. */
   'secrets:certificates': ask(
     z.strictObject({ text: documentText, createCa: z.boolean().optional() }),

@@ -125,6 +125,8 @@ export function rehearsalTopology(topology: Topology, facts: Facts, plan: Plan):
     pull: _pull,
     label: _label,
     networks: _networks,
+    // A twin has its own secrets, without the tokens that these settings name.
+    keptSecurity: _keptSecurity,
     ...plain
   } = hooks(PLAN_PARTS, 'forTwin').reduce(
     (document, adapt) => adapt(document),

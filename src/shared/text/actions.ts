@@ -48,6 +48,7 @@ const COMMANDS = {
   'snapshot-stale': 'raftyard snapshot save --stale',
   'start-empty': 'raftyard apply --start-empty *',
   status: 'raftyard status',
+  'supply-certificate': 'raftyard secrets supply FILE * --cert cert.pem --key key.pem',
   upgrade: 'raftyard upgrade',
   vault: '--vault, --vault-passphrase-file',
   'wipe-returned': 'raftyard recover',

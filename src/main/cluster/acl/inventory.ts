@@ -76,7 +76,7 @@ export interface Inventory {
   readonly policies: readonly AclPolicy[];
   /** Accessor IDs of Raftyard's earlier management tokens that are still valid. */
   readonly earlier: readonly string[];
-  /** The anonymous token has the policy that DNS needs. */
+  /** The anonymous token has the policy that DNS needs, or is left as it was adopted. */
   readonly dns: boolean;
 }
 
@@ -93,7 +93,7 @@ export async function readInventory(
   const [all, ids, anonymous] = await Promise.all([
     listTokens(api, secrets),
     api.aclPolicies(),
-    api.aclToken(ANONYMOUS),
+    secrets.topology.keptSecurity?.anonymousAccess ? null : api.aclToken(ANONYMOUS),
   ]);
   const queue = new PQueue({ concurrency: AT_ONCE });
   const tokens = await queue.addAll(

@@ -24,7 +24,7 @@ import { isDerivedAccessor } from '../secrets/tokens.js';
 import { withoutDanglingLinks, withPermissionsOf } from './additions.js';
 import { earlierManagement, type ListedToken, listTokens, readInventory } from './inventory.js';
 import { acceptedManagement } from './outdated.js';
-import { putPolicies, putToken, scrapeToken, type WantedToken } from './write.js';
+import { allowAnonymousDns, putPolicies, putToken, scrapeToken, type WantedToken } from './write.js';
 
 /** The tokens and policies that must exist after a restore. */
 export interface PreservedAcls {
@@ -142,6 +142,7 @@ export async function restoreTokens(
   await retryUntilReady(reach, async () => {
     const all = await listTokens(api, secrets);
     await putPolicies(api, carried.policies);
+    await allowAnonymousDns(api, secrets.topology);
     for (const token of [...earlierManagement(all, await acceptedManagement(api)), ...all.filter(unwanted)]) {
       if (token.description === PROMETHEUS_POLICY.description && !tokens.has(PROMETHEUS_POLICY.name)) {
         const found = await api.aclToken(token.accessor);

@@ -8,6 +8,7 @@ import {
   PROMETHEUS_POLICY,
   REPLACED,
 } from '../../../shared/desired/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
 import { accessorOf } from '../secrets/tokens.js';
 import { grantMissing, type Permissions, withPermissionsOf } from './additions.js';
@@ -20,11 +21,15 @@ export interface WantedToken extends Permissions {
   readonly description: string;
 }
 
-/** Creates or updates policies, and adds the DNS policy to the anonymous token. */
+/** Creates or updates policies. */
 export async function putPolicies(api: ConsulApi, policies: readonly AclPolicy[]): Promise<void> {
   const ids = await api.aclPolicies();
   for (const policy of policies) await api.aclPutPolicy(policy, ids[policy.name]);
-  await api.aclGrant(ANONYMOUS, DNS_POLICY.name);
+}
+
+/** Adds the DNS policy to the anonymous token, unless the cluster keeps the anonymous access that it was adopted with. */
+export async function allowAnonymousDns(api: ConsulApi, { keptSecurity }: Topology): Promise<void> {
+  if (keptSecurity?.anonymousAccess !== true) await api.aclGrant(ANONYMOUS, DNS_POLICY.name);
 }
 
 /** Returns a client that lists the tokens once and does not ask for absent ones, because Consul logs an error for each such request. */

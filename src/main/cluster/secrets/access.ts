@@ -111,6 +111,22 @@ export class SecretAccess {
     return secrets?.certificates.find(({ node }) => node === null)?.ends ?? '';
   }
 
+  /**
+   * Imports a node's certificate, which the next apply installs.
+   * @param files PEM certificate and key, in one text or two
+   * @returns its expiry date, ISO 8601
+   * @throws RaftyardError usage, with the reason; secrets-needed
+   */
+  async supply(topology: Topology, node: string, files: readonly string[]): Promise<string> {
+    requireTls(topology);
+    await this.requireCa(topology);
+    const secrets = await this.of(topology, { create: false });
+    refuseCopy(topology, secrets);
+    await secrets?.supply(node, files.join('\n'));
+    this.#learn(secrets);
+    return secrets?.certificates.find((one) => one.node === node)?.ends ?? '';
+  }
+
   /** Rejects a cluster whose CA this computer does not have. @throws RaftyardError secrets-needed, cancelled, io */
   async requireCa(topology: Topology): Promise<void> {
     if ((await this.of(topology, { create: false }))?.has(CA_CERTIFICATE) === true) return;

@@ -6,6 +6,7 @@ import { createPrivateKey, type KeyObject, webcrypto, X509Certificate } from 'no
 import * as x509 from '@peculiar/x509';
 import { RaftyardError } from '../../../shared/errors.js';
 import { BACKDATED_MS, type CertificateOrder, type KeyPair, RENEW_MS } from '../../consul/certificates.js';
+import { keyIn, pemBlocks, pkcs8, signerIn } from './supplied.js';
 
 const DAY_MS = 86_400_000;
 const CA_DAYS = 3650;
@@ -82,6 +83,8 @@ async function signingKey(key: KeyObject) {
  */
 export async function makeCertificate(spec: CertificateOrder, ca: KeyPair): Promise<KeyPair> {
   const issuer = new x509.X509Certificate(ca.certificate);
+  // OpenSSL requires the CA's own identifier, which `consul tls` does not derive in the usual way.
+  const keyId = issuer.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId;
   const signing = await signingKey(createPrivateKey(ca.key));
   const keys = await makeKeys();
   const now = Date.now();
@@ -110,7 +113,7 @@ export async function makeCertificate(spec: CertificateOrder, ca: KeyPair): Prom
           ...spec.names.map((value) => ({ type: 'dns' as const, value })),
           ...spec.addresses.map((value) => ({ type: 'ip' as const, value })),
         ]),
-        await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey, false, webcrypto as never),
+        ...(keyId === undefined ? [] : [new x509.AuthorityKeyIdentifierExtension(keyId)]),
       ],
     },
     webcrypto as never,
@@ -163,15 +166,22 @@ export async function readCa(certificate: string, key: string, now: number): Pro
   await signingKey(secret);
   return {
     certificate: pem(parsed.toString()),
-    key: pem(secret.export({ type: 'pkcs8', format: 'pem' }).toString()),
+    key: pkcs8(secret),
   };
 }
 
-/** Returns the PEM blocks whose label ends with `label`. RFC 7468 */
-const blocks = (text: string, label: string): string[] =>
-  text.match(
-    new RegExp(`-----BEGIN (?:[A-Z0-9 ]+ )?${label}-----[^]*?-----END (?:[A-Z0-9 ]+ )?${label}-----`, 'g'),
-  ) ?? [];
+/** Reads the key of one of the CAs that an adopted cluster trusts. @throws RaftyardError usage with the reason */
+export async function readCaKey(text: string, trusted: string): Promise<string> {
+  const key = keyIn(text);
+  if (key === undefined)
+    throw new RaftyardError('usage', msg`cannot read the CA key`, {
+      hint: msg`It must be a PEM file without a passphrase: openssl pkey -in ca-key.pem -out plain.pem.`,
+    });
+  if (signerIn(trusted, key) === undefined)
+    throw new RaftyardError('usage', msg`this key belongs to no CA in the agents’ ca_file`);
+  await signingKey(key);
+  return pkcs8(key);
+}
 
 /**
  * Reads the user's own CA from the selected files: in any order, or both parts in one file.
@@ -179,7 +189,7 @@ const blocks = (text: string, label: string): string[] =>
  */
 export async function readCaFiles(files: readonly string[], now: number): Promise<KeyPair> {
   const text = files.join('\n');
-  const [key, ...others] = blocks(text, 'PRIVATE KEY');
+  const [key, ...others] = pemBlocks(text, 'PRIVATE KEY');
   if (key === undefined || others.length > 0)
     throw new RaftyardError(
       'usage',
@@ -188,5 +198,5 @@ export async function readCaFiles(files: readonly string[], now: number): Promis
         : msg`these files contain several private keys`,
       { hint: msg`Select the CA certificate and its key together, both as PEM files.` },
     );
-  return await readCa(blocks(text, 'CERTIFICATE').join('\n'), key, now);
+  return await readCa(pemBlocks(text, 'CERTIFICATE').join('\n'), key, now);
 }

@@ -1,4 +1,5 @@
-/** Which certificates a cluster needs, and which of the stored ones are still valid. Pure. */
+/** Which certificates a cluster needs, which of the stored ones are still valid, and the entries that replace the others. */
+
 import { imageFamily } from '../../../shared/consul/index.js';
 import {
   CA_CERTIFICATE,
@@ -7,44 +8,137 @@ import {
   type SecretValues,
   tlsAgents,
 } from '../../../shared/desired/index.js';
-import { CERTIFICATE_PREFIX } from '../../../shared/desired/tls.js';
+import { SUPPLIED_PREFIX, suppliedCertificate } from '../../../shared/desired/kept-security.js';
+import { CERTIFICATE_PREFIX, FORMER_CA, type TlsAgent } from '../../../shared/desired/tls.js';
+import { RaftyardError } from '../../../shared/errors.js';
 import type { CertificateDates } from '../../../shared/plan/security/certificate-dates.js';
+import { msg } from '../../../shared/text/index.js';
 import { certificateLifetimeMs } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import {
   type CertificateOrder,
   expiryOf,
+  isDue,
   type KeyPair,
   RENEW_MS,
   renewalReason,
 } from '../../consul/certificates.js';
+import { sha256 } from '../sha256.js';
+import {
+  certificatesIn,
+  isTrusted,
+  keyIn,
+  readSupplied,
+  signerIn,
+  suppliedValues,
+  withNamesOf,
+} from './supplied.js';
 
-/** Returns the stored CA with its key; null if there is none. */
-export function caOf({ [CA_CERTIFICATE]: certificate, [CA_KEY]: key }: SecretValues): KeyPair | null {
-  return certificate === undefined || key === undefined ? null : { certificate, key };
+/** Returns the CA that counts among the trusted ones: the one whose key is stored, else the last to expire. */
+function caOf({ [CA_CERTIFICATE]: trusted, [CA_KEY]: key = '' }: SecretValues): string | undefined {
+  const all = certificatesIn(trusted ?? '').toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo));
+  return trusted === undefined || all.length < 2 ? trusted : String(signerIn(trusted, keyIn(key)) ?? all[0]);
 }
 
+interface Needed extends CertificateOrder {
+  readonly agent: TlsAgent;
+  /** Store name of the node's supplied certificate. */
+  readonly supplied: string;
+}
+
+const agentsOf = (topology: Topology): readonly TlsAgent[] =>
+  topology.secure.tls ? tlsAgents(topology, () => imageFamily(topology.image)) : [];
+
 /** Returns the certificates that the document needs; none without TLS. */
-export function certificatesFor(topology: Topology): readonly CertificateOrder[] {
-  if (!topology.secure.tls) return [];
-  const agents = tlsAgents(topology, () => imageFamily(topology.image));
+function certificatesFor(topology: Topology): readonly Needed[] {
   const lifetimeMs = certificateLifetimeMs(topology);
-  return agents.flatMap((agent) => certificateOf(agent) ?? []).map((spec) => ({ ...spec, lifetimeMs }));
+  return agentsOf(topology).flatMap((agent) => {
+    const spec = certificateOf(agent);
+    return spec === undefined
+      ? []
+      : { ...spec, lifetimeMs, agent, supplied: suppliedCertificate(agent.role, agent.node) };
+  });
+}
+
+/** Returns a node's certificate with its intermediates if it was supplied; none if Raftyard issued it. */
+const suppliedChain = ({ certificate, supplied }: Needed, values: SecretValues) =>
+  values[supplied] === values[certificate] ? certificatesIn(values[supplied] ?? '') : [];
+
+/** Returns the needed certificates that are missing, about to expire, or no longer right for their node; none if the CA has no key. */
+export function certificatesToMake(topology: Topology, values: SecretValues): readonly Needed[] {
+  const ca = caOf(values);
+  if (ca !== undefined && values[CA_KEY] === undefined) return [];
+  return certificatesFor(topology).filter((spec) => {
+    const chain = suppliedChain(spec, values);
+    if (chain[0] !== undefined)
+      return isDue(chain[0], Date.now()) || !isTrusted(chain, certificatesIn(values[CA_CERTIFICATE] ?? ''));
+    const pair = { certificate: values[spec.certificate] ?? '', key: values[spec.key] ?? '' };
+    return renewalReason(pair, spec, ca ?? '', Date.now()) !== null;
+  });
+}
+
+/** Returns the entries of a missing CA, and of {@link certificatesToMake}. */
+export async function newCertificates(topology: Topology, values: SecretValues): Promise<SecretValues> {
+  // Loaded on demand: most runs do not need it.
+  const { makeCa, makeCertificate } = await import('./ca.js');
+  const there = caOf(values);
+  const ca =
+    there === undefined ? await makeCa(topology.name) : { certificate: there, key: values[CA_KEY] ?? '' };
+  const made: Record<string, string> =
+    there === undefined ? { [CA_CERTIFICATE]: ca.certificate, [CA_KEY]: ca.key } : {};
+  for (const spec of certificatesToMake(topology, { ...values, ...made })) {
+    const { certificate, key } = await makeCertificate(withNamesOf(spec, values[spec.supplied]), ca);
+    Object.assign(made, { [spec.certificate]: certificate, [spec.key]: key });
+  }
+  return made;
 }
 
 /**
- * Returns the needed certificates that are missing, about to expire, or no longer right for their node.
- * @param ca the certificate of the CA that signs them
+ * Returns the entries for the user's own CA; only its key if an adopted cluster trusts it already.
+ * @throws RaftyardError conflict if the cluster has another CA that is not about to expire, because agents trust that one
  */
-export const certificatesToMake = (
+export function ownCaEntries(values: SecretValues, { certificate, key }: KeyPair): SecretValues {
+  const trusted = values[CA_CERTIFICATE];
+  if (trusted === undefined) return { [CA_CERTIFICATE]: certificate, [CA_KEY]: key };
+  if (values[CA_KEY] === undefined && trusted.includes(certificate)) return { [CA_KEY]: key };
+  if (caOf(values) === certificate) return {};
+  if (!replacesCa(caOf(values) ?? ''))
+    throw new RaftyardError('conflict', msg`this cluster already has a CA, which its agents may trust`, {
+      hint: msg`Import a CA before the cluster is applied with TLS for the first time.`,
+    });
+  return { [FORMER_CA]: trusted, [CA_CERTIFICATE]: certificate, [CA_KEY]: key };
+}
+
+/** Returns the entries for a certificate and key that the user supplies. @throws RaftyardError usage with the reason */
+export function suppliedEntries(
   topology: Topology,
   values: SecretValues,
-  ca: string,
-): readonly CertificateOrder[] =>
-  certificatesFor(topology).filter((spec) => {
-    const pair = { certificate: values[spec.certificate] ?? '', key: values[spec.key] ?? '' };
-    return renewalReason(pair, spec, ca, Date.now()) !== null;
-  });
+  node: string,
+  pem: string,
+): SecretValues {
+  const needed = certificatesFor(topology);
+  const spec = needed.find((one) => one.node === node);
+  if (spec === undefined)
+    throw new RaftyardError('usage', msg`the document has no node ${node} that needs a certificate`, {
+      hint: msg`Add the node first. Clients with auto-encrypt get their certificates from the servers.`,
+    });
+  const isChecked = agentsOf(topology).some(({ kept }) => kept?.verifyServerHostname !== false);
+  const server = spec.agent.role === 'server' ? { name: isChecked ? spec.name : undefined } : undefined;
+  return suppliedValues(spec, readSupplied(pem, values[CA_CERTIFICATE] ?? '', server));
+}
+
+/**
+ * Returns the CA and certificate name that authenticate a server; null without TLS. Also null if certificates were supplied: HTTPS may then
+ * be on another port, have other names, or require a client certificate.
+ */
+export function serverIdentityOf(topology: Topology, values: SecretValues, node: string) {
+  const spec = certificatesFor(topology).find((one) => one.node === node);
+  const ca = values[CA_CERTIFICATE];
+  if (spec === undefined || ca === undefined || spec.agent.kept?.verifyIncomingHttps) return null;
+  return Object.keys(values).some((name) => name.startsWith(SUPPLIED_PREFIX))
+    ? null
+    : { ca, name: spec.name };
+}
 
 /** Returns when the CA (`node` is null) and the agents' certificates expire (ISO 8601); empty if there are none. */
 export function expiriesOf(
@@ -56,24 +150,39 @@ export function expiriesOf(
     ...certificatesFor(topology).map(({ node, certificate }) => ({ node, certificate })),
   ];
   return named.flatMap(({ node, certificate }) => {
-    const ends = expiryOf(values[certificate] ?? '');
+    const ends = expiryOf((node === null ? caOf(values) : values[certificate]) ?? '');
     return ends === undefined ? [] : [{ node, ends }];
   });
 }
 
 /** Returns whether a CA may be replaced: it has expired, or will within the longest renewal window. */
-export const replacesCa = ({ certificate }: KeyPair): boolean =>
+const replacesCa = (certificate: string): boolean =>
   Date.parse(expiryOf(certificate) ?? '') - Date.now() < RENEW_MS;
 
 /** Returns the expiry dates for a plan. */
-export function certificatesForPlan(values: SecretValues): CertificateDates {
+export function certificatesForPlan(topology: Topology, values: SecretValues): CertificateDates {
   const nodes = new Map(
     Object.entries(values).flatMap(([name, value]) => {
       const ends = name.startsWith(CERTIFICATE_PREFIX) ? expiryOf(value) : undefined;
       return ends === undefined ? [] : [[name.slice(CERTIFICATE_PREFIX.length), ends] as const];
     }),
   );
+  const supplied = new Map(
+    certificatesFor(topology).flatMap((spec) =>
+      suppliedChain(spec, values)
+        .slice(0, 1)
+        .map(
+          (leaf) =>
+            [spec.node, { sha256: sha256(Buffer.from(String(leaf))), due: isDue(leaf, Date.now()) }] as const,
+        ),
+    ),
+  );
   const ca = caOf(values);
-  const ends = ca !== null && replacesCa(ca) ? expiryOf(ca.certificate) : undefined;
-  return ends === undefined ? { nodes } : { nodes, ca: { ends, expired: Date.parse(ends) < Date.now() } };
+  const ends = ca !== undefined && replacesCa(ca) ? expiryOf(ca) : undefined;
+  return {
+    nodes,
+    ...(ca !== undefined && values[CA_KEY] === undefined && { cannotIssue: true }),
+    ...(supplied.size > 0 && { supplied }),
+    ...(ends !== undefined && { ca: { ends, expired: Date.parse(ends) < Date.now() } }),
+  };
 }

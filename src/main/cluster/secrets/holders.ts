@@ -63,6 +63,7 @@ export class Holders {
   readonly #met = new Map<string, HostConnection>();
   readonly #proofs = new Map<string, Promise<boolean>>();
   #writing: Promise<void> = Promise.resolve();
+  #presumed = false;
 
   private constructor(store: SecretStore, topology: Topology, known: ReadonlySet<string> | null) {
     this.#store = store;
@@ -77,6 +78,7 @@ export class Holders {
 
   /** Returns whether a host was given the secrets. A host without a known host key, as with OpenSSH over GSSAPI, cannot be identified. */
   has(connection: HostConnection): boolean {
+    if (this.#presumed && this.#placed.has(connection.host.name)) return true;
     return connection.hostKey !== '' && this.#known?.has(identityOf(connection)) === true;
   }
 
@@ -113,6 +115,11 @@ export class Holders {
   /** Allows the hosts inspected for a confirmed plan to receive the secrets. */
   async admit(): Promise<void> {
     await this.#add([...this.#met.values()].map(identityOf));
+  }
+
+  /** Counts the nodes' hosts as holders for this run. Only for an empty store that is about to get its secrets from those hosts. */
+  presume(): void {
+    this.#presumed = true;
   }
 
   /** Starts the record when a cluster's first secrets are created. */

@@ -1,10 +1,8 @@
 /** Creates one cluster's secrets, persists them in a store and passes them only to the cluster's hosts. */
 
-import { createHash, randomBytes, randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import {
   aclObjects,
-  CA_CERTIFICATE,
-  CA_KEY,
   formerToken,
   GOSSIP_KEY,
   GOSSIP_KEY_NEXT,
@@ -14,7 +12,8 @@ import {
   type SecretValues,
   secretDirectory,
 } from '../../../shared/desired/index.js';
-import { FORMER_CA, tlsPaths } from '../../../shared/desired/tls.js';
+import { SECONDARY_KEY_PREFIX } from '../../../shared/desired/kept-security.js';
+import { tlsPaths } from '../../../shared/desired/tls.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { PlanSecrets } from '../../../shared/plan/index.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
@@ -25,13 +24,13 @@ import type { HostConnection } from '../../host/types.js';
 import type { Changes, SecretStore } from '../../store/secrets/types.js';
 import { sealedVault } from '../../store/secrets/vault.js';
 import {
-  caOf,
-  certificatesFor,
-  certificatesForPlan,
-  certificatesToMake,
   expiriesOf,
-  replacesCa,
+  newCertificates,
+  ownCaEntries,
+  serverIdentityOf,
+  suppliedEntries,
 } from './certificates.js';
+import { planSecretsOf } from './for-plan.js';
 import {
   type Contents,
   changesTo,
@@ -59,7 +58,7 @@ export { clusterPrefix };
 export class ClusterSecrets {
   readonly #store: SecretStore;
   readonly #prefix: string;
-  readonly #topology: Topology;
+  readonly topology: Topology;
   readonly #holders: Holders;
   #values: SecretValues;
   #history: Contents['history'];
@@ -73,6 +72,8 @@ export class ClusterSecrets {
   readonly #accepted = new Set<string>();
   /** Whether Consul has tokens that were deliberately replaced since, and no unknown ones. */
   #consulBehind = false;
+  /** Secrets of a cluster that is being adopted, which are not stored yet. */
+  #inherited: SecretValues = {};
 
   private constructor(
     store: SecretStore,
@@ -83,7 +84,7 @@ export class ClusterSecrets {
   ) {
     this.#store = store;
     this.#prefix = clusterPrefix(topology.id);
-    this.#topology = topology;
+    this.topology = topology;
     this.#values = values;
     this.#history = history;
     this.#lineage = lineage;
@@ -169,7 +170,7 @@ export class ClusterSecrets {
   /** Notes a host inspected for a plan, so that the plan can show whether it gets the cluster's secrets for the first time. */
   async noteHost(connection: HostConnection): Promise<void> {
     await this.#holders.noteHost(connection, this.#values);
-    await recognizeCa(this, connection, tlsPaths(secretDirectory(this.#topology.workdir)).ca);
+    await recognizeCa(this, connection, tlsPaths(secretDirectory(this.topology.workdir)).ca);
   }
 
   /** Allows the hosts inspected for a confirmed plan to receive the secrets. */
@@ -178,7 +179,7 @@ export class ClusterSecrets {
   }
 
   get clusterId(): string {
-    return this.#topology.id;
+    return this.topology.id;
   }
 
   /** The record of the cluster that these secrets belong to, as JSON; undefined if an earlier version stored them. */
@@ -198,41 +199,49 @@ export class ClusterSecrets {
     return Object.hasOwn(this.#values, GOSSIP_KEY_NEXT);
   }
 
-  /** Creates secrets that the document needs and that are missing or no longer valid; saves them before they are used. */
-  async make(): Promise<void> {
-    const { secure, name } = this.#topology;
-    const made: Record<string, string> = {};
-    if (secure.gossip && !this.has(GOSSIP_KEY)) made[GOSSIP_KEY] = newGossipKey();
-    if (secure.tls) {
-      // Loaded on demand: most runs do not need it.
-      const { makeCa, makeCertificate } = await import('./ca.js');
-      const there = caOf(this.#values);
-      const ca = there ?? (await makeCa(name));
-      if (there === null) Object.assign(made, { [CA_CERTIFICATE]: ca.certificate, [CA_KEY]: ca.key });
-      for (const spec of certificatesToMake(this.#topology, this.#values, ca.certificate)) {
-        const { certificate, key } = await makeCertificate(spec, ca);
-        Object.assign(made, { [spec.certificate]: certificate, [spec.key]: key });
-      }
-    }
-    if (secure.acl)
-      for (const { secret } of aclObjects(this.#topology).tokens)
-        if (!this.has(secret)) made[secret] = randomUUID();
-    if (Object.keys(made).length > 0) await this.#set(made);
+  /** Uses the secrets of a cluster that is being adopted; {@link make} stores them. @throws RaftyardError conflict if the store has others */
+  inherit(found: SecretValues): void {
+    // Certificates that were renewed since they were inherited stay renewed.
+    const values = Object.fromEntries(
+      Object.entries(found).filter(
+        ([name, value]) => !(/^tls-\w+\//.test(name) && this.formerValues(name).includes(value)),
+      ),
+    );
+    const other = Object.keys(values).filter((name) => this.has(name) && this.#values[name] !== values[name]);
+    if (other.length > 0)
+      throw new RaftyardError(
+        'conflict',
+        msg`${this.#store.place} already has other secrets for this document: ${other}`,
+        {
+          hint: msg`Import the cluster into a new document, and adopt that one.`,
+        },
+      );
+    if (this.names.length === 0) this.#holders.presume();
+    this.#inherited = { ...this.#inherited, ...values };
+    this.#values = { ...this.#values, ...values };
   }
 
-  /**
-   * Uses the user's own CA instead of creating one.
-   * @throws RaftyardError conflict if the cluster has another CA that is not about to expire, because agents trust that one
-   */
+  /** Creates secrets that the document needs and that are missing or no longer valid; saves them before they are used. */
+  async make(): Promise<void> {
+    const { secure } = this.topology;
+    const made = { ...this.#inherited };
+    if (secure.gossip && !this.has(GOSSIP_KEY)) made[GOSSIP_KEY] = newGossipKey();
+    if (secure.tls) Object.assign(made, await newCertificates(this.topology, this.#values));
+    if (secure.acl)
+      for (const { secret } of aclObjects(this.topology).tokens)
+        if (!this.has(secret)) made[secret] = randomUUID();
+    await this.#set(made);
+    this.#inherited = {};
+  }
+
+  /** Uses the user's own CA instead of creating one. See {@link ownCaEntries}. */
   async importCa(ca: KeyPair): Promise<void> {
-    const there = caOf(this.#values);
-    if (there !== null && there.certificate === ca.certificate) return;
-    if (there !== null && !replacesCa(there))
-      throw new RaftyardError('conflict', msg`this cluster already has a CA, which its agents may trust`, {
-        hint: msg`Import a CA before the cluster is applied with TLS for the first time.`,
-      });
-    const former = there === null ? {} : { [FORMER_CA]: there.certificate };
-    await this.#set({ ...former, [CA_CERTIFICATE]: ca.certificate, [CA_KEY]: ca.key });
+    await this.#set(ownCaEntries(this.#values, ca));
+  }
+
+  /** Uses a certificate that the user's CA issued for a node. See {@link suppliedEntries}. */
+  async supply(node: string, pem: string): Promise<void> {
+    await this.#set(suppliedEntries(this.topology, this.#values, node, pem));
   }
 
   /** Returns the management token to propose to Consul: saved before it is sent, and kept until the final one is saved. */
@@ -285,19 +294,17 @@ export class ClusterSecrets {
    * @param name its name in the store, such as `acl-read`
    */
   token(name: string): string | null {
-    return this.#topology.secure.acl ? (this.#values[name] ?? null) : null;
+    return this.topology.secure.acl ? (this.#values[name] ?? null) : null;
   }
 
-  /** Returns the CA and certificate name that authenticate a server; null if the document does not use TLS. */
+  /** See {@link serverIdentityOf}. */
   serverIdentity(node: string): { readonly ca: string; readonly name: string } | null {
-    const spec = certificatesFor(this.#topology).find((one) => one.node === node);
-    const ca = this.#values[CA_CERTIFICATE];
-    return spec === undefined || ca === undefined ? null : { ca, name: spec.name };
+    return serverIdentityOf(this.topology, this.#values, node);
   }
 
   /** Expiry dates (ISO 8601) of the CA (`node` is null) and the agents' certificates; empty if there are none. */
   get certificates(): readonly { readonly node: string | null; readonly ends: string }[] {
-    return expiriesOf(this.#topology, this.#values);
+    return expiriesOf(this.topology, this.#values);
   }
 
   /** Returns whether the store has a secret. */
@@ -321,11 +328,12 @@ export class ClusterSecrets {
     const value = this.value(from);
     const generation = String(Number(this.#values[GOSSIP_GENERATION] ?? 0) + 1);
     await this.#set({ [to]: value, [from]: null, [GOSSIP_GENERATION]: generation });
+    await this.forget(this.names.filter((name) => name.startsWith(SECONDARY_KEY_PREFIX)));
   }
 
   /** Returns the secret data that a restore on other machines needs: the secrets' names, and an up-to-date recovery kit. */
   async forSnapshot(): Promise<SnapshotKeys> {
-    const name = sealName(this.#topology.id);
+    const name = sealName(this.topology.id);
     const seal = (await this.#store.read(name))[name];
     const names = Object.keys(this.#values).sort();
     return seal === undefined || names.length === 0
@@ -349,24 +357,9 @@ export class ClusterSecrets {
 
   /** Returns the non-secret information about the secrets for a plan. */
   forPlan(): PlanSecrets {
-    const ca = this.#values[CA_CERTIFICATE] ?? '';
-    // Certificates that the next apply renews count as missing in the plan.
-    const ending = certificatesToMake(this.#topology, this.#values, ca);
-    const gone = new Set(ending.flatMap((spec) => [spec.certificate, spec.key]));
-    const values = Object.fromEntries(Object.entries(this.#values).filter(([name]) => !gone.has(name)));
-    return {
-      rotate: this.rotating,
-      certificates: certificatesForPlan(this.#values),
-      // In a new cluster no host has any secrets.
-      newcomers: Object.keys(this.#values).length === 0 ? [] : this.#holders.newcomers,
-      digest: (template) => {
-        try {
-          return createHash('sha256').update(renderSecrets(template, values)).digest('hex');
-        } catch {
-          return undefined;
-        }
-      },
-    };
+    // In a new cluster no host has any secrets.
+    const newcomers = this.names.length === 0 ? [] : this.#holders.newcomers;
+    return { ...planSecretsOf(this.topology, this.#values), rotate: this.rotating, newcomers };
   }
 
   /** Removes all secrets from a text, because messages of other programs may repeat their input. */
@@ -380,8 +373,9 @@ export class ClusterSecrets {
   }
 
   async #set(changes: Changes): Promise<void> {
+    if (Object.keys(changes).length === 0) return;
     if (Object.keys(this.#values).length === 0) await this.#holders.begin();
-    const { id } = this.#topology;
+    const { id } = this.topology;
     let history = this.#history;
     // Based on the store's present values: another process may have changed them since they were read.
     await this.#store.change(this.#prefix, (present) => {

@@ -1,13 +1,16 @@
 /** Detects outdated recovery kits, and names the seal that encrypts kit copies. */
+
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import {
   CA_CERTIFICATE,
+  CA_KEY,
   GOSSIP_KEY,
   GOSSIP_KEY_NEXT,
   MANAGEMENT_TOKEN,
   MANAGEMENT_TOKEN_NEXT,
 } from '../../../shared/desired/index.js';
+import { SUPPLIED_PREFIX } from '../../../shared/desired/kept-security.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { KitState } from '../../../shared/live/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
@@ -53,7 +56,7 @@ function tokenReasons(contents: Contents, names: readonly string[]): Message[] {
 }
 
 /**
- * Compares a cluster's secrets with its last kit. Removed secrets and agents' certificates do not count: a plan works without them.
+ * Compares a cluster's secrets with its last kit. Removed secrets and certificates that Raftyard issued do not count: a plan works without them.
  * @param record from {@link exportRecord}; undefined for a kit from an earlier version, which is older than every recorded change
  */
 export function kitState(contents: Contents, record: string | undefined): KitState {
@@ -64,18 +67,20 @@ export function kitState(contents: Contents, record: string | undefined): KitSta
     .filter(differs)
     .map(([name]) => name);
   const keys = names.filter((name) => name === GOSSIP_KEY || name === GOSSIP_KEY_NEXT);
-  const ca = names.filter((name) => name === CA_CERTIFICATE);
+  const ca = names.filter((name) => name === CA_CERTIFICATE || name === CA_KEY);
+  const supplied = names.filter((name) => name.startsWith(SUPPLIED_PREFIX));
   const tokens = names.filter(
     (name) => name.startsWith('acl-') && !isMarker(name) && name !== MANAGEMENT_TOKEN_NEXT,
   );
   const reasons = [
     ...(keys.length > 0 ? [msg`the gossip key has changed`] : []),
     ...(ca.length > 0 ? [msg`the CA has changed`] : []),
+    ...(supplied.length > 0 ? [msg`a certificate was imported`] : []),
     ...tokenReasons(contents, tokens),
   ];
   const exported = kit?.at === undefined ? {} : { exportedAt: kit.at };
   if (reasons.length === 0) return { state: 'current', ...exported, reasons };
-  const last = Math.max(...[...keys, ...ca, ...tokens].map((name) => changedAt(contents, name)));
+  const last = Math.max(...[...keys, ...ca, ...supplied, ...tokens].map((name) => changedAt(contents, name)));
   return {
     state: 'outdated',
     ...exported,

@@ -23,8 +23,10 @@ import { EmptyState } from '../../ui/parts.js';
 import styles from './applications.module.css';
 import { Part } from './Part.js';
 import { SecretsFile } from './SecretsFile.js';
+import { SupplyCertificate } from './SupplyCertificate.js';
 
-export function ClusterKeys({ topology: { secure } }: { readonly topology: Topology }) {
+export function ClusterKeys({ topology }: { readonly topology: Topology }) {
+  const { secure } = topology;
   const say = useSay();
   const busy = useRun(({ phase }) => phase !== 'idle');
   if (!secure.gossip && !secure.tls && !secure.acl)
@@ -74,6 +76,7 @@ export function ClusterKeys({ topology: { secure } }: { readonly topology: Topol
             actions={
               <>
                 {button(msg`Use your own CA…`, importCa)}
+                <SupplyCertificate topology={topology} />
                 {button(msg`Save certificates…`, saveCertificates)}
               </>
             }

@@ -92,12 +92,16 @@ function titleOf({ policies, tokens, reset }: Writes, found: TokenFacts | undefi
 /** Adds the step that writes policies and tokens, and returns its ID. @param found undefined if all of them are written */
 export function addTokenWrites(
   builder: PlanBuilder,
+  { topology }: Pick<Wanted, 'topology'>,
   { host, node, container }: Server,
   writes: Writes,
   found: TokenFacts | undefined,
   needs: readonly string[] = [],
 ): string {
   const { policies, tokens, reset } = writes;
+  const anonymous = topology.keptSecurity?.anonymousAccess
+    ? msg`Anonymous access does not change.`
+    : msg`Anonymous requests can read only nodes and services, which DNS requires.`;
   const all = reset === true ? msg`the previous tokens are valid` : msg`absent, or different`;
   return builder.add(
     host,
@@ -113,7 +117,7 @@ export function addTokenWrites(
       note:
         reset === true
           ? msg`For a few seconds, until it has its new token, an agent cannot update the catalog.`
-          : msg`Anonymous requests can read only nodes and services, which DNS requires.`,
+          : anonymous,
       risk: reset === true ? 'medium' : 'low',
       commands: [
         ...policies.map(
@@ -140,7 +144,9 @@ export function addAllTokens(
   // Other datacenters receive the new tokens by replication, which must keep working until their servers have the new replication token.
   const keepFormer = renew.filter((name) => name === REPLICATION_TOKEN);
   const writes = reset ? { ...wanted, renew, keepFormer, reset } : wanted;
-  return addTokenWrites(builder, server, writes, undefined, [addBootstrap(builder, server, reset, needs)]);
+  return addTokenWrites(builder, inputs, server, writes, undefined, [
+    addBootstrap(builder, server, reset, needs),
+  ]);
 }
 
 /**

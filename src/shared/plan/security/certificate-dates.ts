@@ -10,6 +10,10 @@ export interface CertificateDates {
   readonly ca?: { readonly ends: string; readonly expired: boolean };
   /** The latest certificate that Raftyard issued for each node, including former ones. */
   readonly nodes: ReadonlyMap<string, string>;
+  /** The store has the CA's certificate, but not its key. */
+  readonly cannotIssue?: true;
+  /** The certificates in use that Raftyard did not issue, by node. The digest excludes intermediates. */
+  readonly supplied?: ReadonlyMap<string, { readonly sha256: string; readonly due: boolean }>;
 }
 
 /** Returns how long the certificate on a node's host stays valid. Consul issues those of clients, by default for 72 hours. */

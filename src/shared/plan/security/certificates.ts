@@ -34,8 +34,8 @@ export function certificateNeed(
   const had = existing !== undefined && workdir.files.some(({ path }) => path === own?.path);
   if (own === undefined || secrets === undefined || !had)
     return { files, outdated: files.length > 0, unusable: false };
-  const outdated =
-    files.length > 0 || (presented !== undefined && presented.sha256 !== secrets.digest(own.template));
+  const stored = secrets.certificates?.supplied?.get(node.node)?.sha256 ?? secrets.digest(own.template);
+  const outdated = files.length > 0 || (presented !== undefined && presented.sha256 !== stored);
   const broken = presented === undefined ? (agent?.leader ?? '') === '' : presented.expired;
   return { files, outdated, unusable: node.role === 'server' && outdated && broken };
 }

@@ -77,7 +77,8 @@ function storedKeys({ topology, options: { secrets } }: Draft): readonly string[
 function changesOf(draft: Draft): Changes | null {
   const stored = storedKeys(draft);
   const agents = agentsIn(draft);
-  const isForeign = (key: string): boolean => !stored.includes(key);
+  const adopted = draft.rollOut.change === 'rotation' ? [] : (draft.options.secrets?.secondaryKeys ?? []);
+  const isForeign = (key: string): boolean => !stored.includes(key) && !adopted.includes(key);
   if (agents.some(({ keyring }) => keyring !== undefined && isForeign(keyring.configured))) return null;
   const changed = agents.filter(({ keyring }) => keyring?.installed.some(isForeign));
   if (changed.length === 0) return null;

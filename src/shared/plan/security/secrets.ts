@@ -25,6 +25,7 @@ import { type HostInput, securedParts } from '../host/steps.js';
 import type { IssueCode } from '../issue-codes.js';
 import { isSkipped } from '../skipped.js';
 import { type CertificateDates, caIssue } from './certificate-dates.js';
+import { keptSecurityIssues } from './kept.js';
 import type { LegacyTokens } from './legacy-tokens.js';
 import { restartDueOf, restartDuePath } from './restart-due.js';
 import { type RollOut, stagesAt } from './stages.js';
@@ -49,6 +50,8 @@ export interface PlanSecrets {
   /** Hosts that would receive the secrets of an existing cluster for the first time. */
   readonly newcomers?: readonly NewHolder[];
   readonly certificates?: CertificateDates;
+  /** Digests of the other keys in an adopted keyring. */
+  readonly secondaryKeys?: readonly string[];
 }
 
 /** A host, with the details that distinguish it from another host of the same name. */
@@ -177,6 +180,7 @@ export function secretIssues(
   }
   if (topology.secure.tls) caIssue(builder, secrets.certificates);
   for (const node of nodes) missingSecrets(node, facts, secrets, block);
+  keptSecurityIssues(builder, nodes, facts, (name) => isStored(secrets, name), secrets.certificates);
   const placed = new Set(nodes.map(({ host }) => host));
   for (const { host, address, hostKey } of secrets.newcomers ?? [])
     if (placed.has(host))

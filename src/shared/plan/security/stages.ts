@@ -2,29 +2,33 @@
  * Computes each agent's stage in the TLS, gossip and ACL rollout. Uses the stage that an agent reports, capped until its restart at the
  * stage in effect when its file was written.
  */
+
 import { type DesiredNode, LAST_STAGE, type Stage, type Stages } from '../../desired/index.js';
 import type { SecurePart } from '../../topology/index.js';
+import type { KeptSettings } from '../../topology/kept-security.js';
 import type { AgentFacts, Facts, InForce } from '../facts.js';
 import { restartDueOf } from './restart-due.js';
 
 type Reached = 0 | Stage;
 
-/** Reported stages: 0 is off (unencrypted), the others as in desired/secrets. */
-const STAGE_OF: Readonly<Record<SecurePart, (agent: AgentFacts) => Reached>> = {
-  gossip({ gossip }) {
+/** Reported stages: 0 is off (unencrypted), the others as in desired/secrets. A check that an adopted agent keeps off counts as on. */
+const STAGE_OF: Readonly<Record<SecurePart, (agent: AgentFacts, kept: KeptSettings) => Reached>> = {
+  gossip({ gossip }, kept) {
     if (gossip?.encrypted !== true) return 0;
-    if (!gossip.verifyOutgoing) return 1;
-    return gossip.verifyIncoming ? LAST_STAGE : 2;
+    if (!gossip.verifyOutgoing && kept.encryptVerifyOutgoing !== false) return 1;
+    return gossip.verifyIncoming || kept.encryptVerifyIncoming === false ? LAST_STAGE : 2;
   },
-  tls({ tls, server }) {
+  tls({ tls, server }, kept) {
     if (tls?.configured !== true) return 0;
-    if (!tls.verifyOutgoing) return 1;
-    return tls.verifyServerHostname && (!server || tls.verifyIncoming) ? LAST_STAGE : 2;
+    const meets = (check: keyof typeof tls & keyof KeptSettings): boolean =>
+      tls[check] || kept[check] === false;
+    if (!meets('verifyOutgoing')) return 1;
+    return meets('verifyServerHostname') && (!server || meets('verifyIncoming')) ? LAST_STAGE : 2;
   },
   /** An agent does not report whether it has its token: the second round is repeated, which does no harm. */
-  acl({ acl }) {
+  acl({ acl }, kept) {
     if (acl?.enabled !== true) return 0;
-    return acl.deny ? LAST_STAGE : 1;
+    return acl.deny || kept.defaultPolicy === 'allow' ? LAST_STAGE : 1;
   },
 };
 
@@ -75,7 +79,8 @@ export function rollOutOf(nodes: readonly DesiredNode[], facts: Facts, rotate: b
     const reaches = new Map(
       secret.parts.map(({ part }) => {
         // For an unreported part, checkUnreported blocks the plan unless the host's file confirms this.
-        const reported = agent.unreported?.[part] === undefined ? STAGE_OF[part](agent) : LAST_STAGE;
+        const reported =
+          agent.unreported?.[part] === undefined ? STAGE_OF[part](agent, secret.kept ?? {}) : LAST_STAGE;
         return [part, Math.min(reported, due?.inForce[part] ?? reported) as Reached] as const;
       }),
     );

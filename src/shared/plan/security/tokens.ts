@@ -70,6 +70,12 @@ function reportAffected(builder: PlanBuilder, { topology, nodes, facts }: Draft)
         : msg`Prometheus cannot scrape ${topology.name} until it gets its new token`,
       msg`Save the new token for Prometheus afterwards${suggest('prometheus-credentials')}.`,
     );
+  if (topology.keptSecurity?.anonymousAccess)
+    warn(
+      'adoption-token',
+      msg`If Raftyard still uses the management token that it was given at adoption, that token is revoked too`,
+      msg`Give other programs that use it a token of their own first.`,
+    );
   const away = nodes.flatMap(({ node, host }) => (facts[host]?.reachable === true ? [] : [node]));
   if (away.length > 0)
     warn(
@@ -111,7 +117,7 @@ function addDifferences(
     keepFormer,
     ...(revokeEarlier.length === 0 ? {} : { revokeEarlier }),
   };
-  const id = addTokenWrites(builder, seen, writes, found, needs);
+  const id = addTokenWrites(builder, draft, seen, writes, found, needs);
   const changed = new Set(tokens.map(({ secret }) => secret));
   for (const { node, host } of draft.nodes)
     if (changed.has(REPLICATION_TOKEN) || tokensOf(node).some((name) => changed.has(name)))

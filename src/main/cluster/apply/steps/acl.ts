@@ -12,14 +12,22 @@ import {
   READ_TOKEN,
   REPLICATION_TOKEN,
 } from '../../../../shared/desired/index.js';
+import { keptTokensOf } from '../../../../shared/desired/kept-security.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { isTemporary } from '../../../../shared/features/operator-tools/token.js';
 import { msg, suggest } from '../../../../shared/text/index.js';
+import { keptSettingsOf } from '../../../../shared/topology/kept-security.js';
 import { addressOf } from '../../../../shared/values/index.js';
 import type { ConsulApi } from '../../../consul/client.js';
 import { runInContainer } from '../../../consul/exec-http.js';
 import { listTokens } from '../../acl/inventory.js';
-import { putPolicies, putToken, scrapeToken, skippingAbsentTokens } from '../../acl/write.js';
+import {
+  allowAnonymousDns,
+  putPolicies,
+  putToken,
+  scrapeToken,
+  skippingAbsentTokens,
+} from '../../acl/write.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { accessorOf } from '../../secrets/tokens.js';
 import { verifiedAgent } from '../../sessions/verified-agent.js';
@@ -219,6 +227,7 @@ export async function makeTokens(action: Action<'acl-tokens'>, context: StepCont
   await renewInStore(action, api, context);
   await retryUntilReady(context, async () => {
     await putPolicies(api, action.policies);
+    await allowAnonymousDns(api, secrets.topology);
     const listing = await skippingAbsentTokens(api);
     for (const { secret: name, ...token } of action.tokens) {
       const wanted = { ...token, name, secret: secrets.value(name) };
@@ -272,9 +281,14 @@ export async function giveAgentToken(
   const secrets = secretsOf(context);
   const node = context.step.node ?? '';
   const api = agentWith(context, agentToken(node));
+  const place = context.nodes.get(node);
+  const kept = keptTokensOf(place && keptSettingsOf(secrets.topology, place));
   await retryUntilReady(context, async () => {
     if (action.replication) await api.setAgentToken('replication', secrets.value(REPLICATION_TOKEN));
     await api.setAgentToken('agent', secrets.value(agentToken(node)));
+    // The recovery token is rarely used, and can wait for the next start.
+    for (const [kind, name] of kept)
+      if (kind !== 'agent_recovery') await api.setAgentToken(kind, secrets.value(name));
   });
   await retryUntilReady(context, async () => {
     if ((await api.catalogNode(node)) !== null) return;

@@ -35,6 +35,27 @@ export async function importOwnCa(app: App, file: string, options: CaOptions): P
   return EXIT.good;
 }
 
+/** `raftyard secrets supply FILE NODE --cert PEM --key PEM`: imports a certificate that the user's CA issued. */
+export async function supplyCertificate(
+  app: App,
+  file: string,
+  node: string,
+  options: CaOptions,
+): Promise<number> {
+  const topology = await loadTopology(file);
+  const { secrets } = await app.cluster();
+  const ends = await secrets.supply(topology, node, [
+    await readSmall(options.cert),
+    await readSmall(options.key),
+  ]);
+  if (app.json) app.result<'secrets supply'>({ node, ends });
+  else
+    app.out.line(
+      msg`The certificate of ${node} is valid until ${dateText(ends, app.language)}. Apply to install it.`,
+    );
+  return EXIT.good;
+}
+
 /** `raftyard secrets certificates FILE --out DIR`: writes a folder for each host, as consul-start.sh and the playbook expect it. */
 export async function writeCertificates(
   app: App,

@@ -102,6 +102,18 @@ export function addSecretCommands(program: Command, act: Act): void {
     .action((file: string, options: CaOptions) =>
       act(options, async (app) => (await import('./certificates.js')).importOwnCa(app, file, options)),
     );
+  vaultOptions(secrets.command('supply'))
+    .description(msg`Import a node’s certificate, if Raftyard does not have the CA’s key`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .argument('<node>', msg`Node name`.template)
+    .requiredOption('--cert <pem>', msg`Certificate, followed by any intermediates`.template)
+    .requiredOption('--key <pem>', msg`Private key, without a passphrase`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, node: string, options: CaOptions) =>
+      act(options, async (app) =>
+        (await import('./certificates.js')).supplyCertificate(app, file, node, options),
+      ),
+    );
   vaultOptions(secrets.command('certificates'))
     .description(
       msg`Write each host’s certificates to a directory, for exported scripts and playbooks`.template,

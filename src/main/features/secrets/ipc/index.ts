@@ -23,6 +23,12 @@ export function secretHandlers(cluster: ClusterOperations, dialogs: Dialogs) {
     const parent = await dialogs.chooseFolder();
     return parent === null ? null : freePath(parent, `${fileName(name)}-${what}`);
   };
+  /** Asks for a certificate and its key, and returns their contents; null if dismissed. */
+  const choosePems = async (topology: Topology): Promise<string[] | null> => {
+    requireTls(topology);
+    const paths = await dialogs.openCa();
+    return paths && (await Promise.all(paths.slice(0, MAX_FILES).map(readSmall)));
+  };
   return {
     'secrets:kit': async ({ text }) => {
       const topology = topologyOf(text);
@@ -43,11 +49,13 @@ export function secretHandlers(cluster: ClusterOperations, dialogs: Dialogs) {
     },
     'secrets:ca': async ({ text }) => {
       const topology = topologyOf(text);
-      requireTls(topology);
-      const paths = await dialogs.openCa();
-      if (paths === null) return null;
-      const files = await Promise.all(paths.slice(0, MAX_FILES).map(readSmall));
-      return { ends: await secrets.importCa(topology, files) };
+      const files = await choosePems(topology);
+      return files && { ends: await secrets.importCa(topology, files) };
+    },
+    'secrets:supply': async ({ text, node }) => {
+      const topology = topologyOf(text);
+      const files = await choosePems(topology);
+      return files && { ends: await secrets.supply(topology, node, files) };
     },
     'secrets:restore': async ({ text, replace = false }) => {
       const topology = topologyOf(text);

@@ -1,0 +1,25 @@
+import { Select } from '@mantine/core';
+import { imageFamily } from '../../../shared/consul/index.js';
+import { certificateOf, tlsAgents } from '../../../shared/desired/tls.js';
+import { msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/index.js';
+import { supplyCertificate } from '../../commands/keys.js';
+import { useSay } from '../../i18n/index.js';
+
+/** Asks for a node, and then for the files of its certificate. */
+export function SupplyCertificate({ topology }: { readonly topology: Topology }) {
+  const label = useSay()(msg`Import certificate for…`);
+  const agents = tlsAgents(topology, () => imageFamily(topology.image));
+  return (
+    <Select
+      size="xs"
+      searchable
+      limit={50}
+      aria-label={label}
+      placeholder={label}
+      value={null}
+      data={agents.flatMap((agent) => certificateOf(agent)?.node ?? [])}
+      onOptionSubmit={supplyCertificate}
+    />
+  );
+}

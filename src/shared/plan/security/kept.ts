@@ -1,0 +1,64 @@
+/** Plan issues of a cluster that kept its security settings when it was adopted. */
+import type { DesiredNode } from '../../desired/index.js';
+import { keptTokensOf, WAIVERS } from '../../desired/kept-security.js';
+import { msg, suggest } from '../../text/index.js';
+import type { PlanBuilder } from '../builder.js';
+import type { AgentFacts, Facts } from '../facts.js';
+import type { CertificateDates } from './certificate-dates.js';
+
+const ENFORCES: Readonly<Record<(typeof WAIVERS)[number], (agent: AgentFacts) => boolean | undefined>> = {
+  encryptVerifyIncoming: ({ gossip }) => gossip?.encrypted && gossip.verifyIncoming,
+  encryptVerifyOutgoing: ({ gossip }) => gossip?.encrypted && gossip.verifyOutgoing,
+  verifyIncoming: ({ tls, server }) => server && tls?.verifyIncoming,
+  verifyOutgoing: ({ tls }) => tls?.verifyOutgoing,
+  verifyServerHostname: ({ tls }) => tls?.verifyServerHostname,
+  defaultPolicy: ({ acl }) => acl?.deny,
+};
+
+/** Blocks settings that would weaken a running agent, and secrets that Raftyard cannot create. */
+export function keptSecurityIssues(
+  builder: PlanBuilder,
+  nodes: readonly DesiredNode[],
+  facts: Facts,
+  isStored: (name: string) => boolean,
+  dates: CertificateDates | undefined,
+): void {
+  for (const { node, host, role, secret } of nodes) {
+    const found = facts[host];
+    const agent = found?.reachable === true ? found.agent : undefined;
+    const weakened = WAIVERS.filter(
+      (key) =>
+        secret?.kept?.[key] !== undefined && agent?.server === (role === 'server') && ENFORCES[key](agent),
+    );
+    if (weakened.length > 0)
+      builder.issue({
+        severity: 'blocker',
+        code: 'adoption-security',
+        host,
+        message: msg`keptSecurity would turn off checks that ${node} enforces: ${weakened}`,
+        hint: msg`Remove these keys from the document.`,
+      });
+    const lost = keptTokensOf(secret?.kept).flatMap(([, name]) => (isStored(name) ? [] : name));
+    if (lost.length > 0)
+      builder.issue({
+        severity: 'blocker',
+        code: 'secrets-missing',
+        host,
+        message: msg`${node} uses tokens from before its adoption, and this computer does not have them: ${lost}`,
+        hint: msg`Restore the recovery kit of this cluster${suggest('restore-kit')}, or remove the tokens from keptSecurity.`,
+      });
+    if (!dates?.cannotIssue || !secret?.files.some(({ path }) => path.endsWith('/agent.pem'))) continue;
+    const supplied = dates.supplied?.get(node);
+    if (supplied?.due !== false)
+      builder.issue({
+        severity: supplied === undefined ? 'blocker' : 'warning',
+        code: 'adoption-certificates',
+        host,
+        message:
+          supplied === undefined
+            ? msg`${node} needs a certificate, and Raftyard cannot issue one without the CA’s key`
+            : msg`the certificate of ${node} is valid until ${dates.nodes.get(node) ?? ''}, and Raftyard cannot renew it without the CA’s key`,
+        hint: msg`Have your CA issue a certificate, import it${suggest('supply-certificate', node)}, and apply. Or import the CA with its key${suggest('import-ca')}.`,
+      });
+  }
+}
