@@ -221,6 +221,8 @@ export interface HostTest {
   readonly readyMs?: number;
   readonly os?: string;
   readonly docker?: string;
+  /** The addresses of its interfaces, without loopback and link-local ones. */
+  readonly addresses?: readonly { readonly interface: string; readonly address: string }[];
   readonly error?: ErrorEnvelope;
 }
 
