@@ -39,8 +39,8 @@ export function systemDialogs(window: () => BrowserWindow, language: () => Langu
     openCa: async () => {
       const { canceled, filePaths } = await dialog.showOpenDialog(window(), {
         properties: ['openFile', 'multiSelections', 'showHiddenFiles'],
-        title: say(msg`Select the CA certificate and its key together`),
-        message: say(msg`Select the CA certificate and its key together`),
+        title: say(msg`Select the certificate and its key together`),
+        message: say(msg`Select the certificate and its key together`),
         filters: [{ name: say(msg`Certificates and keys`), extensions: ['pem', 'crt', 'cer', 'key'] }],
       });
       return canceled || filePaths.length === 0 ? null : filePaths;

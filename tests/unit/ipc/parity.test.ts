@@ -169,6 +169,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   'secrets merge': ['secrets:merge'],
   'secrets prometheus': ['secrets:prometheus', { '--out': DIALOG, '--renew': 'renew' }],
   'secrets ca': ['secrets:ca', { '--cert': DIALOG, '--key': DIALOG }],
+  'secrets supply': ['secrets:supply', { '--cert': DIALOG, '--key': DIALOG }],
   'secrets certificates': ['secrets:certificates', { '--out': DIALOG }],
   'fetch-image': [
     'cluster:fetch-image',
