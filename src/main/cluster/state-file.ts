@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import type { FileSettings } from '../../shared/desired/file-settings.js';
-import type { HostState } from '../../shared/plan/facts.js';
+import type { FileFacts, HostState } from '../../shared/plan/facts.js';
 import type { Lineage, RevisionMark } from '../../shared/plan/lineage/types.js';
 import type { RecordedState } from '../../shared/plan/types.js';
 import { type RecordedRun, withRun } from '../../shared/run/history.js';
@@ -13,6 +13,7 @@ import { SECURE_PARTS } from '../../shared/topology/index.js';
 import type { HostConnection } from '../host/types.js';
 import { inTime } from '../lib/wait.js';
 import { lineageSchema, markSchema } from './lineage/formats.js';
+import { replacedFiles, withUnwrittenFiles } from './pending-files.js';
 import { parseRuns } from './recorded-runs.js';
 
 const kind = z.enum(['firewalld', 'ufw', 'nftables', 'iptables', 'none']);
@@ -87,7 +88,10 @@ const identity = z.object({
 });
 
 /** Parses the state file as the preflight's script returns it; `state` is undefined if it is absent or invalid. */
-export function parseStateFile(base64: string | undefined): {
+export function parseStateFile(
+  base64: string | undefined,
+  files: readonly FileFacts[] = [],
+): {
   readonly state: HostState | undefined;
   readonly runs: readonly RecordedRun[];
   readonly identity: Identity;
@@ -97,11 +101,13 @@ export function parseStateFile(base64: string | undefined): {
     lineage: own,
     revision: mark,
     changedBy: by,
+    replacedFiles: replaced,
     ...found
   } = contentOf(Buffer.from(base64 ?? '', 'base64'));
   const { lineage, revision, changedBy } = identity.parse({ lineage: own, revision: mark, changedBy: by });
+  const state = hostState.safeParse(found).data;
   return {
-    state: hostState.safeParse(found).data,
+    state: state && withUnwrittenFiles(state, replaced, files),
     runs: parseRuns(history),
     identity: { ...(lineage && { lineage }), ...(revision && { revision }), ...(changedBy && { changedBy }) },
   };
@@ -143,7 +149,8 @@ export async function writeState(
   run: RecordedRun,
   signal: AbortSignal,
 ): Promise<void> {
-  const { since, history, lineage, revision, changedBy } = contentOf(await connection.readFile(path));
+  const before = contentOf(await connection.readFile(path));
+  const { since, history, lineage, revision, changedBy } = before;
   const updated = new Date().toISOString();
   const state: HostState = {
     ...recorded,
@@ -151,7 +158,8 @@ export async function writeState(
     updated,
     lastPlan: run.plan,
   };
-  await write(connection, path, { ...state, lineage, revision, changedBy, history }, run, { signal });
+  const kept = { lineage, revision, changedBy, replacedFiles: replacedFiles(before, state.files), history };
+  await write(connection, path, { ...state, ...kept }, run, { signal });
 }
 
 /** How long the end of a run waits for a host to answer. */
@@ -176,7 +184,8 @@ export async function amendState(
   const state = contentOf(before ?? null);
   if (Object.keys(state).length === 0) return;
   const connection = await connecting;
-  await write(connection, path, { ...state, ...(await identityOf?.(connection)) }, run, {
+  const written = run?.end?.result === 'done' ? { replacedFiles: undefined } : {};
+  await write(connection, path, { ...state, ...written, ...(await identityOf?.(connection)) }, run, {
     timeoutMs: WRITE_MS,
   });
 }

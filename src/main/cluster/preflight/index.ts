@@ -177,7 +177,8 @@ async function hostFacts(
     answered.then(({ containers }) => agentOn(connection, containers, signal)),
   ]);
   const elsewhere = answer.rootDirectory !== undefined && answer.rootDirectory !== '/var/lib/docker';
-  const { state, runs, identity } = parseStateFile(all.get('state')?.[0]);
+  const foundFiles = parse.parseFiles(all, files);
+  const { state, runs, identity } = parseStateFile(all.get('state')?.[0], foundFiles);
   const firewall = parseFirewall((all.get(FIREWALL) ?? []).join('\n'));
   const scriptValues = all.get('script-value');
   const proven = parse.parseVerifiedImage(first(all, 'proven'));
@@ -228,7 +229,7 @@ async function hostFacts(
       exists: first(all, 'workdir') === 'yes',
       ...(first(all, 'workdir') === 'not-a-directory' ? { notADirectory: true } : {}),
       ...(changeable === '' ? {} : { changeable }),
-      files: parse.parseFiles(all, files),
+      files: foundFiles,
       ...(scriptValues === undefined ? {} : { scriptValues }),
       ...(state === undefined ? {} : { state: { ...state, rules: shared(state.rules) } }),
       ...(runs.length === 0 ? {} : { runs }),

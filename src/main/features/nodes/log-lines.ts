@@ -1,5 +1,6 @@
 /** Splits an agent's log into lines. */
 import { clean } from '../../../shared/clean.js';
+import { withoutTokens } from '../../../shared/consul/log-tokens.js';
 import type { LogLine } from '../../../shared/ipc/types.js';
 import { FrameSplitter, LineSplitter } from '../../host/docker/stream.js';
 
@@ -34,7 +35,7 @@ export class LogSplitter {
   #emit(stream: LogLine['stream'], lines: readonly string[]): void {
     for (const whole of lines) {
       const [, at = '', text = whole] = STAMPED.exec(whole) ?? [];
-      this.onLine({ stream, at, text: clean(text).slice(0, LONGEST) });
+      this.onLine({ stream, at, text: withoutTokens(clean(text)).slice(0, LONGEST) });
     }
   }
 }

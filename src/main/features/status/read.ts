@@ -35,6 +35,7 @@ import {
   plannedCluster,
   viewOf,
 } from '../../cluster/sessions/servers.js';
+import { stoppedEngines } from '../../cluster/sessions/stopped-engines.js';
 import { hostAndAgentProblems, lastSaved, readHostHealth } from '../../cluster/sessions/warnings.js';
 import { type AutopilotHealth, type ConsulApi, Unreadable } from '../../consul/client.js';
 import { presentedCertificate, securityOf } from '../../consul/security.js';
@@ -72,6 +73,7 @@ export async function readClusterState(
         // An unreachable host has no warnings; its servers are reported as not responding.
         .catch(() => []),
     );
+    const stopped = stoppedEngines(topology, connect);
     const saved = listSnapshots(topology.id).catch(() => []);
     const reports = await Promise.all(
       nothing.datacenters.map((seen) => {
@@ -94,6 +96,7 @@ export async function readClusterState(
       causes: Object.fromEntries(reports.flatMap(({ causes }) => causes)),
       found: [
         ...reports.flatMap(({ unreadable }) => unreadable),
+        ...(await stopped),
         ...unusable,
         ...hostAndAgentProblems(topology, ofHosts, reports, here),
       ],
