@@ -1,19 +1,39 @@
 /** Native dialogs of the window. */
 import { homedir } from 'node:os';
-import { join } from 'node:path';
-import { type BrowserWindow, dialog } from 'electron';
+import { dirname, join, resolve } from 'node:path';
+import { dialog } from 'electron';
 import { format, type Language, msg, type Text } from '../../shared/text/index.js';
 import type { Dialogs } from '../ipc/dialogs.js';
+import type { MainWindow } from './main-window.js';
 
-export function systemDialogs(window: () => BrowserWindow, language: () => Language): Dialogs {
+export function systemDialogs(
+  window: Pick<MainWindow, 'current' | 'documentPath'>,
+  language: () => Language,
+): Dialogs {
   const say = (text: Text): string => format(text, language());
-  const first = async (options: Electron.OpenDialogOptions): Promise<string | null> => {
-    const { canceled, filePaths } = await dialog.showOpenDialog(window(), options);
-    return canceled ? null : (filePaths[0] ?? null);
+  let lastChosen: string | undefined;
+  /** Since Electron 43, a dialog without a folder always starts in Downloads. */
+  const folder = (): string => {
+    const beside = window.documentPath ?? lastChosen;
+    return beside === undefined ? homedir() : dirname(beside);
   };
+  const open = async (options: Electron.OpenDialogOptions): Promise<string[] | null> => {
+    const { canceled, filePaths } = await dialog.showOpenDialog(window.current, {
+      defaultPath: folder(),
+      ...options,
+    });
+    if (canceled || filePaths.length === 0) return null;
+    if (options.defaultPath === undefined) lastChosen = filePaths[0];
+    return filePaths;
+  };
+  const first = async (options: Electron.OpenDialogOptions): Promise<string | null> =>
+    (await open(options))?.[0] ?? null;
   const topologies = () => ({ name: say(msg`Topology documents`), extensions: ['raftyard', 'yaml', 'yml'] });
   const save = async (options: Electron.SaveDialogOptions): Promise<string | null> => {
-    const { canceled, filePath } = await dialog.showSaveDialog(window(), options);
+    const { canceled, filePath } = await dialog.showSaveDialog(window.current, {
+      ...options,
+      defaultPath: resolve(folder(), options.defaultPath ?? ''),
+    });
     return canceled || filePath === '' ? null : filePath;
   };
   return {
@@ -29,22 +49,15 @@ export function systemDialogs(window: () => BrowserWindow, language: () => Langu
       }),
     openKit: () =>
       first({ properties: ['openFile'], filters: [{ name: say(msg`Recovery kits`), extensions: ['json'] }] }),
-    openConsul: async () => {
-      // Linux programs have no file extension to filter by.
-      const { canceled, filePaths } = await dialog.showOpenDialog(window(), {
-        properties: ['openFile', 'multiSelections'],
-      });
-      return canceled || filePaths.length === 0 ? null : filePaths;
-    },
-    openCa: async () => {
-      const { canceled, filePaths } = await dialog.showOpenDialog(window(), {
+    // Linux programs have no file extension to filter by.
+    openConsul: () => open({ properties: ['openFile', 'multiSelections'] }),
+    openCa: () =>
+      open({
         properties: ['openFile', 'multiSelections', 'showHiddenFiles'],
         title: say(msg`Select the certificate and its key together`),
         message: say(msg`Select the certificate and its key together`),
         filters: [{ name: say(msg`Certificates and keys`), extensions: ['pem', 'crt', 'cer', 'key'] }],
-      });
-      return canceled || filePaths.length === 0 ? null : filePaths;
-    },
+      }),
     // Consul gives neither file an extension.
     openKeys: () => first({ properties: ['openFile'] }),
     openSnapshot: () => first({ properties: ['openFile'] }),

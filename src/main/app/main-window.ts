@@ -30,6 +30,8 @@ interface PageWork {
 export class MainWindow implements Outbox {
   /** The user has requested to quit. Electron forgets this when a prompt about unsaved changes interrupts it. */
   quitting = false;
+  /** Path of the open document; null if there is none, or it was never saved. */
+  documentPath: string | null = null;
   readonly #deps: MainWindowDeps;
   #window: BrowserWindow | null = null;
   #work: PageWork | null = null;
@@ -98,6 +100,7 @@ export class MainWindow implements Outbox {
 
   focus(): void {
     if (this.#window?.isMinimized() === true) this.#window.restore();
+    this.#window?.show();
     this.#window?.focus();
   }
 
@@ -133,6 +136,7 @@ export class MainWindow implements Outbox {
   /** Sets the open document, and whether it has unsaved changes. */
   setDocument({ dirty, path }: { readonly dirty: boolean; readonly path: string | null }): void {
     this.#dirty = dirty;
+    this.documentPath = path;
     this.#window?.setDocumentEdited(dirty);
     this.#window?.setRepresentedFilename(path ?? '');
   }

@@ -172,7 +172,7 @@ function start(keyring: Encryption | null, onFinder: ReturnType<typeof listenToF
   const secrets = new KeyringSecrets(folder, keyring);
   const questions = new Questions(window, secrets, learn);
   const updates = setupUpdates(window);
-  const dialogs = systemDialogs(() => window.current, language);
+  const dialogs = systemDialogs(window, language);
   let hidden = false;
   const operations = new OnDemand(async () => {
     if (process.platform === 'darwin') process.env['PATH'] = await loginPath(process.env);

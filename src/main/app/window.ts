@@ -37,7 +37,15 @@ export function openWindow(states: WindowStateStore): BrowserWindow {
     },
   });
   if (state.maximised) window.maximize();
-  window.once('ready-to-show', () => window.show());
+  // On Wayland, a hidden window may never get ready-to-show: https://github.com/electron/electron/issues/48859
+  let shown = false;
+  const show = (): void => {
+    if (!shown) window.show();
+    shown = true;
+  };
+  window.once('ready-to-show', show);
+  window.webContents.once('did-finish-load', show);
+  window.webContents.once('did-fail-load', show);
   nativeTheme.on('updated', () => {
     if (!window.isDestroyed()) window.setBackgroundColor(background());
   });
