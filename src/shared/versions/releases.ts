@@ -103,6 +103,12 @@ export const FAULTS: readonly Fault[] = [
     dns: true,
   },
   {
+    from: '1.21.5',
+    to: '1.21.5',
+    // https://github.com/hashicorp/consul/issues/22822
+    reason: msg`the KV store rejects keys with spaces, colons, percent signs or non-ASCII characters, including existing keys`,
+  },
+  {
     from: '1.22.4',
     to: '1.22.4',
     reason: msg`HTTP responses are cut off after 30 seconds, including blocking queries`,
@@ -145,7 +151,7 @@ export const BEHAVIOUR_CHANGES: readonly BehaviourChange[] = [
   },
   {
     since: '1.22.0',
-    what: msg`The KV store rejects keys with invalid characters (disable_kv_key_validation)`,
+    what: msg`The KV store rejects keys that contain path traversal (..), or that begin or end with a space`,
   },
   { since: '2.0.0', what: msg`HTTP requests time out after 15 minutes` },
 ];
