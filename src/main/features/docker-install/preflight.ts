@@ -20,6 +20,12 @@ export const INSTALLER_SCRIPT = `have docker || {
   { ${ENGINE_SCRIPT}; } | section installer-engine
   grep -lE '^[^#]*(download[.]docker[.]com|docker-ce)' /etc/apt/sources.list /etc/apt/sources.list.d/*.list \\
     /etc/apt/sources.list.d/*.sources /etc/yum.repos.d/*.repo | grep -v /raftyard-docker | section installer-repository
+  for package in runc containerd; do
+    if rpm -q --quiet "$package" || dpkg-query -W -f '\${db:Status-Abbrev}' "$package" | grep -q '^.i'; then
+      echo "installer-conflict=$package"
+    fi
+  done
+  [ -d /sys/module/xt_addrtype ] || modinfo xt_addrtype >/dev/null || uname -r | section installer-kernel
   for directory in /usr/bin /etc /var/lib /var/cache; do
     [ -w "$directory" ] || echo "installer-read-only=$directory"
   done
@@ -45,6 +51,7 @@ export function installerFacts(all: Sections): { readonly installer?: InstallerF
     return found === null ? [] : [Number(found[1]) * Number(found[2])];
   });
   const [engine, repository, readOnly] = [first('engine'), first('repository'), first('read-only')];
+  const [conflict, kernel] = [first('conflict'), first('kernel')];
   return {
     installer: {
       ...(manager === 'apt' || manager === 'dnf' ? { manager } : {}),
@@ -55,6 +62,9 @@ export function installerFacts(all: Sections): { readonly installer?: InstallerF
       debianVersion: first('debian'),
       ...(engine === '' ? {} : { engine }),
       ...(repository === '' ? {} : { repository }),
+      ...(conflict === '' ? {} : { conflict }),
+      // A container or a custom kernel has no such package.
+      ...(/^[\w.-]+\.el\d[\w.+-]*$/.test(kernel) ? { kernelWithoutModules: kernel } : {}),
       ...(readOnly === '' ? {} : { readOnly }),
       ...(free.length === 0 ? {} : { freeBytes: Math.min(...free) }),
       interrupted: first('interrupted') === 'yes',

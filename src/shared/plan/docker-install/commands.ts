@@ -110,13 +110,29 @@ function dnfDistribution({ family: [id = ''] }: InstallerFacts): Installation | 
   return name === undefined ? null : { name, action: { ...COMMON, install: dnfInstall(name) } };
 }
 
-function dnfRepository({ family, version }: InstallerFacts, source: DockerSource): Installation | null {
+/** Returns the package with the netfilter modules of a kernel release, such as `6.12.0-55.el10_0.aarch64+64k`. */
+function modulesPackage(kernel: string): string {
+  const [release, variant] = kernel.split('+');
+  if (kernel.includes('uek')) return `kernel-uek-modules-extra-netfilter-${release}`;
+  return `kernel${variant === undefined ? '' : `-${variant}`}-modules-extra-${release}`;
+}
+
+function dnfRepository(
+  { family, version, kernelWithoutModules }: InstallerFacts,
+  source: DockerSource,
+): Installation | null {
   const [id = ''] = family;
   const rebuild = id === 'ol' || family.some((like) => like === 'rhel' || like === 'centos');
-  const system = id === 'fedora' || id === 'rhel' ? id : rebuild ? 'centos' : undefined;
   const major = Number.parseInt(version, 10);
+  // The directory centos is for CentOS Stream, and its release 8 gets no updates: https://github.com/docker/cli/issues/5364
+  const system = id === 'fedora' || (id === 'centos' && major > 8) ? id : rebuild ? 'rhel' : undefined;
   // Some relatives of CentOS count their own versions, for which Docker has no packages.
-  if (system === undefined || !(major >= 8) || (system === 'centos' && major > 20)) return null;
+  if (system === undefined || !(major >= 8) || (system !== 'fedora' && major > 20)) return null;
+  // Docker needs xt_addrtype, which release 10 moved to this package. Without a version, dnf would install it for the newest kernel.
+  const modules =
+    system !== 'fedora' && major >= 10 && kernelWithoutModules !== undefined
+      ? [modulesPackage(kernelWithoutModules)]
+      : [];
   const url = `${baseOf(source)}/${system}`;
   const key = `/etc/pki/rpm-gpg/RPM-GPG-KEY-${REPOSITORY}`;
   // rpm accepts a package signed by any key that it trusts, so the index has to be signed too: only this key is valid for it.
@@ -146,7 +162,7 @@ gpgkey=file://${key}
           'makecache',
         ],
       },
-      install: dnfInstall(...DOCKER_PACKAGES),
+      install: dnfInstall(...DOCKER_PACKAGES, ...modules),
     },
   };
 }

@@ -16,6 +16,10 @@ export interface InstallerFacts {
   readonly engine?: string;
   /** A package source for Docker that Raftyard did not write. */
   readonly repository?: string;
+  /** An installed package that conflicts with Docker's containerd.io. */
+  readonly conflict?: string;
+  /** Release of the running kernel, if its module xt_addrtype is not installed. */
+  readonly kernelWithoutModules?: string;
   /** A directory that the packages need, and that root cannot write to. */
   readonly readOnly?: string;
   /** The least free space of those directories. */

@@ -89,10 +89,26 @@ describe('installing Docker', () => {
     ['Ubuntu', UBUNTU, 'docker.io ca-certificates'],
     ['Fedora', rpm('fedora', '42'), 'dnf install -y --setopt=obsoletes=0 moby-engine\n'],
     ['Amazon Linux', rpm('amzn fedora', '2023'), 'dnf install -y --setopt=obsoletes=0 docker\n'],
-    ['Rocky Linux', rpm('rocky rhel centos fedora', '9.5'), 'docker.com/linux/centos/9/$basearch/stable'],
+    ['Rocky Linux', rpm('rocky rhel centos fedora', '9.5'), 'docker.com/linux/rhel/9/$basearch/stable'],
+    ['AlmaLinux 8', rpm('almalinux rhel centos fedora', '8.10'), 'linux/rhel/8/'],
+    ['Oracle Linux 8', rpm('ol fedora', '8.10'), 'linux/rhel/8/'],
+    ['CentOS Stream 8', rpm('centos rhel fedora', '8'), 'linux/rhel/8/'],
+    ['CentOS Stream 9', rpm('centos rhel fedora', '9'), 'linux/centos/9/'],
+    ['Debian with its own runc', { conflict: 'runc' }, 'docker.io'],
     ['RHEL', rpm('rhel fedora', '10.0'), 'docker.com/linux/rhel/10/$basearch/stable'],
   ])('chooses the packages for %s', (_name, host, expected) => {
     expect(commands(host)).toContain(expected);
+  });
+
+  it.each([
+    ['10.0', '6.12.0-55.el10_0.x86_64', ' kernel-modules-extra-6.12.0-55.el10_0.x86_64'],
+    ['10.0', '6.12.0-55.el10_0.aarch64+64k', ' kernel-64k-modules-extra-6.12.0-55.el10_0.aarch64'],
+    ['10.0', '6.8.12-4-pve', ''],
+    ['10.0', '', ''],
+    ['9.5', '5.14.0-503.el9_5.x86_64', ''],
+  ])('adds missing netfilter modules on release %s with the kernel %j', (version, kernel, added) => {
+    const { installer } = installerFacts(sections(`installer=dnf\ninstaller-kernel=${kernel}`));
+    expect(commands({ ...installer, ...rpm('rocky rhel', version) })).toContain(`containerd.io${added}\n`);
   });
 
   it('uses a mirror only with the pinned key, and downloads no key or script', () => {
@@ -117,6 +133,8 @@ describe('installing Docker', () => {
     ['only 100 MiB is free', [{ freeBytes: 100 * 1024 ** 2 }]],
     ['was interrupted', [{ interrupted: true }]],
     ['already defines a package source', [{ repository: '/etc/apt/docker.list' }, { from: 'docker' }]],
+    ['runc conflicts', [{ ...rpm('rocky rhel', '8.10'), conflict: 'runc' }]],
+    ['containerd conflicts', [{ conflict: 'containerd' }, { from: 'docker' }]],
     ['no Docker package of its own', [rpm('rocky rhel', '9'), { from: 'distribution' }]],
     ['has no packages for', [rpm('openEuler', '24.03')]],
     ['has no packages for', [{ codename: 'x trusted=yes' }, { from: 'docker' }]],
