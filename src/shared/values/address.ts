@@ -82,6 +82,9 @@ export function canonicalAddress(text: string): string {
 /** Returns whether two texts are the same address or host name. */
 export const sameAddress = (a: string, b: string): boolean => canonicalAddress(a) === canonicalAddress(b);
 
+/** Returns the 4 or 16 bytes of an IP address; empty for anything else. */
+export const addressBytes = (text: string): readonly number[] => parse(text)?.toByteArray() ?? [];
+
 /** Parses an IPv4 or IPv6 network in CIDR notation. */
 function parseNetwork(text: string): [Address, number] | undefined {
   const [, written = '', bits = ''] = /^([^/]+)\/(0|[1-9]\d{0,2})$/.exec(text) ?? [];

@@ -15,9 +15,9 @@ const MAX_LINES = 8;
 const MAX_CHARACTERS = 600;
 
 /** Returns a container's last log lines; empty if they cannot be read. */
-export async function logOf(container: Docker.Container): Promise<string> {
+export async function logOf(container: Docker.Container, tail = TAIL): Promise<string> {
   try {
-    const logs = await container.logs({ stdout: true, stderr: true, tail: TAIL, follow: false });
+    const logs = await container.logs({ stdout: true, stderr: true, tail, follow: false });
     const payloads: Buffer[] = [];
     new FrameSplitter((_stream, bytes) => payloads.push(bytes)).take(logs);
     return Buffer.concat(payloads)

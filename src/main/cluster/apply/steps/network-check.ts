@@ -1,10 +1,12 @@
-import { createCipheriv, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { GOSSIP_KEY } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
-import { msg } from '../../../../shared/text/index.js';
+import { type Message, msg, suggest } from '../../../../shared/text/index.js';
+import { indirectPing, ping, sealed } from '../../../consul/gossip-packets.js';
 import type { HostConnection } from '../../../host/types.js';
 import { inTime } from '../../../lib/wait.js';
 import { keysIn } from '../../preflight/keyring.js';
+import { logOf } from '../../sessions/last-log-lines.js';
 import { type Action, agentOf, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 
@@ -18,29 +20,13 @@ const CONNECT_MS = 3000;
 const PROBE_MS = 60_000;
 /** How long to wait for an agent to listen. */
 const START_MS = 60_000;
-
-/**
- * A gossip `ping` (message type 0, MessagePack {SeqNo: 1, Node: ""}) that every agent answers with an `ack` (type 2), so a response
- * verifies both directions. Source: hashicorp/memberlist's message types, as documented in its `net.go`.
- */
-const PING = Buffer.from('\0\x82\xa5SeqNo\x01\xa4Node\xa0', 'latin1');
-
-/**
- * Returns the ping encrypted with a gossip key: version 1, a nonce, then AES-GCM over the message.
- * Source: hashicorp/memberlist, `security.go`.
- */
-export function encryptedPing(key: string): Buffer {
-  const secret = Buffer.from(key, 'base64');
-  const nonce = randomBytes(12);
-  const cipher = createCipheriv(`aes-${secret.length * 8}-gcm` as 'aes-256-gcm', secret, nonce);
-  const sealed = Buffer.concat([cipher.update(PING), cipher.final()]);
-  return Buffer.concat([Buffer.from([1]), nonce, sealed, cipher.getAuthTag()]);
-}
+/** Enough for the few seconds of a test, even at the debug level. */
+const LOG_LINES = 400;
 
 /**
  * Probes ports in parallel. $1 the UDP packet for printf, then each port as `tcp/ADDRESS/PORT` or `udp/ADDRESS/PORT`. Prints those that
  * answer within three seconds and then `tested`, or `untested` if the host lacks the means. Any UDP answer comes from an agent; agents
- * silently drop packets that are not a valid ping of their pool.
+ * silently drop packets that are not a valid ping of their pool. A port followed by `=PACKET` gets that packet instead.
  *
  * Under sshd, bash reads ~/.bashrc unless it has --norc. Its printf flushes at each line feed, which would split an encrypted packet, so dd
  * collects the bytes into one datagram. A bash without /dev/udp cannot open the loopback's either.
@@ -53,9 +39,10 @@ LC_ALL=C exec bash --norc -c 'exec 2>/dev/null
 probes=
 for port; do
   (
-    exec 3<>"/dev/$port" || exit
-    case $port in udp/*) printf "$0" | dd obs=1400 >&3; read -r -d "" -n 1 -t 3 <&3 || exit ;; esac
-    echo "$port"
+    exec 3<>"/dev/\${port%=*}" || exit
+    case $port in *=*) packet=\${port#*=} ;; *) packet=$0 ;; esac
+    case $port in udp/*) printf "$packet" | dd obs=1400 >&3; read -r -d "" -n 1 -t 3 <&3 || exit ;; esac
+    printf "%s\\n" "$port"
   ) &
   probes="$probes $!"
 done
@@ -92,6 +79,19 @@ interface Probe {
   readonly protocol: 'tcp' | 'udp';
 }
 
+/** Runs {@link PORT_PROBES}, and returns its lines. */
+async function send(
+  connection: HostConnection,
+  packet: Buffer,
+  ports: readonly string[],
+): Promise<ReadonlySet<string>> {
+  const { stdout } = await connection.script(PORT_PROBES, [octal(packet), ...ports], { timeoutMs: PROBE_MS });
+  return new Set(stdout.split('\n'));
+}
+
+const nodeOn = ({ nodes }: StepContext, host: string) =>
+  [...nodes.values()].find((place) => place.host === host);
+
 /** Returns the probes that get no response, after one round trip. A UDP probe that cannot be run is inconclusive, and passes. */
 async function silentOf(
   connection: HostConnection,
@@ -99,10 +99,7 @@ async function silentOf(
   packet: Buffer,
 ): Promise<readonly Probe[]> {
   const nameOf = ({ protocol, address, port }: Probe): string => `${protocol}/${address}/${port}`;
-  const { stdout } = await connection.script(PORT_PROBES, [octal(packet), ...probes.map(nameOf)], {
-    timeoutMs: PROBE_MS,
-  });
-  const lines = new Set(stdout.split('\n'));
+  const lines = await send(connection, packet, probes.map(nameOf));
   if (lines.has('tested')) return probes.filter((probe) => !lines.has(nameOf(probe)));
   const open = await Promise.all(
     probes.map(
@@ -114,7 +111,7 @@ async function silentOf(
 
 /** Waits until a peer's agent listens: one that has just started may still be restoring its data or waiting for its certificate. */
 async function waitUntilListening(context: StepContext, host: string, address: string): Promise<void> {
-  const node = [...context.nodes.values()].find((place) => place.host === host);
+  const node = nodeOn(context, host);
   const peer = await context.connectionOf(host).catch(() => null);
   if (node === undefined || peer === null) return;
   await pollInStep(
@@ -126,28 +123,97 @@ async function waitUntilListening(context: StepContext, host: string, address: s
 }
 
 /**
- * Returns a function that creates a ping for this cluster's agents; null if their gossip key is unknown. UDP is not tested then, since
- * silence would be inconclusive.
+ * Returns whether a peer's firewall drops datagrams that are not replies. Between agents that have just pinged each other, a stateful
+ * firewall takes everything for a reply, so gossip seems to work. The evidence is the peer's log, which names a ping for an unknown node. A
+ * second ping, from its own host, shows whether the log can be relied on.
  */
-async function pingOf(context: StepContext): Promise<(() => Buffer) | null> {
-  const { secrets } = context;
-  const key = secrets?.has(GOSSIP_KEY) === true ? secrets.value(GOSSIP_KEY) : undefined;
-  const encrypted = await agentOf(context)
-    .self()
-    .then(
-      ({ gossip }) => gossip?.encrypted === true,
-      () => key !== undefined,
-    );
-  if (!encrypted) return () => PING;
-  return key === undefined ? null : () => encryptedPing(key);
+async function dropsNewFlows(
+  context: StepContext,
+  { host, address }: Probe,
+  key: string | undefined,
+): Promise<boolean> {
+  const peer = await context.connectionOf(host);
+  const name = (): string => `raftyard-port-test-${randomBytes(4).toString('hex')}`;
+  const [remote, local] = [name(), name()];
+  await Promise.all([
+    send(context.connection, sealed(ping(remote), key), [`udp/${address}/8301`]),
+    send(peer, sealed(ping(local), key), gossipPortsOf(address)),
+  ]);
+  const log = await logOf(
+    (await peer.docker()).getContainer(nodeOn(context, host)?.container ?? ''),
+    LOG_LINES,
+  );
+  return log.includes(local) && !log.includes(remote);
 }
 
-/** Returns a ping with the primary key of the step's agent, which `consul keyring` may have changed; null if that key is unknown. */
-async function ownPingOf({ connection, nodes, step, topology }: StepContext): Promise<(() => Buffer) | null> {
-  const id = nodes.get(step.node ?? '')?.container;
-  if (id === undefined || !topology.secure.gossip) return null;
-  const [key = ''] = (await keysIn(connection, { id, image: topology.image }, 'local')) ?? [];
-  return [16, 24, 32].includes(Buffer.from(key, 'base64').length) ? () => encryptedPing(key) : null;
+/** Returns where a host can reach its own agent, which listens on all addresses or only on this one. */
+const gossipPortsOf = (address: string): string[] => ['127.0.0.1', address].map((own) => `udp/${own}/8301`);
+
+/**
+ * Returns the probes without the UDP ones whose peers answer this host's agent. A probe's own answer is lost if it comes from another
+ * address of the peer, or if a firewall admits only Consul's ports.
+ */
+async function withoutWorkingGossip(
+  context: StepContext,
+  silent: readonly Probe[],
+  key: string | undefined,
+): Promise<readonly Probe[]> {
+  const { connection } = context;
+  const relays = silent
+    .filter(({ host }) => !silent.some((other) => other.host === host && other.protocol === 'tcp'))
+    .map((probe) => {
+      const packet = octal(sealed(indirectPing(probe.address, probe.port), key));
+      return { probe, ports: gossipPortsOf(connection.host.advertise).map((own) => `${own}=${packet}`) };
+    });
+  if (relays.length === 0) return silent;
+  const answered = await send(
+    connection,
+    ping(),
+    relays.flatMap(({ ports }) => ports),
+  );
+  const working = await Promise.all(
+    relays.map(async ({ probe, ports }) =>
+      ports.some((port) => answered.has(port)) &&
+      !(await dropsNewFlows(context, probe, key).catch(() => false))
+        ? probe
+        : null,
+    ),
+  );
+  return silent.filter((probe) => !working.includes(probe));
+}
+
+/** Returns the stored gossip key; undefined without encryption, and null if the key is unknown, so that UDP cannot be tested. */
+async function storedKey(context: StepContext): Promise<string | undefined | null> {
+  const { secrets } = context;
+  const key = secrets?.has(GOSSIP_KEY) === true ? secrets.value(GOSSIP_KEY) : undefined;
+  const self = await agentOf(context)
+    .self()
+    .catch(() => null);
+  return (self?.gossip?.encrypted ?? key !== undefined) ? (key ?? null) : undefined;
+}
+
+/** Returns the keys of a host's agent, which `consul keyring` may have changed, with the primary key first; empty if they are unknown. */
+async function keysOn(context: StepContext, host: string): Promise<readonly string[]> {
+  const id = nodeOn(context, host)?.container;
+  const connection = await context.connectionOf(host).catch(() => null);
+  if (id === undefined || connection === null) return [];
+  const keys = (await keysIn(connection, { id, image: context.topology.image }, 'local')) ?? [];
+  return keys.filter((key) => [16, 24, 32].includes(Buffer.from(key, 'base64').length));
+}
+
+/** Returns the likely cause of failed probes. */
+async function hintFor(
+  context: StepContext,
+  silent: readonly Probe[],
+  key: string | undefined,
+): Promise<Message> {
+  if (key !== undefined && silent.every(({ protocol }) => protocol === 'udp'))
+    for (const { host } of silent) {
+      const keys = await keysOn(context, host);
+      if (keys.length > 0 && !keys.includes(key))
+        return msg`The agent on ${host} lacks the gossip key that ${context.connection.host.name} uses, and ignores its packets. Plan again to compare the keyrings${suggest('plan')}.`;
+    }
+  return msg`Open these ports between the hosts. A cloud security group is the usual cause.`;
 }
 
 /** Tests each port on each peer, and reports the blocked directions. @throws RaftyardError blocked */
@@ -157,15 +223,16 @@ export async function checkNetwork(
 ): Promise<StepResult> {
   const { connection } = context;
   const here = connection.host.name;
-  let packet = await pingOf(context);
+  const stored = await storedKey(context);
+  let key = stored ?? undefined;
   const probes = action.peers.flatMap(({ host, address, server }): Probe[] => [
     ...(server ? [8300, 8301] : [8301]).map((port) => ({ host, address, port, protocol: 'tcp' as const })),
-    ...(packet === null ? [] : [{ host, address, port: 8301, protocol: 'udp' as const }]),
+    ...(stored === null ? [] : [{ host, address, port: 8301, protocol: 'udp' as const }]),
   ]);
-  const probe = (some: readonly Probe[]) => silentOf(connection, some, packet?.() ?? PING);
+  const probe = (some: readonly Probe[]) => silentOf(connection, some, sealed(ping(), key));
   let silent = await probe(probes);
   if (silent.length === 0) return 'done';
-  packet = (await ownPingOf(context)) ?? packet;
+  key = (await keysOn(context, here))[0] ?? key;
   const peers = new Map(silent.map(({ host, address }) => [host, address]));
   await Promise.all([...peers].map(([host, address]) => waitUntilListening(context, host, address)));
   // Attempts are slow on a busy host, so both the time and their number must be exceeded.
@@ -176,6 +243,8 @@ export async function checkNetwork(
     { everyMs: PAUSE_MS, withinMs: ATTEMPTS * PROBE_MS },
     async () => {
       silent = await probe(silent);
+      // It takes several seconds, so not at every attempt.
+      if (made % 2 === 0) silent = await withoutWorkingGossip(context, silent, key);
       return silent.length;
     },
     (left) => left === 0 || (++made >= ATTEMPTS && performance.now() > deadline),
@@ -186,7 +255,7 @@ export async function checkNetwork(
   if (blocked.length === 0) return 'done';
   throw new RaftyardError('blocked', msg`no response: ${blocked}`, {
     host: here,
-    hint: msg`Open these ports between the hosts. A cloud security group is the usual cause.`,
+    hint: await hintFor(context, silent, key),
     retryable: true,
   });
 }
