@@ -30,7 +30,7 @@ export function desiredImage({ image, pull }: Pick<Topology, 'image' | 'pull'>):
 function pullFunction({ from, user }: DesiredImage): string[] {
   if (user === undefined) return [];
   return [
-    `# As ${user.replace(/[^\x21-\x7e]/g, '?')}: with the password in ${REGISTRY_PASSWORD}, which is kept nowhere, or as docker login has it here.`,
+    `# As ${user.replace(/[^\x21-\x7e]/g, '?')}: with the password in ${REGISTRY_PASSWORD}, which is not stored, or with an existing Docker login.`,
     'pull() (',
     `  [ -n "\${${REGISTRY_PASSWORD}:-}" ] || exec docker pull "$1"`,
     '  login=$(mktemp -d)',
@@ -48,11 +48,11 @@ function presence(run: string, { digest }: DesiredImage, workdir: string): { lin
   if (digest === undefined) return { lines: [], test: `docker image inspect ${run} >/dev/null 2>&1` };
   return {
     lines: [
-      '# The image is pinned: its name is not enough, the digest has to be the one of the topology.',
+      '# The image is pinned, so its digest must match the document.',
       'pinned() {',
       `  docker image inspect --format '{{range .RepoDigests}}{{println .}}{{end}}' ${run} 2>/dev/null |`,
       `    grep -q ${quote(`@${digest}$`)} && return`,
-      '  # Of one that Raftyard loaded from an archive, it wrote down what it proved.',
+      '  # For an image loaded from an archive, Raftyard recorded the verified digest.',
       `  id=$(docker image inspect --format '{{.Id}}' ${run} 2>/dev/null) &&`,
       `    [ "$(cat ${quote(verifiedImagePath(workdir))} 2>/dev/null)" = "${digest} $id" ]`,
       '}',

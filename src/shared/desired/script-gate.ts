@@ -31,7 +31,7 @@ export function askOthers(node: GatedNode): string[] {
   if (node.role !== 'server') return [];
   return [
     '',
-    '# Without one more server, the cluster could lose its quorum: the others must be there.',
+    '# Check the other servers first: if one is down, stopping this one could lose quorum.',
     'servers() { # STATES CONTAINER',
     ...askMembers(node),
     '}',
@@ -52,11 +52,11 @@ export function awaitOthers(node: GatedNode): string[] {
   const file = tokenFile(node);
   return [
     '',
-    '# The next server may follow when this one is among the others again.',
+    '# Wait until this server has rejoined, so that the next one can be replaced safely.',
     ...(file === undefined
       ? []
       : [
-          '# An agent that has just got ACLs has no token yet, and names nobody.',
+          '# Just after ACLs are enabled, the agent has no token and lists no members.',
           `grep -qs '"agent": "' ${file} || alive=0`,
         ]),
     `tries=${SECONDS}`,

@@ -51,7 +51,7 @@ function writeKey(secret: SecretFile, tokens: boolean): string[] {
   const missing = `This cluster's gossip is encrypted, and its key is not on this host yet. Give it once: set CONSUL_GOSSIP_KEY, or CONSUL_GOSSIP_KEY_FILE to a file that only you can read (mode 600). All hosts have the same key; consul keygen makes one.`;
   return [
     '',
-    '# The gossip key: kept in a directory that only root may enter, never in this script.',
+    '# The gossip key is stored in a root-only directory, never in this script.',
     `key=\${CONSUL_GOSSIP_KEY:-}`,
     `key_file=\${CONSUL_GOSSIP_KEY_FILE:-}`,
     'unset CONSUL_GOSSIP_KEY CONSUL_GOSSIP_KEY_FILE',
@@ -85,7 +85,7 @@ function writeKey(secret: SecretFile, tokens: boolean): string[] {
 function writeSettings(secret: SecretFile, tokens: boolean): string[] {
   return [
     '',
-    '# What the agent is told of certificates and tokens.',
+    '# Write the TLS and ACL settings.',
     `if ${tokens ? '! has_secrets && ' : ''}! { ${makeDirectory(secret)} &&`,
     `  put ${quote(secret.path)} ${octal(secret.mode)} ${quote(freshTemplateOf(secret).trimEnd())}; }; then`,
     `  fail ${quote(cannotWrite(secret.path))}`,
@@ -101,7 +101,7 @@ function writeCertificates(secret: SecretFile): string[] {
   const missing = `The agents of this cluster talk TLS, and this one's certificates are not on this host yet. Give them once: set CONSUL_TLS_DIR to a folder with ${names.join(', ')}, a key among them readable by you only (mode 600). raftyard secrets certificates writes such folders.`;
   return [
     '',
-    '# Certificates: copied once into the directory that only root may enter.',
+    '# Copy the certificates into the root-only directory once.',
     `tls=\${CONSUL_TLS_DIR:-}`,
     'unset CONSUL_TLS_DIR',
     'certificate() {',
@@ -133,7 +133,7 @@ export function writeSecrets({ secret }: Pick<DesiredNode, 'secret'>): string[] 
     ...(keyed || tokens
       ? [
           '',
-          '# Whether the file with the secrets is whole. With an empty one Consul starts too, open to everybody.',
+          '# Checks that the secrets file is complete. With an empty file, Consul would start unsecured.',
           'has_secrets() {',
           `  ${testSecret(secret)}`,
           '}',

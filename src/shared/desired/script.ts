@@ -81,9 +81,9 @@ function head(input: ScriptInput): string[] {
     '#!/bin/sh',
     comment(`Starts the Consul ${role} ${node} on this host. Written by Raftyard.`),
     '#',
-    '#   consul-start.sh             start it; a container of this cluster is replaced, no other is touched',
-    '#   consul-start.sh --replace   replace a container of the same name even if it is not of this cluster',
-    '#   consul-start.sh --pull      get the image, and nothing else',
+    '#   consul-start.sh             start the agent, replacing only a container of this cluster',
+    '#   consul-start.sh --replace   also replace a container of the same name that belongs to something else',
+    '#   consul-start.sh --pull      only pull the image',
     ...literalNote(input),
     'set -eu',
     'umask 022',
@@ -120,7 +120,7 @@ const PROGRAM_HINT = ' If only the program docker is missing: apt-get install do
 
 function checkDocker(): string[] {
   return [
-    '# Docker must be here, and answer.',
+    '# Check that Docker is installed and running.',
     'command -v docker >/dev/null 2>&1 ||',
     `  fail 'Docker is not installed on this host. Install Docker Engine: https://docs.docker.com/engine/install/${PROGRAM_HINT}'`,
     "if ! answer=$(docker version --format '{{.Server.Version}}' 2>&1); then",
@@ -133,7 +133,7 @@ function checkExisting({ clusterId, container }: ScriptInput): string[] {
   const label = `{{ index .Config.Labels "${CLUSTER_LABEL}" }}`;
   const message = `A container named ${container.name} is there already and is not of this cluster. Rename or remove it, or give --replace to remove it now.`;
   return [
-    '# A container of this name: ours will be replaced, any other is left alone.',
+    '# An existing container with this name is replaced only if it belongs to this cluster.',
     `existing=$(docker ps -aq --no-trunc --filter ${quote(nameFilter(container.name))})`,
     'if [ -n "$existing" ]; then',
     `  owner=$(docker inspect --type container --format ${quote(label)} "$existing")`,
@@ -151,7 +151,7 @@ function writeFiles({ files }: ScriptInput): string[] {
     const text = file.content.replace(/\n+$/, '');
     return [
       '',
-      '# The configuration that the container reads; world-readable, since the agent drops root.',
+      '# Write the configuration. It is world-readable because the agent does not run as root.',
       `configuration=${quote(text)}`,
       `if ! [ -f ${path} ] || [ "$(cat ${path})" != "$configuration" ]; then`,
       `  say ${quote(`Writing ${file.path}`)}`,
@@ -171,7 +171,7 @@ function createVolume({ clusterId, volume }: ScriptInput): string[] {
   const message = `A volume named ${volume.name} is there already and is not of this cluster. Rename or remove it first.`;
   return [
     '',
-    '# The data lives in a named volume, and survives the container.',
+    '# A named volume keeps the data when the container is replaced.',
     `if owner=$(docker volume inspect --format ${quote(`{{ index .Labels "${CLUSTER_LABEL}" }}`)} ${quote(volume.name)} 2>/dev/null); then`,
     `  [ "$owner" = ${quote(clusterId)} ] ||`,
     `    fail ${quote(message)}`,
@@ -184,7 +184,7 @@ function createVolume({ clusterId, volume }: ScriptInput): string[] {
 
 /** Write files atomically: an agent would start with a partly written configuration. */
 const PUT = [
-  '# Writes beside the file, and puts it in place when all of it is there.',
+  '# Writes a file atomically.',
   'put() {',
   `  printf '%s\\n' "$3" >"$1.new" && chmod "$2" "$1.new" && mv -f "$1.new" "$1" && return`,
   '  rm -f "$1.new"',
@@ -197,10 +197,10 @@ function replaceAndRun({ clusterName, node, role, container, volume }: ScriptInp
   const lost = volume === undefined ? ', and with it the data that it kept' : '';
   const name = quote(container.name);
   return [
-    '# The image first: should it not come, what runs now goes on running.',
+    '# Pull the image first, so that a failed pull leaves the current container running.',
     'get_image',
     '',
-    '# Until the new container runs, whatever ends this script brings the old one back.',
+    '# Restore the old container if this script exits before the new one runs.',
     'aside=no',
     'bring_back() {',
     "  trap '' HUP INT PIPE TERM",
@@ -221,7 +221,7 @@ function replaceAndRun({ clusterName, node, role, container, volume }: ScriptInp
     `  restart=$(docker inspect --type container --format '{{ .HostConfig.RestartPolicy.Name }}' "$existing")`,
     '  trap bring_back EXIT',
     "  trap 'exit 1' HUP INT PIPE TERM",
-    '  # A reboot in between must not start both.',
+    '  # Prevent a reboot from starting both containers.',
     '  docker update --restart=no "$existing" >/dev/null',
     '  docker stop "$existing" >/dev/null',
     `  docker rename "$existing" ${quote(backupContainerName(container.name))}`,

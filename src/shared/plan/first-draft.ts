@@ -9,6 +9,7 @@ import { withJoiningServers } from './cluster/migration.js';
 import { desiredOn } from './discovered.js';
 import type { Draft } from './draft.js';
 import type { Facts } from './facts.js';
+import { withAcceptedScripts } from './host/earlier-script.js';
 import type { PlanOptions } from './options.js';
 import { rollOutOf } from './security/stages.js';
 
@@ -19,7 +20,9 @@ import { rollOutOf } from './security/stages.js';
 export function draftOf(topology: Topology, observed: Facts, options: PlanOptions = {}): Draft {
   const placed = placedHosts(topology);
   const facts = withoutReturnedAgents(topology.id, observed, placed);
-  const nodes = withJoiningServers(desiredOn(topology, facts), facts);
+  const nodes = withJoiningServers(desiredOn(topology, facts), facts).map((node) =>
+    withAcceptedScripts(node, facts),
+  );
   const rollOut = rollOutOf(nodes, facts, options.secrets?.rotate === true);
   return {
     topology,

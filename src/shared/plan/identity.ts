@@ -1,5 +1,6 @@
 /** Decides whether two plans are the same. No message is compared, so rewording one never invalidates a plan. */
-import { digestOf } from '../digest.js';
+import { releasedText } from '../desired/released-text.js';
+import { digestOf, sha256Hex } from '../digest.js';
 import { oncePer } from '../memo.js';
 import type { IssueCode } from './issue-codes.js';
 import { STEP_KINDS } from './step-kinds.js';
@@ -30,12 +31,38 @@ function issueKeys(issues: PlanContent['issues']): string[] {
   return [...new Set(keys)].sort();
 }
 
+/** Returns the steps' actions with the released wording of their scripts, and with its digests in the hosts' records. */
+function releasedActions(steps: PlanContent['steps']): Step['action'][] {
+  const digests = new Map<string, string>();
+  const reworded = steps.map(({ action }): Step['action'] => {
+    if (action.kind === 'snapshot-timer' && typeof action.revoke === 'string')
+      return { ...action, revoke: releasedText(action.revoke) };
+    if ((action.kind !== 'file' && action.kind !== 'host-resolver') || typeof action.content !== 'string')
+      return action;
+    const content = releasedText(action.content);
+    if (content !== action.content) digests.set(sha256Hex(action.content), sha256Hex(content));
+    return { ...action, content };
+  });
+  const recorded = <File extends { readonly sha256: string }>(file: File): File => ({
+    ...file,
+    sha256: digests.get(file?.sha256) ?? file?.sha256,
+  });
+  return reworded.map((action) => {
+    // A saved plan may be malformed.
+    if (action.kind !== 'record' || !Array.isArray(action.state?.files)) return action;
+    const { files, dns } = action.state;
+    const resolver = dns?.resolver && { dns: { ...dns, resolver: recorded(dns.resolver) } };
+    return { ...action, state: { ...action.state, files: files.map(recorded), ...resolver } };
+  });
+}
+
 const LONG_LIST = 32;
 
 /** Returns the ID of a plan: the digest of its inputs, its issues, its actions and their order. */
 export function planId(plan: PlanContent): string {
   const { version, kind, clusterId, documentDigest, factsDigest } = plan;
-  const steps = plan.steps.map(({ id, host, node, risk, needs, startAfter, turn, action }) => [
+  const actions = releasedActions(plan.steps);
+  const steps = plan.steps.map(({ id, host, node, risk, needs, startAfter, turn }, index) => [
     id,
     host,
     node,
@@ -43,7 +70,7 @@ export function planId(plan: PlanContent): string {
     needs,
     startAfter,
     turn,
-    action,
+    actions[index],
   ]);
   const issues = issueKeys(plan.issues.filter(({ code }) => !TRANSIENT.has(code)));
   // Steps of a large plan share long lists of steps to wait for.
@@ -64,7 +91,7 @@ function approvalDigest({ kind, documentDigest, issues, steps }: PlanContent): s
     kind,
     documentDigest,
     issueKeys(issues.filter(({ severity }) => severity !== 'note' && severity !== 'warning')),
-    changes.map(({ host, action }) => digestOf([host, action])),
+    releasedActions(changes).map((action, index) => digestOf([changes[index]?.host, action])),
   ]);
 }
 

@@ -9,17 +9,17 @@ const MATCHING = `while read -r _ address _ _ _ _ _ _ _ inode _; do
  * $1 port, $2 the container's first process; further arguments are run if the check succeeds. Every socket that a connection to 127.0.0.1
  * on this port can reach must belong to a process of the container, which has its own PID namespace. Sockets that are opened or closed
  * while the processes are read (other requests to the same agent) do not count: the connection to verify stays open all the time.
+ * The table is piped: bash seeks back after each line that it reads from a file, and at each seek the kernel generates the table again.
+ * Snapshot timers contain this text: see desired/released-text.ts before changing it.
  * Source: https://docs.kernel.org/networking/proc_net_tcp.html
  */
-const check = (
-  readList: string,
-): string => `port=$(printf %04X "$1"); space=$(readlink "/proc/$2/ns/pid") || exit 86
+export const REQUEST_LISTENER_CHECK = `port=$(printf %04X "$1"); space=$(readlink "/proc/$2/ns/pid") || exit 86
 [ "$space" != "$(readlink /proc/self/ns/pid)" ] || exit 86
 number=$(printf %s "$space" | tr -cd 0-9)
 sockets() {
   for list in /proc/net/tcp /proc/net/tcp6; do
     [ -r "$list" ] || continue
-    ${readList}
+    grep -F ":$port " "$list" | ${MATCHING}
   done
 }
 before=$(sockets)
@@ -33,15 +33,6 @@ for inode in $before; do
 done
 [ -n "$found" ] || exit 86
 shift 2; [ $# = 0 ] || exec "$@"`;
-
-/**
- * The check before each of Raftyard's own requests. The table is piped: bash seeks back after each line that it reads from a file, and at
- * each seek the kernel generates the table again.
- */
-export const REQUEST_LISTENER_CHECK = check(`grep -F ":$port " "$list" | ${MATCHING}`);
-
-/** The check in planned files and commands. It is slow under bash, but existing hosts and saved plans depend on its exact text. */
-export const LISTENER_CHECK = check(`${MATCHING} < "$list"`);
 
 /** Exit code of the check if another program has the port. */
 export const FOREIGN_LISTENER = 86;

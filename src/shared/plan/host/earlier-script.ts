@@ -1,9 +1,10 @@
 /** Recognises a start script that an earlier version of Raftyard wrote for the same document. A new version alone changes no host. */
 import { CONFIG_LABEL } from '../../desired/labels.js';
-import type { DesiredNode } from '../../desired/types.js';
+import { acceptedText } from '../../desired/released-text.js';
+import type { DesiredFile, DesiredNode } from '../../desired/types.js';
 import { sha256Hex } from '../../digest.js';
-import type { ContainerFacts, ReachableFacts } from '../facts.js';
-import { fileAt } from './files.js';
+import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
+import { digestAt, fileAt } from './files.js';
 
 /**
  * Matches the lines of consul-start.sh that carry the document's values, and have had the same form in every version: the container's name
@@ -55,4 +56,18 @@ export function hasEarlierScript(
     (found.mode & 0o777) === script.mode &&
     hasSameValues(node, script.content, facts, existing)
   );
+}
+
+/** Returns a node with the released wording of the scripts that its host already has, so that wording alone never adds a step. */
+export function withAcceptedScripts(node: DesiredNode, facts: Facts): DesiredNode {
+  const found = facts[node.host];
+  if (found?.reachable !== true) return node;
+  const accepted = (files: readonly DesiredFile[]): DesiredFile[] =>
+    files.map((file) => ({ ...file, content: acceptedText(file.content, digestAt(found, file.path)) }));
+  const { files, snapshots } = node;
+  return {
+    ...node,
+    files: accepted(files),
+    ...(snapshots && { snapshots: { ...snapshots, files: accepted(snapshots.files) } }),
+  };
 }

@@ -56,7 +56,7 @@ function agentDns({ topology, family, host, found }: Placement): AgentListeners 
 /** Returns the configuration for systemd-resolved: it resolves `.consul` through Consul, and all other names as before. */
 export function resolverFile(address: string, port: number): string {
   const server = port === 53 ? address : `${address}:${port}`;
-  return `# Names below .consul are asked of the Consul agent on this host. Written by Raftyard.\n[Resolve]\nDNS=${server}\nDomains=~consul\n`;
+  return `# Forwards .consul queries to the Consul agent on this host. Written by Raftyard.\n[Resolve]\nDNS=${server}\nDomains=~consul\n`;
 }
 
 export const dnsDesired: DesiredPart = {

@@ -1,5 +1,6 @@
 /** DNS changes that a host needs to resolve names through Consul, and changes of ours to be undone. Pure. */
 
+import { acceptedText } from '../../../desired/released-text.js';
 import type { DesiredDns, DesiredNode } from '../../../desired/types.js';
 import { sha256Hex } from '../../../digest.js';
 import type {
@@ -152,7 +153,7 @@ interface ResolverChange {
 function resolverChange(wanted: DesiredDns, dns: DnsFacts): ResolverChange {
   const at = endpointOf(wanted, dns);
   if (!wanted.hosts || dns.resolved === undefined || at === undefined) return {};
-  const content = resolverFile(at.address, at.port);
+  const content = acceptedText(resolverFile(at.address, at.port), dns.resolved.sha256);
   const sha256 = sha256Hex(content);
   const path = wanted.resolverPath;
   return {

@@ -3,10 +3,11 @@
 import type { ImageFamily } from '../../../consul/index.js';
 import { API_PORT } from '../../../consul/index.js';
 import { secretPlaceholder } from '../../../desired/paths.js';
+import { releasedText } from '../../../desired/released-text.js';
 import { DAILY_SNAPSHOTS, dailyKept, snapshotPaths } from '../../../desired/snapshot-folder.js';
 import type { DesiredSnapshots } from '../../../desired/types.js';
 import { sha256Hex } from '../../../digest.js';
-import { LISTENER_CHECK } from '../../../shell/listener.js';
+import { REQUEST_LISTENER_CHECK } from '../../../shell/listener.js';
 import { quote, SEARCH_PATH } from '../../../shell/quote.js';
 import { unitQuote } from '../../../shell/systemd.js';
 import { httpApiOf, portOf } from '../../../topology/listen.js';
@@ -23,7 +24,7 @@ const MINUTES_A_DAY = 1440;
 export function withTokenOf(file: string, inside: string, httpApi?: string): string {
   const port = httpApi === undefined ? API_PORT : portOf(httpApi);
   const reading = `read -r CONSUL_HTTP_TOKEN && export CONSUL_HTTP_TOKEN CONSUL_HTTP_ADDR=127.0.0.1:${port} && ${inside}`;
-  return `sh -c ${quote(LISTENER_CHECK)} sh ${port} "$(docker inspect -f '{{.State.Pid}}' "$container")" ||
+  return `sh -c ${quote(REQUEST_LISTENER_CHECK)} sh ${port} "$(docker inspect -f '{{.State.Pid}}' "$container")" ||
   { echo "Port ${port} does not belong to $container: the token is not sent." >&2; exit 1; }
 docker exec -i -u 0 "$container" sh -c ${quote(reading)} < ${quote(file)}`;
 }
@@ -88,7 +89,7 @@ new=$folder/.new
 ${saved(secure.acl ? withTokenOf(token, save, httpApi) : `docker exec "$container" sh -c ${quote(save)}`)}
 mv -- "$new" "$folder/$(date -u +%Y-%m-%dT%H-%M-%SZ).snap"
 
-# Only what this script has saved; the newest one always stays.
+# Prune only the snapshots that this script saved, and always keep the newest.
 saved() { find "$folder" -maxdepth 1 -name '${DAILY_SNAPSHOTS}' | sort; }
 size() { du -sk -- "$folder" | cut -f1; }
 tenth=$(df -Pk -- "$folder" | awk 'NR == 2 { print int($2 / 10) }')
@@ -120,7 +121,7 @@ export function desiredSnapshots(
     at,
     ...(topology.secure.acl ? { token: `${secretPlaceholder(snapshotToken(node.name))}\n` } : {}),
     released: {
-      [places.script]: script(savedOnce, topology, node, keep, httpApi),
+      [places.script]: releasedText(script(savedOnce, topology, node, keep, httpApi)),
       [places.service]: `[Unit]
 Description=Snapshot of Consul's state (Raftyard)
 
