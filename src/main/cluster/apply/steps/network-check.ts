@@ -232,7 +232,7 @@ export async function checkNetwork(
   const probe = (some: readonly Probe[]) => silentOf(connection, some, sealed(ping(), key));
   let silent = await probe(probes);
   if (silent.length === 0) return 'done';
-  key = (await keysOn(context, here))[0] ?? key;
+  if (key !== undefined) key = (await keysOn(context, here))[0] ?? key;
   const peers = new Map(silent.map(({ host, address }) => [host, address]));
   await Promise.all([...peers].map(([host, address]) => waitUntilListening(context, host, address)));
   // Attempts are slow on a busy host, so both the time and their number must be exceeded.
