@@ -106,21 +106,43 @@ async function diagnose(transports: DockerTransports): Promise<RaftyardError> {
   });
 }
 
+/** Returns whether SSH works, but sshd could not connect to the socket or `dial-stdio` exited without a response. */
+const isRefusal = (error: Error): boolean =>
+  (error.cause instanceof Error && 'reason' in error.cause) ||
+  ('code' in error && error.code === 'ECONNRESET');
+
+/** Returns a client that reports an engine that has stopped since, instead of its transport's error. */
+function diagnosing(open: () => Promise<Duplex>, transports: DockerTransports): Docker {
+  const docker = client(open, transports.host);
+  const cause = async (): Promise<RaftyardError | undefined> =>
+    (await works(client(open, transports.host))) ? undefined : await diagnose(transports);
+  const dial = docker.modem.dial.bind(docker.modem);
+  docker.modem.dial = (options, callback) =>
+    dial(options, (error, result) => {
+      if (error === null || error === undefined || !isRefusal(error)) callback?.(error, result);
+      else
+        void inTime(PING_MS, cause())
+          .catch(() => undefined)
+          .then((found) => callback?.(found?.code === 'docker-not-running' ? found : error, result));
+    });
+  return docker;
+}
+
 /**
  * Connects to the Engine API in the first way that works: the socket through SSH, `docker system dial-stdio` as the user, then as root.
  * @throws RaftyardError docker-not-installed, docker-not-running, docker-denied
  */
 export async function openDocker(transports: DockerTransports): Promise<Docker> {
-  const direct = client(transports.openSocket, transports.host);
-  if (await works(direct)) return direct;
+  const through = async (open: () => Promise<Duplex>): Promise<Docker | null> =>
+    (await works(client(open, transports.host))) ? diagnosing(open, transports) : null;
+  const direct = await through(transports.openSocket);
+  if (direct !== null) return direct;
   const program = await dockerProgram(transports.script);
   if (program !== null) {
-    const stdio = client(() => transports.openStdio(program, false), transports.host);
-    if (await works(stdio)) return stdio;
-    if (await transports.canRoot()) {
-      const root = client(() => transports.openStdio(program, true), transports.host);
-      if (await works(root)) return root;
-    }
+    const stdio =
+      (await through(() => transports.openStdio(program, false))) ??
+      ((await transports.canRoot()) ? await through(() => transports.openStdio(program, true)) : null);
+    if (stdio !== null) return stdio;
   }
   throw await diagnose(transports);
 }

@@ -14,6 +14,7 @@ import { RemedyButtons } from '../../ui/HintButtons.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import { useSentence } from '../../ui/problem-text.js';
 import { SimilarFindings } from '../../ui/SimilarFindings.js';
+import { ContinueWithout } from './Limit.js';
 import styles from './plan.module.css';
 
 const ORDER: readonly PlanIssue['severity'][] = ['blocker', 'conflict', 'confirm', 'warning', 'note'];
@@ -163,6 +164,8 @@ function IssueChoice({ issue, others }: IssueProps) {
       />
     );
   }
+  if (issue.code === 'docker-not-running')
+    return <ContinueWithout hosts={[issue, ...others].map(({ host = '' }) => host)} />;
   return LOADABLE.has(issue.code) ? <ImageAlternatives /> : null;
 }
 

@@ -1,26 +1,51 @@
 import { Button, MultiSelect } from '@mantine/core';
 import { useEffect, useMemo, useState } from 'react';
-import { msg } from '../../../shared/text/index.js';
+import { msg, nameList } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
 import { usePageRequest } from '../../stores/pages.js';
 import { applyOptions, useRun } from '../../stores/run.js';
 import styles from './plan.module.css';
 
-/** Limits a plan to the servers and some of the clients' hosts. Renders nothing for a document without clients. */
-export function Limit() {
-  const say = useSay();
+function useClientHosts(): string[] {
   const topology = useDocument((state) => state.model.topology);
-  const limit = useRun((run) => run.options.limit);
-  const busy = useRun((run) => run.phase !== 'idle');
-  const [chosen, setChosen] = useState<string[] | null>(null);
-  const hosts = useMemo(
+  return useMemo(
     () =>
       (topology?.datacenters ?? []).flatMap(({ nodes }) =>
         nodes.flatMap(({ role, host }) => (role === 'client' ? [host] : [])),
       ),
     [topology],
   );
+}
+
+/** Offers to plan again without the hosts that block a plan. Renders nothing unless all of them are clients' hosts. */
+export function ContinueWithout({ hosts }: { readonly hosts: readonly string[] }) {
+  const say = useSay();
+  const clients = useClientHosts();
+  const { plan, options, phase, view } = useRun();
+  if (view?.plan.kind !== 'apply' || !hosts.every((host) => clients.includes(host))) return null;
+  const limit = (options.limit ?? clients).filter((host) => !hosts.includes(host));
+  return (
+    <Button
+      mt={6}
+      size="compact-xs"
+      variant="default"
+      disabled={phase !== 'idle'}
+      onClick={() => void plan({ ...options, limit })}
+      data-testid="continue-without"
+    >
+      {say(msg`Continue without ${nameList(hosts)}`)}
+    </Button>
+  );
+}
+
+/** Limits a plan to the servers and some of the clients' hosts. Renders nothing for a document without clients. */
+export function Limit() {
+  const say = useSay();
+  const limit = useRun((run) => run.options.limit);
+  const busy = useRun((run) => run.phase !== 'idle');
+  const [chosen, setChosen] = useState<string[] | null>(null);
+  const hosts = useClientHosts();
   const limiting = chosen !== null;
   useEffect(() => {
     useRun.setState({ limiting });
