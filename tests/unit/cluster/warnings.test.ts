@@ -42,6 +42,24 @@ describe('a host', () => {
   const answer = (aheadMs: number, freeKiB: number, ...more: readonly string[]): string =>
     [`clock=${Date.now() + aheadMs}000000`, `df=/dev/sda1 100000000 1 ${freeKiB} 1% /`, ...more].join('\n');
 
+  it.each([
+    [
+      ['data-k=/dev/sda1 9000 8990 0 100% /', 'workdir-k=/dev/sda1 9000 8990 0 100% /'],
+      ['error docker01: the disk at / is full'],
+    ],
+    [
+      ['workdir-k=tmpfs 9000 8990 10 100% /opt/my files'],
+      ['warning docker01: the disk at /opt/my files is full'],
+    ],
+    [
+      ['data-i=/dev/sda1 64 64 0 100% /srv'],
+      ['error docker01: the disk at /srv is full: no inodes are left'],
+    ],
+    [['data-i=/dev/sda1 0 0 0 - /', 'data-i=/dev/sda1 0 0 0 0% /', 'data-k=tmpfs 9000 10 8990 1% /'], []],
+  ])('names each full disk once: %j', async (lines, expected) => {
+    expect(await hostProblems(answer(0, 5_000_000, ...lines))).toEqual(expected);
+  });
+
   it('warns about clock skew, low disk space, and failed or old snapshots', async () => {
     const now = Math.round(Date.now() / 1000);
     expect(await hostProblems(answer(0, 5_000_000, 'snapshot=success', `snapshots=${now}`))).toEqual([]);
@@ -162,7 +180,14 @@ describe('agents', () => {
       ...{ name: `node${index}`, address: '', status: 'alive', server: true, since: 0, version },
     })) as ObservedDatacenter['servers'][number]['members'];
     expect(
-      describeFindings(hostAndAgentProblems(topology, [], [{ seen: seen({ members }), health: null }], [])),
+      describeFindings(
+        hostAndAgentProblems(
+          topology,
+          [],
+          ['dc1', 'dc2'].map((name) => ({ seen: { ...seen({ members }), name }, health: null })),
+          [],
+        ),
+      ),
     ).toEqual(['warning Consul 1.8.7 is no longer supported and receives no fixes']);
   });
 

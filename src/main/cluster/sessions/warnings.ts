@@ -1,5 +1,6 @@
 /** Early warnings from hosts and agents, and servers that must not run. Checked once by `status`, and periodically by the live view. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { API_PORT, isEnterprise } from '../../../shared/consul/index.js';
 import { dailyKept, snapshotPaths } from '../../../shared/desired/index.js';
 import {
@@ -24,6 +25,9 @@ import type { HostConnection } from '../../host/types.js';
 import { clockOffset, parseDisk, parseListeners } from '../preflight/parse.js';
 import { HOST_HEALTH_SCRIPT } from '../preflight/script.js';
 import { parseState } from '../state-file.js';
+import { DISKS_SCRIPT, type FullDisk, fullDiskProblem, parseFullDisks } from './full-disks.js';
+
+const SCRIPT = `(\n${HOST_HEALTH_SCRIPT})\nshift 3\n${DISKS_SCRIPT}`;
 
 const TIMEOUT_MS = 10_000;
 /** Our record has at most 256 KiB. */
@@ -37,6 +41,8 @@ export interface HostHealth {
   readonly host: string;
   /** null if its answer cannot be read. */
   readonly vitals: HostVitals | null;
+  /** Absent if no disk is full. */
+  readonly full?: readonly FullDisk[];
   /** Servers declared lost in a recovery, as recorded on this host. */
   readonly gone: readonly GoneServer[];
   /** The last run of the timer that saves daily snapshots; absent if there was none. */
@@ -59,8 +65,9 @@ export async function readHostHealth(
 ): Promise<HostHealth> {
   const { id, workdir } = topology;
   const { unit, folder } = snapshotPaths(id, workdir);
+  const args = [statePath(workdir), unit, folder, workdir, `raftyard-${id.slice(0, 8)}-`];
   const sent = Date.now();
-  const { stdout } = await connection.script(HOST_HEALTH_SCRIPT, [statePath(workdir), unit, folder], {
+  const { stdout } = await connection.script(SCRIPT, args, {
     timeoutMs: TIMEOUT_MS,
     maxBytes: MAX_BYTES,
     ...(signal === undefined ? {} : { signal }),
@@ -90,8 +97,11 @@ export async function readHostHealth(
   const open = [...(hidden ? [API_PORT] : []), DOCKER_PORT].filter((wanted) =>
     outward.some(({ port }) => port === wanted),
   );
+  // An agent outside Docker uses none of these directories.
+  const full = (own?.unmanaged?.form ?? 'container') === 'container' ? parseFullDisks(all) : [];
   return {
     host,
+    ...(full.length === 0 ? {} : { full }),
     ...(open.length === 0 ? {} : { open }),
     vitals:
       offset === null || disk === undefined
@@ -112,12 +122,13 @@ export async function readHostHealth(
 
 function hostProblems(
   datacenter: string,
-  { host, vitals, snapshot, open = [] }: HostHealth,
+  { host, vitals, snapshot, open = [], full = [] }: HostHealth,
 ): readonly LiveProblem[] {
   const place = { datacenter, host };
   const clock = vitals === null ? undefined : clockOf(vitals);
-  const disk = vitals === null ? undefined : diskOf(vitals);
+  const disk = vitals === null || full.some(({ holds }) => holds === 'data') ? undefined : diskOf(vitals);
   return [
+    ...full.map((one) => fullDiskProblem(datacenter, host, one)),
     ...(clock?.problem === undefined
       ? []
       : [problem('clock-apart', place, msg`${host}: ${clock.problem}`, clock.hint)]),
@@ -231,6 +242,14 @@ export function versionProblems(
     );
 }
 
+/** Keeps only the first warning about a version that runs in several datacenters. */
+const oncePerVersion = (problems: readonly LiveProblem[]): readonly LiveProblem[] =>
+  problems.filter(
+    (one, index) =>
+      one.code !== 'version-unsupported' ||
+      problems.findIndex(({ message }) => isDeepStrictEqual(message, one.message)) === index,
+  );
+
 /**
  * Returns the problems found on hosts and agents: warnings, and servers that were declared lost but run again with their old data.
  * @param datacenters with the health that autopilot reports; null if it is not known
@@ -254,11 +273,13 @@ export function hostAndAgentProblems(
           : [problem('returned', { datacenter: name, node }, hasReturned(back), WIPE_HINT)];
       }),
     ),
-    ...datacenters.flatMap(({ seen, health }) => [
-      ...autopilotProblems(seen.name, health),
+    ...datacenters.flatMap(({ seen, health }) => autopilotProblems(seen.name, health)),
+    ...oncePerVersion(
       // Members are not queried again from every server, so one server's list can predate an upgrade.
-      ...versionProblems(topology.image, seen.name, mergedMembers(seen) ?? []),
-    ]),
+      datacenters.flatMap(({ seen }) =>
+        versionProblems(topology.image, seen.name, mergedMembers(seen) ?? []),
+      ),
+    ),
     ...hostHealth.flatMap((one) => hostProblems(datacenterOf(one.host), one)),
     ...snapshotProblems(topology, hostHealth, saved),
   ];
