@@ -48,7 +48,7 @@ describe('a node that has left the document', () => {
       {
         code: 'node-still-member',
         message: `node3 (${ADDRESS}) is no longer in the document, but is still a cluster member, on a host that is unreachable or not in the document`,
-        hint: 'Keep its host in `hosts` without a node, so that the plan can remove it from the cluster. Or run this on that host: docker update --restart=no consul03 && docker exec consul03 consul leave. Then plan again.',
+        hint: 'If someone else added node3, your document is outdated: get the latest one. If you mean to remove it: Keep its host in `hosts` without a node, so that the plan can remove it from the cluster. Or run this on that host: docker update --restart=no consul03 && docker exec consul03 consul leave. Then plan again.',
       },
     ]);
     expect(steps(plan, 'firewall-close')).toEqual([]);

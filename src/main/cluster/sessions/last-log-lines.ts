@@ -1,6 +1,7 @@
 /** The last log lines of agents that do not start or do not join, and their cause if it is known. */
 import type Docker from 'dockerode';
 import { type LogCause, whyNotJoined, whyNotStarted } from '../../../shared/consul/index.js';
+import { withoutTokens } from '../../../shared/consul/log-tokens.js';
 import { FrameSplitter } from '../../host/docker/stream.js';
 import type { ConnectionOf } from '../../host/with-host.js';
 import type { NodeLocation } from './servers.js';
@@ -26,7 +27,7 @@ export async function logOf(container: Docker.Container, tail = TAIL): Promise<s
       .replace(/[^\x20-\x7e\n\u00a0-\uffff]/g, '')
       .trim()
       .split('\n')
-      .map((line) => line.slice(0, LONGEST_LINE))
+      .map((line) => withoutTokens(line).slice(0, LONGEST_LINE))
       .join('\n');
   } catch {
     return '';

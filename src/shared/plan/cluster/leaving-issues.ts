@@ -23,6 +23,7 @@ function stuckIssue(
   builder: PlanBuilder,
   { name, address, moved, container = 'CONTAINER' }: FormerMember,
 ): void {
+  const remove = msg`Keep its host in \`hosts\` without a node, so that the plan can remove it from the cluster. Or run this on that host: ${leaveCommands(container).join(' && ')}. Then plan again.`;
   builder.issue({
     severity: 'blocker',
     code: 'node-still-member',
@@ -31,7 +32,9 @@ function stuckIssue(
     message: moved
       ? msg`${name} is moving to another host, but is still a cluster member at ${address}, on a host that is unreachable or not in the document`
       : msg`${name} (${address}) is no longer in the document, but is still a cluster member, on a host that is unreachable or not in the document`,
-    hint: msg`Keep its host in \`hosts\` without a node, so that the plan can remove it from the cluster. Or run this on that host: ${leaveCommands(container).join(' && ')}. Then plan again.`,
+    hint: moved
+      ? remove
+      : msg`If someone else added ${name}, your document is outdated: get the latest one. If you mean to remove it: ${remove}`,
   });
 }
 
