@@ -1,9 +1,13 @@
 /** Maps running containers to services. An event remaps only its own container: mapping 200 takes 25 ms. */
 import { createHmac } from 'node:crypto';
+import { isOnLocalBridge } from '../shared/capabilities/registrar/labels/bridges.js';
 import { type MappingCache, mapContainers } from '../shared/capabilities/registrar/labels/mapping.js';
 import { REVISION_META } from '../shared/capabilities/registrar/labels/ownership.js';
 import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
 import type { InspectedContainer, ServiceDefinition } from '../shared/capabilities/registrar/labels/types.js';
+import { readInterfaces } from './interfaces.js';
+
+const isBridged = (address: string): boolean => isOnLocalBridge(address, readInterfaces());
 
 /**
  * Returns a service with its revision. The token is part of it because the agent keeps using the token that a service was registered with.
@@ -23,7 +27,7 @@ export class Mapper {
 
   /** Returns the services with their revisions. */
   services(running: readonly InspectedContainer[]): ServiceDefinition[] {
-    return mapContainers(running, this.settings, this.#mappings)
+    return mapContainers(running, { ...this.settings, isBridged }, this.#mappings)
       .flatMap(({ services }) => services)
       .map((service) => {
         const revised = this.#revised.get(service) ?? withRevision(service, this.settings.token);

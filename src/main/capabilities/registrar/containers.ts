@@ -2,12 +2,16 @@
 
 import PQueue from 'p-queue';
 import { mappingOptions } from '../../../shared/capabilities/registrar/desired/container.js';
+import { REGISTRAR_LABEL } from '../../../shared/capabilities/registrar/desired/paths.js';
+import { isOnLocalBridge } from '../../../shared/capabilities/registrar/labels/bridges.js';
 import { mapContainers } from '../../../shared/capabilities/registrar/labels/mapping.js';
+import { remarksOn, usesTraefik } from '../../../shared/capabilities/registrar/labels/remarks.js';
 import type { InspectedContainer } from '../../../shared/capabilities/registrar/labels/types.js';
 import type {
   ClusterContainers,
   HostContainers,
 } from '../../../shared/capabilities/registrar/live/containers.js';
+import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import { toEnvelope } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
@@ -24,6 +28,7 @@ import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import { registrarHealth } from './health.js';
+import { readInterfaces } from './interfaces.js';
 import { type AgentView, listed, type Mapped, staleInstances } from './listing.js';
 
 const HOSTS_AT_ONCE = 32;
@@ -39,13 +44,35 @@ export async function mappedContainers(
     orNull(docker.getContainer(Id).inspect()),
   );
   const all = found.filter((info) => info !== null);
-  const options = mappingOptions(topology, { node, advertise: connection.host.advertise });
+  const interfaces = await readInterfaces(connection);
+  const options = {
+    ...mappingOptions(topology, { node, advertise: connection.host.advertise }),
+    isBridged: (address: string) => isOnLocalBridge(address, interfaces),
+  };
   // The engine's JSON has no undefined values, which dockerode's types allow.
-  return mapContainers(all as readonly InspectedContainer[], options).map((mapping, index) => ({
-    ...mapping,
-    image: all[index]?.Config.Image ?? '',
-    state: all[index]?.State.Status ?? '',
-  }));
+  const inspected = all as readonly InspectedContainer[];
+  const mappings = mapContainers(inspected, options);
+  const agent = locateNode(topology, node).node.container;
+  const catalog = usesTraefik(mappings)
+    ? await agentApi(connection, agent)
+        .catalogServices()
+        .then(
+          ({ value }) => Object.entries(value),
+          () => undefined,
+        )
+    : undefined;
+  const remarks = remarksOn(inspected, mappings, options, catalog);
+  return mappings.map((mapping, index) => {
+    const labels = all[index]?.Config.Labels ?? {};
+    const isOwn = mapping.name === agent || CLUSTER_LABEL in labels || REGISTRAR_LABEL in labels;
+    return {
+      ...mapping,
+      image: all[index]?.Config.Image ?? '',
+      state: all[index]?.State.Status ?? '',
+      remarks: remarks[index] ?? [],
+      ...(isOwn ? { own: true } : {}),
+    };
+  });
 }
 
 async function agentView(node: Node, connection: HostConnection): Promise<AgentView> {

@@ -25,7 +25,7 @@ export interface AgentView {
 }
 
 /** A container with the services that its labels define. */
-export type Mapped = ContainerMapping & Pick<ListedContainer, 'image' | 'state'>;
+export type Mapped = ContainerMapping & Pick<ListedContainer, 'image' | 'state' | 'remarks' | 'own'>;
 
 function statusOf(container: string, id: string, agent: AgentView | undefined): ContainerService['status'] {
   if (agent === undefined) return 'unknown';
@@ -46,7 +46,7 @@ export function listed(
   agent: AgentView | undefined,
   registrar: RegistrarStatus | 'off' | undefined,
 ): ListedContainer {
-  const { id, name, image, state } = mapped;
+  const { id, name, image, state, remarks = [], own } = mapped;
   const services = mapped.services.map(
     ({ ID, Name, Address, Port, Tags }: ServiceDefinition): ContainerService => ({
       id: ID,
@@ -62,7 +62,9 @@ export function listed(
     ...(typeof registrar === 'object' ? (registrar.containers[id] ?? []) : []),
   ];
   const sentences = [
-    ...reasons.map(reasonMessage),
+    ...reasons.map((reason) =>
+      own && reason.code === 'not-labelled' ? msg`Raftyard manages it.` : reasonMessage(reason),
+    ),
     ...(registrar === 'off' && services.length > 0
       ? [msg`The document does not set registerContainers.`]
       : []),
@@ -76,6 +78,8 @@ export function listed(
     services,
     ...(first === undefined ? {} : { reason: others.reduce((all, one) => msg`${all} ${one}`, first) }),
     refused: reasons.some((reason) => reasonSeverity(reason) === 'error'),
+    ...(remarks.length === 0 ? {} : { remarks }),
+    ...(own ? { own } : {}),
   };
 }
 

@@ -1,13 +1,14 @@
-import { Button, Modal, TextInput } from '@mantine/core';
+import { Button, Checkbox, Modal, TextInput } from '@mantine/core';
 import { useDebouncedValue, useDocumentVisibility } from '@mantine/hooks';
-import { RefreshCw, Search } from 'lucide-react';
+import { RefreshCw, Search, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
-import type {
-  ContainerService,
-  HostContainers,
-  ListedContainer,
-  RegistrarState,
-  StaleInstance,
+import {
+  type ContainerService,
+  failuresFirst,
+  type HostContainers,
+  type ListedContainer,
+  type RegistrarState,
+  type StaleInstance,
 } from '../../../shared/capabilities/registrar/live/containers.js';
 import type { LiveState } from '../../../shared/live/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
@@ -55,6 +56,7 @@ export function Containers({ liveState }: { readonly liveState: LiveState }) {
   const say = useSay();
   const time = useTime();
   const [query, setQuery] = useState('');
+  const [all, setAll] = useState(false);
   const [removal, setRemoval] = useState<Removal | null>(null);
   const text = useDocument(validText);
   const registers = useDocument((state) => state.valid?.topology.registerContainers !== undefined);
@@ -81,6 +83,12 @@ export function Containers({ liveState }: { readonly liveState: LiveState }) {
           leftSection={<Search size={14} />}
           value={query}
           onChange={(event) => setQuery(event.currentTarget.value)}
+        />
+        <Checkbox
+          label={say(msg`Show Raftyard’s containers`)}
+          checked={all}
+          onChange={(event) => setAll(event.currentTarget.checked)}
+          data-testid="show-own-containers"
         />
         <span className={`muted ${styles.end}`}>{read !== null && say(msg`As of ${time(read.at)}`)}</span>
         <Button
@@ -110,7 +118,7 @@ export function Containers({ liveState }: { readonly liveState: LiveState }) {
           <TaskProgress note={null} title={say(msg`Reading the containers of all hosts`)} />
         </div>
       )}
-      {read?.hosts.map((host) => (
+      {failuresFirst(read?.hosts ?? [], all).map((host) => (
         <Host
           key={host.host}
           host={host}
@@ -205,7 +213,9 @@ function Host({ host: { host, node, registrar, problem, containers, stale }, que
       ) : (
         problem === undefined && (
           <p className="muted">
-            {say(containers.length === 0 ? msg`No containers` : msg`No container matches the search`)}
+            {say(
+              containers.length === 0 ? msg`No application containers` : msg`No container matches the search`,
+            )}
           </p>
         )
       )}
@@ -215,7 +225,7 @@ function Host({ host: { host, node, registrar, problem, containers, stale }, que
 
 function ContainerRow({ container }: { readonly container: ListedContainer }) {
   const say = useSay();
-  const { name, image, state, services, reason, refused } = container;
+  const { name, image, state, services, reason, refused, remarks = [] } = container;
   return (
     <tr data-testid={`container-${name}`} data-refused={refused}>
       <th scope="row">
@@ -232,6 +242,12 @@ function ContainerRow({ container }: { readonly container: ListedContainer }) {
           </div>
         ))}
         {reason !== undefined && <div className={refused ? styles.refused : 'muted'}>{say(reason)}</div>}
+        {remarks.map((remark) => (
+          <div key={say(remark)} className={styles.remark} data-testid="remark">
+            <TriangleAlert size={13} aria-hidden />
+            <span>{say(remark)}</span>
+          </div>
+        ))}
       </td>
     </tr>
   );

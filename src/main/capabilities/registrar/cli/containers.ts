@@ -1,8 +1,9 @@
 /** `raftyard containers FILE` */
 
-import type {
-  HostContainers,
-  ListedContainer,
+import {
+  failuresFirst,
+  type HostContainers,
+  type ListedContainer,
 } from '../../../../shared/capabilities/registrar/live/containers.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { commandLine } from '../../../../shared/shell/quote.js';
@@ -20,6 +21,7 @@ import { removeInstance } from '../deregister.js';
 
 export interface ContainersOptions extends VaultOptions {
   readonly node?: string;
+  readonly all?: boolean;
   /** ID of the instance to remove. */
   readonly deregister?: string;
   readonly yes?: boolean;
@@ -31,14 +33,15 @@ const STATUS: Readonly<Record<string, Message>> = {
   unknown: msg`unknown`,
 };
 
-/** Returns the cells of a container: a row for each service, and one for the reason. */
+/** Returns the cells of a container: a row for each service, for the reason, and for each remark. */
 function rowsOf(container: ListedContainer, { say }: Style): (readonly string[])[] {
-  const { name, state, services, reason } = say(container);
+  const { name, state, services, reason, remarks = [] } = say(container);
   const outcomes = [
     ...services.map(
       (one) => `${one.name} → ${endpoint(one.address, one.port)}: ${say(STATUS[one.status] ?? one.status)}`,
     ),
     ...(reason === undefined ? [] : [reason]),
+    ...remarks.map((remark) => `${say(msg`remark:`)} ${remark}`),
   ];
   return outcomes.map((text, index) => (index === 0 ? [`  ${name}`, state, text] : ['', '', text]));
 }
@@ -49,15 +52,16 @@ function hostLines(host: HostContainers, file: string, style: Style): string[] {
   const rows = host.containers.flatMap((one) => rowsOf(one, style).map((cells) => ({ cells, one })));
   const painted = table(rows.map(({ cells }) => cells)).map((line, index) => {
     const one = rows[index]?.one;
-    return one?.refused === true
-      ? style('red', line)
-      : one?.services.length === 0
-        ? style('dim', line)
-        : line;
+    if (one?.refused || one?.services.some(({ status }) => status === 'critical')) return style('red', line);
+    if (one?.remarks !== undefined) return style('yellow', line);
+    return one?.services.length === 0 ? style('dim', line) : line;
   });
   return [
     `${style('cyan', host.host)}  ${host.node}`,
     ...painted,
+    ...(rows.length === 0 && host.problem === undefined
+      ? [`  ${style('dim', msg`No application containers`)}`]
+      : []),
     ...say(host.stale).flatMap(({ id, name, address, port, reason }) => [
       `  ${style('yellow', msg`stale:`)} ${name} → ${endpoint(address, port)}. ${reason}`,
       `    ${commandLine(['raftyard', 'containers', file, '--node', host.node, '--deregister', id])}`,
@@ -92,7 +96,7 @@ export async function containers(app: App, file: string, options: ContainersOpti
   });
   if (app.json) app.result<'containers'>(found);
   else
-    for (const [index, host] of found.hosts.entries())
+    for (const [index, host] of failuresFirst(found.hosts, options.all === true).entries())
       for (const line of [...(index === 0 ? [] : ['']), ...hostLines(host, file, app.style)])
         app.out.line(line);
   return found.hosts.some(({ problem }) => problem !== undefined) ? EXIT.failed : EXIT.good;

@@ -11,6 +11,7 @@ export function addContainersCommand(program: Command, act: Act): void {
     )
     .argument('<file>', msg`Topology document`.template)
     .option('--node <node>', msg`List only this node’s host`.template)
+    .option('--all', msg`Also list Raftyard’s own containers`.template)
     .option(
       '--deregister <id>',
       msg`Deregister this stale instance from the agent selected by --node`.template,

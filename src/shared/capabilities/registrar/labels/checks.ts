@@ -3,8 +3,7 @@ import { durationMs } from '../../../values/duration.js';
 import { holdsCredentials } from './credentials.js';
 import type { PortSettings } from './labels.js';
 import { healthCheckId, labelCheckId } from './ownership.js';
-import type { Reached } from './ports.js';
-import type { CheckDefinition, CheckStatus, DockerHealth, Reason, ValueKind } from './types.js';
+import type { CheckDefinition, CheckStatus, DockerHealth, Reached, Reason, ValueKind } from './types.js';
 
 /** Long, so that services stay healthy while their registrar is down or being replaced. */
 export const HEALTH_TTL_MINUTES = 60;
@@ -43,7 +42,11 @@ export function checkProblem(settings: PortSettings): Reason | undefined {
   return undefined;
 }
 
-/** Returns the fields of the first check type that the settings specify, in registrator's order. */
+/** Returns the first check type that the settings specify, in registrator's order. */
+export const checkType = (settings: PortSettings): string | undefined =>
+  ['http', 'https', 'ttl', 'tcp', 'grpc'].find((type) => settings.has(`check_${type}`));
+
+/** Returns the fields of the check of {@link checkType}. */
 function probe(
   settings: PortSettings,
   { address, port }: Reached,

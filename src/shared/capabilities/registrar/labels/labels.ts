@@ -45,9 +45,15 @@ export function settingsOfPort(all: readonly Setting[], port: number | undefined
   return merged;
 }
 
-/** Splits `SERVICE_TAGS` at commas; `\,` is a comma within a tag. */
-export const splitTags = (text: string): string[] =>
-  text
-    .split(/(?<!\\),/)
-    .map((tag) => tag.replaceAll('\\,', ','))
-    .filter((tag) => tag !== '');
+/**
+ * Splits `SERVICE_TAGS` at commas, and trims the tags; `\,` is a comma within a tag. A setting of Traefik also begins after a space or line
+ * break, and a comma between the values of a rule belongs to the rule.
+ */
+export function splitTags(text: string): string[] {
+  const tags: string[] = [];
+  for (const part of text.split(/(?<!\\),|\s(?=traefik\.[\w.[\]-]+=)/)) {
+    const continues = /^\s*[`"]/.test(part) && /^\s*traefik\.[^=]+\.rule=/i.test(tags.at(-1) ?? '');
+    tags.push(continues ? `${tags.pop()},${part}` : part);
+  }
+  return tags.map((tag) => tag.replaceAll('\\,', ',').trim()).filter((tag) => tag !== '');
+}

@@ -1,15 +1,29 @@
 /** Maps the containers of a host to Consul services. The registrar and `raftyard containers` both use this function. */
-import { checkProblem, serviceChecks } from './checks.js';
+import { checkProblem, checkType, serviceChecks } from './checks.js';
 import { type PortSettings, readSettings, type Setting, settingsOfPort } from './labels.js';
 import { byteLength, serviceMeta } from './meta.js';
 import { CONTAINER_META } from './ownership.js';
-import { type ContainerPort, portText, publishedPorts, type Reached, sharedNetwork } from './ports.js';
-import { serviceTags, traefikTags } from './tags.js';
+import {
+  containerName,
+  containerPorts,
+  isSwarmTask,
+  lostNetwork,
+  portText,
+  sharedNetwork,
+  withoutPorts,
+} from './ports.js';
+import { type Candidate, type RoutedTags, routedTags } from './routes.js';
+import { displacedServices } from './shared-ports.js';
+import { serviceTags } from './tags.js';
+import { withCatalogNames } from './traefik.js';
 import type {
   ContainerMapping,
+  ContainerPort,
   DockerHealth,
+  HostOptions,
   InspectedContainer,
   MappingOptions,
+  Reached,
   Reason,
   ServiceDefinition,
 } from './types.js';
@@ -37,14 +51,8 @@ interface Subject {
   readonly health?: DockerHealth;
   /** The last path part of its image, without tag and digest. */
   readonly image: string;
-  readonly hasSeveralPorts: boolean;
-}
-
-/** A port that gets a service unless its settings are refused. */
-interface Candidate {
-  readonly port: ContainerPort;
-  readonly reached: Reached;
-  readonly settings: PortSettings;
+  readonly container: InspectedContainer;
+  readonly ports: readonly ContainerPort[];
 }
 
 function nameOf(subject: Subject, { port, settings }: Candidate, options: MappingOptions): string | Reason {
@@ -52,7 +60,7 @@ function nameOf(subject: Subject, { port, settings }: Candidate, options: Mappin
   const key = written?.key ?? 'SERVICE_NAME';
   const base = written?.value ?? subject.image;
   if (isReserved(base)) return { code: 'reserved', key };
-  const name = subject.hasSeveralPorts && written?.port === undefined ? `${base}-${port.number}` : base;
+  const name = subject.ports.length > 1 && written?.port === undefined ? `${base}-${port.number}` : base;
   if (!VALID_NAME.test(name)) return { code: 'invalid-value', key, expected: 'name' };
   return options.allowedNames?.includes(name) === false ? { code: 'name-not-allowed', name } : name;
 }
@@ -67,10 +75,21 @@ function idOf(subject: Subject, { port, settings }: Candidate, options: MappingO
     : { code: 'invalid-value', key: written.key, expected: 'id' };
 }
 
+/**
+ * Returns where a port's check connects to. The host's TCP port with the number of a UDP port may be another container's, so only the
+ * container's own TCP port can stand in, as for a DNS server.
+ */
+function checkTarget({ ports }: Subject, { port, reached, settings }: Candidate): Reached | Reason {
+  const check = settings.get(`check_${checkType(settings)}`);
+  if (port.protocol === 'tcp' || check === undefined || check.name === 'check_ttl') return reached;
+  const twin = ports.find(({ number, protocol }) => number === port.number && protocol === 'tcp')?.reached;
+  return typeof twin === 'object' ? twin : { code: 'check-protocol', key: check.key, port: portText(port) };
+}
+
 function mapPort(
   subject: Subject,
   candidate: Candidate,
-  traefik: readonly string[],
+  routed: RoutedTags,
   options: MappingOptions,
 ): { readonly service?: ServiceDefinition; readonly reasons: readonly Reason[] } {
   const { port, reached, settings } = candidate;
@@ -80,22 +99,25 @@ function mapPort(
   if (typeof id !== 'string') return { reasons: [id] };
   const problem = checkProblem(settings);
   if (problem !== undefined) return { reasons: [problem] };
-  const tags = serviceTags(settings.get('tags'), traefik);
+  const target = checkTarget(subject, candidate);
+  if ('code' in target) return { reasons: [target] };
+  const tags = serviceTags(routed, settings.get('tags')?.key);
   if ('code' in tags) return { reasons: [tags] };
 
   const { meta, reasons } = serviceMeta(settings);
+  const adapted = withCatalogNames(tags.tags, subject.container, name);
   const service: ServiceDefinition = {
     ID: id,
     Name: name,
     Address: reached.address,
     Port: reached.port,
-    Tags: port.protocol === 'tcp' ? tags.tags : [...new Set([...tags.tags, port.protocol])],
+    Tags: port.protocol === 'tcp' ? adapted : [...new Set([...adapted, port.protocol])],
     Meta: { ...meta, [CONTAINER_META]: subject.id },
-    Checks: serviceChecks(id, settings, reached, subject.health),
+    Checks: serviceChecks(id, settings, target, subject.health),
   };
   if (byteLength(JSON.stringify(service)) > MAX_SERVICE_BYTES) return { reasons: [{ code: 'too-large' }] };
   const dns: Reason[] = DNS_NAME.test(name) ? [] : [{ code: 'name-not-dns', name }];
-  return { service, reasons: [...dns, ...tags.reasons, ...reasons] };
+  return { service, reasons: [...dns, ...tags.reasons, ...reasons, ...routed.reasons] };
 }
 
 /**
@@ -112,7 +134,7 @@ function mapServices(
   container: InspectedContainer,
   identity: Pick<Subject, 'id' | 'name' | 'health'>,
   all: readonly InspectedContainer[],
-  options: MappingOptions,
+  options: HostOptions,
 ): Pick<ContainerMapping, 'services' | 'reasons'> {
   const none = (reason: Reason) => ({ services: [], reasons: [reason] });
   const written = readSettings(container);
@@ -125,13 +147,18 @@ function mapServices(
   );
   if (ignored[0] !== undefined && !ignored.includes(undefined))
     return none({ code: 'ignored', key: ignored[0].key });
-  if (wanted.length === 0) return none({ code: 'not-labelled' });
+  if (wanted.length === 0)
+    return none({ code: isSwarmTask(container) ? 'swarm-not-labelled' : 'not-labelled' });
+  if (/^true$/i.test(container.Config?.Labels?.['com.docker.compose.oneoff'] ?? ''))
+    return none({ code: 'one-off' });
   if (container.State?.Running !== true || container.State.Restarting === true)
     return none({ code: 'not-running' });
   if (container.State.Paused === true) return none({ code: 'paused' });
+  const lost = lostNetwork(container, all);
+  if (lost !== undefined) return none(lost);
 
-  const ports = publishedPorts(container, all, named, options.address);
-  if (ports.length === 0) return none({ code: 'no-ports' });
+  const { ports, routable } = containerPorts(container, all, options);
+  if (ports.length === 0) return none(withoutPorts(container, all));
   const reasons: Reason[] = [];
   for (const number of named) {
     const settings = settingsOfPort(written, number);
@@ -151,15 +178,14 @@ function mapServices(
   if (candidates.length === 0)
     return reasons.length === 0 ? none({ code: 'no-ports' }) : { services: [], reasons };
 
-  // Traefik rejects a router that two services define, so only one service gets the labels.
-  const traefik = traefikTags(container, ports);
-  const routed = candidates.find(({ port }) => port === traefik.port) ?? candidates[0];
   const image = /([^/:@]*)(:[^/@]*)?(@.*)?$/.exec(container.Config?.Image ?? '')?.[1] ?? '';
-  const subject = { ...identity, image, hasSeveralPorts: ports.length > 1 };
-  const mapped = candidates.map((one) => mapPort(subject, one, one === routed ? traefik.tags : [], options));
+  const subject = { ...identity, image, container, ports };
+  const mapped = candidates.map((one) =>
+    mapPort(subject, one, routedTags(container, one, candidates, routable), options),
+  );
   return {
     services: mapped.flatMap(({ service }) => service ?? []),
-    reasons: [...reasons, ...mapped.flatMap((one) => one.reasons), ...traefik.reasons],
+    reasons: [...reasons, ...mapped.flatMap((one) => one.reasons)],
   };
 }
 
@@ -174,7 +200,7 @@ const createdAt = ({ Created = '' }: InspectedContainer): number => Date.parse(C
  */
 export function mapContainers(
   containers: readonly InspectedContainer[],
-  options: MappingOptions,
+  options: HostOptions,
   cache: MappingCache = new WeakMap(),
 ): ContainerMapping[] {
   const holders = new Map<string, string>();
@@ -182,16 +208,29 @@ export function mapContainers(
   const oldestFirst = containers
     .map((container, index) => ({ container, index, created: createdAt(container) }))
     .sort((a, b) => a.created - b.created || (a.container.Id < b.container.Id ? -1 : 1));
-  for (const { container, index } of oldestFirst) {
+  const wanted = oldestFirst.map(({ container, index }) => {
     const health = HEALTH.find((one) => one === container.State?.Health?.Status);
-    const name = container.Name.replace(/^\//, '');
+    const name = containerName(container);
     const identity = { id: container.Id, name, ...(health === undefined ? {} : { health }) };
     const mapped = cache.get(container) ?? mapServices(container, identity, containers, options);
     if (sharedNetwork(container) === undefined) cache.set(container, mapped);
+    return { container, index, identity, mapped };
+  });
+  const claims = wanted.flatMap(({ container, mapped }) =>
+    mapped.services.map((service) => ({ container, service })),
+  );
+  const displaced = displacedServices(claims, containers, options);
+  for (const { index, identity, mapped } of wanted) {
     const reasons = [...mapped.reasons];
-    const services = mapped.services.filter(({ ID }) => {
+    const services = mapped.services.filter((service) => {
+      const { ID, Port } = service;
+      const listener = displaced.get(service);
+      if (listener !== undefined) {
+        reasons.push({ code: 'port-taken', port: String(Port), container: listener });
+        return false;
+      }
       const holder = holders.get(ID.toLowerCase());
-      if (holder === undefined) holders.set(ID.toLowerCase(), name);
+      if (holder === undefined) holders.set(ID.toLowerCase(), identity.name);
       else reasons.push({ code: 'duplicate-id', id: ID, container: holder });
       return holder === undefined;
     });

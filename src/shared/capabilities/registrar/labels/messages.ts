@@ -23,7 +23,16 @@ const SEVERITY: Readonly<Record<Reason['code'], ReasonSeverity>> = {
   paused: 'info',
   stopping: 'info',
   ignored: 'info',
+  'one-off': 'info',
+  'swarm-not-labelled': 'info',
   'no-ports': 'error',
+  'swarm-ports': 'error',
+  'host-ports': 'error',
+  'shared-ports': 'error',
+  'ports-ineffective': 'error',
+  'network-lost': 'error',
+  'port-taken': 'error',
+  'check-protocol': 'error',
   'port-not-published': 'error',
   'port-local': 'error',
   'port-other-family': 'error',
@@ -42,6 +51,7 @@ const SEVERITY: Readonly<Record<Reason['code'], ReasonSeverity>> = {
   'meta-value': 'warning',
   'meta-count': 'warning',
   'traefik-port': 'warning',
+  'traefik-foreign-port': 'warning',
   unreadable: 'error',
   refused: 'error',
   'removal-refused': 'error',
@@ -63,8 +73,26 @@ export function reasonMessage(reason: Reason): Message {
       return msg`It received its stop signal.`;
     case 'ignored':
       return msg`${reason.key} is set.`;
+    case 'one-off':
+      return msg`It is a job from docker compose run, which only inherits the service's labels.`;
+    case 'swarm-not-labelled':
+      return msg`This Swarm task has no SERVICE_NAME. Set it with --container-label, or in labels outside deploy.`;
     case 'no-ports':
-      return msg`It publishes no ports. Publish one with -p, or with host networking, specify it with SERVICE_<port>_NAME.`;
+      return msg`It publishes no ports. Publish one with -p, or with ports in Compose.`;
+    case 'swarm-ports':
+      return msg`This Swarm task has no port of its own: the routing mesh may answer from any task. Publish the port with mode=host.`;
+    case 'host-ports':
+      return msg`It uses the host's network and exposes no port. Specify the port with SERVICE_<port>_NAME.`;
+    case 'shared-ports':
+      return msg`It uses the network of ${reason.container}. Publish the port on that container, and specify it here with SERVICE_<port>_NAME.`;
+    case 'ports-ineffective':
+      return msg`Docker publishes no ports on its networks, as with internal, macvlan and ipvlan networks. Also connect it to a bridge network.`;
+    case 'network-lost':
+      return msg`It lost its network when ${reason.container} stopped. Restart or recreate it while that container runs.`;
+    case 'port-taken':
+      return msg`Container ${reason.container} has the host's port ${reason.port}. Set SERVICE_IGNORE on the one that does not listen there, or specify its own port.`;
+    case 'check-protocol':
+      return msg`${reason.key} connects over TCP and cannot test port ${reason.port}. Limit it to a TCP port, or use a HEALTHCHECK.`;
     case 'port-not-published':
       return msg`Port ${reason.port} is not published. SERVICE_<port>_* takes the container's port, not the host's.`;
     case 'port-local':
@@ -101,6 +129,8 @@ export function reasonMessage(reason: Reason): Message {
       return msg`${reason.key} was omitted: at most ${MAX_META_LABELS} labels become metadata.`;
     case 'traefik-port':
       return msg`The traefik.* labels were omitted: ${reason.key} refers to a port that is not published to other hosts.`;
+    case 'traefik-foreign-port':
+      return msg`${reason.key} refers to a port that this container does not publish to other hosts.`;
     case 'unreadable':
       return msg`Docker could not inspect it: ${reason.detail}`;
     case 'refused':

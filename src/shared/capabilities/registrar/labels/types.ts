@@ -19,6 +19,7 @@ export interface InspectedContainer {
     readonly Running?: boolean;
     readonly Paused?: boolean;
     readonly Restarting?: boolean;
+    readonly StartedAt?: string;
     readonly Health?: { readonly Status?: string } | null;
   };
   readonly Config?: {
@@ -29,12 +30,27 @@ export interface InspectedContainer {
     readonly StopSignal?: string;
     readonly StopTimeout?: number | null;
   };
-  readonly HostConfig?: { readonly NetworkMode?: string | undefined };
+  readonly HostConfig?: { readonly NetworkMode?: string | undefined; readonly PortBindings?: object | null };
   readonly NetworkSettings?: {
     readonly Ports?: Readonly<Record<string, readonly PortBinding[] | null>> | null;
     readonly Networks?: Readonly<Record<string, { readonly Gateway?: string } | null>> | null;
   };
 }
+
+export interface ContainerPort {
+  /** The container's own port number. */
+  readonly number: number;
+  readonly protocol: string;
+  /** Where other hosts reach it, or why they cannot. */
+  readonly reached: Reached | 'port-local' | 'port-other-family';
+}
+
+export interface Reached {
+  readonly address: string;
+  readonly port: number;
+}
+
+export type NamedPort = Pick<ContainerPort, 'number' | 'protocol'>;
 
 export interface MappingOptions {
   /** Name of the host's Consul node; the first part of a default service ID. */
@@ -43,6 +59,12 @@ export interface MappingOptions {
   readonly address: string;
   /** The only service names that containers may claim; absent: any name. */
   readonly allowedNames?: readonly string[];
+}
+
+/** The options, with what only the host knows. */
+export interface HostOptions extends MappingOptions {
+  /** Returns whether one of the host's addresses is on a bridge that other hosts cannot reach. */
+  readonly isBridged?: (address: string) => boolean;
 }
 
 export type CheckStatus = 'passing' | 'warning' | 'critical';
@@ -84,6 +106,10 @@ export type ValueKind = 'name' | 'id' | 'path' | 'method' | 'duration' | 'status
  */
 export type Reason =
   | { readonly code: 'not-labelled' | 'not-running' | 'paused' | 'no-ports' | 'too-many-ports' | 'too-large' }
+  | { readonly code: 'one-off' | 'swarm-not-labelled' | 'swarm-ports' | 'host-ports' | 'ports-ineffective' }
+  | { readonly code: 'shared-ports' | 'network-lost'; readonly container: string }
+  | { readonly code: 'port-taken'; readonly port: string; readonly container: string }
+  | { readonly code: 'check-protocol'; readonly key: string; readonly port: string }
   | { readonly code: 'port-not-published' | 'port-local' | 'port-other-family'; readonly port: string }
   | { readonly code: 'ignored' | 'script-check' | 'reserved' | 'credentials-required'; readonly key: string }
   | { readonly code: 'invalid-value'; readonly key: string; readonly expected: ValueKind }
@@ -92,7 +118,13 @@ export type Reason =
   // The service is registered in spite of these.
   | { readonly code: 'name-not-dns'; readonly name: string }
   | {
-      readonly code: 'credentials' | 'meta-key' | 'meta-value' | 'meta-count' | 'traefik-port';
+      readonly code:
+        | 'credentials'
+        | 'meta-key'
+        | 'meta-value'
+        | 'meta-count'
+        | 'traefik-port'
+        | 'traefik-foreign-port';
       readonly key: string;
     }
   | RuntimeReason;

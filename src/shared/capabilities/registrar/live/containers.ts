@@ -23,6 +23,10 @@ export interface ListedContainer {
   readonly reason?: Message;
   /** Its labels define a service but are invalid or not allowed. */
   readonly refused: boolean;
+  /** Labels that are unused, or do not work as they seem to; absent if there are none. */
+  readonly remarks?: readonly Message[];
+  /** Present for an agent or registrar that Raftyard manages. */
+  readonly own?: true;
 }
 
 /** An instance on a node that is probably left over. */
@@ -53,3 +57,25 @@ export interface ClusterContainers {
   /** Hosts that have a node, in the order of the document. */
   readonly hosts: readonly HostContainers[];
 }
+
+/** Lower is more urgent. */
+function rank({ refused, services, reason, remarks }: ListedContainer): number {
+  if (refused || services.some(({ status }) => status === 'critical' || status === 'unregistered')) return 0;
+  if (remarks !== undefined || services.some(({ status }) => status !== 'passing')) return 1;
+  if (services.length === 0) return 4;
+  return reason === undefined ? 3 : 2;
+}
+
+const hostRank = ({ problem, stale, containers }: HostContainers): number =>
+  problem === undefined ? Math.min(stale.length > 0 ? 1 : 2, ...containers.map(rank)) : -1;
+
+/** Returns hosts and their containers with failures first. Raftyard's own containers are left out, unless they are labeled or `all` is set. */
+export const failuresFirst = (hosts: readonly HostContainers[], all: boolean): HostContainers[] =>
+  hosts
+    .map((host) => ({
+      ...host,
+      containers: host.containers
+        .filter((one) => all || one.own !== true || rank(one) < 4)
+        .sort((a, b) => rank(a) - rank(b)),
+    }))
+    .sort((a, b) => hostRank(a) - hostRank(b));
