@@ -1,10 +1,10 @@
 /** Reads known_hosts files as described in sshd(8); writes only Raftyard's own. */
 import { createHash, createHmac } from 'node:crypto';
 import type { Text } from '../../shared/text/index.js';
+import { matchesPattern } from '../../shared/values/ssh-patterns.js';
 import { writeFileAtomic } from './atomic.js';
 import { withLock } from './file-lock.js';
 import { addLines, textOf } from './lines.js';
-import { matchesPattern } from './patterns.js';
 
 export interface KnownKey {
   readonly type: string;

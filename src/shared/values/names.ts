@@ -28,10 +28,11 @@ export const isNodeName = (text: string): boolean =>
 
 /**
  * Returns whether a text can be looked up as an alias in ~/.ssh/config: letters of any script, digits, and `_ . / + -` within. Digits and
- * dots alone are a mistyped IP address.
+ * dots alone are a mistyped IP address, except for one or two numbers, which `HostName 10.0.%h` completes.
  */
 export const isSshAlias = (text: string): boolean =>
-  /^[\p{L}\p{N}_][\p{L}\p{M}\p{N}_./+-]{0,252}$/u.test(text) && !/^[\d./]+$|\.\./.test(text);
+  /^\d{1,3}(\.\d{1,3})?$/.test(text) ||
+  (/^[\p{L}\p{N}_][\p{L}\p{M}\p{N}_./+-]{0,252}$/u.test(text) && !/^[\d./]+$|\.\./.test(text));
 
 /**
  * Returns whether a text is a user name as in Linux, in directory services (`DOMAIN\user`), and at bastions that take the target with it

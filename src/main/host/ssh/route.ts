@@ -1,8 +1,9 @@
 /** Resolves how a host is reached: by the document, and by ~/.ssh/config for what it omits. */
 import { existsSync } from 'node:fs';
+import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Host, SshSettings } from '../../../shared/topology/types.js';
-import { parseLogin } from '../../../shared/values/index.js';
+import { isIpAddress, parseLogin } from '../../../shared/values/index.js';
 import {
   type Block,
   type Evaluated,
@@ -77,6 +78,17 @@ export class SshConfiguration {
   /** @param files as {@link sshConfigFiles}; empty: only documents apply */
   constructor(readonly files: readonly string[] = sshConfigFiles()) {}
 
+  /** @throws RaftyardError if the address is an alias such as 3.11 that no HostName completes: the resolver would dial 3.0.0.11 */
+  requireWholeAddress(host: Host): void {
+    const isPart = (address: string): boolean => /^[\d.]+$/.test(address) && !isIpAddress(address);
+    if (isPart(host.address) && isPart(this.route(host).host.address))
+      throw new RaftyardError(
+        'host-unreachable',
+        msg`${host.address} is not a whole IP address, and no HostName in ~/.ssh/config completes it`,
+        { host: host.name },
+      );
+  }
+
   /** Returns the effective settings for a host. The document's own values are never overridden. */
   route(host: Host): Route {
     this.#blocks ??= readBlocks(this.files).blocks;
@@ -86,10 +98,10 @@ export class SshConfiguration {
       ...host.ssh,
       ...(open.has('user') && found.user !== undefined ? { user: found.user } : {}),
       ...(open.has('port') && found.port !== undefined ? { port: found.port } : {}),
-      jump: host.ssh.jump.length > 0 ? host.ssh.jump : found.jump,
     };
     const name = (path: string): string =>
       expandTokens(path, { name: host.address, address: found.address, user: ssh.user, port: ssh.port });
+    const jump = ssh.jump.length > 0 ? ssh.jump : found.jump.map(name);
     const identities = host.ssh.identity === undefined ? found.identities?.map(name) : undefined;
     const keys = host.ssh.identity === undefined ? (identities ?? []) : [expandHome(host.ssh.identity)];
     // ssh automatically uses the certificate next to a key.
@@ -98,12 +110,12 @@ export class SshConfiguration {
         ? keys.map((path) => `${path}-cert.pub`).find((path) => existsSync(path))
         : name(found.certificate);
     return {
-      host: { ...host, address: found.address, ssh },
+      host: { ...host, address: found.address, ssh: { ...ssh, jump } },
       ...(identities === undefined ? {} : { identities }),
       ...(certificate === undefined ? {} : { certificate }),
       ...agentOf(found, name),
       identitiesOnly: found.identitiesOnly,
-      ...hintOf(found, host.address, ssh.jump.length > 0),
+      ...hintOf(found, host.address, jump.length > 0),
     };
   }
 }

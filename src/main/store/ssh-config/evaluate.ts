@@ -18,7 +18,7 @@ export interface Evaluated {
   readonly certificate?: string;
   /** Offer the server only the keys in `identities`, even if the agent holds others. */
   readonly identitiesOnly: boolean;
-  /** ProxyJump, first hop first: `[user@]host[:port]`. */
+  /** ProxyJump, first hop first: `[user@]host[:port]`, as written (see {@link expandTokens}). */
   readonly jump: readonly string[];
   /** ssh would connect through a ProxyCommand, which Raftyard does not run. */
   readonly proxyCommand: boolean;
@@ -77,6 +77,12 @@ class Evaluation {
   }
 }
 
+/** ssh writes out short forms of IPv4 addresses, such as 10.0.11 for 10.0.0.11. URLs have the same forms. */
+const inFullForm = (address: string): string =>
+  /^[\d.]+$/.test(address) && URL.canParse(`http://${address}`)
+    ? new URL(`http://${address}`).hostname
+    : address;
+
 const wantsFinalPass = ({ sections }: Block): boolean =>
   sections.some(
     ({ condition }) =>
@@ -91,7 +97,8 @@ const wantsFinalPass = ({ sections }: Block): boolean =>
 export function evaluate(blocks: readonly Block[], name: string, user?: string): Evaluated {
   const found = new Evaluation(name, user);
   found.run(blocks, name, false);
-  const address = isIpAddress(found.address) ? found.address : found.address.toLowerCase();
+  const written = isIpAddress(found.address) ? found.address : found.address.toLowerCase();
+  const address = written === name ? written : inFullForm(written);
   if (blocks.some(wantsFinalPass)) {
     found.values.set('hostname', address.replaceAll('%', '%%'));
     found.run(blocks, address, true);
@@ -123,7 +130,7 @@ export function evaluate(blocks: readonly Block[], name: string, user?: string):
   };
 }
 
-/** Replaces `~`, `%d`, `%h`, `%n`, `%p`, `%r`, `%u`, `%%` and `${NAME}` as ssh does in paths. */
+/** Replaces `~`, `%d`, `%h`, `%n`, `%p`, `%r`, `%u`, `%%` and `${NAME}` as ssh does in paths and in ProxyJump. */
 export function expandTokens(
   path: string,
   host: { readonly name: string; readonly address: string; readonly user: string; readonly port: number },

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { SshConfigHost } from '../../../shared/ipc/index.js';
 import type { Text } from '../../../shared/text/index.js';
-import { type Evaluated, evaluate } from './evaluate.js';
+import { type Evaluated, evaluate, expandTokens } from './evaluate.js';
 import type { Section } from './match.js';
 import { type Block, readBlocks } from './read.js';
 
@@ -24,12 +24,18 @@ const namesOf = ({ sections }: Block): string[] =>
 const isPlain = ({ condition }: Section): boolean =>
   'patterns' in condition && !condition.patterns.some(isWildcard);
 
-function hostOf(alias: string, found: Evaluated): SshConfigHost {
-  const { user, port, jump } = found;
-  const identity = found.identities?.[0];
+/** @param general the blocks with patterns */
+function hostOf(alias: string, found: Evaluated, general: readonly Block[]): SshConfigHost {
+  const { address, user, port } = found;
+  const expand = (text: string): string =>
+    expandTokens(text, { name: alias, address, user: user ?? 'root', port: port ?? 22 });
+  // Without a user of their own, the host and its jump host both get the document's.
+  const jump = found.jump.map((hop) => expand(user === undefined ? hop.replace(/^%r@/, '') : hop));
+  const identity = found.identities?.[0]?.replace(/%./g, expand);
   return {
     alias,
-    address: found.address,
+    // Connecting applies the configuration to the address, and `Host 1*` with `HostName 10.0.0.%h` would complete it twice.
+    address: evaluate(general, address).address === address ? address : alias,
     ...(user === undefined ? {} : { user }),
     ...(port === undefined ? {} : { port }),
     ...(identity === undefined ? {} : { identity }),
@@ -52,7 +58,7 @@ export function readSshConfig(path = join(homedir(), '.ssh', 'config')): SshConf
   const hosts = [...byName].map(([alias, own]) => {
     const mine = [...new Set([...own, ...general])];
     mine.sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0));
-    return hostOf(alias, evaluate(mine, alias));
+    return hostOf(alias, evaluate(mine, alias), general);
   });
   return { hosts, notes };
 }

@@ -1,7 +1,7 @@
 /** The conditions of Host and Match lines. Source: `match_cfg_line` in OpenSSH's readconf.c, https://man.openbsd.org/ssh_config#Match */
 import { userInfo } from 'node:os';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
-import { matchesAny } from '../patterns.js';
+import { matchesAny } from '../../../shared/values/ssh-patterns.js';
 
 export interface Criterion {
   /** In lower case: `host`, `user`, `final`, … */
