@@ -6,6 +6,7 @@ import { sshSettings } from '../../shared/topology/index.js';
 import type { Host } from '../../shared/topology/types.js';
 import { isIpAddress } from '../../shared/values/index.js';
 import type { ClusterOperations } from '../cluster/index.js';
+import { interfaceAddresses } from '../features/init/addresses.js';
 import { type HostConnection, withHost } from '../host/index.js';
 import { readSshConfig } from '../store/ssh-config/index.js';
 import type { Dialogs } from './dialogs.js';
@@ -68,6 +69,7 @@ export function hostHandlers(
               host: wanted.name,
               ok: true,
               readyMs: Math.round(connection.readyMs),
+              addresses: await interfaceAddresses(connection),
               ...(await describe(connection)),
             })),
           );

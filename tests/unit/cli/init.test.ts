@@ -58,10 +58,45 @@ describe('init', () => {
     expect((await raftyard(['init', '10.0.0.1', '--servers', '3'])).code).toBe(64);
   });
 
+  it('prints what it understood, skipped and chose, with servers in each datacenter', async () => {
+    const list = join(folder, 'two.csv');
+    writeFileSync(
+      list,
+      'name,public ip,private ip,dc\nbastion,192.0.2.9,,east\na,192.0.2.1,10.0.0.1,east\nb,None,10.0.0.2,east\nc,,10.1.0.1,West\n',
+    );
+    const { code, stdout, stderr } = await raftyard([
+      'init',
+      '--hosts-from',
+      list,
+      '--servers',
+      '1',
+      '--user',
+      'ops',
+    ]);
+    expect(code).toBe(0);
+    expect(stderr).toContain('skipped bastion');
+    expect(stderr).toContain(`HOST  LOGIN          ADDRESS   ROLE     DATACENTER
+a     ops@192.0.2.1  10.0.0.1  server*  east
+b     ops@10.0.0.2   10.0.0.2  client*  east
+c     ops@10.1.0.1   10.1.0.1  server*  west
+`);
+    expect(readTopology(stdout).topology?.datacenters).toMatchObject([
+      {
+        name: 'east',
+        nodes: [
+          { name: 'a', role: 'server' },
+          { name: 'b', role: 'client' },
+        ],
+      },
+      { name: 'west', nodes: [{ name: 'c', role: 'server' }] },
+    ]);
+  });
+
   it('reports what is still missing for a host that has only a name', async () => {
     const { code, stdout, stderr } = await raftyard(['init', 'web.example.com']);
     expect(code).toBe(65);
     expect(stdout).toContain('address: web.example.com');
-    expect(stderr).toContain('advertise');
+    expect(stderr).toContain('set advertise');
+    expect(stderr).toContain('--detect-advertise');
   });
 });

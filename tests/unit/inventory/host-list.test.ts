@@ -1,22 +1,10 @@
+import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeText, parseHostList } from '../../../src/shared/features/inventory/index.js';
 import { MAX_HOSTS } from '../../../src/shared/values/index.js';
+import { hosts, output } from './read.js';
 
-/** Each host as `name user@address:port`, followed by its other values. */
-const hosts = (text: string): string[] =>
-  parseHostList(text).hosts.map(({ name, user, address, port, advertise, identity, password, role }) =>
-    [
-      name,
-      `${user ? `${user}@` : ''}${address}${port ? `:${port}` : ''}`,
-      advertise,
-      identity,
-      password,
-      role,
-    ]
-      .filter(Boolean)
-      .join(' '),
-  );
 const problems = (text: string): string[] =>
   parseHostList(text).problems.map(({ line, severity }) => `${line} ${severity}`);
 
@@ -70,7 +58,7 @@ describe('plain lists', () => {
   it('skips hosts of the document and avoids their names', () => {
     const list = parseHostList('10.0.0.1\n10.0.0.2 web', [{ name: 'web', address: '10.0.0.1' }]);
     expect(list.hosts.map(({ name }) => name)).toEqual(['web-1']);
-    expect(list.problems).toMatchObject([{ line: 1, severity: 'warning' }]);
+    expect(list.problems).toMatchObject([1, 2].map((line) => ({ line, severity: 'warning' })));
   });
 
   it('refuses more hosts than a document can have', () => {
@@ -172,6 +160,19 @@ all:
     expect(hosts(JSON.stringify({ _meta: { hostvars }, ...groups }, null, '\t'))).toEqual(expected);
   });
 
+  // Each .json file is what ansible-inventory --list of ansible-core 2.19 prints for its inventory.
+  it.each([
+    ['ports.ini', 9],
+    ['ports.yml', 5],
+  ])('reads host:port in %s as Ansible does', (name, count) => {
+    const read = (file: string): string[] =>
+      hosts(readFileSync(new URL(`../../fixtures/inventories/${file}`, import.meta.url), 'utf8'))
+        .map((host) => host.replace(/^docker\d+/, ''))
+        .sort();
+    expect(read(name)).toHaveLength(count);
+    expect(read(name)).toEqual(read(`${name}.json`));
+  });
+
   it('infers no role from a group whose name only resembles one', () => {
     expect(hosts('[servers]\n10.0.0.1\n[web_servers]\n10.0.0.2')).toEqual([
       'docker01 10.0.0.1',
@@ -197,15 +198,6 @@ all:
 });
 
 describe('Terraform outputs', () => {
-  const output = (values: Record<string, unknown>): string =>
-    JSON.stringify(
-      Object.fromEntries(
-        Object.entries(values).map(([name, value]) => [name, { sensitive: false, type: 'any', value }]),
-      ),
-      null,
-      2,
-    );
-
   it('joins public and private addresses, and skips other outputs', () => {
     const text = output({
       client_ips: { web: '10.0.0.9' },

@@ -2,13 +2,16 @@ import { Button, Loader } from '@mantine/core';
 import { CircleAlert, CircleCheck } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { ErrorCode } from '../../../shared/errors.js';
+import { isForwarded, needsAdvertise } from '../../../shared/features/inventory/advertise.js';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { loginOf, testFacts } from '../../lib/login.js';
+import { AdvertiseOffer } from '../../ui/AdvertiseOffer.js';
 import { ERROR_TITLES } from '../../ui/labels.js';
 import type { EnteredHost } from './form.js';
 import styles from './hosts.module.css';
 import { fieldsToCheck, type LoginField } from './login-form.js';
+import type { Advertised } from './useAdvertise.js';
 import { type TestState, testKey } from './useHostTests.js';
 
 /** Maximum number of hosts listed; the rest is only counted. */
@@ -17,13 +20,14 @@ const SHOWN = 100;
 interface HostRowsProps {
   readonly hosts: readonly EnteredHost[];
   readonly tests: ReadonlyMap<string, TestState>;
+  readonly advertised: Advertised;
   readonly noteOf: ((host: EnteredHost) => ReactNode) | undefined;
   /** Returns a function that focuses where a setting of a host is entered; undefined if it cannot be edited here. */
   focusOf(index: number, field: LoginField): (() => void) | undefined;
 }
 
 /** Lists the hosts to be added, each with the result of its connection test. */
-export function HostRows({ hosts, tests, noteOf, focusOf }: HostRowsProps) {
+export function HostRows({ hosts, tests, advertised, noteOf, focusOf }: HostRowsProps) {
   const say = useSay();
   if (hosts.length === 0) return null;
   return (
@@ -31,17 +35,32 @@ export function HostRows({ hosts, tests, noteOf, focusOf }: HostRowsProps) {
     <ul tabIndex={0} className={styles.rows} aria-label={say(msg`Hosts to add`)} data-testid="host-rows">
       {hosts.slice(0, SHOWN).map((host, index) => {
         const test = tests.get(testKey(host));
+        const offers = advertised.offers.get(host.name);
         return (
           <li key={host.name}>
             <div className={styles.row}>
               <strong>{host.name}</strong>
               <span className="mono">{loginOf(host)}</span>
               {noteOf?.(host)}
+              {host.advertise !== undefined && offers === undefined && (
+                <span className={styles.muted}>{say(msg`Advertises ${host.advertise}`)}</span>
+              )}
+              {test === undefined && isForwarded(host.address) && needsAdvertise(host) && (
+                <span className={styles.muted}>{say(msg`Test the connection to find its address`)}</span>
+              )}
               {host.jump !== undefined && host.jump.length > 0 && (
                 <span className={styles.muted}>{say(msg`through ${host.jump.join(' → ')}`)}</span>
               )}
               {test !== undefined && <Result test={test} />}
             </div>
+            {offers !== undefined && (
+              <AdvertiseOffer
+                host={host.name}
+                offers={offers}
+                chosen={host.advertise}
+                onChoose={(address) => advertised.choose(host.name, address)}
+              />
+            )}
             {test?.state === 'done' && <Reason test={test} focusOf={(field) => focusOf(index, field)} />}
           </li>
         );

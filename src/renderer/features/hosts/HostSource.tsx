@@ -16,6 +16,7 @@ import { LoginFields } from './LoginFields.js';
 import { EMPTY_LOGIN, type Login, type LoginField, readLogin } from './login-form.js';
 import { PasteList, selectLine } from './PasteList.js';
 import { SshConfigList } from './SshConfigList.js';
+import { useAdvertise } from './useAdvertise.js';
 import { useDroppedFile } from './useDroppedFile.js';
 import { testKey, useHostTests } from './useHostTests.js';
 
@@ -54,10 +55,13 @@ export function HostSource(props: HostSourceProps) {
   const [source, setSource] = useState(first);
   const [text, setText] = useState('');
   const [form, setForm] = useState(EMPTY_LOGIN);
-  const [hosts, setHosts] = useState<readonly EnteredHost[]>(NO_HOSTS);
+  const [entered, setHosts] = useState<readonly EnteredHost[]>(NO_HOSTS);
   const { states, running, start, stop } = useHostTests();
   const { login, wrong } = useMemo(() => readLogin(source === 'form' ? EMPTY_LOGIN : form), [source, form]);
   const valid = !wrong.user && !wrong.port;
+  const shared = useMemo(() => ({ ...inherited, ...login }), [inherited, login]);
+  const advertised = useAdvertise(entered, shared, states);
+  const { hosts } = advertised;
   useEffect(() => onChange({ hosts, shared: login, valid }), [hosts, login, valid, onChange]);
   const load = useCallback((file: File): void => {
     if (file.size > MAX_TEXT) notify(sayNow(msg`${file.name} is too large for a list of hosts.`));
@@ -76,7 +80,7 @@ export function HostSource(props: HostSourceProps) {
     setHosts(NO_HOSTS);
     setSource(next as SourceName);
   };
-  const complete = hosts.map((host) => withLogin({ ...inherited, ...login }, host));
+  const complete = hosts.map((host) => withLogin(shared, host));
   const failed = complete.filter((host) => {
     const test = states.get(testKey(host));
     return test?.state === 'done' && !test.result.ok && test.result.error?.code !== 'cancelled';
@@ -141,7 +145,7 @@ export function HostSource(props: HostSourceProps) {
             {running ? say(msg`Stop testing`) : say(msg`Test connection`)}
           </Button>
         </div>
-        <HostRows hosts={complete} tests={states} noteOf={noteOf} focusOf={focusOf} />
+        <HostRows hosts={complete} tests={states} advertised={advertised} noteOf={noteOf} focusOf={focusOf} />
       </div>
     </div>
   );

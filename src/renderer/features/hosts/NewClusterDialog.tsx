@@ -47,10 +47,13 @@ export function NewClusterDialog() {
     });
   const roleOf = ({ name: host }: EnteredHost) => {
     const role = preview.roles.get(host);
+    const datacenter =
+      layout === 'automatic' ? entered.hosts.find((one) => one.name === host)?.datacenter : undefined;
     return (
       role && (
         <span className={styles.role} data-role={role}>
           {say(role === 'server' ? msg`server` : msg`client`)}
+          {datacenter !== undefined && ` · ${datacenter}`}
         </span>
       )
     );

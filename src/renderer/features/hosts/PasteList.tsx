@@ -7,8 +7,8 @@ import type { SourceProps } from './form.js';
 import styles from './hosts.module.css';
 
 const EXAMPLE = '192.0.2.11\nops@192.0.2.12:2222\n192.0.2.[13:15]';
-/** Maximum number of invalid lines listed; the rest is only counted. */
-const SHOWN = 5;
+/** Maximum number of problems listed; the rest is only counted. */
+const SHOWN = 100;
 
 /** Focuses a text area and selects one of its lines, counted from 1. */
 export function selectLine(area: HTMLTextAreaElement, line: number): void {
@@ -32,6 +32,9 @@ export function PasteList({ text, taken, onText, onFile, onHosts }: PasteListPro
   const reset = useRef<() => void>(null);
   const { hosts, problems } = useMemo(() => parseHostList(text, taken), [text, taken]);
   useEffect(() => onHosts(hosts), [hosts, onHosts]);
+  const errorsFirst = ['error', 'warning'].flatMap((kind) =>
+    problems.filter(({ severity }) => severity === kind),
+  );
   const open = (file: File | null): void => {
     if (file !== null) onFile(file);
     // Lets the user choose the same file again after editing it.
@@ -69,7 +72,7 @@ export function PasteList({ text, taken, onText, onFile, onHosts }: PasteListPro
       </div>
       {problems.length > 0 && (
         <ul className={styles.wrongLines} data-testid="paste-problems">
-          {problems.slice(0, SHOWN).map(({ line, message, severity }, index) => (
+          {errorsFirst.slice(0, SHOWN).map(({ line, message, severity }, index) => (
             <li key={index} data-severity={severity}>
               <button type="button" onClick={() => area.current && selectLine(area.current, line)}>
                 {say(msg`Line ${line}: ${message}`)}

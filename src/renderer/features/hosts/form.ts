@@ -1,6 +1,6 @@
 /** Form for one host: validation, defaults for empty fields, and the resulting host. Pure. */
-import { parseHostList } from '../../../shared/features/inventory/index.js';
-import { type DraftHost, freeName, type HostFields, type Role } from '../../../shared/topology/index.js';
+import { nameFor } from '../../../shared/features/inventory/index.js';
+import type { DraftHost, HostFields, Role } from '../../../shared/topology/index.js';
 import {
   isHostEntryName,
   isIpAddress,
@@ -17,6 +17,7 @@ import type { Login } from './login-form.js';
 /** A host as the user entered it. */
 export interface EnteredHost extends HostFields {
   readonly role?: Role;
+  readonly datacenter?: string;
   /** Its line in a list, counted from 1. */
   readonly line?: number;
   /** False if its name was generated. */
@@ -27,7 +28,14 @@ export interface EnteredHost extends HostFields {
 
 /** Returns a host with the shared SSH settings that it does not set itself, and without the details of its source. */
 export function withLogin(shared: Login, entered: EnteredHost): HostFields {
-  const { role: _role, line: _line, isNamed: _named, jumpOnly: _jumpOnly, ...host } = entered;
+  const {
+    role: _role,
+    datacenter: _datacenter,
+    line: _line,
+    isNamed: _named,
+    jumpOnly: _jumpOnly,
+    ...host
+  } = entered;
   return { ...shared, ...host };
 }
 
@@ -120,11 +128,7 @@ export function readForm(form: FormFields, taken: readonly DraftHost[], inherite
     if (form[field] !== '' && !isSecretReference(form[field])) wrong[field] = 'reference';
   return {
     wrong,
-    name:
-      parseHostList(
-        target?.address ?? '',
-        names.map((other) => ({ name: other, address: undefined })),
-      ).hosts[0]?.name ?? freeName('docker', names, 2),
+    name: nameFor(target?.address ?? '', taken),
     user: target?.user ?? inherited.user ?? 'root',
     port: usualPort,
     login: {

@@ -1,9 +1,9 @@
 /** An Ansible inventory in any of its forms: groups, and the variables that each host inherits from them. */
 import { msg } from '../../text/message.js';
-import type { Role } from '../../topology/index.js';
 import { show } from '../../topology/text.js';
 import { expandRanges, isIpAddress, MAX_HOSTS, parseLogin } from '../../values/index.js';
-import { error, groupRoles, type Item, roleOf, warning } from './entries.js';
+import { isForwarded } from './advertise.js';
+import { error, type Item, isPlaceholder, warning } from './entries.js';
 
 export type Variables = ReadonlyMap<string, string>;
 
@@ -26,9 +26,6 @@ const ADVERTISE = [
   'private_ip_address',
   'ip',
 ];
-/** If there is such a group, the servers are among its hosts. */
-const CONSUL_GROUP = /^consul([_-]?(cluster|instances|nodes|hosts))?$/i;
-const JUMP_GROUP = /^(bastion|jump([_-]?(host|box))?)s?$/i;
 const MAX_NESTING = 16;
 
 /** Collects groups and hosts in any order, and resolves their variables at the end. */
@@ -36,6 +33,9 @@ export class Inventory {
   readonly #groups = new Map<string, Group>();
   readonly #hosts = new Map<string, InventoryHost>();
   readonly #problems: Item[] = [];
+
+  /** @param isPlainList whether one address with two ports is two hosts; in an inventory, the port is not part of the name */
+  constructor(private readonly isPlainList = false) {}
 
   group(name: string): Group {
     const group = this.#groups.get(name) ?? { variables: new Map(), parents: new Set() };
@@ -48,8 +48,21 @@ export class Inventory {
     const names = this.#hosts.has(pattern) ? [pattern] : expandRanges(pattern, MAX_HOSTS);
     if (this.#hosts.size > MAX_HOSTS) return;
     // A pattern that cannot be expanded is reported with the other invalid addresses.
-    for (const name of Array.isArray(names) ? names : [pattern]) {
-      const host = this.#hosts.get(name) ?? { line, groups: new Set(), variables: new Map() };
+    for (const word of Array.isArray(names) ? names : [pattern]) {
+      const { address = word, user, port } = parseLogin(word) ?? {};
+      const name = this.isPlainList || user !== undefined || isForwarded(address) ? word : address;
+      const host = this.#hosts.get(name) ?? {
+        line,
+        groups: new Set(),
+        variables: new Map(port === undefined ? [] : [['ansible_port', port]]),
+      };
+      if (port !== undefined && port !== host.variables.get('ansible_port'))
+        this.report(
+          warning(
+            line,
+            msg`ignored the port of ${show(address)}: as in Ansible, only its first mention can have one`,
+          ),
+        );
       this.#hosts.set(name, host);
       this.group(group);
       host.groups.add(group);
@@ -63,8 +76,6 @@ export class Inventory {
 
   /** Returns the hosts in the order of their first mention. */
   items(): Item[] {
-    const roles = groupRoles([...this.#groups.keys()]);
-    const hasConsulGroup = [...this.#groups.keys()].some((group) => CONSUL_GROUP.test(group));
     const lineages = new Map<string, string[]>();
     const hosts = [...this.#hosts].flatMap(([name, host]) => {
       const key = [...host.groups].join('\n');
@@ -77,14 +88,10 @@ export class Inventory {
           text,
         ]),
       );
-      const implied = groups.map((group) => roles.get(group));
-      const isOutside = hasConsulGroup && !groups.some((group) => CONSUL_GROUP.test(group));
-      const role =
-        (['server', 'client'] as const).find((one) => implied.includes(one)) ??
-        (isOutside ? 'client' : undefined);
-      if ([...host.groups].every((group) => JUMP_GROUP.test(group)))
-        return [warning(host.line, msg`skipped ${show(name)}: it is a jump host`)];
-      return itemsOf(host.line, name, variables, role);
+      const ownGroups = [...host.groups].filter((group) => group !== 'all' && group !== 'ungrouped');
+      return itemsOf(host.line, name, variables).map((item) =>
+        'address' in item ? { ...item, groups, ownGroups } : item,
+      );
     });
     return [...this.#problems, ...hosts];
   }
@@ -106,7 +113,7 @@ export class Inventory {
   }
 }
 
-function itemsOf(line: number, name: string, variables: Variables, groupRole: Role | undefined): Item[] {
+function itemsOf(line: number, name: string, variables: Variables): Item[] {
   /** Returns the first of these variables that is set, with plain references to other variables filled in. */
   const value = (...keys: string[]): string | undefined =>
     keys
@@ -130,13 +137,14 @@ function itemsOf(line: number, name: string, variables: Variables, groupRole: Ro
   if (template !== undefined)
     return [error(line, msg`cannot evaluate "${show(template)}"; write the value itself`)];
   const listed = parseLogin(name);
-  const isServer = value('consul_server', 'consul_is_server');
-  const byFlag = isServer === undefined ? undefined : /^(true|yes|1)$/i.test(isServer) ? 'server' : 'client';
-  const entry: Item = {
+  const options = `${value('ansible_ssh_common_args') ?? ''} ${value('ansible_ssh_extra_args') ?? ''}`;
+  const unread = [...ADVERTISE, 'consul_iface'].find(
+    (key) => !isPlaceholder(value(key) ?? '') && !isIpAddress(value(key) ?? ''),
+  );
+  const entry = {
     ...login,
     line,
     address: login.address ?? name,
-    port: login.port ?? listed?.port,
     name:
       login.address === undefined || isIpAddress(listed?.address ?? '')
         ? undefined
@@ -144,18 +152,13 @@ function itemsOf(line: number, name: string, variables: Variables, groupRole: Ro
     advertise: ADVERTISE.map((key) => value(key)).find(
       (text) => isIpAddress(text ?? '') && text !== '0.0.0.0',
     ),
-    role: roleOf(value('consul_node_role', 'consul_role', 'role')) ?? byFlag ?? groupRole,
+    variables: [...variables.keys()].map((key) => [key, value(key) ?? ''] as const),
+    jump: /proxy(jump|command)(?![= ]none)|(^|\s)-J/i.test(options) ? options : undefined,
     hasPassword: value('ansible_password', 'ansible_ssh_pass', 'ansible_ssh_password') !== undefined,
     hasSudoPassword:
       value('ansible_become_password', 'ansible_become_pass', 'ansible_sudo_pass') !== undefined,
   };
-  const options = `${value('ansible_ssh_common_args')} ${value('ansible_ssh_extra_args')}`;
-  return /proxy(jump|command)|(^|\s)-J/i.test(options) ? [entry, jumpLeftOut(line)] : [entry];
+  return unread === undefined || entry.advertise !== undefined
+    ? [entry]
+    : [entry, warning(line, msg`ignored ${unread}, which is not an IP address; check the advertise address`)];
 }
-
-/** Returns the warning for a host that the list reaches through a jump host. */
-export const jumpLeftOut = (line: number): Item =>
-  warning(
-    line,
-    msg`the jump host was not copied; set ssh.jump in the document, or ProxyJump in ~/.ssh/config`,
-  );

@@ -8,16 +8,28 @@ export interface ListProblem {
   readonly message: Message;
 }
 
+/** A variable, cell, tag or field, with its name as written. */
+export type Pair = readonly [key: string, value: string];
+
 export interface Entry {
   readonly line: number;
-  /** May be `user@address:port`, and may contain ranges. */
+  /** May be `user@address:port`, and may contain ranges; empty if the machine has none. */
   readonly address: string;
   readonly name?: string | undefined;
   readonly advertise?: string | undefined;
   readonly user?: string | undefined;
   readonly port?: string | undefined;
   readonly identity?: string | undefined;
+  /** The SSH options that name its jump hosts. */
+  readonly jump?: string | undefined;
+  readonly variables?: readonly Pair[];
+  /** Names of its groups with their ancestors, of its output, or of its tags. */
+  readonly groups?: readonly string[];
+  /** The groups that list it directly. */
+  readonly ownGroups?: readonly string[];
+  /** Readers leave these two to the rules that all formats share. */
   readonly role?: Role | undefined;
+  readonly datacenter?: string | undefined;
   /** Whether the list has such a password. Its value is never kept. */
   readonly hasPassword?: boolean;
   readonly hasSudoPassword?: boolean;
@@ -27,28 +39,27 @@ export type Item = Entry | ListProblem;
 
 /** Returns the problem of a line that was not understood. */
 export const error = (line: number, message: Message): ListProblem => ({ line, severity: 'error', message });
-/** Returns the problem of a line or value that was left out on purpose. */
+/** Returns the problem of a line or value that was left out on purpose, or of a guess. */
 export const warning = (line: number, message: Message): ListProblem => ({
   line,
   severity: 'warning',
   message,
 });
 
-/** Returns the role that a value names. `bootstrap` is a server in the ansible-consul role. */
-export function roleOf(word: string | undefined): Role | undefined {
-  const role = word?.toLowerCase().replace(/^consul[\s_-]*|\s*节点$/g, '') ?? '';
-  if (/^(servers?|bootstrap|服务端|服务器)$/.test(role)) return 'server';
-  return /^(clients?|agents?|客户端)$/.test(role) ? 'client' : undefined;
-}
+/** Returns whether a value is what tools and people write for nothing. */
+export const isPlaceholder = (value: string): boolean =>
+  /^([-–—?/]*|[<([]?(#?n\/a|null|nil|nan|none|no value|unknown|undefined|unassigned|not set|pending|tbd|)[>)\]]?|暂?无|未分配|待定)$/i.test(
+    value,
+  );
 
-/**
- * Returns the roles that the names of groups imply. `servers` alone is a common name for all machines, so it counts only beside a group of
- * clients.
- */
-export function groupRoles(names: readonly string[]): Map<string, Role | undefined> {
-  const hasClients = names.some((name) => roleOf(name) === 'client');
-  return new Map(names.map((name) => [name, hasClients || /consul/i.test(name) ? roleOf(name) : undefined]));
-}
+/** Returns a header or variable name in lower case, without spaces and punctuation. */
+export const keyOf = (name: string): string => name.toLowerCase().replace(/[^\p{L}\d]/gu, '');
+
+export const wordsOf = (name: string): string[] =>
+  name
+    .replace(/([a-z])([A-Z])/g, '$1_$2')
+    .toLowerCase()
+    .split(/[^\p{L}\d]+/u);
 
 /** Returns a function that finds the first line on which a word stands, for formats whose parser keeps no positions. */
 export function lineFinder(text: string): (word: string) => number {

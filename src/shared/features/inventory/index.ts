@@ -1,13 +1,12 @@
 /** Reads the host lists that people already have. It never invents a host or a user: what it does not understand is a problem with its line. */
+import { groupBy } from '../../group-by.js';
 import { type Message, msg } from '../../text/message.js';
 import type { HostFields, Role } from '../../topology/index.js';
 import { show } from '../../topology/text.js';
 import {
-  canonicalAddress,
   expandRanges,
   isHostEntryName,
   isIpAddress,
-  isLoopback,
   isPort,
   isSshAddress,
   isUserName,
@@ -15,11 +14,15 @@ import {
   MAX_TEXT,
   parseLogin,
 } from '../../values/index.js';
+import { isForwarded } from './advertise.js';
 import { type Entry, error, type Item, type ListProblem, warning } from './entries.js';
 import { readLines } from './lines.js';
+import { loginKey, Machines } from './machines.js';
+import { DEFAULT_DATACENTER } from './new-document.js';
+import { nodeRules } from './rules.js';
 import { isSshConfig, readSshConfig } from './ssh.js';
 import { isStructured, readStructured } from './structured.js';
-import { readTable } from './table.js';
+import { readBlocks, readTable } from './table.js';
 
 export { decodeText } from './decode.js';
 export type { ListProblem } from './entries.js';
@@ -29,6 +32,7 @@ export interface ListedHost extends HostFields {
   /** False if the list has only an IP address, and `name` was generated. */
   readonly isNamed: boolean;
   readonly role?: Role;
+  readonly datacenter?: string;
 }
 
 export interface HostList {
@@ -37,12 +41,17 @@ export interface HostList {
 }
 
 /** Hosts that a document already has: their names are avoided, and their addresses skipped. */
-export type Present = readonly { readonly name: string | undefined; readonly address: string | undefined }[];
+export type Present = readonly {
+  readonly name: string | undefined;
+  readonly address: string | undefined;
+  readonly port?: number;
+  readonly advertise?: string | undefined;
+}[];
 
 const MAX_LINE = 4096;
 /** Names and addresses that /etc/hosts has for other purposes than hosts. */
 const NOT_A_HOST =
-  /^(localhost|broadcasthost)(\.|$)|^(0\.0\.0\.0|255\.255\.255\.255|::)$|^(ff0.|fe00|fe80):/i;
+  /^(localhost\.|broadcasthost$|169\.254\.)|^(0\.0\.0\.0|255\.255\.255\.255|::)$|^(ff0.|fe00|fe80):/i;
 
 function readItems(given: string): Item[] {
   if (given.length > MAX_TEXT) return [error(1, msg`the list is larger than 4 MiB`)];
@@ -52,11 +61,13 @@ function readItems(given: string): Item[] {
     .replace(/[\u200b\ufeff]/g, '')
     .replace(/\r\n?/g, '\n')
     .replace(/^[ \t]*(```|\/\/).*$/gm, '')
+    .replace(/[│┃║]/g, '|')
+    .replace(/[\u2500-\u257f]/g, '-')
     .replace(/[“”]/g, '"');
   if (isStructured(text)) return readStructured(text);
   const long = text.split('\n').findIndex((line) => line.length > MAX_LINE);
   if (long >= 0) return [error(long + 1, msg`this line is too long; put each host on its own line`)];
-  return isSshConfig(text) ? readSshConfig(text) : (readTable(text) ?? readLines(text));
+  return isSshConfig(text) ? readSshConfig(text) : (readBlocks(text) ?? readTable(text) ?? readLines(text));
 }
 
 /** Returns an entry for each address of its ranges, with `user@address:port` split. */
@@ -77,8 +88,10 @@ function expand(entry: Entry): Item[] {
 }
 
 function invalidValue({ address, advertise, user, port }: Entry): Message | undefined {
+  // By itself, a number is more likely a stray cell than an alias of ~/.ssh/config.
+  const isAlias = (user ?? advertise) !== undefined && !/\..*\./.test(address);
   // The resolver would read 10.0.1 or 10.0.0.300 as something else than was meant.
-  if (!isSshAddress(address) || (/^[\d.-]+$/.test(address) && !isIpAddress(address)))
+  if (!isSshAddress(address) || (/^[\d.-]+$/.test(address) && !isIpAddress(address) && !isAlias))
     return msg`"${show(address.replace(/:.*@/, ':…@'))}" is neither an IP address nor a host name`;
   if (advertise !== undefined && !isIpAddress(advertise))
     return msg`"${show(advertise)}" is not an IP address`;
@@ -104,9 +117,10 @@ function namer(
     }
   };
   return ({ name: given, address }) => {
-    const own = [given, isIpAddress(address) ? undefined : address.split('.')[0]].find(
-      (word) => word !== undefined && isHostEntryName(word),
-    );
+    const own = [
+      given,
+      isIpAddress(address) || /^(localhost|[\d.]+)$/.test(address) ? undefined : address.split('.')[0],
+    ].find((word) => word !== undefined && isHostEntryName(word));
     const name =
       own === undefined
         ? numbered('docker', 2)
@@ -126,6 +140,7 @@ function fieldsOf({
   port,
   identity,
   role,
+  datacenter,
   hasPassword,
   hasSudoPassword,
 }: Entry) {
@@ -139,53 +154,92 @@ function fieldsOf({
     ...(hasPassword ? { password: 'prompt' } : {}),
     ...(hasSudoPassword ? { sudoPassword: 'prompt' } : {}),
     ...(role === undefined ? {} : { role }),
+    ...(datacenter === undefined ? {} : { datacenter }),
   };
 }
 
-/** Adds what only the second mention of a host says. */
-const merged = (first: Entry, again: Entry): Entry => ({
-  ...again,
-  ...Object.fromEntries(Object.entries(first).filter(([, value]) => value !== undefined)),
-});
+/** Returns the name that a host with this address would get. */
+export const nameFor = (address: string, present: Present): string =>
+  namer(present, [])({ line: 1, address }).name;
+
+/** `consul members` and `consul operator raft list-peers` print these after each address. */
+const CONSUL_PORT = /^830[012]$/;
+
+/** Adds an entry to the machines, unless it is invalid or not a further host. @param known logins of the document's hosts */
+function add(entry: Entry, machines: Machines, known: ReadonlySet<string>): ListProblem[] {
+  const { line, address, port = '22' } = entry;
+  if (CONSUL_PORT.test(port) && !isForwarded(address))
+    return [
+      warning(line, msg`ignored the port ${port}, which is Consul's and not that of SSH`),
+      ...add({ ...entry, port: undefined }, machines, known),
+    ];
+  // A loopback address with a port of its own is a forwarded port, as Vagrant sets them up.
+  if (NOT_A_HOST.test(address) || (isForwarded(address) && port === '22'))
+    return [warning(line, msg`skipped ${show(address)}: not the address of another host`)];
+  const invalid = invalidValue(entry);
+  if (invalid !== undefined) return [error(line, invalid)];
+  if (known.has(loginKey(address, port)))
+    return [warning(line, msg`skipped ${address}: already in the document`)];
+  const repeated = machines.add(entry);
+  return repeated === undefined ? [] : [repeated];
+}
+
+function nameProblems({ line, name, address }: Entry, given: string): ListProblem[] {
+  if (name === undefined || name === given) return [];
+  return [
+    warning(
+      line,
+      isHostEntryName(name)
+        ? msg`named ${address} ${given}, because another host is named ${name}`
+        : msg`ignored the name "${show(name)}": use letters, digits, dots and dashes`,
+    ),
+  ];
+}
+
+/** If only some hosts name a datacenter, the others are in the first one; or in Consul's default, if both have servers. */
+function defaultDatacenter(entries: readonly Entry[]): string | undefined {
+  const first = entries.find(({ datacenter }) => datacenter !== undefined)?.datacenter;
+  const hasServers = (name: string | undefined): boolean =>
+    entries.some(({ role, datacenter }) => role === 'server' && datacenter === name);
+  return first !== undefined && hasServers(first) && hasServers(undefined) ? DEFAULT_DATACENTER : first;
+}
+
+/** One problem of a kind for a line with a range, however many hosts that has. */
+function distinct(problems: readonly ListProblem[], text: string): ListProblem[] {
+  const ranges = text.split(/\r\n?|\n/).map((line) => /\[\w*[:-]\w+(:\d+)?\]/.test(line));
+  const kinds = groupBy(
+    problems,
+    ({ line, message }) => `${line} ${ranges[line - 1] ? message.template : JSON.stringify(message)}`,
+  );
+  return [...kinds.values()].map(([first]) => first).sort((a, b) => a.line - b.line);
+}
 
 /** Reads a list in any of the formats of docs/reference/host-lists.md. Never throws. */
 export function parseHostList(text: string, present: Present = []): HostList {
-  const known = new Set(present.flatMap(({ address }) => (address ? [canonicalAddress(address)] : [])));
-  const entries = new Map<string, Entry>();
-  const problems = new Map<string, ListProblem>();
-  // One problem of a kind for a line, however many hosts its range has.
-  const report = (problem: ListProblem): void => {
-    const key = `${problem.line} ${problem.message.template}`;
-    if (!problems.has(key)) problems.set(key, problem);
-  };
-  const add = (entry: Entry): void => {
-    const { line, address, name, port = '22' } = entry;
-    const invalid = invalidValue(entry);
-    const key = `${canonicalAddress(address)} ${port}`;
-    const first = entries.get(key);
-    // A loopback address with a port of its own is a forwarded port, as Vagrant sets them up.
-    if (NOT_A_HOST.test(address) || (isLoopback(address) && port === '22'))
-      report(warning(line, msg`skipped ${show(address)}: not the address of another host`));
-    else if (invalid !== undefined) report(error(line, invalid));
-    else if (known.has(canonicalAddress(address)))
-      report(warning(line, msg`skipped ${address}: already in the document`));
-    else if (first !== undefined) {
-      entries.set(key, merged(first, entry));
-      report(warning(line, msg`${address} is already on line ${first.line}`));
-    } else {
-      entries.set(key, entry);
-      if (name !== undefined && !isHostEntryName(name))
-        report(warning(line, msg`ignored the name "${show(name)}": use letters, digits, dots and dashes`));
-    }
-  };
-  for (const item of readItems(text)) {
-    for (const one of 'address' in item ? expand(item) : [item]) 'address' in one ? add(one) : report(one);
-    if (entries.size + present.length > MAX_HOSTS)
+  const known = new Set(
+    present.flatMap(({ address, port, advertise }) =>
+      address ? [loginKey(address, port), loginKey(address), loginKey(advertise ?? address)] : [],
+    ),
+  );
+  const machines = new Machines();
+  const problems: ListProblem[] = [];
+  const items = readItems(text);
+  const classify = nodeRules(items.filter((item) => 'address' in item));
+  for (const item of items.flatMap((one) => ('address' in one ? classify(one) : one))) {
+    for (const one of 'address' in item ? expand(item) : [item])
+      problems.push(...('address' in one ? add(one, machines, known) : [one]));
+    if (machines.size + present.length > MAX_HOSTS)
       return { hosts: [], problems: [error(item.line, msg`a document has at most ${MAX_HOSTS} hosts`)] };
   }
-  const nameOf = namer(present, [...entries.values()]);
-  return {
-    hosts: [...entries.values()].map((entry) => ({ ...nameOf(entry), ...fieldsOf(entry) })),
-    problems: [...problems.values()].sort((a, b) => a.line - b.line),
-  };
+  const { entries } = machines;
+  const nameOf = namer(present, entries);
+  const usual = defaultDatacenter(entries);
+  const hosts = entries.map((entry) => {
+    const named = nameOf(entry);
+    problems.push(...nameProblems(entry, named.name));
+    if (entry.datacenter === undefined && usual !== undefined)
+      problems.push(warning(entry.line, msg`${named.name} has no datacenter, and was put in ${usual}`));
+    return { ...named, ...fieldsOf({ ...entry, datacenter: entry.datacenter ?? usual }) };
+  });
+  return { hosts, problems: distinct(problems, text) };
 }

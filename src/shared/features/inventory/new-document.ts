@@ -13,17 +13,22 @@ import {
 import { compactRanges, isDnsLabel, isIpAddress } from '../../values/index.js';
 
 export const DEFAULT_SERVERS = 3;
+export const DEFAULT_DATACENTER = 'dc1';
 /** Fewer clients than this get entries of their own, which are easier to edit. */
 const SMALLEST_GROUP = 5;
 const SSH_KEYS = ['user', 'port', 'identity', 'password', 'sudoPassword'] as const;
 
-type SourceHost = HostFields & { readonly role?: Role; readonly isNamed?: boolean };
-type Login = Pick<HostFields, (typeof SSH_KEYS)[number]>;
+type SourceHost = HostFields & {
+  readonly role?: Role;
+  readonly datacenter?: string;
+  readonly isNamed?: boolean;
+};
+export type Login = Pick<HostFields, (typeof SSH_KEYS)[number]>;
 
 export interface NewDocument {
   readonly name: string;
   readonly hosts: readonly SourceHost[];
-  /** Number of servers, unless the hosts have roles. */
+  /** Number of servers in each datacenter, unless its hosts have roles. */
   readonly servers?: number;
   /** Default: the recommended version. */
   readonly image?: string;
@@ -33,13 +38,27 @@ export interface NewDocument {
   readonly ssh?: Login;
 }
 
-/** Returns the role of each host. If the list names no server, the first hosts without a role become servers. */
-export function rolesOf(hosts: readonly Pick<SourceHost, 'role'>[], servers = DEFAULT_SERVERS): Role[] {
-  let left = hosts.some(({ role }) => role === 'server') ? 0 : servers;
-  return hosts.map(({ role }) => role ?? (left-- > 0 ? 'server' : 'client'));
+export const datacenterOf = ({ datacenter }: Pick<SourceHost, 'datacenter'>): string =>
+  datacenter ?? DEFAULT_DATACENTER;
+
+/** Returns the role of each host. If the list names no server of a datacenter, its first hosts without a role become servers. */
+export function rolesOf(
+  hosts: readonly Pick<SourceHost, 'role' | 'datacenter'>[],
+  servers = DEFAULT_SERVERS,
+): Role[] {
+  const missing = new Map(
+    hosts.filter(({ role }) => role === 'server').map((host) => [datacenterOf(host), 0]),
+  );
+  return hosts.map((host) => {
+    if (host.role !== undefined) return host.role;
+    const left = missing.get(datacenterOf(host)) ?? servers;
+    missing.set(datacenterOf(host), left - 1);
+    return left > 0 ? 'server' : 'client';
+  });
 }
 
-const loginOf = (host: Login, keep: (key: keyof Login) => boolean): Login =>
+/** Returns the SSH settings that a host has. */
+export const loginOf = (host: Login, keep: (key: keyof Login) => boolean = () => true): Login =>
   Object.fromEntries(
     SSH_KEYS.flatMap((key) =>
       host[key] !== undefined && host[key] !== '' && keep(key) ? [[key, host[key]]] : [],
@@ -52,15 +71,20 @@ export function documentFromHosts({ name, servers, image, secure = true, ...give
   const common = loginOf(given.hosts[0] ?? {}, (key) =>
     given.hosts.every((host) => host[key] === given.hosts[0]?.[key]),
   );
-  const ssh = { ...loginOf(given.ssh ?? {}, () => true), ...common };
+  const ssh = { ...loginOf(given.ssh ?? {}), ...common };
   const hosts = given.hosts.map((host, i) => ({
     ...host,
     role: roles[i],
     ssh: loginOf(host, (key) => host[key] !== ssh[key]),
   }));
+  const names = [...new Set(hosts.map(datacenterOf))];
   const alike = hosts.filter(
     (host) =>
-      host.role === 'client' && host.isNamed === false && isIpAddress(host.address) && !host.advertise,
+      host.role === 'client' &&
+      host.isNamed === false &&
+      isIpAddress(host.address) &&
+      !host.advertise &&
+      datacenterOf(host) === names[0],
   );
   const groups = [...groupBy(alike, (host) => JSON.stringify(host.ssh)).values()].filter(
     ({ length }) => length >= SMALLEST_GROUP,
@@ -79,9 +103,16 @@ export function documentFromHosts({ name, servers, image, secure = true, ...give
   });
   // Like Consul, name nodes after their hosts, if the list has names that DNS can resolve.
   const useNames = written.every((host) => host.isNamed === true && isDnsLabel(host.name));
-  const datacenters = topology.datacenters.map((datacenter) => ({
-    ...datacenter,
-    nodes: datacenter.nodes.map((node) => (useNames ? { ...node, name: node.host } : node)),
+  const nodes = topology.datacenters.flatMap((datacenter) => datacenter.nodes);
+  const datacenters = names.map((datacenter) => ({
+    name: datacenter,
+    nodes: nodes
+      .filter((_, i) => datacenterOf(written[i] ?? {}) === datacenter)
+      .map((node, i) => ({
+        ...node,
+        name: useNames ? node.host : node.name,
+        bootstrap: i === 0 && node.role === 'server',
+      })),
   }));
   const clients = groups.map((members) => ({
     addresses: compactRanges(members.map(({ address }) => address)),

@@ -1,6 +1,7 @@
 /** Hosts in OpenSSH's own forms: command lines, and configuration as `vagrant ssh-config` prints it. */
+import { groupBy } from '../../group-by.js';
 import { msg } from '../../text/message.js';
-import { jumpLeftOut } from './ansible.js';
+import { matchesAny } from '../../values/ssh-patterns.js';
 import { error, type Item, warning } from './entries.js';
 
 /** Splits a line at spaces outside quotes. Backslashes are kept, since they separate the parts of Windows paths. */
@@ -31,12 +32,16 @@ function itemsOf(line: number, destination: string, options: ReadonlyMap<string,
       address === undefined
         ? destination
         : destination.replace(/[^@]*$/, (alias) => address.replaceAll('%h', alias)),
-    name: address === undefined ? undefined : destination.replace(/^.*@/, ''),
+    name:
+      address === undefined || /(^|@)[\d.]+$/.test(destination) ? undefined : destination.replace(/^.*@/, ''),
     user: options.get('user'),
     port: options.get('port'),
     identity: options.get('identityfile'),
+    jump: [options.get('proxyjump'), options.get('proxycommand')].find(
+      (value) => value !== undefined && value !== 'none',
+    ),
   };
-  return options.has('proxyjump') || options.has('proxycommand') ? [entry, jumpLeftOut(line)] : [entry];
+  return [entry];
 }
 
 /** Reads the arguments of `ssh`. Options may follow the destination; the remote command is ignored. */
@@ -63,19 +68,44 @@ export const isSshConfig = (text: string): boolean =>
   /^[ \t]*Host[ \t]+\S/im.test(text) &&
   /^[ \t]*(HostName|User|Port|IdentityFile)[ \t=]+\S+[ \t]*$/im.test(text);
 
-/** Reads each `Host` block by itself. Patterns are skipped: Raftyard applies ~/.ssh/config when it connects. */
+interface Block {
+  readonly line: number;
+  readonly patterns: readonly string[];
+  readonly options: string[];
+}
+
+const isPattern = (word: string): boolean => /[*?!]/.test(word);
+
+/** Reads the hosts that `Host` lines name, each with the settings of all blocks that match it. */
 export function readSshConfig(text: string): Item[] {
-  const blocks: { line: number; alias: string | undefined; options: Map<string, string> }[] = [];
-  for (const [index, content] of text.split('\n').entries()) {
-    const [keyword = '', alias = ''] = shellWords(content);
-    const isHost = keyword.toLowerCase() === 'host' && !/[*?!]/.test(alias);
+  const blocks: Block[] = [{ line: 0, patterns: ['*'], options: [] }];
+  const problems: Item[] = [];
+  for (const [index, raw] of text.split('\n').entries()) {
+    const content = raw.replace(/(^|\s)#.*/, '');
+    const [keyword = '', ...words] = shellWords(content.replace('=', ' '));
+    if (/^(match|include)$/i.test(keyword))
+      problems.push(warning(index + 1, msg`skipped ${keyword}, which is not evaluated in a list`));
     if (/^(host|match)$/i.test(keyword))
-      blocks.push({ line: index + 1, alias: isHost ? alias : undefined, options: new Map() });
-    else setOption(blocks.at(-1)?.options ?? new Map(), content);
+      blocks.push({ line: index + 1, patterns: /^host$/i.test(keyword) ? words : [], options: [] });
+    else blocks.at(-1)?.options.push(content);
   }
-  return blocks.flatMap(({ line, alias, options }) =>
-    alias === undefined
-      ? [warning(line, msg`skipped a block for several hosts`)]
-      : itemsOf(line, alias, options),
+  const general = blocks.filter(({ patterns }) => patterns.some(isPattern));
+  const mentions = blocks.flatMap((block) =>
+    block.patterns.filter((word) => !isPattern(word)).map((alias) => ({ alias, block })),
   );
+  const unused = new Set(general.slice(1));
+  const hosts = [...groupBy(mentions, ({ alias }) => alias)].flatMap(([alias, own]) => {
+    const options = new Map<string, string>();
+    for (const block of [...general, ...own.map((one) => one.block)].sort((a, b) => a.line - b.line)) {
+      if (!matchesAny(block.patterns, alias)) continue;
+      unused.delete(block);
+      for (const option of block.options) setOption(options, option);
+    }
+    return itemsOf(own[0].block.line, alias, options);
+  });
+  return [
+    ...hosts,
+    ...problems,
+    ...[...unused].map(({ line }) => warning(line, msg`skipped a block for several hosts`)),
+  ];
 }

@@ -5,6 +5,7 @@ import { type Fields, fields, list } from '../../topology/lenient.js';
 import { show } from '../../topology/text.js';
 import { Inventory, type Variables } from './ansible.js';
 import { error, type Item, lineFinder } from './entries.js';
+import { nestedVariables } from './objects.js';
 import { isTerraformOutput, readOutputs } from './terraform.js';
 
 type LineOf = (word: string) => number;
@@ -14,11 +15,13 @@ const MAX_DEPTH = 32;
 
 function variablesOf(value: unknown): Variables {
   return new Map(
-    Object.entries(fields(value)).flatMap(([key, given]): [string, string][] => {
-      // ansible-inventory wraps the strings that a plugin returned, and encrypted ones.
-      const plain = fields(given)['__ansible_unsafe'] ?? fields(given)['__ansible_vault'] ?? given;
-      return plain === null || typeof plain === 'object' ? [] : [[key, String(plain)]];
-    }),
+    [...nestedVariables(fields(value)), ...Object.entries(fields(value))].flatMap(
+      ([key, given]): [string, string][] => {
+        // ansible-inventory wraps the strings that a plugin returned, and encrypted ones.
+        const plain = fields(given)['__ansible_unsafe'] ?? fields(given)['__ansible_vault'] ?? given;
+        return plain === null || typeof plain === 'object' ? [] : [[key, String(plain)]];
+      },
+    ),
   );
 }
 
@@ -99,6 +102,13 @@ export function readStructured(text: string): Item[] {
       error(
         lineOf('plugin'),
         msg`this file configures an inventory plugin; use the output of ansible-inventory --list`,
+      ),
+    ];
+  if ('terraform_version' in top)
+    return [
+      error(
+        lineOf('terraform_version'),
+        msg`this is Terraform's state or plan; use the output of terraform output -json`,
       ),
     ];
   if (isTerraformOutput(top))

@@ -1,73 +1,9 @@
 /** Tables with a header row, as spreadsheets save them and as they are copied from terminals and Markdown. */
 import { msg } from '../../text/message.js';
-import { show } from '../../topology/text.js';
-import { type Entry, type Item, roleOf, warning } from './entries.js';
-import { isIpTarget } from './lines.js';
-
-/** Headers in lower case, without spaces and punctuation. */
-const HEADERS = {
-  address:
-    /^((ssh|host|server|node|ansible|ansiblessh|mgmt|management)?(ip|ipv4|ipv6|ipaddr|ipaddress|ipv4address|addr|address)|(ssh|ansible|ansiblessh)host|(主机|服务器|节点|管理|ssh)?(ip|ipv4|ip地址|ipv4地址|地址))$/,
-  public: /^((public|external|floating)(ip|ipv4)?(addr|address)?|(弹性)?(公网|外网)(ip|ipv4)?(地址)?)$/,
-  private:
-    /^((private|internal|advertise|lan)(ip|ipv4)?(addr|address)?|主?(内网|私网|私有|通告)(ip|ipv4)?(地址)?)$/,
-  hostname: /^(host|hostname|fqdn|主机|主机名|主机名称|域名)$/,
-  name: /^(name|alias|server|node|(server|node|instance|machine|vm)name|(服务器|节点|实例|机器)?(名|名称)|节点|服务器|别名)$/,
-  user: /^((ssh|ansible|ansiblessh|login)?(user|username)|login|(ssh|登录)?(用户|用户名|账号|帐号|账户))$/,
-  port: /^((ssh|ansible|ansiblessh)?port|(ssh|登录)?(端口|端口号))$/,
-  identity:
-    /^(identity|identityfile|(ssh|private)?key(file)?|ansiblesshprivatekeyfile|(密钥|私钥)(文件|路径)?)$/,
-  password: /^((ssh|login)?(password|passwd|pass)|(ssh|登录)?密码)$/,
-  role: /^((consul|consulnode|node)?role|(consul|节点)?角色)$/,
-} as const;
-type Column = keyof typeof HEADERS;
-
-export type Row = ReadonlyMap<Column, string>;
-
-/** Returns the column that a header or key names; a remark in parentheses is ignored unless it decides the column. */
-export function columnOf(header: string): Column | undefined {
-  const [, main = '', remark = ''] = /^([^(]*)(.*)$/s.exec(header.toLowerCase()) ?? [];
-  const keys = [remark + main, main].map((key) => key.replace(/[^\p{L}\d]/gu, ''));
-  return keys.flatMap((key) =>
-    (Object.keys(HEADERS) as Column[]).filter((column) => HEADERS[column].test(key)),
-  )[0];
-}
-
-/** Returns the cells that are not empty by their column; of two columns of one kind, the first counts. */
-export function rowOf(cells: readonly (readonly [Column | undefined, string])[]): Row {
-  return new Map(
-    cells
-      .flatMap(([column, cell]) =>
-        column === undefined || /^(-*|n\/a|null)$/i.test(cell) ? [] : [[column, cell] as const],
-      )
-      .reverse(),
-  );
-}
-
-/** Returns the host of a row. With a public and a private address, SSH uses the first and Consul the second. */
-export function entryOf(line: number, row: Row, mayUseName: boolean): Entry | undefined {
-  const named = row.get('hostname') ?? row.get('name');
-  const address =
-    row.get('address') ?? row.get('public') ?? row.get('private') ?? (mayUseName ? named : undefined);
-  if (address === undefined) return undefined;
-  return {
-    line,
-    address,
-    name: [row.get('name'), row.get('hostname')]
-      .filter((name) => name !== address)
-      .sort((a, b) => Number(/[^\w.-]/.test(a ?? ' ')) - Number(/[^\w.-]/.test(b ?? ' ')))[0],
-    advertise: row.get('private'),
-    user: row.get('user'),
-    // Spreadsheets format numbers.
-    port: row
-      .get('port')
-      ?.replace(/[.,]0{1,2}$/, '')
-      .replace(/^(\d+)[,. ](\d{3})$/, '$1$2'),
-    identity: row.get('identity'),
-    role: roleOf(row.get('role')),
-    hasPassword: row.has('password'),
-  };
-}
+import { alignedCells } from './aligned.js';
+import { error, type Item, keyOf, type Pair, warning } from './entries.js';
+import { columnOf, isAddressHeader, isIpTarget, readRow } from './row.js';
+import { DATACENTER_KEY, STATE_KEY } from './rules.js';
 
 /** As regular expressions, in the order in which they are tried. */
 const SEPARATORS = ['\\t', ',', ';', '\\|', ' {2,}', ' +'];
@@ -88,23 +24,27 @@ function records(text: string, separator: string): { line: number; cells: string
   return found;
 }
 
-const ADDRESSES: readonly (Column | undefined)[] = ['address', 'public', 'private'];
-
 /** Returns how many columns a record names, if it can be a header; else 0. */
 function headerScore(cells: readonly string[]): number {
   const known = cells.map(columnOf).filter((column) => column !== undefined);
   if (cells.some(isIpTarget) || cells[0]?.includes('[')) return 0;
-  if (known.some((column) => ADDRESSES.includes(column))) return known.length;
+  if (cells.some(isAddressHeader)) return known.length;
   return known.length > 1 && (known.includes('hostname') || known.includes('name')) ? known.length : 0;
 }
 
-/** Returns undefined if the text has no header row. */
-export function readTable(text: string): Item[] | undefined {
+const isKnown = (header: string): boolean =>
+  columnOf(header) !== undefined ||
+  [DATACENTER_KEY, STATE_KEY].some((key) => key.test(keyOf(header))) ||
+  /^(consul_\w+|[A-Z_-]*)$/.test(header);
+
+function findHeader(
+  text: string,
+): { separator: string; line: number; cells: string[]; score: number } | undefined {
   const top = text.split('\n', MAX_TITLE_LINES).join('\n');
   const [best] = SEPARATORS.flatMap((separator) =>
     records(top, separator).map(({ line, cells }) => {
       // A sentence that mentions an address is no header.
-      const isProse = separator === ' +' && cells.some((cell) => cell !== '' && columnOf(cell) === undefined);
+      const isProse = separator === ' +' && !cells.every(isKnown);
       return {
         separator,
         line,
@@ -119,20 +59,65 @@ export function readTable(text: string): Item[] | undefined {
       rank: header.separator === ' +' ? Math.min(header.score, 1.5) : header.score,
     }))
     .sort((a, b) => b.rank - a.rank);
-  if (best === undefined || best.score === 0) return undefined;
-  const columns = best.cells.map(columnOf);
-  const mayUseName = !columns.some((column) => ADDRESSES.includes(column));
-  return records(text, best.separator).flatMap(({ line, cells }): Item[] => {
-    const isHostAbove = line < best.line && cells.some(isIpTarget);
-    if (isHostAbove) return [warning(line, msg`skipped a line above the header row`)];
-    const isRule = cells.every((cell) => /^[-=+:]*$/.test(cell));
-    if (line <= best.line || isRule || /^#/.test(cells[0] ?? '') || headerScore(cells) === best.score)
-      return [];
-    const row = rowOf(cells.map((cell, i) => [columns[i], cell]));
-    const entry = entryOf(line, row, mayUseName);
-    if (entry === undefined) return [warning(line, msg`skipped a row without an address`)];
-    const role = row.get('role');
-    if (role === undefined || entry.role !== undefined) return [entry];
-    return [entry, warning(line, msg`ignored the role "${show(role)}", which is neither server nor client`)];
-  });
+  return best?.score === 0 ? undefined : best;
+}
+
+/** LXD and Multipass put a machine's further addresses on lines of their own, without a state. */
+const continues = (row: readonly Pair[], above: readonly Pair[]): boolean =>
+  row.every(([header, cell]) => cell === '' || isAddressHeader(header)) &&
+  above.some(([header, cell]) => STATE_KEY.test(keyOf(header)) && cell !== '');
+
+/** Reads blocks of `KEY: value` lines, which gcloud prints in place of a table in Cloud Shell; undefined for any other text. */
+export function readBlocks(text: string): Item[] | undefined {
+  const blocks: { line: number; row: Pair[] }[] = [];
+  for (const [index, content] of text.split('\n').entries()) {
+    if (content.trim() === '') continue;
+    const [, key, value = ''] = /^([A-Z_]+):( .*)?$/.exec(content) ?? [];
+    if (key === undefined) return undefined;
+    if (key === (blocks[0]?.row[0]?.[0] ?? key)) blocks.push({ line: index + 1, row: [] });
+    blocks.at(-1)?.row.push([key, value.trim()]);
+  }
+  return blocks[0]?.row.some(([key]) => isAddressHeader(key))
+    ? blocks.flatMap(({ line, row }) => readRow(line, row, false))
+    : undefined;
+}
+
+/** Returns undefined if the text has no header row. */
+export function readTable(text: string): Item[] | undefined {
+  const header = findHeader(text);
+  if (header === undefined) return undefined;
+  const { separator } = header;
+  const lines = text.split('\n');
+  const isSpaced = separator.startsWith(' ');
+  const trimmed = (cells: string[]): string[] => (isSpaced ? cells.filter(Boolean) : cells);
+  const names = trimmed(header.cells);
+  const problems: Item[] = [];
+  const rows: { line: number; row: Pair[] }[] = [];
+  for (const { line, cells: split } of records(text, separator)) {
+    if (line < header.line && split.some(isIpTarget))
+      problems.push(warning(line, msg`skipped a line above the header row`));
+    const isRule = split.every((cell) => /^[-=+: ]*$/.test(cell));
+    if (line <= header.line || isRule || /^#/.test(split[0] ?? '') || headerScore(split) === header.score)
+      continue;
+    let cells = trimmed(split);
+    if (isSpaced && cells.length !== names.length) {
+      const aligned = alignedCells(lines[header.line - 1] ?? '', lines[line - 1] ?? '', separator !== ' +');
+      // With two columns of addresses, either could be the empty one.
+      if (aligned === undefined && cells.some(isIpTarget) && names.filter(isAddressHeader).length > 1) {
+        problems.push(error(line, msg`this row does not line up with the header; write - in empty cells`));
+        continue;
+      }
+      if (aligned === undefined)
+        problems.push(
+          warning(line, msg`this row does not line up with the header, and was read from the left`),
+        );
+      cells = aligned ?? cells;
+    }
+    const row = names.map((name, i): Pair => [name, cells[i] ?? '']);
+    const above = rows.at(-1)?.row ?? [];
+    if ((isSpaced || separator === '\\|') && continues(row, above)) above.push(...row);
+    else rows.push({ line, row });
+  }
+  const mayUseName = !names.some(isAddressHeader);
+  return [...problems, ...rows.flatMap(({ line, row }) => readRow(line, row, mayUseName))];
 }

@@ -4,26 +4,21 @@ import { msg } from '../../text/message.js';
 import { type Fields, fields } from '../../topology/lenient.js';
 import { show } from '../../topology/text.js';
 import { isHostName, isIpAddress } from '../../values/index.js';
-import { type Entry, groupRoles, type Item, warning } from './entries.js';
-import { isIpTarget } from './lines.js';
+import { type Entry, type Item, isPlaceholder, keyOf, type Pair, warning, wordsOf } from './entries.js';
+import { addressPair, fromCells } from './lines.js';
+import { isScalar, machineRow } from './objects.js';
+import { columnOf, isIpTarget, readRow } from './row.js';
+import { DATACENTER_KEY, FILLER, isInfrastructure } from './rules.js';
 import { fromSshCommand, shellWords } from './ssh.js';
-import { columnOf, entryOf, rowOf } from './table.js';
 
 type LineOf = (word: string) => number;
 
-const wordsOf = (name: string): string[] =>
-  name
-    .replace(/([a-z])([A-Z])/g, '$1_$2')
-    .toLowerCase()
-    .split(/[^a-z\d]+/);
+/** Returns whether the name of an output says that its addresses are not those of cluster hosts. */
+const isOtherOutput = (name: string): boolean =>
+  wordsOf(name).some((word) => isInfrastructure(word) || /^(url|ui|endpoint|my)$/.test(word));
 
-/** Words in the name of an output whose addresses are not those of cluster hosts. */
-const OTHER =
-  /^(lb|alb|nlb|elb|slb|balancer|loadbalancer|vip|nat|gateway|gw|bastion|jump|jumphost|nameservers?|netmask|mask|cidr|url|ui|endpoint|my)$/;
 const PRIVATE = /^(private|internal|priv|lan)$/;
 const PUBLIC = /^(public|external|pub|floating|elastic)$/;
-/** Words that say nothing about which machines an output lists. */
-const FILLER = /^(eips?|ips?|ipv[46]s?|v[46]|addrs?|address(es)?|all|list|instances?|nodes?|hosts?|vms?|)$/;
 
 /** In `public_instance_private_ip`, the last of these words describes the address. */
 const sideAt = (words: readonly string[]): number =>
@@ -35,46 +30,135 @@ const machinesOf = (name: string): string =>
     .join('_')
     .replace(/s$/, '');
 
-const isScalar = (value: unknown): value is string | number =>
-  typeof value === 'string' || typeof value === 'number';
-
-/** A host that was found under a key, which tells what its address is. */
-interface Found {
+/** Where a value stands. */
+interface Place {
+  /** Tells which machines it lists, and by which address. */
   readonly key: string;
-  readonly entry: Entry;
+  readonly name?: string | undefined;
+  /** The names and list positions that lead to it, which are the same in the outputs of a machine's two addresses. */
+  readonly path: readonly string[];
+  readonly groups: readonly string[];
+  readonly variables: readonly Pair[];
+  readonly depth: number;
 }
 
-function hostsIn(value: unknown, key: string, lineOf: LineOf, name?: string, depth = 0): Found[] {
-  if (depth > 8 || wordsOf(key).some((word) => OTHER.test(word))) return [];
+interface Found<T = Entry> {
+  readonly key: string;
+  readonly at: string;
+  readonly entry: T;
+}
+
+/** A datacenter beside lists of hosts applies to all of them. */
+const datacentersIn = (pairs: readonly (readonly [string, unknown])[]): Pair[] =>
+  pairs.flatMap(([key, value]) =>
+    DATACENTER_KEY.test(keyOf(key)) && isScalar(value) ? [[key, String(value)] as const] : [],
+  );
+
+/** Returns the machine that a value stands for; undefined if it is a collection or something else. */
+function machineIn(value: unknown, { key, path }: Place, lineOf: LineOf): Item[] | undefined {
   if (typeof value === 'string') {
     const [first, ...rest] = shellWords(value.slice(0, 1024));
-    if (first === 'ssh')
-      return fromSshCommand(lineOf(key), rest).flatMap((entry) =>
-        'address' in entry ? [{ key, entry }] : [],
-      );
+    if (first === 'ssh') return fromSshCommand(lineOf(key), rest);
     const isName = isHostName(value) && /\.[a-z]/i.test(value) && /host|fqdn|dns|addr|^$/i.test(key);
-    if (isName || isIpTarget(value)) return [{ key, entry: { line: lineOf(value), address: value, name } }];
-    const parts = value.split(/[\s,]+/).filter((part) => part !== '');
-    return parts.length > 1 && parts.every(isIpAddress)
-      ? hostsIn(parts, key, lineOf, undefined, depth + 1)
-      : [];
-  }
-  if (Array.isArray(value))
-    return value.flatMap((item) =>
-      hostsIn(item, key, lineOf, value.length === 1 ? name : undefined, depth + 1),
+    const address = value.replace(/(?<=\.[1-9]\d{0,2})\/\d\d?$/, (prefix) =>
+      /net|range|block|allow/i.test(key) ? prefix : '',
     );
-  const pairs = Object.entries(fields(value));
-  const row = rowOf(
-    pairs.flatMap(([field, cell]) => (isScalar(cell) ? [[columnOf(field), String(cell)] as const] : [])),
+    return isName || isIpTarget(address) || /^\d+(\.\d+){3}$/.test(value)
+      ? [{ line: lineOf(value), address }]
+      : undefined;
+  }
+  if (Array.isArray(value)) {
+    // A query of the AWS CLI gives a list of values for each machine.
+    if (!path.at(-1)?.includes('/') || !value.every((cell) => cell === null || isScalar(cell)))
+      return undefined;
+    const cells = value.map(String);
+    const isRow = cells.some(isIpAddress) && (!cells.every(isIpAddress) || addressPair(cells) !== undefined);
+    return isRow ? fromCells(lineOf(cells.find(isIpAddress) ?? ''), cells.join()) : undefined;
+  }
+  const row = machineRow(fields(value));
+  if (row === undefined) return undefined;
+  const [, word = ''] =
+    row.find(([, cell]) => isIpAddress(cell)) ?? row.find(([field]) => columnOf(field) !== undefined) ?? [];
+  return readRow(
+    lineOf(word),
+    row,
+    row.some(([field]) => columnOf(field) === 'hostname'),
   );
-  const entry = entryOf(1, row, row.has('hostname'));
-  if (entry !== undefined)
-    return [{ key, entry: { ...entry, line: lineOf(entry.address), name: entry.name ?? name } }];
+}
+
+function hostsIn(value: unknown, place: Place, lineOf: LineOf): Found<Item>[] {
+  const { key, name, path, groups, variables, depth } = place;
+  if (depth > 8) return [];
+  const found = (item: Item): Found<Item> => ({
+    key,
+    at: path.join('\n'),
+    entry:
+      'address' in item
+        ? {
+            ...item,
+            name: item.name ?? name,
+            groups: [machinesOf(key), ...groups, ...(item.groups ?? [])],
+            ownGroups: item.ownGroups?.length ? item.ownGroups : groups.slice(-1),
+            variables: [...(item.variables ?? []), ...variables],
+          }
+        : item,
+  });
+  const inside = (item: unknown, changed: Partial<Place>) =>
+    hostsIn(item, { ...place, depth: depth + 1, ...changed }, lineOf);
+  const machine = machineIn(value, place, lineOf);
+  if (machine !== undefined) return machine.map(found);
+  if (typeof value === 'string') {
+    const parts = value.split(/[\s,]+/).filter((part) => part !== '');
+    return parts.length > 1 && parts.every(isIpAddress) ? inside(parts, {}) : [];
+  }
+  const within = name === undefined ? groups : [...groups, name];
+  if (Array.isArray(value)) {
+    const lists = value.map((item, i) =>
+      inside(item, {
+        name: value.length === 1 ? name : undefined,
+        groups: within,
+        path: [...path, `${i}/${value.length}`],
+      }),
+    );
+    if (lists.every(({ length }) => length === 0)) return [];
+    return lists.flatMap((list, i) =>
+      list.length > 0
+        ? list
+        : found(
+            warning(
+              lineOf(isScalar(value[i]) && !isPlaceholder(String(value[i])) ? String(value[i]) : key),
+              msg`item ${i + 1} of a list has no address`,
+            ),
+          ),
+    );
+  }
+  const pairs = Object.entries(fields(value));
+  const shared = [...datacentersIn(pairs), ...variables];
+  const isAddressMap = pairs.some(([, item]) => typeof item === 'string' && isIpAddress(item));
   return pairs.flatMap(([field, item]) => {
-    const isKind = machinesOf(field) === '' || /^(servers|clients)$/.test(field);
-    return hostsIn(item, isKind ? `${key}_${field}` : key, lineOf, isKind ? name : field, depth + 1);
+    if (
+      isAddressMap &&
+      (item === null || isScalar(item)) &&
+      machineIn(item, place, lineOf) === undefined &&
+      !DATACENTER_KEY.test(keyOf(field))
+    )
+      return found(warning(lineOf(field), msg`skipped ${show(field)}: it has no address`));
+    const words = wordsOf(field);
+    const isKind =
+      /^(server|client|reservation|)$/.test(machinesOf(field)) ||
+      (sideAt(words) >= 0 && words.some((word) => /^(ips?|addr.*)$/.test(word)));
+    if (isKind && isOtherOutput(field)) return found(notHosts(field, lineOf));
+    return inside(
+      item,
+      isKind
+        ? { key: `${key}_${field}`, variables: shared, groups: within }
+        : { name: field, groups: within, path: [...path, field], variables: shared },
+    );
   });
 }
+
+const notHosts = (name: string, lineOf: LineOf): Item =>
+  warning(lineOf(name), msg`skipped "${show(name)}": not a list of cluster hosts`);
 
 /** Joins the outputs that list the same machines by different addresses: SSH uses the public one, Consul the private one. */
 function joinOutputs(outputs: readonly (readonly Found[])[], lineOf: LineOf): Item[] {
@@ -83,10 +167,21 @@ function joinOutputs(outputs: readonly (readonly Found[])[], lineOf: LineOf): It
     return (first?.entry.address.includes(':') ? 2 : 0) + (PRIVATE.test(words[sideAt(words)] ?? '') ? 1 : 0);
   };
   const [main = [], ...others] = [...outputs].sort((a, b) => rank(a) - rank(b));
-  const inner = others.find((output) => rank(output) === 1 && output.length === main.length);
+  const outer = new Map(main.map(({ at, entry }) => [at, entry]));
+  const covers = (output: readonly Found[]): boolean =>
+    output.filter(({ at }) => outer.has(at)).length === main.length;
+  const inner = others.find(
+    (output) => rank(output) === 1 && (covers(output) || output.length === main.length),
+  );
+  const isByPlace = inner !== undefined && covers(inner);
+  // A machine without a public address is reached at its private one.
+  const joined = inner?.map(({ at, entry }, i) => {
+    const own = (isByPlace ? outer.get(at) : main[i]?.entry) ?? entry;
+    return { ...own, advertise: own.advertise ?? entry.address };
+  });
   const skipped = others.filter((output) => output !== inner).map(([first]) => first?.key ?? '');
   return [
-    ...main.map(({ entry }, i) => ({ ...entry, advertise: entry.advertise ?? inner?.[i]?.entry.address })),
+    ...(joined ?? main.map(({ entry }) => entry)),
     ...skipped.map((key) =>
       warning(lineOf(key), msg`skipped "${show(key)}": other addresses of the same hosts`),
     ),
@@ -100,32 +195,29 @@ export const isTerraformOutput = (top: Fields): boolean =>
 
 /** Reads named outputs; a value without a name has the name ''. */
 export function readOutputs(outputs: readonly (readonly [string, unknown])[], lineOf: LineOf): Item[] {
-  const all = outputs.flatMap(([name, value]) =>
-    hostsIn(value, name, lineOf).map((found) => ({ ...found, output: name })),
+  const variables = datacentersIn(outputs);
+  const all = outputs.map(([key, value]) => ({
+    name: key,
+    found: isOtherOutput(key)
+      ? []
+      : hostsIn(value, { key, path: [], groups: [], variables, depth: 0 }, lineOf),
+  }));
+  // Beside IP addresses, an output of DNS names most likely names the same machines.
+  const withIps = all.filter(({ found }) =>
+    found.some(({ entry }) => 'address' in entry && isIpTarget(entry.address)),
   );
-  // Beside IP addresses, DNS names most likely name the same machines.
-  const hasIps = all.some(({ entry }) => isIpTarget(entry.address));
-  const found = all.filter(({ entry, output }) => !hasIps || output === '' || isIpTarget(entry.address));
-  const used = new Set(found.map(({ output }) => output));
-  const machines = groupBy([...groupBy(found, ({ key }) => key).values()], ([first]) =>
-    machinesOf(first?.key ?? ''),
-  );
-  const roles = groupRoles([...machines.keys()]);
-  const hosts = [...machines].flatMap(([name, lists]) =>
-    joinOutputs(lists, lineOf).map((item) =>
-      'address' in item ? { ...item, role: item.role ?? roles.get(name) } : item,
-    ),
-  );
-  // An output such as all_ips repeats hosts of other outputs, possibly by their private address.
-  const advertised = new Set(
-    hosts.map((item) => ('address' in item && item.advertise !== item.address ? item.advertise : undefined)),
-  );
+  const used = withIps.length > 0 ? withIps : all.filter(({ found }) => found.length > 0);
+  const items = used.flatMap(({ found }) => found);
+  const hosts = items.filter((one): one is Found => 'address' in one.entry);
+  const machines = groupBy([...groupBy(hosts, ({ key }) => key).values()], ([{ key }]) => machinesOf(key));
   return [
-    ...hosts.filter((item) => !('address' in item && advertised.has(item.address))),
-    ...outputs.flatMap(([name]) =>
-      used.has(name) || name === ''
-        ? []
-        : [warning(lineOf(name), msg`skipped "${show(name)}": not a list of cluster hosts`)],
-    ),
+    ...[...machines.values()].flatMap((lists) => joinOutputs(lists, lineOf)),
+    ...items.flatMap(({ entry }) => ('address' in entry ? [] : entry)),
+    ...all
+      .filter(
+        (output) =>
+          !used.includes(output) && output.name !== '' && !variables.some(([key]) => key === output.name),
+      )
+      .map(({ name }) => notHosts(name, lineOf)),
   ];
 }

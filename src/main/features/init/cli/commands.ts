@@ -9,10 +9,12 @@ import {
 } from '../../../../shared/features/inventory/index.js';
 import {
   DEFAULT_SERVERS,
+  datacenterOf,
   documentFromHosts,
   rolesOf,
 } from '../../../../shared/features/inventory/new-document.js';
-import { msg, plural } from '../../../../shared/text/index.js';
+import { groupBy } from '../../../../shared/group-by.js';
+import { type Message, msg, plural } from '../../../../shared/text/index.js';
 import { SECRET_VALUE } from '../../../../shared/topology/fields.js';
 import { readTopology } from '../../../../shared/topology/index.js';
 import type { App } from '../../../cli/app.js';
@@ -20,6 +22,8 @@ import { writeNew } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
 import { findingLine } from '../../../cli/print/findings.js';
 import { readBytes } from '../../../store/input-file.js';
+import { withAdvertise } from './advertise.js';
+import { summaryLines, understood } from './summary.js';
 
 export interface InitOptions {
   readonly hostsFrom?: string;
@@ -28,6 +32,7 @@ export interface InitOptions {
   readonly image?: string;
   readonly user?: string;
   readonly identity?: string;
+  readonly detectAdvertise?: boolean;
   readonly out?: string;
   readonly force?: boolean;
 }
@@ -57,22 +62,21 @@ function printLimited<T>(app: App, items: readonly T[], lineOf: (item: T) => str
   if (items.length > MAX_SHOWN) app.err.line(msg`… and ${items.length - MAX_SHOWN} more`);
 }
 
-/** @throws RaftyardError usage if the hosts cannot have that many servers */
-function countServers(
-  app: App,
-  hosts: readonly Pick<ListedHost, 'role'>[],
-  wanted: number | undefined,
-): number {
-  const servers = rolesOf(hosts, wanted).filter((role) => role === 'server').length;
-  if (servers === 0) throw new RaftyardError('usage', msg`the list has only clients; add a server`);
-  if (wanted === undefined || servers === wanted) return servers;
-  if (!hosts.some(({ role }) => role === 'server'))
-    throw new RaftyardError(
-      'usage',
-      msg`--servers is ${wanted}, but only ${servers} of the hosts can be servers`,
-    );
-  app.note(msg`--servers is ignored, because the list has roles`);
-  return servers;
+/** Returns the number of servers in all datacenters. @throws RaftyardError usage if one cannot have that many */
+function countServers(app: App, hosts: readonly ListedHost[], wanted: number | undefined): number {
+  const datacenters = groupBy(hosts, datacenterOf);
+  const counts = [...datacenters].map(([name, members]) => {
+    const servers = rolesOf(members, wanted).filter((role) => role === 'server').length;
+    const refuse = (message: Message) =>
+      new RaftyardError('usage', datacenters.size > 1 ? msg`${name}: ${message}` : message);
+    if (servers === 0) throw refuse(msg`the list has only clients; add a server`);
+    if (wanted !== undefined && servers !== wanted && !members.some(({ role }) => role === 'server'))
+      throw refuse(msg`--servers is ${wanted}, but only ${servers} of the hosts can be servers`);
+    return servers;
+  });
+  if (counts.some((count) => count !== (wanted ?? count)))
+    app.note(msg`--servers is ignored, because the list has roles`);
+  return counts.reduce((sum, count) => sum + count, 0);
 }
 
 /** `raftyard init [HOST…]`: without hosts, the document has servers whose addresses are still to be filled in. */
@@ -80,10 +84,10 @@ export async function init(app: App, words: readonly string[], options: InitOpti
   const { hostsFrom, out, image, user, identity } = options;
   const { hosts: listed, problems } = await readHosts(app, words, hostsFrom);
   const errors = problems.filter(({ severity }) => severity === 'error');
-  if (!app.json)
-    printLimited(app, errors.length > 0 ? errors : problems, ({ source, ...problem }) =>
-      findingLine(source, { ...problem, code: 'host-list', path: [], column: 1 }, app.errStyle),
-    );
+  const lineOf = ({ source, ...problem }: SourceProblem): string =>
+    findingLine(source, { ...problem, code: 'host-list', path: [], column: 1 }, app.errStyle);
+  if (!app.json && errors.length > 0) printLimited(app, errors, lineOf);
+  else if (!app.json) for (const problem of problems) app.err.line(lineOf(problem));
   if (errors[0] !== undefined)
     throw new RaftyardError(
       'usage',
@@ -100,8 +104,10 @@ export async function init(app: App, words: readonly string[], options: InitOpti
     name: `docker${String(i + 1).padStart(2, '0')}`,
     address: '',
   }));
-  const hosts = listed.length === 0 ? blank : listed;
-  const servers = countServers(app, listed.length === 0 ? blank.map(() => ({})) : listed, options.servers);
+  const servers = listed.length === 0 ? blank.length : countServers(app, listed, options.servers);
+  const ssh = { ...(user === undefined ? {} : { user }), ...(identity === undefined ? {} : { identity }) };
+  const completed = await withAdvertise(app, listed, ssh, options.detectAdvertise === true);
+  const hosts = listed.length === 0 ? blank : completed;
   const clients = hosts.length - servers;
   const text = documentFromHosts({
     name:
@@ -112,9 +118,9 @@ export async function init(app: App, words: readonly string[], options: InitOpti
         .trim() ||
         'consul'),
     hosts,
-    servers,
+    servers: options.servers ?? DEFAULT_SERVERS,
     ...(image === undefined ? {} : { image }),
-    ssh: { ...(user === undefined ? {} : { user }), ...(identity === undefined ? {} : { identity }) },
+    ssh,
   });
   const { topology, findings } = readTopology(text);
   // A key or password in place of a path must not reach a file.
@@ -122,16 +128,19 @@ export async function init(app: App, words: readonly string[], options: InitOpti
   if (secret !== undefined) throw new RaftyardError('usage', secret.message);
   if (out !== undefined) await writeNew(out, text, options.force === true);
   const valid = topology !== undefined;
+  const summary = understood(completed, options);
   if (app.json) {
     app.result<'init'>({
       ...(out === undefined ? { document: text } : { file: out }),
       valid,
       servers,
       clients,
+      hosts: summary,
       problems,
       findings,
     });
   } else {
+    for (const line of summaryLines(summary, app.errStyle)) app.err.line(line);
     printLimited(app, findings, (finding) => findingLine(out ?? 'stdout', finding, app.errStyle));
     const size = [
       plural(servers, msg`1 server`, msg`${servers} servers`),

@@ -8,7 +8,7 @@ import type { InitOptions } from './commands.js';
 export function addInitCommand(program: Command, act: Act): void {
   program
     .command('init')
-    .description(msg`Create a document for a secured cluster, without connecting to the hosts`.template)
+    .description(msg`Create a document for a secured cluster from a list of hosts`.template)
     .argument(
       '[hosts...]',
       msg`Hosts as [user@]address[:port]; an address may have a range such as 10.0.0.[11:40]`.template,
@@ -19,13 +19,18 @@ export function addInitCommand(program: Command, act: Act): void {
     )
     .option(
       '--servers <n>',
-      msg`Number of servers, unless the list has roles (default: 3)`.template,
+      msg`Number of servers in each datacenter, unless the list has roles (default: 3)`.template,
       integerOption('--servers', 1, 99),
     )
     .option('--name <name>', msg`Cluster name (default: the name of the output file)`.template)
     .option('--image <reference>', msg`Consul image (default: the recommended version)`.template)
     .option('--user <name>', msg`SSH user of the hosts that have none`.template)
     .option('--identity <key>', msg`Private key file of the hosts that have none`.template)
+    .option(
+      '--detect-advertise',
+      msg`Connect to hosts that have only a name or a forwarded port, and read their advertise address`
+        .template,
+    )
     .option('--out <file>', msg`Output file (default: standard output)`.template)
     .option(...FORCE)
     .option(...JSON_OPTION)

@@ -1,15 +1,17 @@
 import { Button } from '@mantine/core';
 import { CircleCheck, PlugZap } from 'lucide-react';
 import { useState } from 'react';
+import { advertiseOffers, needsAdvertise } from '../../../../shared/features/inventory/advertise.js';
 import type { HostInput, HostTest } from '../../../../shared/ipc/index.js';
 import { msg } from '../../../../shared/text/index.js';
-import { type Fields, fields, list } from '../../../../shared/topology/lenient.js';
+import { type Fields, fields, list, text } from '../../../../shared/topology/lenient.js';
 import { inheritedSsh } from '../../../../shared/topology/shared-ssh.js';
 import { useSay } from '../../../i18n/index.js';
 import { testFacts, testHost } from '../../../lib/login.js';
 import { useDocument } from '../../../stores/document.js';
 import { fieldOfCheck, noteHostTest, useFailedChecks, useHostChecks } from '../../../stores/host-problems.js';
 import { useUi } from '../../../stores/ui.js';
+import { AdvertiseOffer } from '../../../ui/AdvertiseOffer.js';
 import { ErrorNote } from '../../../ui/parts.js';
 import { write } from './edit.js';
 import { hostInputOf } from './fields.js';
@@ -87,6 +89,17 @@ export function TestConnection({ index }: { readonly index: number }) {
           {testFacts(result, say(msg`Docker cannot be used`))}
         </p>
       )}
+      {host !== undefined &&
+        result?.host === host.name &&
+        result.addresses !== undefined &&
+        needsAdvertise(host) && (
+          <AdvertiseOffer
+            host={host.name}
+            offers={advertiseOffers([result.addresses]).flat()}
+            chosen={text(fields(hosts[index])['advertise'])}
+            onChoose={(address) => write(['hosts', index, 'advertise'], address)}
+          />
+        )}
     </div>
   );
 }
