@@ -62,6 +62,7 @@ const hostState = z.looseObject({
     .exactOptional(),
   madeWorkdir: z.boolean(),
   adopted: z.boolean().exactOptional(),
+  adopting: z.literal(true).exactOptional(),
   beyond: texts.exactOptional(),
   dataIn: z.string().exactOptional(),
   minQuorum: z.boolean().exactOptional(),

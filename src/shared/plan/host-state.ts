@@ -48,6 +48,8 @@ export interface HostState {
   }[];
   /** The container was adopted, not created, by Raftyard. */
   readonly adopted?: boolean;
+  /** `raftyard adopt` has begun and not finished. */
+  readonly adopting?: true;
   /** Options of the adopted container that a document cannot represent. Raftyard does not replace the container without them. */
   readonly beyond?: readonly string[];
   /** Named volume or directory of the host with the data of the adopted container. */

@@ -1,6 +1,7 @@
 /** Phases of the plan that brings the hosts to the state in the document. */
 
 import type { CapabilityName, Parts } from '../capabilities/contract/index.js';
+import { checkAdoption } from './adoption/unfinished.js';
 import { settingsIssues } from './agent-config/changes.js';
 import { validateFirst } from './agent-config/validate.js';
 import type { PlanBuilder } from './builder.js';
@@ -270,6 +271,7 @@ const snapshotBeforeDataLoss: Phase = (draft) => ({
 /** Phases in order; each appends its steps and issues, except the last two, whose steps come first. */
 export const APPLY = {
   checkLineage: phase(lineageIssues),
+  checkAdoption,
   checkDocument,
   checkSettings,
   checkVersions,

@@ -55,6 +55,8 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'container-restart': ['container', 'restart',  'keeps',   'confirm', 'secrets', 2,    []],
   'container-stop':    ['container', 'stop',     'keeps',   'confirm', 'no',      null, []],
   'container-remove':  ['container', 'stop',     'deletes', 'confirm', 'no',      2,    []],
+  'agent-adopt':       ['container', 'recreate', 'keeps',   'confirm', 'no',      1,    []],
+  'agent-return':      ['container', 'restart',  'keeps',   'confirm', 'no',      1,    []],
   'agent-reload':      ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   'secret-file':       ['host',      'none',     'keeps',   'no',      'secrets', null, []],
   'secret-promote':    ['none',      'none',     'keeps',   'no',      'secrets', null, []],

@@ -8,6 +8,7 @@ import type { EngineDns, EngineFile } from '../shell/engine-file.js';
 import type { ManagedFirewall, OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
 import type { Message } from '../text/message.js';
+import type { AdoptionAction } from './adoption/types.js';
 import type { ApplicationAction } from './capability-data/applications.js';
 import type { ContainerApiAction } from './capability-data/container-api.js';
 import type { RegistrarAction } from './capability-data/registrar.js';
@@ -21,6 +22,7 @@ import type { WorkdirAction } from './workdir-facts.js';
 export type Risk = 'none' | 'low' | 'medium' | 'high';
 
 export type StepAction =
+  | AdoptionAction
   | ContainerApiAction
   | DockerInstallAction
   | WorkdirAction

@@ -2,6 +2,7 @@
 
 import type { StepKind } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
+import { adoptAgent, returnAgent } from '../../features/adoption/steps.js';
 import { installDocker } from '../../features/docker-install/steps.js';
 import { checkIndex, stopServer, writePeers } from '../../features/recovery/steps.js';
 import { backUpData } from '../../features/snapshots/data-backup.js';
@@ -111,6 +112,8 @@ const HANDLERS: StepHandlers = {
   'container-remove': removeContainer,
   // The record step has already written the adoption; the container itself is not changed.
   adopt: async () => 'done',
+  'agent-adopt': adoptAgent,
+  'agent-return': returnAgent,
   join: joinAgents,
   quorum: waitForQuorum,
   members: waitForMembers,

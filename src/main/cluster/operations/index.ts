@@ -7,6 +7,7 @@ import type { Plan } from '../../../shared/plan/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { labelKind } from '../../../shared/values/index.js';
+import { routedConnector } from '../../features/adoption/route.js';
 import { applyPlan } from '../apply/index.js';
 import { Journal } from '../apply/journal.js';
 import { applyUnderLock } from '../apply/under-lock.js';
@@ -15,7 +16,7 @@ import type { Change, KeptSecrets } from '../secrets/change.js';
 import { withReadToken } from '../secrets/tokens.js';
 import { Connections } from '../sessions/connections.js';
 import type { ApplySummary, Interrupted, UseCaseContext } from '../types.js';
-import { effectsOf, OPERATION_OF_CHANGE } from './naming.js';
+import { effectsOf, operationOfChange } from './naming.js';
 import { Planner } from './planner.js';
 import type {
   AskOptions,
@@ -75,7 +76,7 @@ export class ClusterOperations {
   ): Promise<PlannedChange> {
     const known = await this.#planner.withArchive(topology, change, imageArchive);
     const secrets = await this.#planner.secretsFor(topology, change, apply);
-    return await this.connections.use(topology, signal, (context) =>
+    return await this.#connected(topology, change, signal, (context) =>
       this.#planner.planned(topology, known, context, secrets, imageArchive),
     );
   }
@@ -104,7 +105,7 @@ export class ClusterOperations {
     const given = {
       breakLock,
       why: change.kind,
-      operation: OPERATION_OF_CHANGE[change.kind],
+      operation: operationOfChange(change),
       imageArchive,
       secrets: secrets ?? undefined,
     };
@@ -113,7 +114,7 @@ export class ClusterOperations {
       await onBegin?.();
       return true;
     };
-    return await this.connections.use(topology, signal, async (context) => {
+    return await this.#connected(topology, change, signal, async (context) => {
       const reporting = { ...context, onEvent };
       if (!agreed.needsConfirmation) {
         await begin(agreed.plan);
@@ -148,14 +149,14 @@ export class ClusterOperations {
     const known = await this.#planner.withArchive(topology, change, imageArchive);
     const secrets = await this.#planner.secretsFor(topology, change, true);
     let planned: PlannedChange | undefined;
-    return await this.connections.use(topology, signal, (context) =>
+    return await this.#connected(topology, change, signal, (context) =>
       applyUnderLock(
         topology,
         { ...context, onEvent },
         {
           breakLock,
           why: change.kind,
-          operation: OPERATION_OF_CHANGE[change.kind],
+          operation: operationOfChange(change),
           imageArchive,
           secrets: secrets ?? undefined,
           plan: async (locked) => {
@@ -182,6 +183,19 @@ export class ClusterOperations {
   async confirmProduction({ name, label = '' }: Topology, effects: readonly Message[]): Promise<void> {
     if (labelKind(label) === 'production' && (await this.#caller.confirmName?.(name, effects)) !== true)
       throw new RaftyardError('cancelled', msg`nothing was changed`);
+  }
+
+  /** Runs work with the connections for a change; those of an adoption also reach the old agents. */
+  #connected<T>(
+    topology: Topology,
+    change: Change,
+    signal: AbortSignal | undefined,
+    work: (context: UseCaseContext) => Promise<T>,
+  ): Promise<T> {
+    if (change.kind !== 'adopt') return this.connections.use(topology, signal, work);
+    return this.connections.use(change.adoption.source, signal, (context) =>
+      work({ ...context, connector: routedConnector(context.connector, change.adoption) }),
+    );
   }
 
   async #confirmPlan(planned: PlannedChange): Promise<void> {

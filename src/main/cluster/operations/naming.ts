@@ -4,12 +4,13 @@ import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import { doneTitles } from '../../../shared/run/history.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { operationOfPlan } from '../apply/run-record.js';
-import type { Change } from '../secrets/change.js';
+import { type Change, undoesAdoption } from '../secrets/change.js';
 import type { PlannedChange } from './types.js';
 
 /** The requested operation for each kind of change. */
-export const OPERATION_OF_CHANGE: Readonly<Record<Change['kind'], PlannedOperation>> = {
+const OPERATION_OF_CHANGE: Readonly<Record<Change['kind'], PlannedOperation>> = {
   apply: 'apply',
+  adopt: 'adoption',
   images: 'images',
   'install-docker': 'docker-install',
   rotate: 'key-rotation',
@@ -18,11 +19,14 @@ export const OPERATION_OF_CHANGE: Readonly<Record<Change['kind'], PlannedOperati
   destroy: 'destroy',
 };
 
+export const operationOfChange = (change: Change): PlannedOperation =>
+  undoesAdoption(change) ? 'adoption-undo' : OPERATION_OF_CHANGE[change.kind];
+
 type Planned = Pick<PlannedChange, 'change' | 'plan'>;
 
 /** Returns the operation that a planned change performs. */
 export const plannedOperation = ({ change, plan }: Planned): PlannedOperation =>
-  operationOfPlan(plan, OPERATION_OF_CHANGE[change.kind]);
+  operationOfPlan(plan, operationOfChange(change));
 
 const PURPOSES: Readonly<Record<PlannedOperation, (cluster: string) => Message>> = {
   apply: (cluster) => msg`This applies changes to ${cluster}.`,

@@ -3,6 +3,7 @@
 import { CAPABILITY_NAMES } from '../../../shared/capabilities/contract/index.js';
 import { DESIRED_PARTS } from '../../../shared/desired/capabilities.js';
 import { RaftyardError } from '../../../shared/errors.js';
+import { withoutOldAgents } from '../../../shared/plan/adoption/plan.js';
 import { checkHosts } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import type { ArchivedImages } from '../../../shared/plan/host/image.js';
@@ -12,8 +13,10 @@ import type { Plan } from '../../../shared/plan/types.js';
 import { lastDuration, mergedRuns } from '../../../shared/run/history.js';
 import { isMessage, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { withOldAgents } from '../../features/adoption/preflight.js';
 import { snapshotRefusals } from '../../features/snapshots/access.js';
 import { legacyTokens, unsupportedTokens } from '../../features/upgrade/run.js';
+import { memoryStore } from '../../store/secrets/memory.js';
 import { NoPassphrase } from '../../store/secrets/no-passphrase.js';
 import { ArchiveSource } from '../apply/archive-source.js';
 import { Journal } from '../apply/journal.js';
@@ -22,8 +25,16 @@ import { knownClusters } from '../lineage/known.js';
 import { LocalRecords } from '../lineage/local-records.js';
 import { preflight } from '../preflight/index.js';
 import type { SecretAccess } from '../secrets/access.js';
-import { type Change, type KeptSecrets, planChange, refuseChange } from '../secrets/change.js';
+import {
+  type Change,
+  type KeptSecrets,
+  planChange,
+  refuseChange,
+  undoesAdoption,
+} from '../secrets/change.js';
+import { ClusterSecrets } from '../secrets/index.js';
 import { withReadToken } from '../secrets/tokens.js';
+import { requireManagementToken } from '../sessions/management.js';
 import { datacenterOf } from '../sessions/query-agent.js';
 import type { UseCaseContext } from '../types.js';
 import type { Caller, PlannedChange } from './types.js';
@@ -79,7 +90,11 @@ export class Planner {
   ): Promise<PlannedChange> {
     const { limit, startEmpty = [] } = change.kind === 'apply' ? change.options : {};
     for (const name of startEmpty) datacenterOf(topology, name);
-    const facts = await this.facts(topology, { ...context, limit }, secrets);
+    const found = await this.facts(topology, { ...context, limit }, secrets);
+    const facts =
+      change.kind === 'adopt'
+        ? await withOldAgents(change.adoption, found, withReadToken(context, secrets), secrets)
+        : found;
     const legacy = await unsupportedTokens(topology, facts, () => legacyTokens(topology, context, secrets));
     const journal = new Journal(context.journalDir, topology.id);
     const runs = mergedRuns([journal.runs()]);
@@ -89,14 +104,15 @@ export class Planner {
       (refused) => planChange(change, topology, facts, secrets, legacy, refused, known),
       (plan) => snapshotRefusals(topology, plan, context, secrets),
     );
-    const { plan, baseline } = KEEPS_DOCUMENT.has(change.kind)
-      ? { plan: made, baseline: undefined }
-      : await checkRevision(
-          made,
-          { topology, facts, known, records, runs, startsEmpty: startEmpty.length > 0 },
-          overwrites(change),
-          context,
-        );
+    const { plan, baseline } =
+      KEEPS_DOCUMENT.has(change.kind) || undoesAdoption(change)
+        ? { plan: made, baseline: undefined }
+        : await checkRevision(
+            made,
+            { topology, facts, known, records, runs, startsEmpty: startEmpty.length > 0 },
+            overwrites(change),
+            context,
+          );
     const changes = changeCount(plan);
     const applicable = blockingIssues(plan).length === 0;
     const lastMs = lastDuration(runs, plan);
@@ -107,7 +123,7 @@ export class Planner {
       facts,
       checks: checkHosts(
         topology,
-        facts,
+        change.kind === 'adopt' ? withoutOldAgents(topology, facts, change.adoption.hosts) : facts,
         'options' in change && change.kind !== 'recover' ? change.options : {},
       ),
       plan,
@@ -124,7 +140,11 @@ export class Planner {
 
   /** Adds the information about the given image archive that the plan needs. */
   async withArchive(topology: Topology, change: Change, path: string | undefined): Promise<Change> {
-    if ((change.kind !== 'apply' && change.kind !== 'images') || path === undefined) return change;
+    if (
+      (change.kind !== 'apply' && change.kind !== 'images' && change.kind !== 'adopt') ||
+      path === undefined
+    )
+      return change;
     const archive = new ArchiveSource(path, topology);
     const images: ArchivedImages = {};
     for (const name of CAPABILITY_NAMES) {
@@ -141,12 +161,30 @@ export class Planner {
     if (change.kind === 'destroy') return await this.#secretsToDestroy(topology, change);
     // A recovery only queries the agents, so it needs no secrets without ACLs.
     if (change.kind === 'recover') return await this.secrets.forQueries(topology);
+    if (change.kind === 'adopt') return await this.#secretsToAdopt(topology, change, create);
     refuseChange(topology, change);
     const secrets = await this.secrets.of(topology, { create: create && CREATES.has(change.kind) });
     if (change.kind === 'rotate' && secrets === null)
       throw new RaftyardError('secrets-needed', msg`there is no vault yet, so there is no key to rotate`, {
         hint: msg`Apply the document first, or restore its recovery kit.`,
       });
+    return secrets;
+  }
+
+  /** The cluster's existing secrets are held in memory until the plan is confirmed. A run that continues needs them from the store. */
+  async #secretsToAdopt(
+    topology: Topology,
+    { adoption }: Extract<Change, { kind: 'adopt' }>,
+    create: boolean,
+  ): Promise<KeptSecrets> {
+    if (adoption.undo) {
+      const stored = await this.secrets.forQueries(topology);
+      return topology.secure.acl ? requireManagementToken(topology, stored) : stored;
+    }
+    if (Object.keys(adoption.secrets).length === 0) return await this.secrets.of(topology, { create: false });
+    const secrets =
+      (await this.secrets.of(topology, { create })) ?? (await ClusterSecrets.of(topology, memoryStore()));
+    await secrets.inherit(adoption.secrets);
     return secrets;
   }
 

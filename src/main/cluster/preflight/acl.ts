@@ -25,7 +25,7 @@ interface Server {
 }
 
 /** Returns the running servers of the primary datacenter: those of the document, then those that are about to be replaced. */
-function serversOf(topology: Topology, facts: Facts): readonly Server[] {
+function serversOf(topology: Topology, facts: Facts, adopting: boolean): readonly Server[] {
   const primary = primaryDatacenter(topology);
   const places = nodeLocations(topology);
   const running = Object.values(facts).flatMap((found) => {
@@ -36,9 +36,10 @@ function serversOf(topology: Topology, facts: Facts): readonly Server[] {
     const server = found.agent?.server ?? place?.role === 'server';
     const { datacenter } = found.agent ?? place ?? {};
     const name = found.agent?.nodeName ?? place?.name;
-    return own === undefined || name === undefined || !server || datacenter !== primary
+    const container = own?.name ?? (adopting ? place?.container : undefined);
+    return container === undefined || name === undefined || !server || datacenter !== primary
       ? []
-      : [{ found, name, container: own.name, stays: place !== undefined }];
+      : [{ found, name, container, stays: place !== undefined }];
   });
   return running.toSorted((a, b) => Number(b.stays) - Number(a.stays));
 }
@@ -70,8 +71,10 @@ export async function withAclFacts(
   facts: Facts,
   context: HostContext,
   secrets: ClusterSecrets | null,
+  /** Also queries servers that Raftyard did not create. */
+  adopting = false,
 ): Promise<Facts> {
-  for (const { found, name, container } of serversOf(topology, facts)) {
+  for (const { found, name, container } of serversOf(topology, facts, adopting)) {
     if (found.agent?.leader === '' || found.agent?.acl?.enabled === false) continue;
     const seen = await withHost(
       hostOf(topology, found.host),

@@ -3,6 +3,8 @@
 import { overlappingTokensOf } from '../../../shared/desired/acl.js';
 import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
+import { planAdoption } from '../../../shared/plan/adoption/plan.js';
+import { planUndo } from '../../../shared/plan/adoption/undo.js';
 import type { Rotation } from '../../../shared/plan/capability-data/applications.js';
 import { planDockerInstall } from '../../../shared/plan/docker-install/plan.js';
 import type { Facts } from '../../../shared/plan/facts.js';
@@ -21,6 +23,7 @@ import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import { applicationNamed } from '../../../shared/topology/applications.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import type { Adoption } from '../../features/adoption/types.js';
 import type { ClusterSecrets } from './index.js';
 import { recognizeGossipKey } from './on-hosts.js';
 
@@ -28,6 +31,12 @@ export type Change =
   | {
       readonly kind: 'apply';
       readonly options: Omit<PlanOptions, 'secrets'> & { readonly rotation?: Rotation | undefined };
+    }
+  /** Replaces imported agents with Raftyard's containers, or goes back to them. */
+  | {
+      readonly kind: 'adopt';
+      readonly adoption: Adoption;
+      readonly options: Pick<PlanOptions, 'snapshot' | 'archive' | 'archiveKnown'>;
     }
   /** Brings the document's image to every host, and changes nothing else. */
   | { readonly kind: 'images'; readonly options: Pick<PlanOptions, 'archive' | 'archiveKnown'> }
@@ -51,6 +60,8 @@ export type KeptSecrets = ClusterSecrets | undefined | null;
 
 /** Without a store, all secrets are still to be created. */
 const NOTHING_YET: PlanSecrets = { rotate: false, digest: () => undefined };
+
+export const undoesAdoption = (change: Change): boolean => change.kind === 'adopt' && change.adoption.undo;
 
 const rotationOf = (change: Change): Rotation | undefined =>
   change.kind === 'apply' ? change.options.rotation : undefined;
@@ -96,6 +107,12 @@ export function planChange(
   if (change.kind === 'install-docker') return planDockerInstall(topology, facts);
   if (change.kind === 'images') return planImages(topology, facts, change.options);
   if (change.kind === 'recover') return planRecover(topology, facts, { ...change.options, snapshotAccess });
+  if (change.kind === 'adopt') {
+    const { hosts, issues, undo } = change.adoption;
+    const stored = secrets === undefined ? {} : { secrets: secrets?.forPlan() ?? NOTHING_YET };
+    const given = { ...change.options, ...stored, hosts, issues, snapshotAccess, known: clusters };
+    return (undo ? planUndo : planAdoption)(topology, facts, given);
+  }
   const options = { ...(change.kind === 'apply' ? change.options : {}), snapshotAccess, known: clusters };
   if (secrets === undefined) return planApply(topology, facts, options);
   if (secrets !== null) recognizeGossipKey(secrets, facts);
@@ -118,6 +135,7 @@ export function planChange(
 export async function makeSecretsFor(change: Change, secrets: KeptSecrets): Promise<void> {
   const { kind } = change;
   if (kind === 'destroy' || kind === 'images' || kind === 'install-docker' || kind === 'recover') return;
+  if (undoesAdoption(change)) return;
   await secrets?.admit();
   await secrets?.keepRecognized();
   await secrets?.make();

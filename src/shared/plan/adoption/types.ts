@@ -9,6 +9,8 @@ export type Origin =
       readonly form: 'container';
       readonly id: string;
       readonly name: string;
+      /** Of the agent's process, on the host. */
+      readonly uid: number;
       readonly restart: { readonly Name: string; readonly MaximumRetryCount: number };
     }
   | { readonly form: 'unit'; readonly unit: string; readonly enabled: boolean }
@@ -48,8 +50,8 @@ export interface OldAgent {
 /** Kept on the host, to resume an adoption and to undo it. */
 export interface AdoptionRecord {
   readonly agent: OldAgent;
-  /** Keys of the imported document that only an unmanaged agent has. */
-  readonly imported: { readonly host: DocumentKeys; readonly node: DocumentKeys };
+  /** Keys of its host in the imported document that only an unmanaged agent has. */
+  readonly imported: DocumentKeys;
   /** Edits that describe the cluster's encryption and ACLs. */
   readonly security: readonly DocumentEdit[];
 }

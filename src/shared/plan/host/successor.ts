@@ -1,4 +1,5 @@
 /** Issues of a new container in an adopted cluster, whether it replaces an adopted container or runs alongside them. Pure. */
+import { apiVariable } from '../../desired/listeners.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { oncePer } from '../../memo.js';
 import { type Message, msg } from '../../text/index.js';
@@ -102,7 +103,7 @@ export function newContainerIssues(
 
 /** Returns the blocker for `httpApi` on a new container; the key applies only to adopted agents. */
 export const apiElsewhere = (node: DesiredNode): PlanIssue[] =>
-  node.httpApi === undefined
+  node.httpApi === undefined || node.container.env.includes(apiVariable(node.httpApi))
     ? []
     : [
         {

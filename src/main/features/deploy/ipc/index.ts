@@ -13,6 +13,7 @@ import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { HeldPlans } from '../../../ipc/held-plans.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import { prepareAdoption } from '../../adoption/prepare.js';
 import { isSavable, PlanFiles } from './saved-plan.js';
 
 export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: HeldPlans, dialogs: Dialogs) {
@@ -37,10 +38,26 @@ export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: 
       const savable = image === undefined && isSavable(planned);
       return { ...viewOf(planned), operation: plannedOperation(planned), savable };
     });
+  const planAdoption = (
+    task: string,
+    text: string,
+    { adoption: request = {}, snapshot, imageArchive }: PlanOptionsInput,
+  ): Promise<PlanView> =>
+    tasks.run(task, async (signal) => {
+      const adoption = await prepareAdoption(cluster, topologyOf(text), request, signal);
+      const { topology, document } = adoption;
+      const change = { kind: 'adopt', adoption, options: { snapshot } } as const;
+      const planned = await cluster.plan(topology, change, { signal, imageArchive });
+      plans.add(planned);
+      return { ...viewOf(planned), operation: plannedOperation(planned), savable: false, document };
+    });
   return {
     'cluster:preflight': ({ task, text }) =>
       tasks.run(task, (signal) => cluster.preflight(topologyOf(text), signal)),
-    'cluster:plan': ({ task, text, options, saved }) => plan(task, text, changeOf(options), options, saved),
+    'cluster:plan': ({ task, text, options, saved }) =>
+      options.adoption === undefined || options.installDocker === true
+        ? plan(task, text, changeOf(options), options, saved)
+        : planAdoption(task, text, options),
     'cluster:save-plan': ({ plan: id, text, path }) => files.save(plans.get(id), path, text),
     'cluster:open-plan': () => files.open(),
     'cluster:plan-destroy': ({ task, text, keepData, snapshot, overwrite }) =>

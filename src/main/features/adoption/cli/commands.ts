@@ -1,0 +1,73 @@
+import { RaftyardError } from '../../../../shared/errors.js';
+import type { AdoptionRequest } from '../../../../shared/ipc/types.js';
+import { blockingIssues } from '../../../../shared/plan/index.js';
+import type { Plan } from '../../../../shared/plan/types.js';
+import { msg } from '../../../../shared/text/index.js';
+import type { App } from '../../../cli/app.js';
+import { parseTopology } from '../../../cli/documents.js';
+import { changeCluster, type ExecuteOptions, showPlan } from '../../../cli/execute.js';
+import { EXIT } from '../../../cli/exit.js';
+import type { VaultOptions } from '../../../cli/vault.js';
+import { installMissingDocker } from '../../docker-install/cli/install.js';
+import { openDocumentFile } from '../../pull/document-file.js';
+import { prepareAdoption } from '../prepare.js';
+
+export interface AdoptOptions extends ExecuteOptions, VaultOptions, AdoptionRequest {
+  readonly dryRun?: boolean;
+  readonly acceptLosses?: boolean;
+  readonly installDocker?: boolean;
+  readonly snapshot?: boolean;
+}
+
+/** Requires consent, in addition to `--yes`, before applications lose something. @throws RaftyardError usage */
+function refuseLosses({ issues }: Pick<Plan, 'issues'>): void {
+  const lost = issues.filter(({ code }) => code === 'adoption-loses');
+  if (lost[0] === undefined) return;
+  throw new RaftyardError(
+    'usage',
+    lost.length === 1 ? lost[0].message : msg`${lost[0].message} (and ${lost.length - 1} more)`,
+    {
+      hint: msg`Nothing was changed. Review the plan with --dry-run; then confirm it without --yes, or add --accept-losses.`,
+    },
+  );
+}
+
+/** `raftyard adopt FILE` */
+export async function adopt(app: App, file: string, options: AdoptOptions): Promise<number> {
+  const { dryRun = false, imageArchive, snapshot } = options;
+  if (!dryRun) app.requireConfirmable(options.yes, 'adopt');
+  const document = await openDocumentFile(file);
+  const cluster = await app.cluster();
+  const adoption = await prepareAdoption(cluster, parseTopology(file, document.text), options, app.signal);
+  const { topology, source, undo } = adoption;
+  const change = { kind: 'adopt', adoption, options: { snapshot } } as const;
+  if (dryRun || blockingIssues(adoption).length > 0) {
+    const planned = await cluster.plan(topology, change, { signal: app.signal, imageArchive });
+    const { changes, applicable, checks, plan } = planned;
+    if (app.json && dryRun) await app.largeResult<'plan'>({ changes, applicable, checks, plan });
+    else showPlan(app, planned, options.verbose === true);
+    const [blocker] = blockingIssues(plan);
+    if (dryRun || blocker === undefined) return applicable ? EXIT.good : EXIT.failed;
+    throw new RaftyardError('blocked', blocker.message, { host: blocker.host, hint: blocker.hint });
+  }
+  if (options.yes === true && options.acceptLosses !== true) refuseLosses(adoption);
+  const installed =
+    options.installDocker === true
+      ? await installMissingDocker(app, { ...source, workdir: topology.workdir }, options)
+      : EXIT.good;
+  if (installed !== EXIT.good) return installed;
+  const code = await changeCluster(app, topology, options, {
+    change,
+    question: undo ? msg`Go back to the old agents?` : msg`Adopt these agents?`,
+    // The old agents already listen there.
+    exposeApi: true,
+  });
+  if (code !== EXIT.good || adoption.document === document.text) return code;
+  await document.replace(adoption.document);
+  app.notify(
+    undo
+      ? msg`Updated ${file}: Raftyard only watches the old agents.`
+      : msg`Updated ${file}: Raftyard now manages every node.`,
+  );
+  return code;
+}

@@ -1,0 +1,43 @@
+/** Defines `raftyard adopt`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import {
+  type Act,
+  ARCHIVE,
+  BREAK_LOCK,
+  JSON_LINES,
+  VERBOSE,
+  vaultOptions,
+  YES,
+} from '../../../cli/program/options.js';
+import type { AdoptOptions } from './commands.js';
+
+export function addAdoptCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('adopt'))
+    .description(msg`Replace imported agents with containers that Raftyard manages, one at a time`.template)
+    .argument('<file>', msg`Topology document; updated when all agents are replaced`.template)
+    .option(
+      '--token <reference>',
+      msg`Management token: env:NAME, file:PATH or prompt (default: the document’s)`.template,
+    )
+    .option(
+      '--ca-key <file>',
+      msg`Private key of the cluster’s CA, so that Raftyard can issue certificates`.template,
+    )
+    .option('--undo', msg`Go back to the old agents, with the current data`.template)
+    .option('--dry-run', msg`Show the plan, and change nothing`.template)
+    .option(...YES)
+    .option(
+      '--accept-losses',
+      msg`Go on although checks, watches or services would stop working; --yes does not cover this`.template,
+    )
+    .option('--no-snapshot', msg`Skip the snapshot before the first agent is stopped`.template)
+    .option('--install-docker', msg`Install Docker on hosts that have none, then plan again`.template)
+    .option(...ARCHIVE)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option(...JSON_LINES)
+    .action((file: string, options: AdoptOptions) =>
+      act(options, async (app) => (await import('./commands.js')).adopt(app, file, options)),
+    );
+}

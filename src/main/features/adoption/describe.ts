@@ -1,0 +1,165 @@
+/** Describes a running agent for its adoption, and names everything that its container would not keep. Changes nothing. */
+import { posix } from 'node:path';
+import { imageFamily, isEnterprise } from '../../../shared/consul/index.js';
+import type { OldAgent } from '../../../shared/plan/adoption/types.js';
+import { statePath } from '../../../shared/plan/index.js';
+import type { PlanIssue } from '../../../shared/plan/types.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import { type Node, SECURE_PARTS, SETTINGS, type Topology } from '../../../shared/topology/index.js';
+import { reaches, sameAddress } from '../../../shared/values/index.js';
+import type { ConsulApi, Self, Setup } from '../../consul/client.js';
+import type { HostConnection } from '../../host/types.js';
+import type { RunningAgent } from '../import/discovery.js';
+import { DATA_ENTRIES } from './data.js';
+import { originOf, pathOnHost } from './origin.js';
+import { impossible, Refusal } from './refusal.js';
+import { publishedListeners, type Runtime, readRuntime } from './runtime.js';
+import { compareSettings } from './settings.js';
+
+/** The first version that reports its listeners, and takes `-hcl`. */
+const OLDEST = '1.0.0';
+
+/** For clusters whose usual working directory is the user's: Consul's packages keep their data in /opt/consul. */
+const OTHER_WORKDIR = '/opt/raftyard';
+
+/** Arguments: data directory, working directory, state file. Sizes are in KiB. */
+const DISK = `[ -e "$3" ] || [ ! -e "$2" ] || echo taken
+[ -e "$3" ] && grep -qF "$2/config/" "$3" || [ -z "$(ls -A -- "$2/config" 2>/dev/null)" ] || echo configured
+cd -- "$1" && [ -d serf ] || exit 0
+echo "size $(du -skLc ${DATA_ENTRIES} 2>/dev/null | tail -n 1)"
+free() { df -Pk -- "$1" | tail -n 1 | tr -s ' ' | cut -d ' ' -f 4; }
+echo "old $(free .)"
+echo "new $(free "$4")"`;
+
+export interface Inspected {
+  readonly node: Node;
+  readonly connection: HostConnection;
+  readonly api: ConsulApi;
+  readonly agent: RunningAgent;
+}
+
+function refuseVersion({ container, config, env }: RunningAgent, version: string | undefined): void {
+  if (imageFamily(container?.image ?? '').family === 'progrium' || reaches(version, OLDEST) === false)
+    throw new Refusal(
+      msg`adoption needs Consul ${OLDEST} or later, in an image other than progrium/consul`,
+      msg`Create a new cluster on other hosts, and copy the keys with consul kv export and consul kv import, using a current consul program. Consul 0.5 has no snapshots.`,
+    );
+  const licensed =
+    config['license_path'] !== undefined ||
+    Object.keys(env).some((name) => name.startsWith('CONSUL_LICENSE'));
+  if (licensed || isEnterprise(container?.image ?? '', version))
+    throw new Refusal(
+      msg`it has a Consul Enterprise license, which Raftyard cannot pass to a container`,
+      msg`You can still watch this cluster and save its snapshots.`,
+    );
+}
+
+function refuseNetwork({ container }: RunningAgent, self: Self, setup: Setup, { wanPort }: Runtime): void {
+  if (container?.address !== undefined && sameAddress(container.address, setup.advertise))
+    throw impossible(msg`it advertises ${setup.advertise}, an address in a Docker network`);
+  const ports = [
+    ...(setup.gossipPort === 8301 ? [] : [setup.gossipPort]),
+    ...(!self.server || setup.serverPort === 8300 ? [] : [setup.serverPort]),
+    ...(!self.server || wanPort === 8302 || wanPort <= 0 ? [] : [wanPort]),
+  ];
+  if (ports.length > 0)
+    throw impossible(
+      msg`it uses ${ports.map(String)} for RPC or gossip, and Raftyard’s agents use 8300 to 8302`,
+    );
+}
+
+/** Checks that the data can be copied there and back. @returns whether the working directory is the user's */
+async function checkDisk(
+  { connection }: Inspected,
+  { workdir }: Topology,
+  dataDir: string,
+): Promise<boolean> {
+  // Docker may not be installed yet.
+  const root: string = await connection.docker().then(
+    async (docker) => (await docker.info()).DockerRootDir,
+    () => '/var/lib',
+  );
+  const { stdout } = await connection.script(DISK, [dataDir, workdir, statePath(workdir), root], {
+    root: true,
+  });
+  const mib = (name: string): number => Number(new RegExp(`^${name} (\\d+)`, 'm').exec(stdout)?.[1]) / 1024;
+  if (Number.isNaN(mib('size'))) throw impossible(msg`its data is not in ${dataDir} on the host`);
+  const needed = Math.ceil(mib('size') * 2);
+  if (Math.min(mib('old'), mib('new')) < needed)
+    throw new Refusal(
+      msg`copying its data needs ${needed} MiB of free space in ${[dataDir, root]}`,
+      msg`Free up space or inodes there.`,
+    );
+  const moves = /^taken$/m.test(stdout) && workdir === SETTINGS.workdir.default;
+  if (!moves && /^configured$/m.test(stdout))
+    throw new Refusal(
+      msg`${`${workdir}/config`} already exists and was not created by Raftyard`,
+      msg`Move it elsewhere, or choose another working directory in the document.`,
+    );
+  return moves;
+}
+
+/** @throws Refusal; RaftyardError if the agent cannot be queried */
+export async function describeAgent(
+  topology: Topology,
+  inspected: Inspected,
+): Promise<{ readonly agent: OldAgent; readonly issues: readonly PlanIssue[] }> {
+  const { node, connection, api, agent } = inspected;
+  const { container } = agent;
+  refuseVersion(agent, agent.version);
+  const self = await api.self();
+  refuseVersion(agent, self.version);
+  const [setup, runtime] = await Promise.all([api.setup(), readRuntime(connection)]);
+  refuseNetwork(agent, self, setup, runtime);
+  // The agent knows best: its files may have changed since it started.
+  const own =
+    setup.dataDir === '' || agent.dataDir === undefined ? undefined : posix.resolve(agent.cwd, setup.dataDir);
+  const dataDir = container === undefined || own === undefined ? own : pathOnHost(container.info, own);
+  if (dataDir === undefined)
+    throw impossible(msg`its data is in memory, or in storage that Raftyard cannot copy`);
+  const found = await originOf(connection, agent);
+  const moves = await checkDisk(inspected, topology, dataDir);
+  const { dropped, losses, clusterKeys, ...kept } = compareSettings(topology, node, agent, runtime);
+  const { listen, lost } =
+    container?.address === undefined
+      ? { listen: runtime.listen, lost: [] }
+      : publishedListeners(runtime.listen, container.info.NetworkSettings.Ports);
+  const confirm = (code: PlanIssue['code'], text: Message): PlanIssue => ({
+    severity: 'confirm',
+    code,
+    host: node.host,
+    message: msg`${node.name}: ${text}`,
+  });
+  const settings = [...dropped, ...found.dropped];
+  const isOn = { gossip: self.gossip?.encrypted, tls: self.tls?.configured, acl: self.acl?.enabled };
+  return {
+    agent: {
+      node: self.nodeName,
+      nodeId: self.tags['id'] ?? '',
+      datacenter: self.datacenter,
+      server: self.server,
+      advertise: setup.advertise,
+      version: self.version,
+      secured: SECURE_PARTS.filter((part) => isOn[part] === true),
+      origin: found.origin,
+      dataDir,
+      leaves: runtime.leaves,
+      listen,
+      clusterKeys: { ...clusterKeys, ...(moves ? { workdir: OTHER_WORKDIR } : {}) },
+      ...kept,
+    },
+    issues: [
+      ...[
+        ...losses,
+        ...found.losses,
+        ...(lost.length === 0 ? [] : [msg`it no longer listens on ${lost}`]),
+      ].map((text) => confirm('adoption-loses', text)),
+      ...[
+        ...(settings.length === 0 ? [] : [msg`these settings are not kept: ${settings}`]),
+        ...(listen.http === undefined
+          ? [msg`it will also serve plain HTTP on the host’s loopback address, which Raftyard needs`]
+          : []),
+      ].map((text) => confirm('adoption-settings', text)),
+    ],
+  };
+}

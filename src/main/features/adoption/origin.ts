@@ -1,0 +1,142 @@
+/** Finds out how an old agent can be stopped and started again, and where its data is on the host. */
+import { posix } from 'node:path';
+import type Docker from 'dockerode';
+import { retiredName } from '../../../shared/plan/adoption/steps.js';
+import type { Origin } from '../../../shared/plan/adoption/types.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import { inspectOrNull } from '../../cluster/apply/steps/containers.js';
+import { imageOfContainer, unsupportedOptions } from '../../cluster/preflight/run-options.js';
+import type { HostConnection } from '../../host/types.js';
+import type { AgentContainer } from '../import/containers.js';
+import type { RunningAgent } from '../import/discovery.js';
+import { impossible, Refusal } from './refusal.js';
+
+export interface Found {
+  readonly origin: Origin;
+  /** Options of its container that the new one does not have. */
+  readonly dropped: readonly string[];
+  readonly losses: readonly Message[];
+}
+
+const supervised = (name: string): Refusal =>
+  new Refusal(
+    msg`${name} runs this agent, and would start it again`,
+    msg`Run the agent from its own systemd unit or with a plain docker run, then import it again.`,
+  );
+
+/** Returns the host's path of a directory in a container; undefined if it does not outlive a stop, or the storage driver hides it. */
+export function pathOnHost(
+  { Mounts, GraphDriver, HostConfig }: Docker.ContainerInspectInfo,
+  path: string,
+): string | undefined {
+  const isIn = (parent: string): boolean => !posix.relative(parent, path).startsWith('..');
+  const [mount] = (Mounts ?? [])
+    .filter(({ Destination }) => isIn(Destination))
+    .sort((a, b) => b.Destination.length - a.Destination.length);
+  if (Object.keys(HostConfig.Tmpfs ?? {}).some(isIn)) return undefined;
+  if (mount !== undefined)
+    return mount.Type === 'bind' || mount.Driver === 'local'
+      ? posix.join(mount.Source, posix.relative(mount.Destination, path))
+      : undefined;
+  const { UpperDir: layer } = (GraphDriver?.Data ?? {}) as { readonly UpperDir?: string };
+  return layer === undefined ? undefined : posix.join(layer, path);
+}
+
+/** Prints the systemd services whose main process is a Docker client that names the container. */
+const ATTACHED_UNITS = `for file in $(grep -lx docker /proc/[0-9]*/comm); do
+  dir=\${file%/comm}
+  tr '\\0=' '\\n\\n' <"$dir/cmdline" | grep -qxF -- "$1" || continue
+  tr '\\0' '\\n' <"$dir/cmdline" | grep -qxE 'run|start' || continue
+  sed -n -e '/ssh/d' -e 's|^.*/\\([^/]*\\.service\\)$|\\1|p' "$dir/cgroup" | tail -n 1
+done 2>/dev/null`;
+
+/** Options whose effect is kept, or that are compared as settings. */
+const KEPT =
+  /^(-p |--net |--restart |-e CONSUL_(LOCAL_CONFIG|ALLOW_PRIVILEGED_PORTS|(BIND|CLIENT)_INTERFACE)$|-(encrypt|hcl|config-|data-dir|http-port))/;
+
+async function ofContainer(
+  connection: HostConnection,
+  container: AgentContainer,
+  dataDir: string,
+  uid = 0,
+): Promise<Found> {
+  const { id, name, info, manager, temporary, address } = container;
+  const docker = await connection.docker();
+  const unit = (await connection.script(ATTACHED_UNITS, [name], { root: true })).stdout.trim();
+  if (unit !== '') throw supervised(unit);
+  if (manager !== undefined && manager !== 'Docker Compose') throw supervised(manager);
+  if (temporary) throw impossible(msg`${name} was started with --rm, so stopping it would delete it`);
+  if ((await inspectOrNull(docker, retiredName(name))) !== null)
+    throw new Refusal(
+      msg`the container ${retiredName(name)} already exists`,
+      msg`Rename or remove it yourself.`,
+    );
+  const { Name, MaximumRetryCount = 0 } = info.HostConfig.RestartPolicy ?? {};
+  const options = unsupportedOptions(
+    info,
+    await imageOfContainer(docker, info),
+    await docker.info(),
+    dataDir,
+  );
+  return {
+    origin: { form: 'container', id, name, uid, restart: { Name: Name || 'no', MaximumRetryCount } },
+    dropped: options.filter((option) => !KEPT.test(option)),
+    losses:
+      address === undefined
+        ? []
+        : [
+            msg`it moves to the host’s network: other containers no longer reach it at ${address} or by name, its checks cannot use their names, and the host’s firewall applies to its ports`,
+          ],
+  };
+}
+
+async function ofUnit(connection: HostConnection, unit: string): Promise<Found> {
+  const { stdout } = await connection.exec(['systemctl', 'show', '-p', 'UnitFileState,BoundBy', '--', unit], {
+    root: true,
+  });
+  const value = (key: string): string => new RegExp(`^${key}=(.*)$`, 'm').exec(stdout)?.[1] ?? '';
+  if (value('UnitFileState') === 'transient')
+    throw impossible(msg`${unit} is transient, so stopping it would delete it`);
+  return {
+    origin: { form: 'unit', unit, enabled: value('UnitFileState') === 'enabled' },
+    dropped: [],
+    losses:
+      value('BoundBy') === ''
+        ? []
+        : [msg`units that are bound to ${unit} stop with it: ${value('BoundBy').split(' ')}`],
+  };
+}
+
+/** @throws Refusal */
+export async function originOf(
+  connection: HostConnection,
+  { container, process, pid, dataDir = '' }: RunningAgent,
+): Promise<Found> {
+  if (container !== undefined) return await ofContainer(connection, container, dataDir, process?.user.uid);
+  if (process?.unit !== undefined) return await ofUnit(connection, process.unit);
+  if (process?.supervisor !== undefined) throw supervised(process.supervisor);
+  return {
+    origin: { form: 'process', pid },
+    dropped: [],
+    losses: [
+      msg`Raftyard cannot disable a process: remove whatever starts it at boot, or it would start with stale data`,
+    ],
+  };
+}
+
+/** Returns whether an old agent and its data directory are still on the host. */
+export async function isStillThere(
+  connection: HostConnection,
+  origin: Origin,
+  dataDir: string,
+): Promise<boolean> {
+  const succeeds = async (...argv: string[]): Promise<boolean> =>
+    (await connection.exec(argv, { root: true })).code === 0;
+  if (!(await succeeds('test', '-d', `${dataDir}/serf`))) return false;
+  if (origin.form === 'container')
+    return (await inspectOrNull(await connection.docker(), origin.id)) !== null;
+  return (
+    origin.form === 'process' ||
+    (await succeeds('sh', '-c', 'systemctl show -p LoadState -- "$1" | grep -q =loaded', 'sh', origin.unit))
+  );
+}

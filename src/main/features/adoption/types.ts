@@ -1,0 +1,16 @@
+import type { SecretValues } from '../../../shared/desired/index.js';
+import type { AdoptionOptions } from '../../../shared/plan/adoption/steps.js';
+import type { Topology } from '../../../shared/topology/index.js';
+
+/** An adoption or its reversal, after the old agents were inspected. It contains secrets, and never leaves the main process. */
+export interface Adoption extends Pick<AdoptionOptions, 'hosts' | 'issues'> {
+  readonly undo: boolean;
+  /** The user's document, with the token for the old agents. */
+  readonly source: Topology;
+  /** The adopted cluster, for which the plan is made. */
+  readonly topology: Topology;
+  /** Replaces the user's document when the run has succeeded. */
+  readonly document: string;
+  /** The cluster's existing keys and tokens; stored only after confirmation. */
+  readonly secrets: SecretValues;
+}
