@@ -31,6 +31,7 @@ import { addSnapshots, refuseLegacyTokens, upgradeNote, versionIssues } from './
 import { moveWorkdirs } from './host/workdir-move.js';
 import { limitIssues } from './limit.js';
 import { lineageIssues } from './lineage/issues.js';
+import { checkListen } from './listen.js';
 import { networkIssues } from './networks.js';
 import { withSafetySnapshots } from './safety-snapshots.js';
 import { addTokens } from './security/acl.js';
@@ -273,6 +274,7 @@ export const APPLY = {
   checkLineage: phase(lineageIssues),
   checkAdoption,
   checkDocument,
+  checkListen,
   checkSettings,
   checkVersions,
   checkImages,

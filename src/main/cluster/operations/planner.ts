@@ -184,7 +184,7 @@ export class Planner {
     if (Object.keys(adoption.secrets).length === 0) return await this.secrets.of(topology, { create: false });
     const secrets =
       (await this.secrets.of(topology, { create })) ?? (await ClusterSecrets.of(topology, memoryStore()));
-    await secrets.inherit(adoption.secrets);
+    secrets.inherit(adoption.secrets);
     return secrets;
   }
 

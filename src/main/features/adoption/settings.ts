@@ -116,6 +116,7 @@ export function compareSettings(
       ]),
     ].sort(),
     losses: [
+ ...imported.omissions.map((text) => msg`${text}`),
       ...lose(
         defined.filter((one) => kept(one) === undefined).map(idOf),
         (ids) => msg`services that the document lacks are deregistered: ${ids}`,

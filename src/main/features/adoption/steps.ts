@@ -71,6 +71,7 @@ async function handBack(handover: Handover, before: StateBeforeStop): Promise<vo
   if (stage === 'copied' || stage === 'adopted') {
     await writeStage(handover, 'copied');
     await removeOwn(handover);
+    context.progress(undefined, msg`copying its data`);
     await copyFromVolume(handover, volume);
     await writeStage(handover, 'original');
   }

@@ -82,7 +82,6 @@ export type AdoptionAction =
 export type AdoptionIssueCode =
   | 'adoption'
   | 'adoption-certificates'
-  | 'adoption-document'
   | 'adoption-impossible'
   | 'adoption-keyring'
   | 'adoption-loses'
@@ -93,4 +92,5 @@ export type AdoptionIssueCode =
   | 'adoption-token'
   | 'adoption-undo'
   | 'adoption-unfinished'
+  | 'listen-exposed'
   | 'not-managed';

@@ -1,0 +1,30 @@
+import { execFileSync } from 'node:child_process';
+import { describe, expect, it } from 'vitest';
+import { COPY_DATA } from '../../../../src/main/features/adoption/data.js';
+import { temporaryFolder } from '../../../temporary.js';
+
+describe.runIf(process.platform === 'linux')('copying an agent’s data', () => {
+  const cwd = temporaryFolder('raftyard-data-');
+  const sh = (script: string, ...args: string[]): string =>
+    execFileSync('sh', ['-euc', script, 'sh', ...args], { cwd, encoding: 'utf8', stdio: 'pipe' });
+
+  it('replaces only Consul’s entries, through links, and sets the earlier ones aside', () => {
+    sh(`mkdir -p from/serf from/raft to/serf to/services disk; ln -s ../disk to/raft
+      echo new >from/raft/raft.db; echo ours >from/acl-tokens.json
+      echo old >disk/raft.db; echo theirs >to/acl-tokens.json; touch disk/stale to/services/gone to/consul.hcl`);
+    sh(COPY_DATA, `${cwd}/from`, `${cwd}/to`, '', 'the-id');
+    expect(sh('cat disk/raft.db from/raft/raft.db to/acl-tokens.json to/consul.hcl to/node-id')).toBe(
+      'new\nnew\ntheirs\nthe-id',
+    );
+    expect(sh('find disk to/services -type f')).toBe('disk/raft.db\n');
+    expect(sh('find to -name raft.db -exec cat {} +')).toBe('old\n');
+  });
+
+  it('changes nothing if the source has no data', () => {
+    sh('mkdir -p empty full/serf; echo id >full/node-id');
+    expect(() => sh(COPY_DATA, `${cwd}/empty`, `${cwd}/full`, '', 'other')).toThrow(
+      'empty has no Consul data',
+    );
+    expect(sh('cat full/node-id')).toBe('id\n');
+  });
+});

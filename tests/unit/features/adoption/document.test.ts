@@ -1,0 +1,83 @@
+import { describe, expect, it } from 'vitest';
+import { topologyOf } from '../../../../src/main/cluster/topology-of.js';
+import { apiEndpoint } from '../../../../src/main/consul/client.js';
+import { publishedListeners } from '../../../../src/main/features/adoption/runtime.js';
+import { desiredNodes } from '../../../../src/shared/desired/index.js';
+import { importedDocument } from '../../../../src/shared/plan/adoption/document.js';
+import { hostOf, readTopology, setField } from '../../../../src/shared/topology/index.js';
+import { IMPORTED, managed, recordsOf } from './fixture.js';
+
+describe('the document of an adopted cluster', () => {
+  it('has the robust style and volumes, and keeps its comments', () => {
+    expect(topologyOf(managed())).toMatchObject({ bootstrap: 'robust', data: 'volume', api: 'exposed' });
+    expect(managed()).toMatch(/^# Ours/);
+    expect(managed()).not.toMatch(/unmanaged|listen/);
+  });
+
+  it('opens no agent that was closed, and keeps other ports', () => {
+    const listen = [
+      { http: ['192.0.2.1:18500'], dns: ['192.0.2.1:53'] },
+      { http: ['127.0.0.1:8500'], dns: [] },
+      {},
+    ];
+    const topology = topologyOf(managed(recordsOf((n) => ({ listen: listen[n - 1] ?? {} }))));
+    const [one, two] = desiredNodes(topology).map(({ container }) => container);
+    expect(topology.api).toBe('loopback');
+    expect(one?.command.filter((word) => word.startsWith('-hcl'))).toEqual([
+      '-hcl=ports { http = 18500 }',
+      '-hcl=addresses { http = "127.0.0.1 192.0.2.1" }',
+      '-hcl=ports { dns = 53 }',
+      '-hcl=addresses { dns = "192.0.2.1" }',
+    ]);
+    expect(one?.env).toEqual(['CONSUL_HTTP_ADDR=127.0.0.1:18500', 'CONSUL_ALLOW_PRIVILEGED_PORTS=yes']);
+    expect(apiEndpoint(hostOf(topology, 'docker01')).port).toBe(18_500);
+    expect(two?.command.filter((word) => word.startsWith('-hcl'))).toEqual(['-hcl=ports { dns = -1 }']);
+  });
+
+  it('moves plain HTTP aside if HTTPS has port 8500', () => {
+    const { hosts } = topologyOf(managed(recordsOf(() => ({ listen: { https: ['0.0.0.0:8500'] } }))));
+    expect(hosts[0]?.listen).toEqual({ http: ['127.0.0.1:18500'], https: ['0.0.0.0:8500'] });
+  });
+
+  it('shares common options, drops those that write to the host, and is stable when a run resumes', () => {
+    const records = recordsOf((n) => ({
+      options: ['-domain=shop', `-bind=192.0.2.${n}`],
+      clusterKeys: { raftMultiplier: 5 },
+    }));
+    const text = managed(records, setField(IMPORTED, ['agentOptions'], ['-syslog']));
+    expect(topologyOf(text)).toMatchObject({ agentOptions: ['-domain=shop'], raftMultiplier: 5 });
+    expect(topologyOf(text).datacenters[0]?.nodes[1]?.agentOptions).toEqual(['-bind=192.0.2.2']);
+    expect(managed(records, text)).toBe(text);
+  });
+
+  it('describes unmanaged agents again after going back', () => {
+    const security = [{ path: ['secure'], value: { gossip: true } }];
+    const records = Object.fromEntries(
+      Object.entries(recordsOf()).map(([host, one]) => [host, { ...one, security }]),
+    );
+    const text = managed(records);
+    expect(topologyOf(text).secure.gossip).toBe(true);
+    const { hosts, secure } = topologyOf(IMPORTED);
+    expect(topologyOf(importedDocument(text, topologyOf(text), records))).toMatchObject({ hosts, secure });
+  });
+
+  it.each([[['example.test:8500']], [['192.0.2.1']], [['192.0.2.1:1', '192.0.2.1:2']]])(
+    'rejects listen.http %j',
+    (http) => {
+      const { findings } = readTopology(setField(managed(), ['hosts', 0, 'listen'], { http }));
+      expect(findings.map(({ code }) => code)).toContain('bad-listen');
+    },
+  );
+
+  it('takes the listeners of a bridged container from its published ports', () => {
+    const at = (HostIp: string, HostPort: string) => ({ HostIp, HostPort });
+    const ports = {
+      '8500/tcp': [at('0.0.0.0', '80'), at('::', '80'), at('127.0.0.1', '81')],
+      '8600/tcp': null,
+    };
+    expect(publishedListeners({ http: ['0.0.0.0:8500'], dns: ['0.0.0.0:8600'] }, ports)).toEqual({
+      listen: { http: ['0.0.0.0:80'] },
+      lost: ['127.0.0.1:81'],
+    });
+  });
+});
