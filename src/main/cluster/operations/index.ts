@@ -185,6 +185,11 @@ export class ClusterOperations {
       throw new RaftyardError('cancelled', msg`nothing was changed`);
   }
 
+  /** Prompts for a management token, which is not remembered; null if none is given. */
+  askManagementToken({ name }: Topology): Promise<string | null> {
+    return this.#caller.prompts.secret({ host: name, kind: 'token', prompt: msg`Management token` });
+  }
+
   /** Runs work with the connections for a change; those of an adoption also reach the old agents. */
   #connected<T>(
     topology: Topology,

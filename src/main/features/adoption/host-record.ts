@@ -7,13 +7,13 @@ import { RaftyardError } from '../../../shared/errors.js';
 import type { AdoptedHost, AdoptionStage } from '../../../shared/plan/adoption/types.js';
 import { quote } from '../../../shared/shell/quote.js';
 import { type Message, msg } from '../../../shared/text/index.js';
-import { type DocumentValue, SECURE_PARTS } from '../../../shared/topology/index.js';
+import { SECURE_PARTS } from '../../../shared/topology/index.js';
 import { listenShape } from '../../../shared/topology/listen.js';
 import type { HostConnection } from '../../host/types.js';
 
 const directoryOf = (cluster: string): string => `/var/lib/raftyard-adoption-${cluster.slice(0, 8)}`;
 
-const value = z.custom<DocumentValue>((given) => given !== undefined && given !== null);
+const value = z.json();
 const keys = z.record(z.string(), value);
 const origin = z.discriminatedUnion('form', [
   z.object({

@@ -23,7 +23,7 @@ import { describeAgent, type Inspected } from './describe.js';
 import { readRecord } from './host-record.js';
 import { isStillThere } from './origin.js';
 import { impossible, Refusal } from './refusal.js';
-import { hasOwnContainer } from './route.js';
+import { hasOwnContainer, withToken } from './route.js';
 import { inheritSecurity } from './security.js';
 import type { Adoption } from './types.js';
 
@@ -129,7 +129,7 @@ async function prepareWith(
   written: Topology,
   { undo = false, caKey }: AdoptionRequest,
   connectionOf: ConnectionOf,
-): Promise<Omit<Adoption, 'source'>> {
+): Promise<Omit<Adoption, 'source' | 'typed'>> {
   const seen = await new PQueue({ concurrency: hostsAtOnce(written) }).addAll(
     allNodes(written).map((place) => async () => ({
       host: place.host,
@@ -188,9 +188,13 @@ export async function prepareAdoption(
     );
   const source =
     token === undefined ? written : { ...written, hosts: written.hosts.map((host) => ({ ...host, token })) };
+  // The connections may remember a read token that was typed for the import.
+  const typed = token === 'prompt' ? await cluster.askManagementToken(written) : null;
   const prepared = await cluster.connections.use(source, signal, (context) =>
-    withHosts(source.hosts, context, (connectionOf) => prepareWith(written, request, connectionOf)),
+    withHosts(source.hosts, context, (connectionOf) =>
+      prepareWith(written, request, async (host) => withToken(await connectionOf(host), typed)),
+    ),
   );
   signal.throwIfAborted();
-  return { ...prepared, source };
+  return { ...prepared, source, typed };
 }

@@ -7,6 +7,7 @@ import { allNodes, type Host, type Topology } from '../../../shared/topology/ind
 import { inspectOrNull } from '../../cluster/apply/steps/containers.js';
 import { TOKEN_HEADER } from '../../consul/authorised.js';
 import { apiEndpoint } from '../../consul/client.js';
+import { delegateTo } from '../../host/delegate.js';
 import { viaAgent } from '../../host/ssh/unmanaged.js';
 import type { HostConnection, HostConnector, HttpRequest } from '../../host/types.js';
 import type { Adoption } from './types.js';
@@ -20,6 +21,9 @@ export async function hasOwnContainer(
   const docker = await connection.docker().catch(() => null);
   return docker !== null && (await inspectOrNull(docker, name))?.Config.Labels?.[CLUSTER_LABEL] === cluster;
 }
+
+export const withToken = (connection: HostConnection, token: string | null): HostConnection =>
+  token === null ? connection : { ...delegateTo(connection), token: async () => token };
 
 function routed(
   connection: HostConnection,
@@ -52,7 +56,6 @@ function routed(
   };
   return {
     ...ours,
-    token: async () => (await connection.token?.()) ?? null,
     http: (request) => route(request).then(([to, sent]) => to.http(sent)),
     httpStream: (request, body) => route(request).then(([to, sent]) => to.httpStream(sent, body)),
   };
@@ -74,7 +77,7 @@ function formerOf({ record: { imported, agent } }: Adoption['hosts'][string]): F
 /** @param connector for the hosts of `adoption.source` */
 export function routedConnector(
   connector: HostConnector,
-  { source, topology, hosts }: Adoption,
+  { source, topology, hosts, typed }: Adoption,
 ): HostConnector {
   const containers = new Map(allNodes(topology).map(({ host, node }) => [host.name, node.container]));
   const written = new Map(source.hosts.map((host) => [host.name, host]));
@@ -85,7 +88,13 @@ export function routedConnector(
       const old = hosts[host.name];
       const connection =
         known.get(lease.connection) ??
-        routed(lease.connection, topology, host, containers.get(host.name) ?? '', old && formerOf(old));
+        routed(
+          withToken(lease.connection, typed),
+          topology,
+          host,
+          containers.get(host.name) ?? '',
+          old && formerOf(old),
+        );
       known.set(lease.connection, connection);
       return { connection, release: () => lease.release() };
     },

@@ -104,7 +104,7 @@ export function compareSettings(
     nodeKeys: {
       ...(added && isFilled(config) ? { config } : {}),
       ...(added && services.length > 0 ? { services } : {}),
-    } as DocumentKeys,
+    },
     dropped: [
       ...new Set([
         ...imported.leftOut.filter(
@@ -116,7 +116,7 @@ export function compareSettings(
       ]),
     ].sort(),
     losses: [
- ...imported.omissions.map((text) => msg`${text}`),
+      ...imported.omissions.map((text) => msg`${text}`),
       ...lose(
         defined.filter((one) => kept(one) === undefined).map(idOf),
         (ids) => msg`services that the document lacks are deregistered: ${ids}`,

@@ -7,6 +7,8 @@ export interface Adoption extends Pick<AdoptionOptions, 'hosts' | 'issues'> {
   readonly undo: boolean;
   /** The user's document, with the token for the old agents. */
   readonly source: Topology;
+  /** A token that the user typed, in place of the document's. */
+  readonly typed: string | null;
   /** The adopted cluster, for which the plan is made. */
   readonly topology: Topology;
   /** Replaces the user's document when the run has succeeded. */

@@ -5,6 +5,7 @@ import { CONFIG_KEYS } from '../../topology/agent-config/keys.js';
 import { edit } from '../../topology/document.js';
 import {
   type DocumentPath,
+  type DocumentValue,
   SETTINGS,
   type Topology,
   type TopologyDocument,
@@ -59,7 +60,7 @@ const placesOf = ({ datacenters, hosts }: Topology, records: Records) =>
 
 function addMissing(document: TopologyDocument, at: DocumentPath, keys: DocumentKeys): void {
   for (const [key, value] of Object.entries(keys))
-    if (document.get([...at, key]) === undefined) document.set([...at, key], value);
+    if (document.get([...at, key]) === undefined) document.set([...at, key], value as DocumentValue);
 }
 
 const hasDefault = (topology: Topology, key: string): boolean =>
@@ -91,8 +92,9 @@ export function managedDocument(text: string, topology: Topology, records: Recor
     if (topology.api !== 'loopback' && !exposed) document.set(['api'], 'loopback');
     for (const { record } of places.toReversed())
       for (const [key, value] of Object.entries(record.agent.clusterKeys))
-        if (hasDefault(topology, key)) document.set([key], value);
-    for (const { path, value } of places[0]?.record.security ?? []) document.set(path, value);
+        if (hasDefault(topology, key)) document.set([key], value as DocumentValue);
+    for (const { path, value } of places[0]?.record.security ?? [])
+      document.set(path, value as DocumentValue);
     for (const index of topology.hosts.keys())
       for (const key of IMPORTED_KEYS)
         if (document.get(['hosts', index, key]) !== undefined) document.delete(['hosts', index, key]);
@@ -110,7 +112,7 @@ export function managedDocument(text: string, topology: Topology, records: Recor
       if (own.length > 0) document.set([...nodeAt, 'agentOptions'], [...node.agentOptions, ...own]);
       addMissing(document, nodeAt, record.agent.nodeKeys);
       const listen = unusualListeners(record.agent, exposed ? '0.0.0.0' : '127.0.0.1');
-      if (Object.keys(listen).length > 0) addMissing(document, hostAt, { listen: listen as DocumentKeys });
+      if (Object.keys(listen).length > 0) addMissing(document, hostAt, { listen });
       dropHostOnly(document, nodeAt, ['config']);
     }
     dropHostOnly(document, [], CONFIG_KEYS);

@@ -1,6 +1,6 @@
 /** Facts, steps and issue codes of an adoption. None of them contains a secret. */
 import type { DesiredContainer } from '../../desired/types.js';
-import type { DocumentPath, DocumentValue, SecurePart } from '../../topology/index.js';
+import type { DocumentPath, SecurePart } from '../../topology/index.js';
 import type { Listen } from '../../topology/listen.js';
 
 /** What runs an agent that Raftyard did not create. */
@@ -16,11 +16,12 @@ export type Origin =
   | { readonly form: 'unit'; readonly unit: string; readonly enabled: boolean }
   | { readonly form: 'process'; readonly pid: number };
 
-export type DocumentKeys = Readonly<Record<string, DocumentValue>>;
+/** The values are validated with the document that gets them. */
+export type DocumentKeys = Readonly<Record<string, unknown>>;
 
-export interface DocumentEdit {
+interface DocumentEdit {
   readonly path: DocumentPath;
-  readonly value: DocumentValue;
+  readonly value: unknown;
 }
 
 /** An agent as it ran before its adoption. */
