@@ -11,7 +11,8 @@ import {
   withoutRepeats,
   withSamples,
 } from '../../shared/live/index.js';
-import type { LiveEvent } from '../../shared/live/types.js';
+import { patched } from '../../shared/live/patch.js';
+import type { LiveEvent, LiveState } from '../../shared/live/types.js';
 import type { Drift } from '../../shared/plan/index.js';
 import { call, listen } from '../lib/ipc.js';
 
@@ -71,16 +72,22 @@ export const useLive = create<LiveStore>((set, get) => ({
 
 /** Returns whether an agent of the cluster is known to run. */
 export const hasAgents = ({ liveState }: LiveStore): boolean =>
-  (liveState?.datacenters ?? []).some(({ nodes }) => nodes.some(({ status }) => status === 'alive'));
+  (liveState?.datacenters ?? []).some(
+    ({ nodes }) => liveState?.connection !== undefined || nodes.some(({ status }) => status === 'alive'),
+  );
 
 /** Updates the store with each live state from the main process. Ignores one that arrives after the watch has stopped. */
 export function listenToLive(): void {
   const { setState, getState } = useLive;
-  listen('live:state', (liveState) => {
+  let received: LiveState | undefined;
+  const receive = (liveState: LiveState): void => {
+    received = liveState;
     const { history, liveState: before, watching } = getState();
     if (!watching) return;
     setState({ liveState, error: null, history: rememberChanges(history, before, liveState) });
-  });
+  };
+  listen('live:state', receive);
+  listen('live:patch', (patch) => received && receive(patched(received, patch)));
   listen('live:metrics', (metrics) => {
     const { samples, liveState, events, watching } = getState();
     if (watching && liveState !== null)

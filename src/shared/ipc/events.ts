@@ -1,6 +1,7 @@
 import type { ErrorEnvelope } from '../errors.js';
 import type { KnownCluster } from '../live/cluster-summary.js';
 import type { NodeMetrics } from '../live/metrics.js';
+import type { Patch } from '../live/patch.js';
 import type { LiveEvent, LiveState } from '../live/types.js';
 import type { ProgressEvent } from '../run/types.js';
 import type { Text } from '../text/index.js';
@@ -41,6 +42,8 @@ export interface Events {
   /** null when the shell has exited. Not sent as text, because IPC strips control characters from strings. */
   'lab:output': { readonly terminal: string; readonly base64: string | null };
   'live:state': LiveState;
+  /** The next state of a cluster connected by address, which can be large, relative to the last one sent. */
+  'live:patch': Patch;
   'live:metrics': readonly (readonly [node: string, NodeMetrics])[];
   'live:events': readonly LiveEvent[];
   /** The period in which keys may be changed has ended. */

@@ -24,9 +24,11 @@ const MAX_CHECKS = 1000;
 export const checkKey = (datacenter: string, node: string, instance: string, check: string): string =>
   JSON.stringify([datacenter, node, instance, check]);
 
-function statesOf(liveState: LiveState): Map<string, CheckStatus> {
+/** Leaves out the services that are the same in `other`. */
+function statesOf(liveState: LiveState, other: LiveState): Map<string, CheckStatus> {
+  const unchanged = new Set(other.services);
   const states = new Map<string, CheckStatus>();
-  for (const { datacenter, instances } of liveState.services)
+  for (const { datacenter, instances } of liveState.services.filter((service) => !unchanged.has(service)))
     for (const { node, id, checks } of instances)
       for (const check of checks) states.set(checkKey(datacenter, node, id, check.id), check.status);
   return states;
@@ -43,8 +45,8 @@ export function rememberChanges(
 ): CheckHistory {
   if (before === null || before.cluster !== after.cluster || before.services === after.services)
     return history;
-  const old = statesOf(before);
-  const changed = [...statesOf(after)].flatMap(([key, to]) => {
+  const old = statesOf(before, after);
+  const changed = [...statesOf(after, before)].flatMap(([key, to]) => {
     const from = old.get(key);
     return from === undefined || from === to ? [] : [{ key, change: { at: after.asOf, from, to } }];
   });
