@@ -51,7 +51,7 @@ export async function removeAgents(machines: readonly Machine[]): Promise<void> 
     machines.map(async (machine) => {
       await machine.run(REMOVE_UNIT);
       await machine.wipe();
-      await machine.run('rm -rf /opt/raftyard*');
+      await machine.run('rm -rf /opt/raftyard* /var/lib/raftyard-adoption-*');
       await machine.close();
     }),
   );

@@ -156,3 +156,22 @@ export async function startUnderSystemd(options: SystemdOptions): Promise<System
   await formed(servers, clients, tokens.management);
   return { gossipKey, caKey, managementToken: tokens.management, applicationToken: tokens.shop };
 }
+
+/** Returns the distinct states of consul.service on these hosts, such as `active enabled`. */
+export async function unitStates(machines: readonly Machine[]): Promise<string[]> {
+  const script = 'echo $(systemctl is-active consul; systemctl is-enabled consul)';
+  return [...new Set(await Promise.all(machines.map((machine) => machine.run(script))))];
+}
+
+/** Returns the HTTPS status without and with a client certificate, for a client that checks the cluster's own name; 000 if it is refused. */
+export const httpsAnswers = (machine: Machine): Promise<string> =>
+  machine.run(`cd ${TLS}; for client in '' '--cert server.pem --key server-key.pem'; do
+    curl -s -m 30 -o /dev/null -w '%{http_code} ' --noproxy '*' --cacert ca.pem $client \\
+      --resolve consul.example.test:8501:127.0.0.1 https://consul.example.test:8501/v1/status/leader || true
+  done`);
+
+/** Returns a new server certificate and its key as one PEM text. @param machine a host of the cluster */
+export const issueServerCertificate = (machine: Machine, caKey: string): Promise<string> =>
+  machine.run(`set -e; folder=$(mktemp -d); cd "$folder"\n${file('key', caKey)}
+    consul tls cert create -server -ca ${TLS}/ca.pem -key key >/dev/null
+    cat dc1-*.pem; rm -r "$folder"`);

@@ -29,7 +29,7 @@ export class Application {
   #undone = new Set<string>();
   #written = 0;
 
-  private constructor(private token: string) {}
+  constructor(private token: string) {}
 
   /** Starts with the token that apply wrote on its hosts. */
   static async start(machines: readonly Machine[]): Promise<Application> {

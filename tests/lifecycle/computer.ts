@@ -54,7 +54,8 @@ export class Computer {
   async #run(words: readonly string[], watch?: (child: ChildProcess) => void): Promise<Ended> {
     const { passphraseFile, signal } = this.workplace;
     const program = ['--import', renaming(this.name), PROGRAM, '--lang', 'en'];
-    const vault = words[0] === 'pull' ? [] : ['--vault-passphrase-file', passphraseFile];
+    const vault =
+      words[0] === 'pull' || words[0] === 'import' ? [] : ['--vault-passphrase-file', passphraseFile];
     const argv = [...program, ...words, ...vault];
     const env = { ...process.env, RAFTYARD_HOME: this.home };
     const started = Date.now();
@@ -87,6 +88,17 @@ export class Computer {
     const ended = await this.attempt(...words);
     if (ended.code === code) return ended.stdout;
     throw this.failure(words, `exited with ${ended.code}, not ${code}`, ended);
+  }
+
+  /** Runs a command, and sends it SIGKILL when it prints a matching JSON event. */
+  killAt(words: readonly string[], event: RegExp): Promise<Ended> {
+    return this.#run([...words, '--json'], (child) => {
+      if (child.stdout !== null)
+        createInterface({ input: child.stdout }).on(
+          'line',
+          (line) => event.test(line) && child.kill('SIGKILL'),
+        );
+    });
   }
 
   /**
