@@ -26,7 +26,7 @@ vols=$(docker volume ls -q); [ -z "$vols" ] || docker volume rm -f $vols >/dev/n
 for unit in /etc/systemd/system/raftyard-api-guard-*; do
   [ ! -e "$unit" ] || { systemctl disable -q --now "\${unit##*/}"; rm -f "$unit"; sh /opt/consul/consul-api-guard.sh --remove || true; }
 done
-rm -rf /opt/consul /run/raftyard-*.lock /etc/systemd/system/raftyard-snapshot-* /etc/systemd/system/*/raftyard-snapshot-*
+rm -rf /opt/consul /var/lib/raftyard-adoption-* /run/raftyard-*.lock /etc/systemd/system/raftyard-snapshot-* /etc/systemd/system/*/raftyard-snapshot-*
 systemctl is-active -q firewalld || systemctl enable --now firewalld >/dev/null 2>&1
 systemctl is-enabled -q firewalld || systemctl enable firewalld >/dev/null 2>&1
 # An engine that was started while firewalld was off does not put its own rules back when firewalld starts.

@@ -157,6 +157,17 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   ],
   'snapshot drill': ['snapshots:drill', { '--snapshot': 'file' }],
   'snapshot delete': ['snapshots:delete'],
+  adopt: [
+    'cluster:plan',
+    {
+      '--token': 'options.adoption',
+      '--ca-key': 'options.adoption',
+      '--undo': 'options.adoption',
+      '--install-docker': 'options.installDocker',
+      '--dry-run': because('the app shows every plan before it runs'),
+      '--accept-losses': because('the app asks for confirmation'),
+    },
+  ],
   recover: ['cluster:plan', { '--gone': 'options.recover' }],
   'app env': ['applications:env', { '--host': 'host' }],
   'app check': ['applications:check', { '--host': 'host' }],

@@ -5,6 +5,7 @@ import type { Message } from '../../../shared/text/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { addApplicationCommands } from '../../capabilities/applications/cli/index.js';
 import { addContainersCommand } from '../../capabilities/registrar/cli/index.js';
+import { addAdoptCommand } from '../../features/adoption/cli/index.js';
 import { addDeployCommands, addMinQuorumCommand } from '../../features/deploy/cli/index.js';
 import { addDoctorCommand } from '../../features/doctor/cli/index.js';
 import { addDriftCommand } from '../../features/drift/cli/index.js';
@@ -50,6 +51,7 @@ const GROUPS: readonly (readonly [Message, ...((program: Command, act: Act) => v
     addDeployCommands,
     addRehearseCommand,
     addImportCommand,
+    addAdoptCommand,
     addPullCommands,
   ],
   [
