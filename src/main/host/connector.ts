@@ -184,6 +184,7 @@ class Connector implements HostConnector {
 
   /** Returns a host with the address, user and port that its client uses. */
   async #effective(host: Host): Promise<Host> {
+    this.#configuration.requireWholeAddress(host);
     return this.#usesOpenSsh(host)
       ? await this.#openssh.effective(host)
       : this.#configuration.route(host).host;
