@@ -5,6 +5,7 @@ import type { Language } from '../../shared/text/index.js';
 import { applicationHandlers } from '../capabilities/applications/ipc/index.js';
 import { registrarHandlers } from '../capabilities/registrar/ipc/index.js';
 import { ClusterOperations } from '../cluster/index.js';
+import { connectHandlers } from '../features/connect/ipc/index.js';
 import { deployHandlers } from '../features/deploy/ipc/index.js';
 import { doctorHandlers } from '../features/doctor/ipc/index.js';
 import { driftHandlers } from '../features/drift/ipc/index.js';
@@ -90,6 +91,7 @@ export function setupOperations({
     ...upgradeHandlers(cluster, tasks),
     ...historyHandlers(cluster, tasks),
     ...importHandlers(cluster, tasks),
+    ...connectHandlers(cluster, tasks, questions),
     ...pullHandlers(cluster, tasks),
     ...secretHandlers(cluster, dialogs),
     ...snapshotHandlers(cluster, tasks, dialogs),
@@ -100,10 +102,10 @@ export function setupOperations({
     ...new LabSession(tasks, window).handlers(),
     ...live.handlers(),
     ...logs.handlers(),
-    ...nodeHandlers(cluster, tasks, live.watched),
-    ...maintenanceHandlers(cluster, tasks, live.watched),
+    ...nodeHandlers(cluster, tasks, live.watchedHosts),
+    ...maintenanceHandlers(cluster, tasks, live.watchedHosts),
     ...lookupHandlers(cluster, tasks, live.watched),
-    ...driftHandlers(cluster, live.watched),
+    ...driftHandlers(cluster, live.watchedHosts),
     ...statusHandlers(cluster, live.watched),
     ...keyHandlers(cluster, live.watched, dialogs, window),
     ...consulUiHandlers(consulUi),

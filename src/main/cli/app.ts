@@ -3,11 +3,12 @@ import { setMaxListeners } from 'node:events';
 import PQueue from 'p-queue';
 import { clean } from '../../shared/clean.js';
 import { RaftyardError, toEnvelope } from '../../shared/errors.js';
+import { type AddressConsent, addressConsentText } from '../../shared/features/connect/consent.js';
 import { jsonParts, toJson } from '../../shared/json.js';
 import { hostsIn, type Language, type Message, msg, type Text } from '../../shared/text/index.js';
 import type { SshClientName } from '../../shared/topology/types.js';
 import type { ClusterOperations } from '../cluster/index.js';
-import type { ConnectorPrompts } from '../host/types.js';
+import type { ConnectorPrompts, Consent } from '../host/types.js';
 import { fileError } from '../store/file-error.js';
 import { trackingDocuments } from './document-paths.js';
 import { EXIT, exitCodeOf, InvalidTopology } from './exit.js';
@@ -28,6 +29,7 @@ export interface CommonOptions extends VaultOptions {
   readonly production?: string;
   readonly acceptNewHostKeys?: boolean;
   readonly allowSecretReferences?: boolean;
+  readonly allowPlainHttp?: boolean;
   readonly sshClient?: SshClientName;
 }
 
@@ -174,6 +176,17 @@ export class App {
     });
   }
 
+  async #consentTo(address: AddressConsent): Promise<Consent> {
+    const { allowSecretReferences = false, allowPlainHttp = false } = this.options;
+    if ((address.secrets.length === 0 || allowSecretReferences) && (!address.plainHttp || allowPlainHttp))
+      return 'given';
+    if (!this.io.interactive) return 'nobody';
+    return await this.#one(async () => {
+      for (const line of addressConsentText(address)) this.err.line(line);
+      return (await this.#agreed(msg`Allow this connection, now and in the future?`)) ? 'given' : 'refused';
+    });
+  }
+
   get prompts(): ConnectorPrompts {
     return {
       hostKey: async (question) => {
@@ -187,6 +200,7 @@ export class App {
         });
       },
       consent: async (question) => {
+        if (question.address !== undefined) return await this.#consentTo(question.address);
         const { acceptNewHostKeys, allowSecretReferences } = this.options;
         const released = question.hosts.some(({ secrets }) => secrets.length > 0);
         // Neither option grants permission to use this computer's ssh.

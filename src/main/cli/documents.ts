@@ -4,15 +4,17 @@ import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import { readTopology } from '../../shared/topology/index.js';
 import type { Topology } from '../../shared/topology/types.js';
-import { withText } from '../cluster/topology-of.js';
+import { requireHosts, withText } from '../cluster/topology-of.js';
 import { writeFileAtomic } from '../store/atomic.js';
 import { fileError } from '../store/file-error.js';
 import { readText } from '../store/input-file.js';
 import { noteDocument } from './document-paths.js';
 import { InvalidTopology } from './exit.js';
 
-/** Parses a document. @throws InvalidTopology */
-export function parseTopology(file: string, text: string): Topology {
+/** Parses a document with hosts. @throws InvalidTopology, RaftyardError blocked */
+export const parseTopology = (file: string, text: string): Topology => requireHosts(parseAny(file, text));
+
+function parseAny(file: string, text: string): Topology {
   const { topology, findings } = readTopology(text);
   if (topology === undefined) throw new InvalidTopology(file, findings);
   noteDocument(topology.id, file);
@@ -22,6 +24,11 @@ export function parseTopology(file: string, text: string): Topology {
 /** Reads and parses a document. @throws RaftyardError io, InvalidTopology */
 export async function loadTopology(file: string): Promise<Topology> {
   return parseTopology(file, await readText(file));
+}
+
+/** Like {@link loadTopology}, for commands that also work by address. */
+export async function loadAnyTopology(file: string): Promise<Topology> {
+  return parseAny(file, await readText(file));
 }
 
 /** Writes a new file; an existing one with the same content is accepted. @throws RaftyardError conflict if it has other content, io */

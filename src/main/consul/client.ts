@@ -1,4 +1,4 @@
-/** Client for Consul's HTTP API on a host's loopback, over the SSH connection. */
+/** Client for Consul's HTTP API on a host's loopback, over the SSH connection, or at a document's address. */
 
 import { Readable } from 'node:stream';
 import type { z } from 'zod';
@@ -14,6 +14,7 @@ import { type AclApi, aclMethods } from './acl.js';
 import { recipientOf, TOKEN_HEADER, type TokenSource, verified } from './authorised.js';
 import { type AutopilotApi, autopilotMethods } from './autopilot.js';
 import type { Denials } from './denials.js';
+import { type DiscoveryApi, discoveryMethods } from './discovery.js';
 import { execHttp } from './exec-http.js';
 import { type InstancesApi, instanceMethods } from './instances.js';
 import { type KeyringApi, keyringMethods } from './keyring.js';
@@ -83,6 +84,10 @@ export interface ConsulApiOptions {
   readonly timeoutMs?: number;
   /** Set by a client that polls. */
   readonly denials?: Denials;
+  /** Datacenter of the requests that name none; default: the agent's. */
+  readonly datacenter?: string | undefined;
+  /** Called for a response from which Consul says that ACLs removed entries. */
+  readonly onFiltered?: () => void;
 }
 
 /** Blocking query: returns when the data is newer than `index`, or after `waitMs` (plus up to a sixteenth). */
@@ -111,6 +116,7 @@ export interface NodeCoordinateAnswer {
 export interface ConsulApi
   extends AclApi,
     AutopilotApi,
+    DiscoveryApi,
     InstancesApi,
     KeyringApi,
     KvApi,
@@ -172,6 +178,11 @@ const BY_EXEC = new WeakSet<HostConnection>();
 /** Time on top of Consul's own limit, which adds up to a sixteenth (https://developer.hashicorp.com/consul/api-docs/features/blocking). */
 const WAIT_SLACK_MS = 5000;
 
+function inDatacenter(path: string, datacenter: string | undefined): string {
+  if (datacenter === undefined || /^\/v1\/agent\/|[?&]dc=/.test(path)) return path;
+  return `${path}${path.includes('?') ? '&' : '?'}dc=${encodeURIComponent(datacenter)}`;
+}
+
 function waitQuery(wait: Wait | undefined): string {
   return wait === undefined ? '' : `&index=${wait.index}&wait=${Math.round(wait.waitMs)}ms`;
 }
@@ -198,7 +209,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
       method,
       ...(inside || at.address === '127.0.0.1' ? {} : { address: at.address }),
       port: at.port,
-      path,
+      path: inDatacenter(path, options.datacenter),
       ...limitOf(method, path),
       ...(only === undefined ? {} : { listener: only }),
       ...(token === null ? {} : { headers: { [TOKEN_HEADER]: token } }),
@@ -246,6 +257,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
   }
 
   function read<S extends z.ZodType>(schema: S, path: string, response: HttpResponse): z.output<S> {
+    if (response.headers['x-consul-results-filtered-by-acls'] === 'true') options.onFiltered?.();
     if (hasTooManyValues(response.body))
       throw new RaftyardError(
         'consul-api',
@@ -358,6 +370,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
     ...kvMethods({ send, get, put, read, refuse }, putBytes),
     ...aclMethods({ send, get, put, read, refuse }),
     ...autopilotMethods({ send, get, put, read, refuse }, host),
+    ...discoveryMethods({ send, get, put, read, refuse }, stream, host),
     ...instanceMethods({ send, get, put, read, refuse }),
     ...keyringMethods({ send, get, put, read, refuse }, host),
     ...lookupMethods({ send, get, put, read, refuse }),

@@ -6,6 +6,7 @@ import { msg } from '../../shared/text/index.js';
 import type { Host } from '../../shared/topology/types.js';
 import { pause } from '../lib/wait.js';
 import { raftyardHome } from '../store/paths.js';
+import { AddressConnector } from './address/connector.js';
 import { OpenSsh } from './openssh/index.js';
 import { withOffer } from './openssh/offer.js';
 import type { SshClient } from './ssh/client.js';
@@ -353,7 +354,9 @@ class Connector implements HostConnector {
   }
 }
 
-/** Creates a pool of SSH connections. Host keys and secrets are requested through the given prompts. */
+/** Creates a pool of SSH connections, or the connector of an address. Host keys and secrets are requested through the given prompts. */
 export function createConnector(options: ConnectorOptions): HostConnector {
-  return new Connector(options);
+  return options.connection === undefined
+    ? new Connector(options)
+    : new AddressConnector(options.connection, options);
 }

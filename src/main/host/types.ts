@@ -2,9 +2,11 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex, Readable } from 'node:stream';
 import type Docker from 'dockerode';
+import type { AddressConsent } from '../../shared/features/connect/consent.js';
 import type { ConsentHost } from '../../shared/ipc/types.js';
 import type { RootAccess } from '../../shared/plan/facts.js';
 import type { Text } from '../../shared/text/index.js';
+import type { Connection } from '../../shared/topology/connection.js';
 import type { Host, SshClientName } from '../../shared/topology/types.js';
 
 export interface ExecOptions {
@@ -173,6 +175,8 @@ export interface SecretQuestion {
    * user and the hosts that pull. Absent: valid once.
    */
   readonly boundTo?: string;
+  /** Whether the last answer was rejected. Absent: a repeated question means that. */
+  readonly rejected?: boolean;
 }
 
 /** One question for all hosts of a document. */
@@ -180,6 +184,8 @@ export interface ConsentQuestion {
   /** The document's name; absent if the hosts belong to none. */
   readonly document?: string;
   readonly hosts: readonly ConsentHost[];
+  /** For a cluster that is connected by address; `hosts` is then empty. */
+  readonly address?: AddressConsent;
 }
 
 /** `nobody`: the session is not interactive. Keys from the document are then trusted for this run, and no secret is released. */
@@ -199,6 +205,8 @@ export interface ConnectorOptions {
   readonly prompts: ConnectorPrompts;
   /** Hosts of the topology, for jump references and for questions asked once for all hosts. */
   readonly hosts: readonly Host[];
+  /** Set if the document has an address instead of hosts. */
+  readonly connection?: Connection;
   /** The document that the hosts belong to. */
   readonly document?: { readonly id: string; readonly name: string };
   /** Account that pulls the document's image; included in the consent question for its hosts. */

@@ -27,6 +27,8 @@ export class Questions implements ConnectorPrompts {
   readonly #keeper: SecretKeeper;
   /** Secrets already requested in this run: a stored secret that was rejected is not used again. */
   readonly #tried = new Set<string>();
+  /** Answers that are reused in this run until a question says that they were rejected. */
+  readonly #accepted = new Map<string, string>();
   readonly #onSecret: (secret: string) => void;
 
   /** @param onSecret receives every secret, so that logs can redact it */
@@ -49,6 +51,7 @@ export class Questions implements ConnectorPrompts {
   forget(): void {
     this.#keeper.forget();
     this.#tried.clear();
+    this.#accepted.clear();
   }
 
   async hostKey(question: Parameters<ConnectorPrompts['hostKey']>[0]): Promise<boolean> {
@@ -65,9 +68,9 @@ export class Questions implements ConnectorPrompts {
   async secret(question: SecretQuestion): Promise<string | null> {
     const once = question.boundTo === undefined;
     const name = nameOf(question);
-    const useKept = !once && !this.#tried.has(name);
+    const useKept = !once && !(question.rejected ?? this.#tried.has(name));
     if (!once) this.#tried.add(name);
-    const stored = useKept ? this.#keeper.get(name) : null;
+    const stored = useKept ? (this.#accepted.get(name) ?? this.#keeper.get(name)) : null;
     // With nothing stored, ask in the same tick, so that a window that closes now withdraws the question.
     const kept = stored === null ? null : await stored;
     if (kept !== null) {
@@ -83,9 +86,19 @@ export class Questions implements ConnectorPrompts {
       canKeep: !once && this.#keeper.durable,
     });
     if (answer === null || !('secret' in answer)) return null;
-    this.#onSecret(answer.secret);
-    if (answer.keep && !once && this.#keeper.durable) await this.#keeper.set(name, answer.secret);
+    await this.remember(question, answer);
     return answer.secret;
+  }
+
+  /** Records the user's answer to a question. */
+  async remember(
+    question: SecretQuestion,
+    { secret, keep }: { readonly secret: string; readonly keep: boolean },
+  ): Promise<void> {
+    this.#onSecret(secret);
+    if (question.boundTo === undefined) return;
+    if (question.rejected !== undefined) this.#accepted.set(nameOf(question), secret);
+    if (keep && this.#keeper.durable) await this.#keeper.set(nameOf(question), secret);
   }
 
   /** Asks for the passphrase of a vault or recovery kit, which is never stored beyond this run. */
@@ -114,7 +127,7 @@ export class Questions implements ConnectorPrompts {
         const attempt = `${question.host} ${name}`;
         const useKept = question.boundTo !== undefined && !tried.has(attempt);
         tried.add(attempt);
-        const kept = useKept ? await this.#keeper.get(name) : null;
+        const kept = useKept ? (this.#accepted.get(name) ?? (await this.#keeper.get(name))) : null;
         if (kept !== null) this.#onSecret(kept);
         return kept;
       },

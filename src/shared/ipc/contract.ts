@@ -7,6 +7,7 @@ import type { z } from 'zod';
 import type { ErrorEnvelope } from '../errors.js';
 import { appChannels } from './app.js';
 import { applicationChannels } from './applications.js';
+import { connectChannels } from './connect.js';
 import { consulUiChannels } from './consul-ui.js';
 import { deployChannels } from './deploy.js';
 import { doctorChannels } from './doctor.js';
@@ -38,6 +39,7 @@ import { watchChannels } from './watch.js';
 export const channels = {
   ...appChannels,
   ...applicationChannels,
+  ...connectChannels,
   ...consulUiChannels,
   ...operatorToolChannels,
   ...deployChannels,

@@ -1,7 +1,7 @@
 /** Decides which problems of a watched cluster trigger an alert. Pure. */
 
 import { groupBy } from '../group-by.js';
-import { LEADERLESS } from './status.js';
+import { isHealthUnknown, LEADERLESS } from './status.js';
 import type { LiveProblem, LiveProblemCode, LiveState } from './types.js';
 
 /** How long a problem must persist, or stay resolved, before an alert: longer than a leader election. */
@@ -11,6 +11,8 @@ const SETTLED_MS = 5000;
 export interface Alert {
   /** Whether no error is left; warnings do not count. */
   readonly healthy: boolean;
+  /** Set if a cluster that is connected by address shows no failure, but cannot be seen completely. */
+  readonly unknown?: true;
   readonly began: readonly LiveProblem[];
   readonly ended: readonly LiveProblem[];
 }
@@ -99,6 +101,11 @@ export class Alerts {
     }
     const failing = hasError(this.reported);
     this.#owesHealth = !healthy && !failing;
-    return { healthy: healthy && !failing, began: due.flatMap((key) => present.get(key) ?? []), ended };
+    return {
+      healthy: healthy && !failing,
+      ...(isHealthUnknown(liveState) ? { unknown: true } : {}),
+      began: due.flatMap((key) => present.get(key) ?? []),
+      ended,
+    };
   }
 }

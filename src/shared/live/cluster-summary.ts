@@ -1,11 +1,13 @@
 /** Summary of a cluster for the cluster list. Pure. */
 import { type Message, msg, type Text } from '../text/index.js';
-import { statusOf } from './status.js';
+import { isHealthUnknown, statusOf } from './status.js';
 import type { LiveState } from './types.js';
 
 export interface ClusterSummary {
   /** Unlike in `status`, the health checks of applications do not count. */
   readonly healthy: boolean;
+  /** Set if it is not healthy only because a part of it cannot be seen. */
+  readonly unknown?: true;
   /** Problems, then warnings. */
   readonly findings: readonly Message[];
   readonly leaders: readonly string[];
@@ -26,6 +28,8 @@ export interface KnownCluster {
   /** Cluster name, or the file name if the document cannot be read. */
   readonly name: string;
   readonly label: string | undefined;
+  /** Set for a cluster that is connected by address; `datacenters` is then empty. */
+  readonly address?: string;
   readonly datacenters: readonly { readonly servers: readonly string[]; readonly clients: number }[];
   /** `battery`, `asleep`: watched, and paused for that reason. */
   readonly watch: 'off' | 'on' | 'battery' | 'asleep';
@@ -48,11 +52,15 @@ export function summariseCluster(liveState: LiveState, savedAt: string | undefin
   const tolerated = liveState.datacenters.flatMap(({ quorum }) => quorum?.tolerates ?? []);
   return {
     healthy: problems.every(({ code }) => code === 'check-critical'),
+    ...(isHealthUnknown(liveState) ? { unknown: true } : {}),
     findings: [...problems, ...warnings].map(({ message }) => message),
     leaders: datacenters.flatMap(({ leader }) => leader ?? []),
     alive: alive.map(({ name }) => name),
     versions: [...new Set(alive.flatMap(({ version }) => version || []))].sort(),
-    tolerates: tolerated.length === datacenters.length ? Math.max(0, Math.min(...tolerated)) : null,
+    tolerates:
+      tolerated.length > 0 && tolerated.length === datacenters.length
+        ? Math.max(0, Math.min(...tolerated))
+        : null,
     certificateEnds: alive.flatMap(({ security }) => security?.certificateEnds ?? []).sort()[0],
     savedAt,
   };
@@ -72,6 +80,7 @@ export function stateOf({ watch, summary, error }: KnownCluster): {
 } {
   if (error !== null) return { tone: watch === 'off' ? 'warn' : 'bad', text: msg`cannot be watched` };
   if (summary === null) return { tone: 'muted', text: UNSEEN[watch] };
+  if (summary.unknown === true) return { tone: 'warn', text: msg`health unknown` };
   if (!summary.healthy) return { tone: 'bad', text: msg`unhealthy` };
   return summary.findings.length > 0
     ? { tone: 'warn', text: msg`healthy, with warnings` }

@@ -39,10 +39,12 @@ export function lanRtt(
 ): LiveRtt[] {
   const sorted = [...coordinates].sort((a, b) => (a.node < b.node ? -1 : a.node > b.node ? 1 : 0));
   const all = sorted.length <= ALL_PAIRS;
+  const servers = sorted.filter(({ node }) => isServer(node));
+  const partnersOf = (a: NodeCoordinate, index: number): readonly NodeCoordinate[] =>
+    all || servers.includes(a) ? sorted.slice(index + 1) : servers.filter(({ node }) => node > a.node);
   return sorted.flatMap((a, index) =>
-    sorted.slice(index + 1).flatMap((b): LiveRtt[] => {
+    partnersOf(a, index).flatMap((b): LiveRtt[] => {
       if (a.node === b.node || a.segment !== b.segment) return [];
-      if (!all && !isServer(a.node) && !isServer(b.node)) return [];
       const ms = roundTripMs(a.coordinate, b.coordinate);
       return ms === null ? [] : [{ a: a.node, b: b.node, ms }];
     }),

@@ -68,11 +68,13 @@ function downAgents(liveState: LiveState, problems: readonly LiveProblem[], { ho
     problems.flatMap((one) => (HOST_DOWN.has(one.code) ? [[one.host, one] as const] : [])),
   );
   const byNode = new Map(
-    problems.flatMap((one) => (AGENT_DOWN.has(one.code) ? [[one.node, one] as const] : [])),
+    problems.flatMap((one) =>
+      AGENT_DOWN.has(one.code) ? [[`${one.datacenter}/${one.node}`, one] as const] : [],
+    ),
   );
   return liveState.datacenters.flatMap(({ name: datacenter, nodes }) =>
     nodes.flatMap((node): Down[] => {
-      const [own, ofHost] = [byNode.get(node.name), byHost.get(hostOf.get(node.name))];
+      const [own, ofHost] = [byNode.get(`${datacenter}/${node.name}`), byHost.get(hostOf.get(node.name))];
       // The agent of a host that this computer cannot reach may be fine.
       const isSilent = own !== undefined || node.status !== 'alive' || node.reachable === false;
       if (ofHost !== undefined)
@@ -173,9 +175,9 @@ class Unexplained {
 
   /** Removes and returns the causes and the consequences of agents that are down. */
   takeFor(down: readonly Down[]): LiveProblem[] {
-    return down.flatMap(({ node, cause }) => [
+    return down.flatMap(({ datacenter, node, cause }) => [
       ...(this.#left.delete(cause) ? [cause] : []),
-      ...this.take(node.name, ({ code }) => WITHOUT_AGENT.has(code)),
+      ...this.take(node.name, (one) => one.datacenter === datacenter && WITHOUT_AGENT.has(one.code)),
     ]);
   }
 
@@ -250,11 +252,22 @@ const withSafeRemedies = (diagnosis: Diagnosis): Diagnosis => ({
   remedies: diagnosis.remedies.filter((one) => one.kind !== 'hint' || !REMOVES_SERVERS.has(one.action)),
 });
 
+/** Returns a diagnosis with only the remedies that need no hosts. */
+function withoutHosts(diagnosis: Diagnosis): Diagnosis {
+  if (diagnosis.code === 'stale') return { ...diagnosis, remedies: [{ kind: 'reconnect' }] };
+  const remedies = diagnosis.remedies.filter(({ kind }) =>
+    ['place', 'service', 'page', 'reconnect'].includes(kind),
+  );
+  const manual =
+    diagnosis.problems[0]?.hint ?? msg`Raftyard cannot change a cluster that is connected by address.`;
+  return { ...diagnosis, remedies, ...(remedies.length === 0 ? { manual } : {}) };
+}
+
 const RANK: Readonly<Record<ProblemSeverity, number>> = { error: 0, warning: 1, note: 2 };
 
 /** Returns the causes of a cluster's problems, and separately the differences that are only edits to the document. */
 export function diagnose(liveState: LiveState, edits: Edits): ClusterDiagnosis {
-  const isPending = isPendingChange(liveState, edits);
+  const isPending = liveState.connection === undefined ? isPendingChange(liveState, edits) : () => false;
   const failures = liveState.problems.filter((one) => !isPending(one));
   const down = downAgents(liveState, failures, edits);
   const left = new Unexplained(liveState.problems);
@@ -299,7 +312,9 @@ export function diagnose(liveState: LiveState, edits: Edits): ClusterDiagnosis {
   ];
   const safe = isSplit(failures) ? problems.map(withSafeRemedies) : problems;
   return {
-    problems: safe.toSorted((a, b) => RANK[a.severity] - RANK[b.severity]),
+    problems: (liveState.connection === undefined ? safe : safe.map(withoutHosts)).toSorted(
+      (a, b) => RANK[a.severity] - RANK[b.severity],
+    ),
     pending: rest.filter(isPending),
   };
 }

@@ -2,6 +2,7 @@
 
 import { english, type Message, msg } from '../text/index.js';
 import { firstWith } from '../versions/index.js';
+import { DENIED } from './access.js';
 import type { ExplainedInstance, LookupNote, Reason } from './lookup.js';
 import type { NameProblem } from './lookup-name.js';
 
@@ -103,6 +104,8 @@ export function noteText(note: LookupNote): Message {
       return msg`no node ${note.node} is registered in ${note.datacenter}`;
     case 'node-any-health':
       return msg`DNS answers for node names regardless of health: ${note.node} may not be alive`;
+    case 'access-limited':
+      return msg`${DENIED[note.of].message}. ${DENIED[note.of].hint}`;
     case 'query-own-rules':
       return msg`a prepared query has its own rules and may fail over to other datacenters`;
     case 'udp-limit':

@@ -93,6 +93,7 @@ export type LookupNote =
   | { readonly code: 'no-such-node'; readonly node: string; readonly datacenter: string }
   | { readonly code: 'node-any-health'; readonly node: string }
   | { readonly code: 'query-own-rules' }
+  | { readonly code: 'access-limited'; readonly of: 'nodes' | 'services' }
   | { readonly code: 'udp-limit'; readonly limit: number; readonly records: number }
   | { readonly code: 'record-limit'; readonly limit: number };
 
@@ -107,6 +108,8 @@ export interface LookupResult {
   readonly settings: DnsSettings;
   readonly dns: {
     readonly replies: readonly DnsReply[];
+    /** DNS was not queried, because the cluster is connected by address. */
+    readonly unavailable?: true;
     /** Why the DNS query failed. */
     readonly problem?: Text;
     readonly path: readonly Hop[];

@@ -71,6 +71,9 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
 };
 const ORDER: readonly ProblemSeverity[] = ['error', 'warning', 'note'];
 
+export const bySeverity = (a: LiveProblem, b: LiveProblem): number =>
+  ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity);
+
 /** Returns a problem with the severity of its code. @param place the affected part of the cluster */
 export const problem = (
   code: LiveProblemCode,
@@ -92,7 +95,7 @@ const STOPPED: Readonly<Record<Exclude<ContainerState, 'running'>, (node: string
   paused: (node) => msg`the container of ${node} is paused`,
 };
 
-const because = (message: Message, why: Text | undefined): Message =>
+export const because = (message: Message, why: Text | undefined): Message =>
   why === undefined || why === '' ? message : msg`${message}: ${why}`;
 
 /** Information about a datacenter in addition to its live state. */
@@ -223,7 +226,7 @@ function nodeProblems(datacenter: string, node: LiveNode, context: DatacenterCon
 const MAX_OUTPUT = 160;
 
 /** Returns the problem for a critical check. Maintenance mode is also a critical check, but intentional. */
-function checkProblem(datacenter: string, check: ObservedCheck): LiveProblem[] {
+export function checkProblem(datacenter: string, check: ObservedCheck): LiveProblem[] {
   const { node, id, name, service, serviceId, output } = check;
   const place = { datacenter, node };
   const detail = (output.trim().split('\n')[0] ?? '').slice(0, MAX_OUTPUT);
@@ -249,7 +252,11 @@ function checkProblem(datacenter: string, check: ObservedCheck): LiveProblem[] {
 }
 
 /** Returns a problem for each listing that cannot be read: it could hide any other problem. */
-function unreadListings({ name, checksError, servicesError }: ObservedDatacenter): LiveProblem[] {
+export function unreadListings({
+  name,
+  checksError,
+  servicesError,
+}: Pick<ObservedDatacenter, 'name' | 'checksError' | 'servicesError'>): LiveProblem[] {
   const unread = (message: Message, why: Text | undefined): LiveProblem[] =>
     why === undefined
       ? []
@@ -369,5 +376,5 @@ export function problemsOf(
     }),
     ...(seen.found ?? []),
   ];
-  return withSafeHints(found).toSorted((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity));
+  return withSafeHints(found).toSorted(bySeverity);
 }

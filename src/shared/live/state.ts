@@ -27,7 +27,7 @@ import type {
   LiveWanLink,
 } from './types.js';
 
-const byName = (a: { readonly name: string }, b: { readonly name: string }): number =>
+export const byName = (a: { readonly name: string }, b: { readonly name: string }): number =>
   a.name < b.name ? -1 : a.name > b.name ? 1 : 0;
 
 const toCheck = ({ id, name, status, output }: ObservedCheck): LiveCheck => ({ id, name, status, output });
@@ -63,6 +63,21 @@ function voterOf(name: string, place: string, role: string, raft: ObservedRaft |
   );
 }
 
+/** Summarizes the checks of a node and of its services. */
+export function checksOfNode(
+  checks: readonly ObservedCheck[],
+): Pick<LiveNode, 'checks' | 'nodeChecks' | 'maintenance'> {
+  const count = (status: string): number =>
+    checks.filter((check) => check.status === status && !isMaintenanceCheck(check.id)).length;
+  const own = checks.filter((check) => check.serviceId === '').map(toCheck);
+  const maintenance = maintenanceOf(own);
+  return {
+    checks: { passing: count('passing'), warning: count('warning'), critical: count('critical') },
+    nodeChecks: own,
+    ...(maintenance === undefined ? {} : { maintenance }),
+  };
+}
+
 function toNode(
   planned: PlannedNode | null,
   member: ObservedMember | undefined,
@@ -74,11 +89,6 @@ function toNode(
   const view = context.seen.servers.find((entry) => entry.node === name);
   const silent = context.seen.silentClients?.includes(name) === true;
   const answering = view?.answering ?? (silent ? false : null);
-  const checks = context.checks.get(name) ?? [];
-  const count = (status: string): number =>
-    checks.filter((check) => check.status === status && !isMaintenanceCheck(check.id)).length;
-  const own = checks.filter((check) => check.serviceId === '').map(toCheck);
-  const maintenance = maintenanceOf(own);
   return {
     name,
     role,
@@ -91,9 +101,7 @@ function toNode(
     container: planned === null ? null : (context.containers[name] ?? null),
     inTopology: planned !== null,
     reachable: answering,
-    checks: { passing: count('passing'), warning: count('warning'), critical: count('critical') },
-    nodeChecks: own,
-    ...(maintenance === undefined ? {} : { maintenance }),
+    ...checksOfNode(context.checks.get(name) ?? []),
     ...(view?.stats == null || answering !== true ? {} : { raft: view.stats }),
     ...(view?.security == null || answering !== true ? {} : { security: view.security }),
   };

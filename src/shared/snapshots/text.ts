@@ -6,6 +6,7 @@ import type { DrillReport, PlannedRestore, Restored } from './types.js';
 interface Target {
   readonly id: string;
   readonly name: string;
+  readonly connection?: { readonly address: string };
   readonly secure: { readonly acl: boolean; readonly tls: boolean };
   readonly datacenters: readonly {
     readonly name: string;
@@ -16,7 +17,7 @@ interface Target {
 /** Describes the data that a restore replaces and the snapshot that replaces it. @param cluster the target of the restore */
 export function restoreText(
   cluster: Target,
-  { datacenter, content, record, to }: PlannedRestore,
+  { datacenter, content, record, to, mayLoseToken }: PlannedRestore,
   now: number,
   language: Language,
 ): { readonly lines: readonly Message[]; readonly notes: readonly Message[] } {
@@ -38,6 +39,11 @@ export function restoreText(
             msg`If the snapshot has a different Connect CA, the client agents are restarted to get new certificates.`,
           ]
         : []),
+      ...(cluster.connection === undefined
+        ? []
+        : [
+            msg`The snapshot, with all its keys, is sent to ${cluster.connection.address}. All ACL tokens revert to those in the snapshot, also those of agents and applications.`,
+          ]),
       ...(to === null
         ? []
         : [
@@ -48,6 +54,11 @@ export function restoreText(
       ...(record === null
         ? [
             msg`This archive has no Raftyard .json file next to it, so its Consul version and datacenter are unknown.`,
+          ]
+        : []),
+      ...(mayLoseToken === true
+        ? [
+            msg`The snapshot may not contain your token. Continue only if you have a management token from its time: without one, you cannot undo the restore.`,
           ]
         : []),
       ...(of !== undefined && of.id !== cluster.id ? [msg`It is a snapshot of another cluster.`] : []),

@@ -90,6 +90,8 @@ export interface PlannedRestore {
   readonly record: SnapshotRecord | null;
   /** To be confirmed; null if the cluster has ACLs: only hosts that have its secrets receive the archive then. */
   readonly to: Receiver | null;
+  /** For a cluster that is connected by address: the archive is not known to contain the user's token. */
+  readonly mayLoseToken?: boolean;
 }
 
 /** Result of a restore. */

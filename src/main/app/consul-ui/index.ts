@@ -9,7 +9,7 @@ import { format, type Language, type Text } from '../../../shared/text/index.js'
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations, ClusterSecrets } from '../../cluster/index.js';
 import { tokenSourceForHolders } from '../../cluster/secrets/tokens.js';
-import { topologyOf } from '../../cluster/topology-of.js';
+import { anyTopologyOf } from '../../cluster/topology-of.js';
 import { authorised } from '../../consul/authorised.js';
 import { Changes } from '../../ipc/changes.js';
 import type { Outbox, SomeHandlers } from '../../ipc/gateway.js';
@@ -69,7 +69,7 @@ export class ConsulUi {
     if (
       same === undefined ||
       same.id !== topology.id ||
-      JSON.stringify(same.hosts) !== JSON.stringify(topology.hosts)
+      JSON.stringify([same.hosts, same.connection]) !== JSON.stringify([topology.hosts, topology.connection])
     )
       this.#open(topology, wanted);
     else if (wanted !== undefined) this.#cluster?.pool.prefer(serversOf(topology, wanted));
@@ -298,7 +298,7 @@ export function consulUiHandlers(ui: ConsulUi) {
   return {
     'consul-ui:show': ({ text, bounds, datacenter, node }) =>
       ui.show(
-        topologyOf(text),
+        anyTopologyOf(text),
         bounds,
         datacenter === undefined || node === undefined ? undefined : { datacenter, node },
       ),

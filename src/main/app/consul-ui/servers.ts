@@ -3,13 +3,18 @@ import type { IncomingMessage } from 'node:http';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
-import type { Topology } from '../../../shared/topology/types.js';
+import type { Host, Topology } from '../../../shared/topology/types.js';
 import { apiEndpoint } from '../../consul/client.js';
+import { addressHost } from '../../host/address/connection.js';
 import type { HostConnector, HostLease } from '../../host/types.js';
 import type { Upstream } from './request.js';
 
-/** A server of the document with its host. */
-export type Server = ReturnType<typeof allNodes>[number];
+/** A server of the document with its host, or the document's address. */
+export interface Server {
+  readonly datacenter: { readonly name: string };
+  readonly node: { readonly name: string };
+  readonly host: Host;
+}
 
 /** A blocking query takes up to ten minutes plus a sixteenth, and sends no headers before that. */
 const LONGEST_MS = 11 * 60_000;
@@ -19,6 +24,10 @@ export function serversOf(
   topology: Topology,
   wanted?: { readonly datacenter: string; readonly node: string },
 ): Server[] {
+  if (topology.connection !== undefined) {
+    const host = addressHost(topology.connection);
+    return [{ datacenter: { name: '' }, node: { name: host.name }, host }];
+  }
   const all = allNodes(topology).filter(({ node }) => node.role === 'server');
   if (wanted === undefined) return all;
   const chosen = ({ datacenter, node }: Server): boolean =>

@@ -72,20 +72,21 @@ const MAX_SERVICES = 500;
 const AT_ONCE = 4;
 
 /**
- * Returns the instances of the first 500 services.
+ * Returns the instances of the first services, by default 500.
  * @param names from the catalog
  * @param instancesOf queries an agent for the instances of one service
  */
 export async function readServices(
   names: readonly string[],
   instancesOf: (service: string) => Promise<readonly ServiceInstance[]>,
+  limit = MAX_SERVICES,
 ): Promise<{ readonly instances: readonly ServiceInstance[]; readonly truncated: boolean }> {
   const queue = new PQueue({ concurrency: AT_ONCE });
   const found = await Promise.all(
     names
       .toSorted()
-      .slice(0, MAX_SERVICES)
+      .slice(0, limit)
       .map((name) => queue.add(() => instancesOf(name))),
-  );
-  return { instances: found.flatMap((entry) => entry ?? []), truncated: names.length > MAX_SERVICES };
+  ).finally(() => queue.clear());
+  return { instances: found.flatMap((entry) => entry ?? []), truncated: names.length > limit };
 }

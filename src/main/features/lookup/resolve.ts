@@ -42,6 +42,7 @@ import { askDns } from '../../consul/dns.js';
 import { type HealthEntry, nodePath, queryPath, serviceHealthPath } from '../../consul/lookup.js';
 import type { HostContext } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import { lookUpByAddress } from '../connect/lookup.js';
 
 export interface LookupOptions extends AgentSelector {
   /** Datacenter to search if the name contains none; default: the agent's. */
@@ -272,7 +273,8 @@ export async function lookUp(
   const early = parseLookup(name);
   // These names are invalid in every domain, so fail before connecting to a host.
   if (early.problem !== undefined && early.problem !== 'no-kind') questionOf(name, 'consul', about);
-  return await queryAgent(topology, selector, context, async (asked) => {
+  const { connection } = topology;
+  const resolve = async (asked: QueriedAgent): Promise<LookupResult> => {
     const settings = await asked.api.dnsSettings().catch((error: unknown) => {
       // Access denied or no answer: use the defaults. An unreadable response is an error.
       if (error instanceof Unreadable) throw error;
@@ -283,7 +285,7 @@ export async function lookUp(
     const datacenter = question.datacenter ?? asked.datacenter;
     const whole = dnsName(question, settings.domain);
     const [dns, http, leader] = await Promise.all([
-      overDns(asked, settings, whole, question, context.signal),
+      connection === undefined ? overDns(asked, settings, whole, question, context.signal) : { replies: [] },
       overHttp(asked, question, datacenter),
       leaderName(topology, asked, datacenter),
     ]);
@@ -292,7 +294,7 @@ export async function lookUp(
     const { name: askedNode, role, datacenter: own, host } = asked;
     const path = (stale: boolean): Hop[] =>
       requestPath({ asked: { node: askedNode, role, datacenter: own }, datacenter, leader, stale });
-    const url = `http://127.0.0.1:${API_PORT}${http.path}`;
+    const url = `${connection?.address ?? `http://127.0.0.1:${API_PORT}`}${http.path}`;
     const evidence = {
       tag: question.kind === 'service' ? question.tag : null,
       settings,
@@ -323,5 +325,10 @@ export async function lookUp(
       notes: [...http.notes, ...limitNotes(settings, dns.replies)],
       at: new Date().toISOString(),
     };
-  });
+  };
+  return await queryAgent(topology, selector, context, (asked) =>
+    connection === undefined
+      ? resolve(asked)
+      : lookUpByAddress(connection, asked, { ...context, node: selector.node }, resolve),
+  );
 }

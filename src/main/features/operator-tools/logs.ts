@@ -1,8 +1,12 @@
 /** Reads the logs of several agents at once. */
+
+import { RaftyardError } from '../../../shared/errors.js';
 import type { LogLine } from '../../../shared/ipc/types.js';
+import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
+import { followAddressLog } from '../connect/logs.js';
 import { locateNode } from '../nodes/container.js';
 import { agentLogs } from '../nodes/logs.js';
 
@@ -36,6 +40,26 @@ export async function readLogs(
   topology: Topology,
   { node: only, tail, follow, signal, onLine, onFailure }: LogsRequest,
 ): Promise<boolean> {
+  const { connection } = topology;
+  if (connection !== undefined) {
+    if (only !== undefined || !follow)
+      throw new RaftyardError(
+        'blocked',
+        msg`by address, only new lines of the connected agent’s log are available`,
+        {
+          hint: msg`Use --follow, without a node. For other nodes and earlier lines, import the cluster over SSH (raftyard import --host USER@ADDRESS).`,
+        },
+      );
+    const node = new URL(connection.address).host;
+    await cluster.connections.use(topology, signal, (context) =>
+      followAddressLog(connection, context, {
+        signal,
+        onLine: (line) => onLine({ node, ...line }),
+        onRetry: (error) => onFailure(node, error),
+      }),
+    );
+    return true;
+  }
   const nodes = (only === undefined ? allNodes(topology) : [locateNode(topology, only)]).map(
     ({ node }) => node.name,
   );

@@ -14,6 +14,7 @@ import { upgradeProblem } from '../../../shared/versions/index.js';
 import { datacenterOf } from '../../cluster/index.js';
 import { TWINS } from '../../twin/leftovers.js';
 import { type Twin, type TwinRequest, type TwinServices, withTwin } from '../../twin/twin.js';
+import { clusterInSnapshot } from '../connect/snapshots.js';
 import * as snapshots from '../snapshots/operations.js';
 import { readSnapshot, recordDrill, recordOf } from '../snapshots/store/index.js';
 
@@ -101,38 +102,44 @@ async function restoreInto(
  * errors of the practice range
  */
 export async function drill(request: DrillRequest, services: TwinServices): Promise<DrillReport> {
-  const { cluster, archive, original = archive, signal, onProgress } = request;
+  const { cluster: document, archive, original = archive, signal, onProgress } = request;
   const content = await readSnapshot(archive, signal);
   const record = recordOf(archive);
+  const cluster =
+    document.connection === undefined ? document : clusterInSnapshot(document.name, content, record);
   const datacenter = datacenterOf(cluster, record?.datacenter);
-  const report = await withTwin({ ...request, ...TWINS.drill, datacenter }, services, async (twin) => {
-    const { version = '' } = twin;
-    const problem = record === null || record.consul === '' ? null : upgradeProblem(record.consul, version);
-    if (problem !== null)
-      throw new RaftyardError('blocked', problem, {
-        hint: msg`Select the cluster’s version of Consul for the drill${suggest('drill-consul')}.`,
-      });
-    onProgress({ title: msg`Creating the cluster` });
-    await twin.apply();
-    const attempt = async (number: number) => {
-      const back = await restoreInto(twin, request, number);
-      return { back, returned: compare(content, back) };
-    };
-    let { back, returned } = await attempt(1);
-    // Once a minute, the leader removes non-member nodes with their services and sessions. If that hit the first attempt, a second one has
-    // a full minute.
-    if (returned?.every(({ good }) => good) === false) ({ back, returned } = await attempt(2));
-    return {
-      archive: original,
-      datacenter,
-      consul: back.consul,
-      servers: twin.topology.hosts.length,
-      returned: returned ?? [],
-      services: Object.keys(back.services).sort(),
-      notDrilled: leftOut(content),
-      good: returned?.every(({ good }) => good) === true,
-    };
-  });
+  const report = await withTwin(
+    { ...request, ...TWINS.drill, cluster, datacenter },
+    services,
+    async (twin) => {
+      const { version = '' } = twin;
+      const problem = record === null || record.consul === '' ? null : upgradeProblem(record.consul, version);
+      if (problem !== null)
+        throw new RaftyardError('blocked', problem, {
+          hint: msg`Select the cluster’s version of Consul for the drill${suggest('drill-consul')}.`,
+        });
+      onProgress({ title: msg`Creating the cluster` });
+      await twin.apply();
+      const attempt = async (number: number) => {
+        const back = await restoreInto(twin, request, number);
+        return { back, returned: compare(content, back) };
+      };
+      let { back, returned } = await attempt(1);
+      // Once a minute, the leader removes non-member nodes with their services and sessions. If that hit the first attempt, a second one has
+      // a full minute.
+      if (returned?.every(({ good }) => good) === false) ({ back, returned } = await attempt(2));
+      return {
+        archive: original,
+        datacenter,
+        consul: back.consul,
+        servers: twin.topology.hosts.length,
+        returned: returned ?? [],
+        services: Object.keys(back.services).sort(),
+        notDrilled: leftOut(content),
+        good: returned?.every(({ good }) => good) === true,
+      };
+    },
+  );
   await recordDrill(original, { at: new Date().toISOString(), consul: report.consul, good: report.good });
   return report;
 }

@@ -11,8 +11,10 @@ import type {
   SnapshotRecord,
 } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
+import { hostsNeeded } from '../../../shared/topology/connection.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/index.js';
+import { planRestoreByAddress, restoreByAddress, saveByAddress } from '../connect/snapshots.js';
 import {
   deleteHostSnapshot,
   downloadSnapshot,
@@ -67,7 +69,9 @@ export async function save(
   const secrets = await cluster.secrets.forQueries(topology);
   const keys = await keysOf(cluster, topology, request.encrypt);
   return await cluster.connections.use(topology, signal, (context) =>
-    saveSnapshot(topology, { ...request, keys }, context, secrets),
+    topology.connection === undefined
+      ? saveSnapshot(topology, { ...request, keys }, context, secrets)
+      : saveByAddress(topology, request, context),
   );
 }
 
@@ -250,7 +254,9 @@ export async function planRestore(
 ): Promise<PlannedRestore> {
   const secrets = await cluster.secrets.forQueries(topology);
   return await cluster.connections.use(topology, signal, (context) =>
-    planRestoreOnHosts(topology, archive, datacenter, context, secrets),
+    topology.connection === undefined
+      ? planRestoreOnHosts(topology, archive, datacenter, context, secrets)
+      : planRestoreByAddress(topology, archive, datacenter, context),
   );
 }
 
@@ -264,7 +270,13 @@ export async function restore(
   const secrets = await cluster.secrets.forQueries(topology);
   const keys = await keysOf(cluster, topology);
   return await cluster.connections.use(topology, signal, (context) =>
-    recordedRestore(restoreSnapshot)(topology, agreed, context, secrets, { ...options, keys }),
+    recordedRestore(topology.connection === undefined ? restoreSnapshot : restoreByAddress)(
+      topology,
+      agreed,
+      context,
+      secrets,
+      { ...options, keys },
+    ),
   );
 }
 
@@ -277,6 +289,10 @@ async function keysOf(
   topology: Topology,
   unlock = false,
 ): Promise<SnapshotKeys | undefined> {
+  if (unlock && topology.connection !== undefined)
+    throw hostsNeeded(
+      msg`encrypted snapshots and buckets need a recovery kit, which a cluster that is connected by address does not have`,
+    );
   if (unlock) return await (await cluster.secrets.of(topology, { create: false }))?.forSnapshot();
   try {
     return await (await cluster.secrets.opened(topology))?.forSnapshot();

@@ -40,11 +40,14 @@ import { hostAndAgentProblems, lastSaved, readHostHealth } from '../../cluster/s
 import { type AutopilotHealth, type ConsulApi, Unreadable } from '../../consul/client.js';
 import { presentedCertificate, securityOf } from '../../consul/security.js';
 import { type ConnectionOf, type HostContext, withHosts } from '../../host/with-host.js';
+import { addressStatus } from '../connect/reader.js';
 import { listSnapshots } from '../snapshots/store/index.js';
 import { containerOf } from '../watch/containers.js';
 
 /** Returns the cluster's status from every agent, queried over SSH. Unreachable hosts are reported in the status and never throw. */
 export async function status(topology: Topology, context: HostContext & WithSecrets): Promise<ClusterStatus> {
+  if (topology.connection !== undefined)
+    return await addressStatus(topology.name, topology.connection, context);
   const { liveState, datacenters } = await readClusterState(topology, context);
   return statusOf(liveState, datacenters);
 }
@@ -234,10 +237,11 @@ async function readDatacenterState(
 
 /** Returns the cause for an unresponsive agent whose container does not exist; nothing if it exists, or if Docker cannot be queried. */
 async function missingContainer(
-  { id }: Topology,
+  { id, hosts }: Topology,
   node: NodeLocation,
   connect: ConnectionOf,
 ): Promise<DatacenterReport['causes']> {
+  if (hosts.some(({ name, unmanaged }) => name === node.host && unmanaged !== undefined)) return [];
   const isMissing = await connect(node.host)
     .then(containersOn)
     .then((listed) => containerOf(listed, id, node) === undefined)

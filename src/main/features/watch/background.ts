@@ -5,6 +5,7 @@ import {
   Alerts,
   type ClusterSummary,
   hasError,
+  type LiveState,
   summariseCluster,
 } from '../../../shared/live/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
@@ -13,6 +14,8 @@ import type { WithSecrets } from '../../cluster/sessions/identities.js';
 import type { HostConnector } from '../../host/types.js';
 import type { HostContext } from '../../host/with-host.js';
 import { pause, stopIfAborted } from '../../lib/wait.js';
+import { pollAddress } from '../connect/background.js';
+import { listSnapshots } from '../snapshots/store/index.js';
 import { readClusterState } from '../status/read.js';
 import { HostLink, REFUSALS } from './link.js';
 
@@ -118,6 +121,19 @@ export async function watchAlerts(
   onAlert: (alert: Alert) => void,
   { alerts = new Alerts(), onSummary }: BackgroundWatchOptions = {},
 ): Promise<never> {
+  const report = (liveState: LiveState, savedAt: string | undefined): void => {
+    const alert = alerts.next(liveState, performance.now());
+    onSummary?.(summariseCluster(liveState, savedAt));
+    if (alert !== null) onAlert(alert);
+  };
+  if (topology.connection !== undefined)
+    return await pollAddress(
+      topology.name,
+      topology.connection,
+      context,
+      () => alerts.reported,
+      async (liveState) => report(liveState, (await listSnapshots(topology.id).catch(() => []))[0]?.takenAt),
+    );
   const { signal = new AbortController().signal } = context;
   const connector = withoutRetries(context.connector);
   const servers = allNodes(topology).filter(({ node }) => node.role === 'server');
@@ -152,9 +168,7 @@ export async function watchAlerts(
         at: performance.now(),
         holdsMs: fullCheckMs(topology, !hasError(liveState.problems)),
       };
-      const alert = alerts.next(liveState, last.at);
-      onSummary?.(summariseCluster(liveState, savedAt));
-      if (alert !== null) onAlert(alert);
+      report(liveState, savedAt);
     }
   } finally {
     for (const heartbeat of heartbeats) heartbeat.close();

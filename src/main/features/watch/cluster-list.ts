@@ -125,7 +125,7 @@ export class ClusterList {
       const text = await readTopologyFile(entry.path);
       if (text === entry.text) return;
       // Loaded while the page starts, not before the window opens.
-      const topology = (await import('../../cluster/topology-of.js')).topologyOf(text);
+      const topology = (await import('../../cluster/topology-of.js')).anyTopologyOf(text);
       this.#stop(entry);
       Object.assign(entry, { text, topology, error: null });
     } catch (error) {
@@ -193,6 +193,7 @@ export class ClusterList {
       path,
       name: topology?.name ?? basename(path),
       label: topology?.label,
+      ...(topology?.connection === undefined ? {} : { address: topology.connection.address }),
       datacenters: (topology?.datacenters ?? []).map(({ nodes }) => {
         const servers = nodes.flatMap(({ role, name }) => (role === 'server' ? name : []));
         return { servers, clients: nodes.length - servers.length };

@@ -16,16 +16,17 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { WithSecrets } from '../../cluster/sessions/identities.js';
 import { plannedCluster } from '../../cluster/sessions/servers.js';
 import type { HostConnector } from '../../host/types.js';
+import { AddressWatch } from '../connect/live.js';
 import { containerPoller } from './containers.js';
 import { DatacenterWatch } from './datacenter.js';
 import { hostHealthPoller } from './host-health.js';
 import { HostLink } from './link.js';
 import { metricsPoller, sampledNodes } from './metrics.js';
 import type { Poller } from './poller.js';
-import { StatePublisher, type WatchHandlers } from './publisher.js';
+import { type ClusterWatch, StatePublisher, type WatchHandlers } from './publisher.js';
 import { wanPoller } from './wan.js';
 
-export type { WatchHandlers } from './publisher.js';
+export type { ClusterWatch, WatchHandlers } from './publisher.js';
 
 export interface WatchContext extends WithSecrets {
   readonly connector: HostConnector;
@@ -38,17 +39,6 @@ export interface WatchOptions {
   readonly sampled?: ReadonlySet<string>;
   /** Called before each request, with the host's name. */
   readonly onRequest?: (host: string) => void;
-}
-
-export interface ClusterWatch {
-  /** Stops all requests until `resume`; the SSH connections stay open. */
-  pause(): void;
-  /** Reads everything again immediately; a live state is emitted even if nothing changed. */
-  resume(): void;
-  /** Stops all requests and releases the connections. */
-  close(): Promise<void>;
-  /** Returns the latest live state; null before the first. */
-  current(): LiveState | null;
 }
 
 class Watch implements ClusterWatch {
@@ -100,7 +90,7 @@ class Watch implements ClusterWatch {
     });
     this.#containers = new Map(
       [...this.#links]
-        .filter(([name]) => places.some(({ host }) => host.name === name))
+        .filter(([name]) => places.some(({ host }) => host.name === name && host.unmanaged === undefined))
         .map(([name, link]) => [
           name,
           containerPoller(
@@ -239,7 +229,10 @@ export function watchCluster(
   handlers: WatchHandlers,
   options: WatchOptions = {},
 ): ClusterWatch {
-  const watch = new Watch(topology, context, handlers, options);
+  const watch =
+    topology.connection === undefined
+      ? new Watch(topology, context, handlers, options)
+      : new AddressWatch(topology.name, topology.connection, context, handlers);
   if (context.signal?.aborted === true) void watch.close();
   else watch.resume();
   return watch;

@@ -19,6 +19,17 @@ const FIRST_MS = 2000;
 /** Raft statistics change constantly; on their own they trigger an update only this often. */
 const METRICS_MS = 5000;
 
+export interface ClusterWatch {
+  /** Stops all requests until `resume`; the SSH connections stay open. */
+  pause(): void;
+  /** Reads everything again immediately; a live state is emitted even if nothing changed. */
+  resume(): void;
+  /** Stops all requests and releases the connections. */
+  close(): Promise<void>;
+  /** Returns the latest live state; null before the first. */
+  current(): LiveState | null;
+}
+
 export interface WatchHandlers {
   onState(liveState: LiveState): void;
   /** Called before the live state that reflects the events; never empty. */
@@ -44,7 +55,7 @@ function sightOf(datacenter: ObservedDatacenter): Sight {
   return isLocked(datacenter) ? 'partial' : 'full';
 }
 
-const FROM_CHECKS: ReadonlySet<LiveEvent['kind']> = new Set([
+export const FROM_CHECKS: ReadonlySet<LiveEvent['kind']> = new Set([
   'check-critical',
   'check-passing',
   'maintenance-on',

@@ -66,12 +66,14 @@ export class ChannelAgent extends Agent {
 /**
  * Sends a request to the host's loopback; resolves when the response headers arrive.
  * @param body sent as it is read, instead of the request's own body
+ * @param origin where it goes instead, for an agent that opens its own sockets
  */
 export function sendHttp(
   agent: Agent,
   host: string,
   request: HttpRequest,
   body?: Readable,
+  origin?: URL,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const timeoutMs = request.timeoutMs ?? HEADERS_MS;
@@ -79,11 +81,12 @@ export function sendHttp(
       agent,
       method: request.method,
       path: request.path,
-      host: '127.0.0.1',
+      protocol: origin?.protocol,
+      host: origin?.hostname.replace(/^\[|\]$/g, '') ?? '127.0.0.1',
       port: request.port,
       headers: {
         ...request.headers,
-        host: `127.0.0.1:${request.port}`,
+        host: origin?.host ?? `127.0.0.1:${request.port}`,
         ...(request.body === undefined ? {} : { 'content-length': String(Buffer.byteLength(request.body)) }),
       },
     });
@@ -122,9 +125,12 @@ export function sendHttp(
     );
     call.on('response', (response) => {
       clearTimeout(timer);
-      response.once('close', () => request.signal?.removeEventListener('abort', abort));
       // An abort after the headers also ends the body.
-      request.signal?.addEventListener('abort', () => response.destroy(), { once: true });
+      const end = (): void => void response.destroy();
+      request.signal?.addEventListener('abort', end, { once: true });
+      response.once('close', () => {
+        for (const listener of [abort, end]) request.signal?.removeEventListener('abort', listener);
+      });
       if (request.maxBytes !== undefined) LIMITS.set(response, request.maxBytes);
       resolve(response);
     });

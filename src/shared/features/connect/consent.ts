@@ -8,7 +8,7 @@ export interface AddressConsent {
   /** Requests leave this computer unencrypted. */
   readonly plainHttp: boolean;
   /** How the document has the address verified, if not in the usual way. */
-  readonly trust: readonly Message[];
+  readonly trust: readonly Text[];
 }
 
 export const plainHttpWarning = (url: string): Message =>
@@ -20,7 +20,7 @@ export const addressConsentText = ({
   secrets,
   plainHttp,
   trust,
-}: AddressConsent): readonly Message[] => [
+}: AddressConsent): readonly Text[] => [
   ...secrets.map((secret) => msg`This document sends ${secret} to ${url}.`),
   ...trust,
   ...(plainHttp ? [plainHttpWarning(url)] : []),

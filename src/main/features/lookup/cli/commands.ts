@@ -1,5 +1,5 @@
 import type { App } from '../../../cli/app.js';
-import { loadTopology } from '../../../cli/documents.js';
+import { loadAnyTopology } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
 import type { VaultOptions } from '../../../cli/vault.js';
 import { lookUpName } from '../operations.js';
@@ -17,7 +17,7 @@ export async function lookup(
   name: string,
   { node, datacenter }: LookupCommandOptions,
 ): Promise<number> {
-  const topology = await loadTopology(file);
+  const topology = await loadAnyTopology(file);
   const cluster = await app.cluster();
   const found = await lookUpName(
     cluster,

@@ -17,15 +17,14 @@ const LEFT_OUT = {
   http: msg`excluded from HTTP`,
 } as const;
 
-function instanceLines(instance: Rendered<ExplainedInstance>, style: Style): string[] {
+function instanceLines(instance: Rendered<ExplainedInstance>, hasDns: boolean, style: Style): string[] {
   const { id, inDns, inHttp } = instance;
   const why = reasonsOf(instance).map(({ text, of }) => style.say(msg`${LEFT_OUT[of]}: ${text}`));
-  const mark =
-    inDns && inHttp !== false
-      ? style('green', '✓')
-      : inDns || inHttp === true
-        ? style('yellow', '~')
-        : style('red', '✗');
+  const mark = (hasDns ? inDns && inHttp !== false : inHttp === true)
+    ? style('green', '✓')
+    : inDns || inHttp === true
+      ? style('yellow', '~')
+      : style('red', '✗');
   const [first = ''] = table([[instance.node, id, endpointText(instance), instance.tags.join(', ')]]);
   return [`  ${mark} ${first}`, ...why.map((text) => `      ${text}`)];
 }
@@ -35,13 +34,14 @@ export function lookupLines(raw: LookupResult, style: Style): string[] {
   const { say } = style;
   const found = say(raw);
   const { dns, http } = found;
+  const hasDns = dns.unavailable !== true;
   const records = dns.replies.flatMap(({ answers }) => answers);
   const statuses = [...new Set(dns.replies.map(({ status }) => status))];
   const lines = [
     style('bold', found.name),
     '',
     `${style('cyan', 'DNS')}   ${say(pathText(dns.path))}`,
-    ...(dns.problem === undefined ? [] : [`  ${style('red', dns.problem)}`]),
+    ...(dns.problem === undefined ? [] : [`  ${style(hasDns ? 'red' : 'dim', dns.problem)}`]),
     ...(dns.problem === undefined && records.length === 0 ? [`  ${say(msg`no record (${statuses})`)}`] : []),
     ...table(records.map(({ type, data, ttl }) => [`  ${type}`, data, `TTL ${ttl}`])),
     '',
@@ -54,12 +54,12 @@ export function lookupLines(raw: LookupResult, style: Style): string[] {
     lines.push(
       '',
       style('cyan', msg`Registered`),
-      ...found.instances.flatMap((entry) => instanceLines(entry, style)),
+      ...found.instances.flatMap((entry) => instanceLines(entry, hasDns, style)),
     );
   if (found.notes.length > 0) lines.push('', ...found.notes.map((note) => say(msg`note: ${noteText(note)}`)));
   lines.push(
     '',
-    style('dim', msg`To run the same queries on ${found.asked.host}:`),
+    style('dim', hasDns ? msg`To run the same queries on ${found.asked.host}:` : msg`To run the same query:`),
     ...found.commands.map((command) => `  ${command}`),
   );
   return lines;

@@ -5,6 +5,7 @@ import type { LogLine } from '../../../../shared/ipc/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../../cluster/index.js';
 import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
+import { followAddressLog } from '../../connect/logs.js';
 import { agentLogs } from '../logs.js';
 
 /** Log lines are sent in batches, so that a verbose agent does not cause a message for each. */
@@ -56,7 +57,9 @@ export class LogStreams {
     const { signal } = controller;
     this.cluster.connections
       .use(topology, signal, (context) =>
-        agentLogs(topology, node, context, { tail, follow: true, signal, onLine }),
+        topology.connection === undefined
+          ? agentLogs(topology, node, context, { tail, follow: true, signal, onLine })
+          : followAddressLog(topology.connection, context, { signal, onLine }),
       )
       .then(
         () => {

@@ -5,7 +5,7 @@ import { rehearsalLines, verdictOf } from '../../../../shared/run/rehearsal.js';
 import { type DrillReport, drillVerdict } from '../../../../shared/snapshots/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { App } from '../../../cli/app.js';
-import { loadTopology } from '../../../cli/documents.js';
+import { loadAnyTopology, loadTopology } from '../../../cli/documents.js';
 import { showPlan } from '../../../cli/execute.js';
 import { EXIT } from '../../../cli/exit.js';
 import { noteOf } from '../../../cli/print/progress.js';
@@ -52,7 +52,7 @@ function show(app: App, report: DrillReport): void {
 /** Restores a snapshot on practice hosts that are removed afterwards; exit code 1 if not all data was restored. */
 export async function drillSnapshot(app: App, file: string, options: DrillOptions): Promise<number> {
   app.requireConfirmable(options.yes, 'snapshot drill');
-  const cluster = await loadTopology(file);
+  const cluster = await loadAnyTopology(file);
   const wanted = options.snapshot ?? (await listSnapshots(cluster.id))[0]?.path;
   if (wanted === undefined)
     throw new RaftyardError('usage', msg`this computer has no snapshot of ${cluster.name}`, {

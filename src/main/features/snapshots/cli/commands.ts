@@ -7,7 +7,7 @@ import { type BucketAccess, type DrillRecord, isTooOld } from '../../../../share
 import { ago, type Message, msg, sizeText } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
-import { loadTopology } from '../../../cli/documents.js';
+import { loadAnyTopology } from '../../../cli/documents.js';
 import { declined } from '../../../cli/execute.js';
 import { EXIT } from '../../../cli/exit.js';
 import { table } from '../../../cli/print/style.js';
@@ -40,7 +40,7 @@ export interface DeleteOptions extends WhereOptions {
 const KEEP_SAFE = msg`It contains all of the cluster’s keys and tokens. Store it where only you can read it.`;
 
 const documentOf = async (file: string | undefined): Promise<Topology | undefined> =>
-  file === undefined ? undefined : await loadTopology(file);
+  file === undefined ? undefined : await loadAnyTopology(file);
 
 /** Returns a bucket with the access key from the standard S3 environment variables. @throws RaftyardError usage */
 function accessTo({ io: { env } }: App, url: string): BucketAccess {
@@ -72,7 +72,7 @@ export async function uploadSnapshot(
   bucket: string,
 ): Promise<number> {
   const access = accessTo(app, bucket);
-  const topology = await loadTopology(file);
+  const topology = await loadAnyTopology(file);
   const uploaded = await snapshots.upload(await app.cluster(), topology, wanted, access, app.signal);
   if (app.json) app.result<'snapshot upload'>({ uploaded });
   else app.out.line(uploaded);
@@ -81,7 +81,7 @@ export async function uploadSnapshot(
 
 /** `raftyard snapshot save FILE`: takes a consistent snapshot, verifies it and stores it with its restore metadata. */
 export async function saveSnapshot(app: App, file: string, options: SaveOptions): Promise<number> {
-  const topology = await loadTopology(file);
+  const topology = await loadAnyTopology(file);
   const { datacenter, stale, encrypt, out, keep, bucket } = options;
   const access = bucket === undefined ? undefined : accessTo(app, bucket);
   const request = { datacenter, stale, encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
@@ -108,7 +108,7 @@ const drilled = ({ good }: DrillRecord, when: string): Message =>
 
 /** `raftyard snapshot list FILE`: those on this computer, and those that the servers' hosts have saved; or those in a bucket. */
 export async function listOfSnapshots(app: App, file: string, { bucket }: DownloadOptions): Promise<number> {
-  const topology = await loadTopology(file);
+  const topology = await loadAnyTopology(file);
   if (bucket !== undefined) {
     const names = await snapshots.inBucket(topology, accessTo(app, bucket), app.signal);
     if (app.json) app.result<'snapshot list'>(names.map((name) => ({ name })));
@@ -150,7 +150,7 @@ export async function downloadSnapshot(
   wanted: string,
   { out, bucket, encrypt = bucket !== undefined }: DownloadOptions,
 ): Promise<number> {
-  const topology = await loadTopology(file);
+  const topology = await loadAnyTopology(file);
   const cluster = await app.cluster();
   const request = { encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
   const saved = await (bucket === undefined

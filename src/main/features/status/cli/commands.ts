@@ -1,5 +1,5 @@
 import type { App } from '../../../cli/app.js';
-import { loadTopology } from '../../../cli/documents.js';
+import { loadAnyTopology } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
 import type { VaultOptions } from '../../../cli/vault.js';
 import { kitLines, readKit } from '../../secrets/cli/kit-status.js';
@@ -12,7 +12,7 @@ export interface StatusOptions extends VaultOptions {
 
 /** `raftyard status FILE`: exit code 1 if the cluster is unhealthy; with `--detailed-exitcode` 2 if there are warnings. */
 export async function status(app: App, file: string, { detailedExitcode }: StatusOptions): Promise<number> {
-  const topology = await loadTopology(file);
+  const topology = await loadAnyTopology(file);
   const live = await readStatus(await app.cluster(), topology, app.signal);
   const kit = await readKit(app, topology);
   const found: typeof live = kit === null ? live : { ...live, kit };

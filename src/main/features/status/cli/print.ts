@@ -1,6 +1,6 @@
 /** Formats the status of a cluster as a table. Consul's own terms (server, voter, leader, alive) are not translated. */
 
-import type { LiveProblem } from '../../../../shared/live/index.js';
+import { isHealthUnknown, type LiveProblem } from '../../../../shared/live/index.js';
 import { causeOf, dateText, groupSimilar, msg, type Text } from '../../../../shared/text/index.js';
 import { similarLines } from '../../../cli/print/plan.js';
 import { type Style, table } from '../../../cli/print/style.js';
@@ -38,11 +38,16 @@ function leaderOf({ leader, nodes }: ClusterStatus['datacenters'][number], style
   return style('red', silent ? msg`leader unknown` : msg`no leader`);
 }
 
+export function healthText(healthy: boolean, unknown: boolean, style: Style): string {
+  if (unknown) return style('yellow', msg`health unknown`);
+  return healthy ? style('green', msg`healthy`) : style('red', msg`unhealthy`);
+}
+
 /** Returns every datacenter with its nodes, services in maintenance, and the problems. */
 export function statusLines(raw: ClusterStatus, style: Style): string[] {
   const { say } = style;
   const status = say(raw);
-  const health = status.healthy ? style('green', msg`healthy`) : style('red', msg`unhealthy`);
+  const health = healthText(status.healthy, isHealthUnknown(raw), style);
   const lines = [`${status.cluster}: ${health}`];
   for (const datacenter of status.datacenters) {
     lines.push('', `${style('cyan', datacenter.name)}  ${leaderOf(datacenter, style)}`);

@@ -7,10 +7,11 @@ import { toJson } from '../../../../shared/json.js';
 import { type Alert, hasError } from '../../../../shared/live/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { App } from '../../../cli/app.js';
-import { loadTopology } from '../../../cli/documents.js';
+import { loadAnyTopology } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
 import { type Style, styleIn } from '../../../cli/print/style.js';
 import type { VaultOptions } from '../../../cli/vault.js';
+import { healthText } from '../../status/cli/print.js';
 import { watchProblems } from '../operations.js';
 
 export interface WatchOptions extends VaultOptions {
@@ -30,8 +31,8 @@ const COMMAND_MS = 60_000;
 /** Systems limit the size of the environment; standard input has everything. */
 const MAX_SUMMARY = 4000;
 
-const linesOf = ({ cluster, healthy, began, ended }: Change, style: Style): string[] => [
-  `${style.say(cluster)}: ${healthy ? style('green', msg`healthy`) : style('red', msg`unhealthy`)}`,
+const linesOf = ({ cluster, healthy, unknown, began, ended }: Change, style: Style): string[] => [
+  `${style.say(cluster)}: ${healthText(healthy, unknown === true, style)}`,
   ...began.flatMap(({ severity, message, hint }) => [
     `  ${severity === 'error' ? style('red', msg`problem:`) : style('yellow', msg`warning:`)} ${style.say(message)}`,
     ...(hint === undefined ? [] : [`    ${style.say(hint)}`]),
@@ -73,7 +74,7 @@ export async function watch(
   { onChange, untilProblem }: WatchOptions,
 ): Promise<number> {
   const documents = await Promise.all(
-    files.map(async (file) => ({ file, topology: await loadTopology(file) })),
+    files.map(async (file) => ({ file, topology: await loadAnyTopology(file) })),
   );
   const cluster = await app.cluster();
   // One after the other, so that the vault's passphrase is asked for once.

@@ -5,7 +5,7 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import { type ClusterOperations, type ClusterSecrets, withReadToken } from '../../../cluster/index.js';
-import { topologyOf } from '../../../cluster/topology-of.js';
+import { anyTopologyOf, requireHosts } from '../../../cluster/topology-of.js';
 import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
 import { type ClusterWatch, watchCluster } from '../index.js';
 
@@ -42,7 +42,7 @@ export class LiveSession {
   }
 
   async start(text: string): Promise<void> {
-    const topology = topologyOf(text);
+    const topology = anyTopologyOf(text);
     await this.stop();
     const turn = this.#turn;
     const secrets = await this.#cluster.secrets.ifUnlocked(topology);
@@ -127,6 +127,9 @@ export class LiveSession {
     if (this.#topology === null) throw new RaftyardError('usage', msg`no cluster is being watched`);
     return this.#topology;
   };
+
+  /** Like {@link watched}, for operations that need hosts. @throws RaftyardError usage, blocked */
+  readonly watchedHosts = (): Topology => requireHosts(this.watched());
 
   handlers() {
     return {

@@ -1,0 +1,51 @@
+import { RaftyardError } from '../../../../shared/errors.js';
+import { connectionFrom } from '../../../../shared/features/connect/settings.js';
+import { msg } from '../../../../shared/text/index.js';
+import { isSecretReference } from '../../../../shared/values/index.js';
+import type { App } from '../../../cli/app.js';
+import { writeNew } from '../../../cli/documents.js';
+import { EXIT } from '../../../cli/exit.js';
+import { connectByAddress } from '../operations.js';
+
+interface AddressOptions {
+  /** true: the option has no value. */
+  readonly address?: string | true;
+  readonly token?: string;
+  readonly out?: string;
+  readonly force?: boolean;
+}
+
+/** `raftyard import --address URL --out FILE` */
+export async function importAddress(
+  app: App,
+  { address, token, out, force }: AddressOptions,
+): Promise<number> {
+  if (token !== undefined && !isSecretReference(token))
+    throw new RaftyardError(
+      'usage',
+      msg`--token takes a reference, not the token itself: env:NAME, file:PATH or prompt`,
+    );
+  const given = connectionFrom({ address: address === true ? undefined : address, token }, app.io.env);
+  // Before connecting, because they may explain its failure.
+  for (const note of given.notes) app.note(note);
+  const { text, notes } = await connectByAddress(
+    await app.cluster(),
+    given.connection,
+    app.prompts,
+    app.signal,
+  );
+  if (out !== undefined) await writeNew(out, text, force === true);
+  if (app.json) {
+    const errors: typeof notes = [];
+    app.result<'import'>({
+      ...(out === undefined ? { document: text } : { file: out }),
+      notes: [...given.notes, ...notes],
+      errors,
+    });
+    return EXIT.good;
+  }
+  for (const note of notes) app.note(note);
+  if (out === undefined) app.io.stdout.write(text);
+  else app.out.line(msg`Wrote ${out}. To see the cluster: raftyard status ${out}`);
+  return EXIT.good;
+}
