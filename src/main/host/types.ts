@@ -199,6 +199,8 @@ export interface ConnectorPrompts {
   consent?(question: ConsentQuestion): Promise<Consent>;
   /** null: no secret given. Values are kept in memory for the session only. */
   secret(question: SecretQuestion): Promise<string | null>;
+  /** Returns the token that the user last gave for an address, without asking: it may have been replaced. */
+  latestToken?(boundTo: string): string | undefined;
 }
 
 export interface ConnectorOptions {

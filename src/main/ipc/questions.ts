@@ -18,7 +18,8 @@ export interface SecretKeeper {
 type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
 
 /** Not by host name: different documents may use the same name. */
-const nameOf = ({ kind, boundTo = '' }: SecretQuestion): string => `${kind} ${boundTo}`;
+const nameOf = ({ kind, boundTo = '' }: Pick<SecretQuestion, 'kind' | 'boundTo'>): string =>
+  `${kind} ${boundTo}`;
 
 export class Questions implements ConnectorPrompts {
   onAnswer: (() => void) | undefined;
@@ -90,6 +91,9 @@ export class Questions implements ConnectorPrompts {
     return answer.secret;
   }
 
+  readonly latestToken = (boundTo: string): string | undefined =>
+    this.#accepted.get(nameOf({ kind: 'token', boundTo }));
+
   /** Records the user's answer to a question. */
   async remember(
     question: SecretQuestion,
@@ -99,6 +103,7 @@ export class Questions implements ConnectorPrompts {
     if (question.boundTo === undefined) return;
     if (question.rejected !== undefined) this.#accepted.set(nameOf(question), secret);
     if (keep && this.#keeper.durable) await this.#keeper.set(nameOf(question), secret);
+    else if (question.rejected !== undefined) this.#keeper.forget(nameOf(question));
   }
 
   /** Asks for the passphrase of a vault or recovery kit, which is never stored beyond this run. */
@@ -113,6 +118,7 @@ export class Questions implements ConnectorPrompts {
   readonly unattended = (onAsked?: () => void): ConnectorPrompts => {
     const tried = new Set<string>();
     return {
+      latestToken: this.latestToken,
       hostKey: async () => {
         onAsked?.();
         return false;

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Text } from '../text/index.js';
 import type { Connection } from '../topology/connection.js';
 import { ask } from './channel.js';
-import { name, nothing, path, task } from './fields.js';
+import { documentText, name, nothing, path, task } from './fields.js';
 
 export const connectChannels = {
   /** What the app's own `CONSUL_…` variables say; never a token's value. */
@@ -15,6 +15,8 @@ export const connectChannels = {
   'connect:open': ask(
     z.strictObject({
       task,
+      /** A document whose connection is replaced; absent: a new one. */
+      text: documentText.optional(),
       connection: z.strictObject({
         address: path,
         token: path.optional(),

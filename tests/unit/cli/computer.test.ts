@@ -11,7 +11,10 @@ describe('completion', () => {
     ['sn', ['snapshot']],
     ['compl', ['completion']],
     ['--lang en snapshot d', ['download', 'drill', 'delete']],
-    ['apply shop.raftyard --a', ['--adopt', '--accept-new-host-keys', '--allow-secret-references']],
+    [
+      'apply shop.raftyard --a',
+      ['--adopt', '--accept-new-host-keys', '--allow-secret-references', '--allow-plain-http'],
+    ],
     ['export shop.raftyard --format c', ['compose', 'config']],
     ['completion z', ['zsh']],
     ['--help', ['--help']],

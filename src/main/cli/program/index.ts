@@ -121,7 +121,10 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
       msg`Send referenced secrets (env:, file:) to the document’s hosts or address, and cluster keys to new hosts, without prompting`
         .template,
     )
-    .option('--allow-plain-http', msg`Connect to another machine’s http:// address without prompting`.template)
+    .option(
+      '--allow-plain-http',
+      msg`Connect to another machine’s http:// address without prompting`.template,
+    )
     .addOption(
       new Option(
         '--ssh-client <client>',

@@ -4,10 +4,11 @@ import { resolve } from 'node:path';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { baseUrl, type Connection } from '../../../shared/topology/connection.js';
-import { readTopology } from '../../../shared/topology/index.js';
+import { readTopology, setField } from '../../../shared/topology/index.js';
 import { addressDocument } from '../../../shared/topology/serialise.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { queryAgent } from '../../cluster/sessions/query-agent.js';
+import { anyTopologyOf } from '../../cluster/topology-of.js';
 import { notAllowed } from '../../host/address/connector.js';
 import type { ConnectorPrompts } from '../../host/types.js';
 import { addressStatus } from './reader.js';
@@ -58,6 +59,7 @@ function explained(error: unknown): never {
 
 /**
  * Tries a connection that the user gave, and stores the consent to it for the new document. Changes nothing in the cluster.
+ * @param existing a document that gets this connection, instead of a new one
  * @returns `notes`: what is unavailable
  * @throws RaftyardError usage, auth-failed, host-unreachable, consul-api, io, cancelled
  */
@@ -66,10 +68,15 @@ export async function connectByAddress(
   given: Connection,
   prompts: ConnectorPrompts,
   signal: AbortSignal,
+  existing?: string,
 ): Promise<{ readonly text: string; readonly notes: readonly Text[] }> {
   const written = withAbsolutePaths(given);
   const { topology, findings } = readTopology(
-    addressDocument({ id: randomUUID(), name: 'Consul', connection: written }),
+    addressDocument({
+      id: existing === undefined ? randomUUID() : anyTopologyOf(existing).id,
+      name: 'Consul',
+      connection: written,
+    }),
   );
   if (topology === undefined)
     throw new RaftyardError('usage', msg`${String(findings[0]?.path.at(-1))}: ${findings[0]?.message ?? ''}`);
@@ -86,7 +93,13 @@ export async function connectByAddress(
       const status = await addressStatus(name, connection, context);
       signal.throwIfAborted();
       return {
-        text: addressDocument({ id: topology.id, name, connection }),
+        text:
+          existing === undefined
+            ? addressDocument({ id: topology.id, name, connection })
+            : Object.entries(connection).reduce(
+                (text, [key, value]) => setField(text, ['connection', key], value),
+                existing,
+              ),
         notes: [
           ...status.problems.filter(({ code }) => code === 'stale'),
           ...Object.values(status.connection?.unavailable ?? {}),

@@ -16,7 +16,8 @@ export class AddressConnector implements HostConnector {
   readonly #connections = new Map<string, AddressConnection>();
   /** Tokens that the user typed, by recipient. */
   readonly #typed = new Map<string, string>();
-  #rejected = false;
+  /** The typed token that the agent does not know. */
+  #rejected: string | undefined;
   #opening: Promise<AddressConnection> | null = null;
 
   constructor(
@@ -52,7 +53,7 @@ export class AddressConnector implements HostConnector {
       new AddressConnection(address, address.startsWith('https:') ? tlsOptions(files, serverName) : {}, {
         get: () => this.#token(recipient),
         onVerdict: (known) => {
-          this.#rejected = !known;
+          this.#rejected = known ? undefined : this.#typedFor(recipient);
         },
       });
     this.#connections.set(key, connection);
@@ -85,17 +86,22 @@ export class AddressConnector implements HostConnector {
     throw notAllowed(url, secrets.length > 0, plainHttp);
   }
 
+  #typedFor(recipient: string): string | undefined {
+    return this.options.prompts.latestToken?.(recipient) ?? this.#typed.get(recipient);
+  }
+
   async #askToken(recipient: string): Promise<void> {
-    if (this.#typed.has(recipient) && !this.#rejected) return;
+    const current = this.#typedFor(recipient);
+    if (current !== undefined && current !== this.#rejected) return;
     const { address } = this.connection;
     const typed = await this.options.prompts.secret({
       host: addressHost(this.connection).name,
       kind: 'token',
       prompt: msg`ACL token for ${address}`,
       boundTo: recipient,
-      rejected: this.#rejected,
+      rejected: current !== undefined,
     });
-    this.#rejected = false;
+    this.#rejected = undefined;
     if (typed !== null && typed.trim() !== '') this.#typed.set(recipient, typed);
   }
 
@@ -105,7 +111,7 @@ export class AddressConnector implements HostConnector {
     if (reference === undefined) return null;
     const value = readsThisComputer(reference)
       ? await resolveReference(reference, addressHost(this.connection).name)
-      : this.#typed.get(recipient);
+      : this.#typedFor(recipient);
     const token = value?.trim() ?? '';
     if (/^[!-~]+$/.test(token)) return token;
     throw new RaftyardError(

@@ -15,12 +15,7 @@ export const plainHttpWarning = (url: string): Message =>
   msg`${url} uses plain HTTP. Anyone on the network path can read and change the traffic, including an ACL token.`;
 
 /** Returns what the user agrees to, one sentence in each line. */
-export const addressConsentText = ({
-  url,
-  secrets,
-  plainHttp,
-  trust,
-}: AddressConsent): readonly Text[] => [
+export const addressConsentText = ({ url, secrets, plainHttp, trust }: AddressConsent): readonly Text[] => [
   ...secrets.map((secret) => msg`This document sends ${secret} to ${url}.`),
   ...trust,
   ...(plainHttp ? [plainHttpWarning(url)] : []),

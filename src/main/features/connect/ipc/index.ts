@@ -10,7 +10,7 @@ import { connectByAddress } from '../operations.js';
 export function connectHandlers(cluster: ClusterOperations, tasks: Tasks, questions: Questions) {
   return {
     'connect:defaults': () => connectionFrom({}, process.env),
-    'connect:open': ({ task, connection, typed, plainHttp }) =>
+    'connect:open': ({ task, text, connection, typed, plainHttp }) =>
       tasks.run(task, async (signal) => {
         let asked: SecretQuestion | undefined;
         const prompts: ConnectorPrompts = {
@@ -22,7 +22,7 @@ export function connectHandlers(cluster: ClusterOperations, tasks: Tasks, questi
           },
         };
         const given = typed === undefined ? connection : { ...connection, token: 'prompt' };
-        const opened = await connectByAddress(cluster, given, prompts, signal);
+        const opened = await connectByAddress(cluster, given, prompts, signal, text);
         if (typed !== undefined && asked !== undefined) await questions.remember(asked, typed);
         return opened;
       }),

@@ -1,0 +1,76 @@
+/** Servers on this computer's loopback, and the product's front ends, for tests of connections by address. */
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import type { AddressInfo, Server, Socket } from 'node:net';
+import { services } from '../src/main/cli/services.js';
+import { ClusterOperations } from '../src/main/cluster/index.js';
+import { anyTopologyOf } from '../src/main/cluster/topology-of.js';
+import { watchCluster } from '../src/main/features/watch/index.js';
+import type { LiveEvent } from '../src/shared/live/index.js';
+import { type FakeOptions, fakeIo, raftyard } from './unit/cli/fake-io.js';
+
+export interface Listening {
+  readonly port: number;
+  /** The most connections that were open at once. */
+  peak(): number;
+  close(): void;
+}
+
+export async function listen(server: Server): Promise<Listening> {
+  const sockets = new Set<Socket>();
+  let peak = 0;
+  server.on('connection', (socket) => {
+    peak = Math.max(peak, sockets.add(socket).size);
+    socket.on('error', () => undefined).on('close', () => sockets.delete(socket));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return {
+    port: (server.address() as AddressInfo).port,
+    peak: () => peak,
+    close: () => {
+      server.close();
+      for (const socket of sockets) socket.destroy();
+    },
+  };
+}
+
+/** Runs a command in this process. */
+export const cli = (argv: readonly string[], options?: FakeOptions) =>
+  raftyard(argv, fakeIo(options), services);
+
+/** Starts a command that runs until Ctrl-C. */
+export function started(...argv: string[]) {
+  const io = fakeIo();
+  const ended = raftyard(argv, io, services);
+  return {
+    output: () => [...io.out, ...io.errors].join(''),
+    stop: async () => {
+      io.interrupt();
+      await ended;
+    },
+  };
+}
+
+/** Opens a document as the app does, with its live view. No question is answered. */
+export function opened(file: string) {
+  const topology = anyTopologyOf(readFileSync(file, 'utf8'));
+  const cluster = new ClusterOperations({
+    prompts: { hostKey: async () => false, secret: async () => null },
+    secrets: { keyring: null, vault: '', passphrase: async () => null },
+  });
+  const context = cluster.connections.hold(topology);
+  const events: LiveEvent[] = [];
+  const sampled = new Set<string>();
+  const watch = watchCluster(topology, context, {
+    onState: () => undefined,
+    onEvents: (more) => events.push(...more),
+    onMetrics: (metrics) => {
+      for (const [node] of metrics) sampled.add(node);
+    },
+  });
+  const close = async (): Promise<void> => {
+    await watch.close();
+    await cluster.connections.close();
+  };
+  return { topology, cluster, context, events, sampled, state: () => watch.current(), close };
+}
