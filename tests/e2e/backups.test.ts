@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
-import { beforeEach, expect } from 'vitest';
+import { beforeEach, describe, expect } from 'vitest';
 import { Vault } from '../../src/main/store/secrets/vault.js';
-import { afterEarlierTests, more } from '../integration/steps.js';
+import { afterEarlierTests } from '../integration/steps.js';
 import { rangeDocument, rootScript } from '../integration/support.js';
 import { temporaryFolder } from '../temporary.js';
 import { appOnRange } from './fixture.js';
@@ -23,7 +23,7 @@ beforeEach(afterEarlierTests);
 const click = (page: Page, name: string): Promise<void> =>
   page.getByRole('button', { name, exact: true }).click();
 
-more.describe('a secured cluster', { timeout: 300_000 }, () => {
+describe('a secured cluster', { timeout: 300_000 }, () => {
   it('gets a service and a snapshot schedule from their pages', async ({
     page,
     main,

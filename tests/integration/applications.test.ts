@@ -8,6 +8,7 @@ import type { AccessCheck } from '../../src/shared/capabilities/applications/des
 import type { Application } from '../../src/shared/topology/applications.js';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { createQuickVault } from '../quick-vault.js';
 import { temporaryFolder } from '../temporary.js';
 import { ALL } from './secured.js';
 import { afterEarlierSteps, more } from './steps.js';
@@ -101,6 +102,7 @@ describe('applications', { timeout: 400_000 }, () => {
       })),
     };
     writeFileSync(passphrase, 'a passphrase for this test', { mode: 0o600 });
+    createQuickVault(vault, 'a passphrase for this test');
     await bareHosts(topology);
   }, 240_000);
   afterAll(() => bareHosts(topology), 240_000);
@@ -225,7 +227,7 @@ describe('applications', { timeout: 400_000 }, () => {
     expect(await onClient('ls /opt/consul')).not.toContain('applications');
   });
 
-  more.it('are removed from a second datacenter, whose agent was down at first', async () => {
+  it('are removed from a second datacenter, whose agent was down at first', async () => {
     await bareHosts(topology);
     const nodes = topology.datacenters.flatMap((datacenter) => datacenter.nodes);
     const datacenters = nodes.map((node, index) => ({

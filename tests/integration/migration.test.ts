@@ -55,24 +55,31 @@ describe('a cluster without security', () => {
     expect(await rootScript(base, 'docker01', 'docker ps -aq; docker volume ls -q')).toBe('');
   });
 
-  more.it('moves its only server and keeps its name', async () => {
+  it('moves its only server and keeps its name', async () => {
     await applyWithoutLoss(cluster(node('new', 1), node('client', 3, 'client')), 3);
     expect(await rootScript(base, 'docker02', 'docker ps -aq; docker volume ls -q')).toBe('');
   });
 
-  more.it('renames its only server on its host', async () => {
+  it('renames its only server on its host', async () => {
     await applyWithoutLoss(cluster(node('other', 1), node('client', 3, 'client')), 3);
     expect(await rootScript(base, 'docker01', 'docker volume ls -q')).toMatch(/^raftyard-\w+-other$/);
-    await applyWithoutLoss(cluster(node('new', 2), node('client', 3, 'client')), 3);
   });
 
   it('renames a client', async () => {
-    await applyWithoutLoss(cluster(node('new', 2), node('web', 3, 'client')), 2);
+    await applyWithoutLoss(cluster(node('other', 1), node('web', 3, 'client')), 1);
     expect(await rootScript(base, 'docker03', 'docker volume ls -q')).toMatch(/^raftyard-\w+-web$/);
   });
 
+  it('converts a client to a server and back', async () => {
+    const peers = 'docker exec consul consul operator raft list-peers';
+    await applyWithoutLoss(cluster(node('other', 1), node('web', 3)), 1);
+    expect(await rootScript(base, 'docker01', peers)).toMatch(/^web .* true /m);
+    await applyWithoutLoss(cluster(node('other', 1), node('web', 3, 'client')), 1);
+    expect(await rootScript(base, 'docker01', peers)).not.toContain('web');
+  });
+
   more.it('renames both of two servers', async () => {
-    await applyWithoutLoss(cluster(node('second', 1), node('new', 2), node('web', 3, 'client')), 3);
+    await applyWithoutLoss(cluster(node('other', 1), node('new', 2), node('web', 3, 'client')), 3);
     await applyWithoutLoss(cluster(node('left', 1), node('right', 2), node('web', 3, 'client')), 3);
   });
 });

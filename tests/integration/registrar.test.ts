@@ -181,7 +181,7 @@ describe('containers that Compose scales on two hosts', () => {
   }, 120_000);
 });
 
-more.describe('a registrar', () => {
+describe('a registrar', () => {
   it('is reported in status and drift while stopped, and its stale instance can be removed', async () => {
     await run('docker02', 'api', '-p 8081:80 -l SERVICE_NAME=api');
     await resolvesTo('api', [`${addressOf('docker02')}:8081`]);
@@ -238,31 +238,39 @@ more.describe('a registrar', () => {
     expect(await changesLeft(topology, secrets)).toBe(0);
   }, 300_000);
 
-  it('corrects stale container registrations from a restored snapshot', async () => {
-    await run('docker02', 'early', '-p 8082:80 -l SERVICE_NAME=late');
-    await resolvesTo('late', [`${addressOf('docker02')}:8082`]);
-    const path = join(folder, 'one.snap');
-    await snapshots.save(cluster, topology, { out: path }, signal);
-    await on('docker02', 'docker rm -f early');
-    await run('docker02', 'late', '-p 8083:80 -l SERVICE_NAME=late');
-    await resolvesTo('late', [`${addressOf('docker02')}:8083`]);
-    const planned = await snapshots.planRestore(cluster, topology, path, undefined, signal);
-    await snapshots.restore(cluster, topology, planned, {
-      signal,
-      onPart: () => undefined,
-      before: join(folder, 'two.snap'),
-    });
-    await resolvesTo('late', [`${addressOf('docker02')}:8083`]);
-    expect(await changesLeft(topology, secrets)).toBe(0);
-  }, 300_000);
+  more.it(
+    'corrects stale container registrations from a restored snapshot',
+    async () => {
+      await run('docker02', 'early', '-p 8082:80 -l SERVICE_NAME=late');
+      await resolvesTo('late', [`${addressOf('docker02')}:8082`]);
+      const path = join(folder, 'one.snap');
+      await snapshots.save(cluster, topology, { out: path }, signal);
+      await on('docker02', 'docker rm -f early');
+      await run('docker02', 'late', '-p 8083:80 -l SERVICE_NAME=late');
+      await resolvesTo('late', [`${addressOf('docker02')}:8083`]);
+      const planned = await snapshots.planRestore(cluster, topology, path, undefined, signal);
+      await snapshots.restore(cluster, topology, planned, {
+        signal,
+        onPart: () => undefined,
+        before: join(folder, 'two.snap'),
+      });
+      await resolvesTo('late', [`${addressOf('docker02')}:8083`]);
+      expect(await changesLeft(topology, secrets)).toBe(0);
+    },
+    300_000,
+  );
 
-  it('starts again after a reboot', async () => {
-    await on('docker02', 'docker update --restart always $(docker ps -q -f label=SERVICE_NAME=web)');
-    await reboot('docker02');
-    await until('the host is back', 120_000, async () => (await published('docker02')).length === 2);
-    await resolvesTo('late', []);
-    await resolvesTo('web', await published('docker01', 'docker02'));
-  }, 400_000);
+  more.it(
+    'starts again after a reboot',
+    async () => {
+      await on('docker02', 'docker update --restart always $(docker ps -q -f label=SERVICE_NAME=web)');
+      await reboot('docker02');
+      await until('the host is back', 120_000, async () => (await published('docker02')).length === 2);
+      await resolvesTo('late', []);
+      await resolvesTo('web', await published('docker01', 'docker02'));
+    },
+    400_000,
+  );
 
   it('moves with a migration of the only server', async () => {
     topology = { ...topology, datacenters: placed('docker03', 'docker02') };

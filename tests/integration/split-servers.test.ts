@@ -109,7 +109,7 @@ it('copies the data directory of the set that it removes, and the copy can be re
   expect(Number(await rootScript(base, 'docker01', run))).toBeGreaterThan(0);
 });
 
-more.it.each(['server-rename', 'quorum', 'leave'])(
+it.each(more.MORE ? ['server-rename', 'quorum', 'leave'] : ['quorum'])(
   'rolls back a move that was interrupted after its %s step',
   async (kind) => {
     const consul = (command: string): Promise<string> =>
