@@ -3,8 +3,8 @@ import { filesOf } from './consul-files.mjs';
 import { Stop } from './run.mjs';
 
 /**
- * In running order. `lanes` is the number of files that run at a time, each on its own range. It is tuned for two cores: host tests wait a
- * third of the time, and app tests are CPU-bound.
+ * In running order. `lanes` is the number of files that run at a time, each on its own range. It is tuned for two cores: a host test waits
+ * for Consul about half of the time.
  * @type {import('./test-parts.mjs').Part[]}
  */
 const PARTS = [
@@ -30,7 +30,7 @@ const PARTS = [
     title: 'Integration tests',
     suite: 'all',
     project: 'integration',
-    lanes: 3,
+    lanes: 5,
     programs: {
       ssh: 'openssh-client',
       'docker-compose': 'docker-compose',
@@ -42,7 +42,7 @@ const PARTS = [
     title: 'End-to-end tests',
     suite: 'all',
     project: 'e2e',
-    lanes: 2,
+    lanes: 3,
     window: true,
     programs: {
       ssh: 'openssh-client',

@@ -6,16 +6,18 @@ import { document, sameAsApply, using, written } from './exported.js';
 import { containerIds } from './inspect.js';
 import { nothingChanged, playbook } from './playbook.js';
 import { more } from './steps.js';
-import { applyTo, CONSUL, PROGRIUM, rootScript, statusOf, until } from './support.js';
+import { applyTo, CONSUL, firstNodes, PROGRIUM, rootScript, statusOf, until } from './support.js';
 
 describe('ansible', () => {
   let directory: string;
 
   const play = (...argv: string[]): ReturnType<typeof playbook> => playbook(directory, argv);
-  const nothing = nothingChanged(3);
+  // The later tests replace servers one at a time, which takes three.
+  const servers = more.MORE ? 3 : 2;
+  const nothing = nothingChanged(servers);
 
   it('creates the same cluster as apply, with sudo and firewalld; a second run changes nothing', async () => {
-    const topology = await using(await document({}, 'op'));
+    const topology = firstNodes(await using(await document({}, 'op')), servers);
     directory = written(topology, 'ansible');
     const first = await play();
     expect(first, first.output).toMatchObject({ code: 0 });

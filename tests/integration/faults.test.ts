@@ -18,6 +18,7 @@ import {
   CONSUL,
   cancelledAt,
   changesLeft,
+  firstNodes,
   newContext,
   onHost,
   planFor,
@@ -25,17 +26,13 @@ import {
   rangeDocument,
   rootScript,
   statusOf,
-  withoutSharedConnections,
 } from './support.js';
-
-withoutSharedConnections();
 
 function withHost(topology: Topology, name: string, change: (host: Host) => Host): Topology {
   return { ...topology, hosts: topology.hosts.map((host) => (host.name === name ? change(host) : host)) };
 }
 
 const folder = temporaryFolder('raftyard-faults-');
-const home = { RAFTYARD_HOME: process.env['RAFTYARD_HOME'] };
 
 function save(topology: Topology): string {
   const path = join(folder, `${topology.name}.raftyard`);
@@ -52,7 +49,6 @@ beforeEach(async () => {
 });
 afterAll(async () => {
   await bareHosts(topology);
-  if (home.RAFTYARD_HOME === undefined) delete process.env['RAFTYARD_HOME'];
 });
 
 describe('an apply that is killed', () => {
@@ -271,7 +267,7 @@ describe('resources that Raftyard does not own', () => {
     await rootScript(topology, 'docker02', `mkdir ${lock}; printf '%s' '${holder}' > ${lock}/holder`);
     await expect(applyTo(topology)).rejects.toMatchObject({ code: 'lock-held', host: 'docker02' });
     expect(await rootScript(topology, 'docker01', 'docker ps -aq; ls -A /opt')).not.toContain('consul');
-    const { summary } = await applyTo(topology, { breakLock: true });
+    const { summary } = await applyTo(firstNodes(topology, 2), { breakLock: true });
     expect(summary.result).toBe('done');
   });
 });
@@ -279,7 +275,7 @@ describe('resources that Raftyard does not own', () => {
 describe('cancelling', () => {
   it('stops promptly, reports the cancellation, releases the lock, and can be resumed', async () => {
     const { summary } = await cancelledAt(
-      topology,
+      firstNodes(topology, 1),
       (event) => event.type === 'step' && event.step.includes('/file/') && event.state === 'done',
     );
     expect(summary.result).toBe('cancelled');
@@ -287,7 +283,7 @@ describe('cancelling', () => {
       const { stdout } = await connection.exec(['ls', '/run'], { root: true });
       expect(stdout).not.toContain('raftyard');
     });
-    expect((await applyTo(topology)).summary.result).toBe('done');
+    expect((await applyTo(firstNodes(topology, 1))).summary.result).toBe('done');
   });
 
   it('lets a firewall change in progress finish, and the next plan sees all of it', async () => {

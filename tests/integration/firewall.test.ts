@@ -14,6 +14,7 @@ import {
   CONSUL,
   changesLeft,
   destroyAll,
+  firstNodes,
   onHost,
   planFor,
   rangeDocument,
@@ -77,13 +78,7 @@ afterAll(async () => {
 describe('firewall: open', () => {
   it('opens the required ports to the cluster only, and preserves other containers and rules', async () => {
     // Only docker01 and docker02 are in this cluster; docker03 is an outsider.
-    const [datacenter] = topology.datacenters;
-    if (datacenter === undefined) throw new Error('no datacenter');
-    const two: Topology = {
-      ...topology,
-      datacenters: [{ ...datacenter, nodes: datacenter.nodes.slice(0, 2) }],
-      hosts: topology.hosts.slice(0, 2),
-    };
+    const two = firstNodes(topology, 2);
     const [first, second] = topology.hosts.map(({ advertise }) => advertise);
     // One of those that the cluster needs.
     const rule = `rule family="ipv4" source address="${first}" port port="8301" protocol="tcp" accept`;
@@ -269,7 +264,7 @@ command -v busctl && exit 9
 describe('firewall: disable, as the tutorial does', () => {
   it('stops the firewall, keeps other containers working, and restores it', async () => {
     await runWeb('docker01');
-    const open: Topology = { ...topology, firewall: 'disable' };
+    const open: Topology = { ...firstNodes(topology, 1), firewall: 'disable' };
     const { plan, summary } = await applyTo(open);
     expect(plan.issues.map((issue) => issue.code)).toContain('firewall-disable');
     const repair = plan.steps.find(
@@ -294,11 +289,11 @@ describe('firewall: disable, as the tutorial does', () => {
 describe('firewall: leave', () => {
   it('touches nothing, and names the blocked directions', async () => {
     const before = await rootScript(topology, 'docker01', 'firewall-cmd --zone=public --list-all');
-    const { summary } = await applyTo({ ...topology, firewall: 'leave' });
+    const { summary } = await applyTo({ ...firstNodes(topology, 2), firewall: 'leave' });
     expect(summary.result).toBe('partial');
     const blocked = summary.failed.filter((failure) => failure.step.includes('network-check'));
     expect(blocked.map((failure) => failure.error.message).join()).toMatch(/docker01 → docker02.*8301\/udp/);
     expect(await rootScript(topology, 'docker01', 'firewall-cmd --zone=public --list-all')).toBe(before);
-    await destroyAll(topology);
+    await destroyAll(firstNodes(topology, 2));
   });
 });

@@ -9,7 +9,7 @@ import type { Topology } from '../../src/shared/topology/types.js';
 import { condaFile } from '../conda.js';
 import { temporaryFolder } from '../temporary.js';
 import { more } from './steps.js';
-import { bareHosts, range, rangeDocument } from './support.js';
+import { bareHosts, firstNodes, range, rangeDocument } from './support.js';
 
 const INSTALL_MS = 600_000;
 /** Set by the `npm test` that runs this file; a user's shell has none of them. */
@@ -42,9 +42,7 @@ beforeAll(async () => {
   const git = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com', '-c', 'core.compression=0'];
   for (const command of ['init -q', 'add -A', 'commit -q --no-gpg-sign -m Test'])
     await run(repository, 'git', ...git, ...command.split(' '));
-  const { datacenters, hosts, ...rest } = await rangeDocument({ secure: NOT_SECURED });
-  const first = datacenters.map((datacenter) => ({ ...datacenter, nodes: datacenter.nodes.slice(0, 1) }));
-  topology = { ...rest, datacenters: first, hosts: hosts.slice(0, 1) };
+  topology = firstNodes(await rangeDocument({ secure: NOT_SECURED }), 1);
 });
 
 afterAll(() => bareHosts(topology));

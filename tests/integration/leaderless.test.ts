@@ -13,6 +13,7 @@ import {
   planFor,
   rangeDocument,
   rootScript,
+  SHORT_TIMERS,
   statusOf,
   until,
 } from './support.js';
@@ -30,7 +31,7 @@ describe('servers without a leader', () => {
   let changed: Topology;
 
   beforeAll(async () => {
-    first = await rangeDocument({ image: CONSUL });
+    first = await rangeDocument({ autopilot: SHORT_TIMERS.autopilot, image: CONSUL });
     changed = { ...first, raftMultiplier: 2 };
     await bareHosts(first);
   });

@@ -55,7 +55,7 @@ more.describe('five servers', () => {
     own = await rangeUp({ name, hosts: 5, consul: givenConsul() });
     const { topology } = readTopology(rangeTopology(name, { servers: 5 }));
     if (topology === undefined) throw new Error('the range has no valid topology');
-    five = topology;
+    five = { ...topology, ...SHORT_TIMERS };
     three = having((nodes) => nodes.slice(0, 3));
   });
   afterAll(async () => {

@@ -9,6 +9,7 @@ import { presetApplication } from '../../src/shared/capabilities/applications/de
 import type { Application } from '../../src/shared/topology/applications.js';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { createQuickVault } from '../quick-vault.js';
 import { temporaryFolder } from '../temporary.js';
 import { ALL } from './secured.js';
 import { afterEarlierSteps, more } from './steps.js';
@@ -121,6 +122,7 @@ describe('changes from outside', { timeout: 400_000 }, () => {
   beforeAll(async () => {
     three = await rangeDocument({ ...ALL, id: randomUUID(), name: 'outside', registerContainers: {} });
     writeFileSync(passphrase, 'a passphrase for this test', { mode: 0o600 });
+    createQuickVault(vault, 'a passphrase for this test');
     await bareHosts(three);
     save(null);
     await command(0, 'apply FILE --yes');

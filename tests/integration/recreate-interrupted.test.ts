@@ -13,6 +13,7 @@ import {
   rangeDocument,
   reboot,
   rootScript,
+  SHORT_TIMERS,
   statusOf,
   until,
 } from './support.js';
@@ -44,7 +45,7 @@ async function expectMended(topology: Topology): Promise<void> {
 }
 
 beforeAll(async () => {
-  first = await rangeDocument({ raftMultiplier: 1 });
+  first = await rangeDocument({ autopilot: SHORT_TIMERS.autopilot, raftMultiplier: 1 });
   changed = { ...first, raftMultiplier: 2 };
   await bareHosts(first);
   expect((await applyTo(first)).summary.result).toBe('done');

@@ -14,6 +14,7 @@ import { temporaryFolder } from '../temporary.js';
 import { afterEarlierSteps } from './steps.js';
 import {
   bareHosts,
+  firstNodes,
   passwordOfPw,
   range,
   rangeDocument,
@@ -153,8 +154,9 @@ async function remember(): Promise<void> {
 }
 
 beforeAll(async () => {
-  asRoot = await rangeDocument();
-  await bareHosts(asRoot);
+  const three = await rangeDocument();
+  await bareHosts(three);
+  asRoot = firstNodes(three, 2);
   const identity = join(kept, 'id_planted');
   execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', PLANTED.key, '-C', 'planted', '-f', identity]);
   const authorized = readFileSync(`${identity}.pub`, 'utf8').trim();

@@ -162,10 +162,6 @@ afterEach(async () => {
 afterAll(() => bareHosts(whole));
 
 describe('an sshd', () => {
-  it('works when it allows only one session at a time', async () => {
-    await withSshd('MaxSessions 1', () => deployCluster(one));
-  });
-
   it('works without socket or port forwarding, and no token is passed as an argument', async () => {
     const secured = { ...one, secure: FULLY_SECURED };
     const secrets = await secretsFor(secured);
@@ -200,7 +196,7 @@ describe('an sshd', () => {
     });
   });
 
-  it('works with a long multilingual banner and a login shell that prints extra output', async () => {
+  it('works with one session at a time, a long multilingual banner, and a login shell that prints extra output', async () => {
     const saved = '/root/.bashrc.raftyard-test';
     await rootScript(
       whole,
@@ -215,7 +211,9 @@ describe('an sshd', () => {
       const output = await connection.exec(['echo', 'asked for']);
       await context.close();
       expect(output.stdout).toBe('asked for\n');
-      await withBanner(600, (banner) => withSshd(`Banner ${banner}`, () => deployCluster(one)));
+      await withBanner(600, (banner) =>
+        withSshd(`MaxSessions 1\nBanner ${banner}`, () => deployCluster(one)),
+      );
     } finally {
       await rootScript(whole, HOST, `mv ${saved} /root/.bashrc`);
     }

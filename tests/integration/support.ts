@@ -163,6 +163,13 @@ export async function rangeDocument(
   return { ...topology, ...change };
 }
 
+/** Returns a document with only its first nodes and their hosts, for tests that are not about quorum. */
+export const firstNodes = (topology: Topology, count: number): Topology => ({
+  ...topology,
+  hosts: topology.hosts.slice(0, count),
+  datacenters: topology.datacenters.map((one) => ({ ...one, nodes: one.nodes.slice(0, count) })),
+});
+
 /** For tests in which servers join or leave: by default, Consul waits 10 s before it promotes one, and 5 s before one exits. */
 export const SHORT_TIMERS = {
   autopilot: { serverStabilizationTime: '1s' },

@@ -149,6 +149,9 @@ describe('two operators', { timeout: 400_000 }, () => {
     const out = join(folder, 'state.snap');
     await ann.run(0, `snapshot save FILE --encrypt --out ${out}`);
     await bob.run(0, `snapshot restore FILE ${out} --replace team`);
+    // A restore records its progress in the secrets file.
+    bob.commit();
+    ann.pull('bob');
   });
 
   more.it('recover from the forced restore of an old kit', async () => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { clusterPrefix } from '../../src/main/cluster/secrets/index.js';
 import { Vault } from '../../src/main/store/secrets/vault.js';
+import { createQuickVault } from '../quick-vault.js';
 import { GRANTS } from './application.js';
 import { Computer, type Ended } from './computer.js';
 import type { Machine } from './machine.js';
@@ -53,6 +54,7 @@ export class Operator {
     this.passphraseFile = join(folder, 'passphrase');
     writeFileSync(this.passphraseFile, `${PASSPHRASE}\n`, { mode: 0o600 });
     this.#computer = this.newComputer(this.file);
+    createQuickVault(join(this.home, 'vault.json'), PASSPHRASE);
   }
 
   /** The computer that the operator works on. */
@@ -137,6 +139,7 @@ export class Operator {
       // All hosts share a few cores: with the default, a leader that gets no processor time for a second is replaced.
       raftMultiplier: 2,
       autopilot: { serverStabilizationTime: '1s' },
+      config: { performance: { leave_drain_time: '1s' } },
       applications: [{ ...GRANTS, keys, hosts: this.busy.map(({ name }) => name) }],
       datacenters: [
         {
