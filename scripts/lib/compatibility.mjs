@@ -10,6 +10,7 @@ export const STORIES = [
   ['rotate', 'Rotate the gossip key without a restart'],
   ['renew', 'Renew all certificates without a restart'],
   ['import', 'Import and adopt a classic-style cluster that was started manually'],
+  ['address', 'Open three servers from one Compose file by address, behind a proxy'],
   ['export', 'Run the exported start scripts, then adopt the result'],
   ['restart', 'Restart Docker, reboot all hosts and recreate every server'],
   ['upgrade', 'Upgrade without losing an acknowledged write', { second: true }],

@@ -60,6 +60,16 @@ export const ENVIRONMENT = [
   ['USERNAME', 'Selects the Pageant pipe on Windows'],
   ['AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY', 'Credentials for `--bucket`'],
   ['AWS_SESSION_TOKEN AWS_REGION', 'Optional session token and region for `--bucket`'],
+  ['CONSUL_HTTP_ADDR CONSUL_HTTP_SSL', 'Default for `import --address`; `true` selects HTTPS'],
+  [
+    'CONSUL_HTTP_TOKEN CONSUL_HTTP_TOKEN_FILE',
+    'Default token for `import --address`; the file takes precedence',
+  ],
+  [
+    'CONSUL_CACERT CONSUL_CLIENT_CERT CONSUL_CLIENT_KEY CONSUL_TLS_SERVER_NAME',
+    'TLS settings for `import --address`',
+  ],
+  ['CONSUL_HTTP_SSL_VERIFY', 'Ignored with a note: certificates are always verified'],
   ['DOCKER_HOST', 'Local Docker Engine; must be a `unix://` socket or `npipe://` pipe for practice hosts'],
   [
     'DOCKER_CONTEXT DOCKER_CONFIG',

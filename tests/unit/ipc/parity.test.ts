@@ -83,7 +83,13 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   rehearse: ['cluster:rehearse'],
   import: [
     'cluster:import',
-    { '--host': 'hosts', '--identity': 'hosts', '--token': 'token', '--out': DIALOG },
+    {
+      '--address': 'connect:open',
+      '--host': 'hosts',
+      '--identity': 'hosts',
+      '--token': 'token',
+      '--out': DIALOG,
+    },
   ],
   pull: [
     'pull:fetch',

@@ -33,7 +33,7 @@ export async function importHosts(app: App, options: ImportCommandOptions): Prom
   }));
   if (hosts.length === 0)
     throw new RaftyardError('usage', msg`no host specified`, {
-      hint: msg`Use --host USER@ADDRESS once for each host.`,
+      hint: msg`Use --host USER@ADDRESS once for each host, or --address URL.`,
     });
   const {
     text,

@@ -14,9 +14,16 @@ export function addImportCommand(program: Command, act: Act): void {
       msg`Generate a topology document from running Consul agents, without changing the hosts`.template,
     )
     .addOption(
-      new Option('--host <[name=]user@address[:port]>', msg`Host to import; repeat for each host`.template)
-        .argParser(list)
-        .makeOptionMandatory(),
+      new Option(
+        '--host <[name=]user@address[:port]>',
+        msg`Host to import; repeat for each host`.template,
+      ).argParser(list),
+    )
+    .addOption(
+      new Option(
+        '--address [url]',
+        msg`Connect to this HTTP API instead of hosts, without SSH (default: CONSUL_HTTP_ADDR)`.template,
+      ).conflicts(['host', 'identity']),
     )
     .option('--identity <key>', msg`Private key file for all hosts`.template)
     .option(
@@ -27,7 +34,12 @@ export function addImportCommand(program: Command, act: Act): void {
     .option('--out <file>', msg`Output file (default: standard output)`.template)
     .option(...FORCE)
     .option(...JSON_OPTION)
-    .action((options: ImportCommandOptions) =>
-      act(options, async (app) => (await import('./commands.js')).importHosts(app, options)),
+    .action((options: ImportCommandOptions & { readonly address?: string | true }) =>
+      act(options, async (app) =>
+        options.address !== undefined ||
+        (options.host === undefined && options.identity === undefined && app.io.env['CONSUL_HTTP_ADDR'])
+          ? (await import('../../connect/cli/commands.js')).importAddress(app, options)
+          : (await import('./commands.js')).importHosts(app, options),
+      ),
     );
 }
