@@ -2,6 +2,8 @@
 
 import { READ_TOKEN } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
+import { patchOf } from '../../../../shared/live/patch.js';
+import type { LiveState } from '../../../../shared/live/types.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import { type ClusterOperations, type ClusterSecrets, withReadToken } from '../../../cluster/index.js';
@@ -63,12 +65,17 @@ export class LiveSession {
         return this.#secrets;
       },
     };
+    let sent: LiveState | undefined;
     this.#watch = watchCluster(
       topology,
       asking,
       {
         onState: (liveState) => {
-          this.#outbox.send('live:state', liveState);
+          // A state of a replaced watch would break the sequence of patches.
+          if (turn !== this.#turn) return;
+          if (sent?.connection === undefined) this.#outbox.send('live:state', liveState);
+          else this.#outbox.send('live:patch', patchOf(sent, liveState) ?? { entries: [] });
+          sent = liveState;
           // Ask only once, and only if the cluster actually withholds data.
           if (!this.#unlocking && liveState.problems.some(({ code }) => code === 'token-needed')) {
             this.#unlocking = true;
