@@ -2,6 +2,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -82,6 +83,37 @@ describe('one secured server', { timeout: 300_000 }, () => {
     expect(history).toContain('Create the management token');
     for (const secret of ['private-name', token]) expect(history).not.toContain(secret);
     await life.nothingLeft();
+  });
+
+  const local = (name: string, content: string | Buffer): string => {
+    writeFileSync(join(life.folder, name), content);
+    return join(life.folder, name);
+  };
+  const inTmp = (): Promise<string> => onFirst('docker exec $(docker ps -q) ls -A /tmp');
+
+  it('reads a local file, and leaves no copy in the container', async () => {
+    const value = randomBytes(300_000);
+    await write('kv', 'put', 'from-file', `@${local('my app.yml', value)}`);
+    expect((await read('kv', 'get', '-base64', 'from-file')).stdout.trim()).toBe(value.toString('base64'));
+    expect(await inTmp()).not.toContain('raftyard');
+  });
+
+  more.it('reads local configuration entries, rules, services and snapshots', async () => {
+    await write('config', 'write', local('web.hcl', 'Kind = "service-defaults"\nName = "web"'));
+    expect((await read('config', 'list', '-kind', 'service-defaults')).stdout).toContain('web');
+    const rules = local('rules.hcl', 'operator = "read"');
+    expect(await write('acl', 'policy', 'create', '-name', 'own', '-rules', `@${rules}`)).toContain(
+      'operator',
+    );
+    const service = local('api.json', '{"service": {"name": "api"}}');
+    expect(await write('services', 'register', service)).toContain('Registered service: api');
+    await write('services', 'deregister', service);
+    const snapshot = join(life.folder, 'inspected.snap');
+    await run(0, 'snapshot', 'save', life.file, '--out', snapshot, ...life.unlock);
+    expect((await read('snapshot', 'inspect', snapshot)).stdout).toMatch(/Index\s+\d+/);
+    expect((await read('validate', rules)).code).toBe(1);
+    expect(await write('connect', 'ca', 'get-config')).toContain('Provider');
+    expect(await inTmp()).not.toContain('raftyard');
   });
 
   more.it.each(['SIGINT', 'SIGKILL'] as const)(

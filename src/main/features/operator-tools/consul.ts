@@ -21,6 +21,7 @@ import { withHost } from '../../host/with-host.js';
 import { pollUntil } from '../../lib/wait.js';
 import { locateNode, ownContainer } from '../nodes/container.js';
 import { execConsul, type Streams } from './exec.js';
+import { localFiles } from './local-files.js';
 import { createTemporaryToken, GLOBAL_MANAGEMENT, revokeTemporaryToken } from './token.js';
 
 export interface ConsulRequest extends AgentSelector {
@@ -138,8 +139,9 @@ export async function runConsul(
   topology: Topology,
   request: ConsulRequest,
 ): Promise<number> {
-  const { args, write, signal } = request;
-  const { name, readOnly, readsInput } = consulCall(args);
+  const { write, signal } = request;
+  const { name, readOnly, readsInput } = consulCall(request.args);
+  const { args, copies } = await localFiles(name, request.args, request.onWarning);
   const command = `consul ${name === '' ? '…' : name}`;
   // Applies with ACLs too: the document may enable them before the cluster enforces them.
   if (!write && !readOnly)
@@ -155,6 +157,7 @@ export async function runConsul(
         execConsul(container, {
           ...request.streams(readsInput),
           args,
+          copies,
           address,
           token,
           host: place.host,

@@ -1,5 +1,6 @@
 /** Runs Consul's command line in an agent's container, connected to the caller's streams. */
 import { once } from 'node:events';
+import { createReadStream } from 'node:fs';
 import type { Duplex, Readable, Writable } from 'node:stream';
 import type Docker from 'dockerode';
 import { RaftyardError } from '../../../shared/errors.js';
@@ -7,6 +8,7 @@ import { msg } from '../../../shared/text/index.js';
 import { dockerError } from '../../host/docker/errors.js';
 import { chunksOf, FrameSplitter } from '../../host/docker/stream.js';
 import { pollUntil } from '../../lib/wait.js';
+import type { Copies } from './local-files.js';
 
 export interface Streams {
   /** Absent: the command gets no input. */
@@ -17,6 +19,7 @@ export interface Streams {
 
 export interface ConsulExec extends Streams {
   readonly args: readonly string[];
+  readonly copies: Copies;
   /** `host:port` of the HTTP API, as seen from the container. */
   readonly address: string;
   readonly token: string | null;
@@ -45,6 +48,11 @@ const WATCHDOG = `read -r _ && exit
 kill "$1"
 for _ in 1 2 3 4 5 6 7 8; do sleep 1; kill -0 "$1" 2>/dev/null || exit; done
 kill -9 "$1"`;
+
+/** Creates a private directory, and removes it when its input closes, which a lost connection also does. */
+const DIRECTORY = 'mkdir -m 700 "$1" || exit; echo; read -r _; rm -rf "$1"';
+/** Arguments: that directory, and a path in it. */
+const RECEIVE = 'cd "$1" && umask 077 && mkdir -p "$(dirname "$2")" && cat > "$2"';
 
 const EXIT_CODE_MS = 10_000;
 /** As shells report SIGPIPE. */
@@ -136,6 +144,47 @@ async function run(container: Docker.Container, call: ConsulExec): Promise<numbe
   }
 }
 
+const copyFailed = ({ host }: ConsulExec, why: string): RaftyardError =>
+  new RaftyardError(
+    'docker-failed',
+    msg`cannot copy files into the agent’s container: ${why.trim().slice(0, 300)}`,
+    {
+      host,
+      hint: msg`Pass the file on standard input instead, with - in its place.`,
+    },
+  );
+
+async function copy(container: Docker.Container, call: ConsulExec, from: string, to: string): Promise<void> {
+  const { exec, stream } = await start(container, RECEIVE, [call.copies.directory, to]);
+  let errors = '';
+  const source = createReadStream(from).on('error', ({ message }) => {
+    errors += message;
+    stream.end();
+  });
+  source.pipe(stream);
+  try {
+    for await (const { bytes } of framesOf(stream, call)) errors += bytes.toString();
+  } finally {
+    source.destroy();
+  }
+  if ((await exitCodeOf(exec, call)) !== 0 || errors !== '') throw copyFailed(call, errors);
+}
+
+async function runWithCopies(container: Docker.Container, call: ConsulExec): Promise<number> {
+  const { stream } = await start(container, DIRECTORY, [call.copies.directory]);
+  const output = framesOf(stream, call);
+  try {
+    const { value: ready } = await output.next();
+    if (ready?.name !== 'stdout') throw copyFailed(call, ready?.bytes.toString() ?? '');
+    for (const { from, to } of call.copies.files) await copy(container, call, from, to);
+    return await run(container, call);
+  } finally {
+    stream.end();
+    // Its output ends once the directory is gone.
+    await output.next().catch(() => undefined);
+  }
+}
+
 /**
  * Runs `consul` with these arguments. The command ends when the signal aborts or the connection is lost.
  * @returns its exit code
@@ -143,7 +192,7 @@ async function run(container: Docker.Container, call: ConsulExec): Promise<numbe
  */
 export async function execConsul(container: Docker.Container, call: ConsulExec): Promise<number> {
   try {
-    return await run(container, call);
+    return await (call.copies.files.length === 0 ? run : runWithCopies)(container, call);
   } catch (error) {
     throw dockerError(call.host, msg`cannot run consul`, error);
   }

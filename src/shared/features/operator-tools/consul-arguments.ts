@@ -1,6 +1,8 @@
 /** Classifies the arguments of Consul's own command line. Pure. Source: https://developer.hashicorp.com/consul/commands */
 import { RaftyardError } from '../../errors.js';
+import { quote } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
+import { firstOperand } from './consul-files.js';
 
 const under = (group: string, names: string): string[] => names.split(' ').map((name) => `${group} ${name}`);
 const ACL_OBJECTS = under('acl', 'auth-method binding-rule policy role token');
@@ -8,10 +10,8 @@ const ACL_OBJECTS = under('acl', 'auth-method binding-rule policy role token');
 /** Subcommands that change nothing, whatever their arguments. */
 const READS: ReadonlySet<string> = new Set([
   ...['info', 'keygen', 'members', 'monitor', 'rtt', 'validate', 'version'],
-  ...under('acl templated-policy', 'list preview read'),
   ...under('catalog', 'datacenters nodes services'),
   ...under('config', 'list read'),
-  ...under('connect ca', 'get-config'),
   ...under('intention', 'check get list match'),
   ...under('kv', 'export get'),
   ...under('operator autopilot', 'get-config state'),
@@ -26,19 +26,22 @@ const READS: ReadonlySet<string> = new Set([
 const WRITES: readonly string[] = [
   ...['agent', 'debug', 'event', 'exec', 'force-leave', 'join', 'keyring', 'leave', 'lock'],
   ...['login', 'logout', 'maint', 'reload', 'watch'],
-  ...under('acl', 'bootstrap set-agent-token'),
+  ...under('acl', 'bootstrap set-agent-token translate-rules'),
+  ...under('acl templated-policy', 'list preview read'),
   ...under('acl token', 'clone'),
   ...ACL_OBJECTS.flatMap((object) => under(object, 'create delete list read update')),
   ...under('config', 'delete write'),
   ...under('connect', 'envoy expose proxy redirect-traffic'),
-  ...under('connect ca', 'set-config'),
+  ...under('connect ca', 'get-config set-config'),
   ...under('intention', 'create delete'),
   ...under('kv', 'delete import put'),
   ...under('operator autopilot', 'set-config'),
   ...under('operator raft', 'remove-peer transfer-leader'),
   ...under('peering', 'delete establish generate-token'),
   ...under('services', 'deregister export register'),
-  ...under('snapshot', 'restore save'),
+  ...under('resource', 'apply delete list read'),
+  ...under('snapshot', 'agent restore save'),
+  ...under('operator', 'utilization'),
   ...under('tls', 'ca cert').map((group) => `${group} create`),
   ...under('troubleshoot', 'proxy upstreams'),
 ];
@@ -53,8 +56,23 @@ const REFUSED: Readonly<Record<string, Message>> = {
   'snapshot restore': msg`Use raftyard snapshot restore, which keeps the cluster’s tokens valid.`,
 };
 
-/** Flags that would put a token into a process list, or send the cluster's token elsewhere. */
-const OWN_FLAG = /^--?(token|token-file|http-addr)(=|$)/;
+const ON_THE_HOST = msg`Run it on the host with docker exec and a token from raftyard token FILE, then fetch the result with docker cp.`;
+const WITHOUT_CLUSTER = msg`It needs no cluster: run it with a consul program on this computer. With secure.tls, Raftyard issues the agents’ certificates.`;
+
+/** Subcommands whose result is a file, with the alternative. */
+const WRITE_FILES: Readonly<Record<string, (operand: string) => Message>> = {
+  'snapshot save': (path) =>
+    msg`Use raftyard snapshot save FILE --out ${quote(path)}, which saves it on this computer.`,
+  'snapshot agent': () => msg`Schedule snapshots with the document’s snapshots key.`,
+  debug: () => ON_THE_HOST,
+  'operator utilization': () => ON_THE_HOST,
+  login: () => msg`Run it where the token is needed, or create a temporary token with raftyard token FILE.`,
+  'tls ca create': () => WITHOUT_CLUSTER,
+  'tls cert create': () => WITHOUT_CLUSTER,
+};
+
+/** Flags that would put a token into a process list, or change the connection that carries the cluster's token. */
+const OWN_FLAG = /^--?(token|token-file|http-addr|ca-file|ca-path|client-cert|client-key)(=|$)/;
 const HELP = /^--?(h|help)$/;
 
 export interface ConsulCall {
@@ -107,7 +125,14 @@ export function consulCall(args: readonly string[]): ConsulCall {
   const hint = REFUSED[name];
   if (hint !== undefined && !readOnly)
     throw new RaftyardError('usage', msg`Raftyard does not run consul ${name}`, { hint });
+  const instead = readOnly ? undefined : WRITE_FILES[name]?.(args[firstOperand(name, args)] ?? 'ARCHIVE');
+  if (instead !== undefined)
+    throw new RaftyardError('usage', msg`consul ${name} would leave its result in the agent’s container`, {
+      hint: instead,
+    });
   const readsInput =
-    !COMMANDS.has(name) || rest.some((one) => /(^|=)-$|\/dev\/stdin|^--?pass-stdin/.test(one));
+    !COMMANDS.has(name) ||
+    (name === 'resource apply' && rest.length === 0) ||
+    rest.some((one) => /(^|=)-$|\/dev\/stdin|^--?pass-stdin/.test(one));
   return { name, readOnly, readsInput };
 }
