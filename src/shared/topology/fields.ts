@@ -238,6 +238,8 @@ export const agentOption: Rule = (v) => {
   // Until Consul 0.8.
   if (name === 'atlas-token')
     return problem(SECRET_VALUE, msg`-atlas-token would write a token into the document`);
+  // The only way to turn off the web UI: the servers' -ui overrides configuration files.
+  if (name === 'ui' && match[2] === '=false') return undefined;
   if (OWNED.has(name)) return problem('owned-option', msg`-${name} is set by Raftyard from the document`);
   return undefined;
 };

@@ -1,6 +1,4 @@
 /** Plans `config` and `logLimit`: whether a change needs a reload or a new container, and the related issues. */
-import { parseAgentCommand } from '../../consul/index.js';
-import { settingsOf } from '../../consul/option-keys.js';
 import { LOG_LABEL } from '../../desired/agent-config/log.js';
 import { reloadDuePath, restartKeys, settingsPath } from '../../desired/agent-config/settings.js';
 import { CLUSTER_LABEL } from '../../desired/labels.js';
@@ -9,11 +7,11 @@ import { sha256Hex } from '../../digest.js';
 import { groupBy } from '../../group-by.js';
 import { type Message, msg, nameList } from '../../text/index.js';
 import { DEFAULT_LOG_LIMIT } from '../../topology/agent-config/keys.js';
-import { entriesOf } from '../../topology/agent-config/values.js';
-import { writtenAt } from '../../topology/lenient.js';
 import type { Topology } from '../../topology/types.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
+import { lockoutIssues } from './lockouts.js';
+import { currentKey, overriddenKeys, UI_KEY } from './overrides.js';
 
 /** Returns the digests of the settings file: on the host, as recorded there, and as desired; each undefined if there is none. */
 function digestsOf({ workdir, files }: DesiredNode, facts: ReachableFacts) {
@@ -66,16 +64,7 @@ export function needsReload(
   return have !== want || (due !== undefined && due.sha256 === sha256Hex(existing.startedAt ?? ''));
 }
 
-/** Returns the keys of a node's `config` that an agent option or Raftyard's own file sets to another value. */
-function overriddenKeys({ config, container, files }: DesiredNode): string[] {
-  if (config === undefined) return [];
-  const own: unknown = JSON.parse(files.find(({ path }) => path.endsWith('/raftyard.json'))?.content ?? '{}');
-  return [...settingsOf(parseAgentCommand(container.command)).settings, ...entriesOf(own)]
-    .filter(({ path, value }) => typeof value !== 'object' && (writtenAt(config, path) ?? value) !== value)
-    .map(({ path }) => path.join('.'));
-}
-
-/** Returns the issues about `config` and `logLimit`, each once for all nodes. None of them stops a plan. */
+/** Returns the issues about `config` and `logLimit`, each once for all nodes. */
 export function settingsIssues(topology: Topology, nodes: readonly DesiredNode[], facts: Facts): PlanIssue[] {
   const namesOf = (is: (node: DesiredNode, found: ReachableFacts) => boolean): string[] =>
     nodes.flatMap((node) => {
@@ -97,6 +86,9 @@ export function settingsIssues(topology: Topology, nodes: readonly DesiredNode[]
       severity: 'warning',
       code: 'config-overridden',
       message: msg`${key} in config has no effect on ${nameList(where.map(({ node }) => node))}: an agent option or another key of the document sets it`,
+      ...(currentKey(key) === UI_KEY
+        ? { hint: msg`Servers start with -ui. To turn off the web UI, set agentOptions: [-ui=false].` }
+        : {}),
     }),
   );
   if (adopted.length > 0)
@@ -112,5 +104,5 @@ export function settingsIssues(topology: Topology, nodes: readonly DesiredNode[]
       message: msg`The log of ${nameList(unlimited)} has no size limit and can fill the disk`,
       hint: msg`Set logLimit: ${DEFAULT_LOG_LIMIT} in the document; the agents are then recreated one at a time.`,
     });
-  return issues;
+  return [...lockoutIssues(topology, nodes, facts), ...issues];
 }

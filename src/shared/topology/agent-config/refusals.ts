@@ -39,7 +39,7 @@ const REFUSED: readonly (readonly [keys: string, Refusal])[] = [
   ['disable_update_check', owned('disableUpdateCheck')],
   ['server_rejoin_age_max', owned('serverRejoinAgeMax')],
   ['telemetry.prometheus_retention_time', owned('prometheus')],
-  ['autopilot.min_quorum', owned('apply --min-quorum')],
+  ['autopilot.min_quorum', owned('raftyard min-quorum')],
   [
     'autopilot.cleanup_dead_servers autopilot.last_contact_threshold autopilot.max_trailing_logs autopilot.server_stabilization_time',
     owned('autopilot'),
@@ -88,7 +88,10 @@ const ALLOWED: readonly (readonly [keys: string, (value: unknown) => boolean])[]
   ],
   ['addresses.grpc addresses.grpc_tls', (value) => value === '127.0.0.1'],
   ['disable_remote_exec', (value) => value === true],
-  ['enable_script_checks', (value) => value === false],
+  [
+    'enable_script_checks disable_http_unprintable_char_filter disable_keyring_file auto_reload_config read_replica non_voting_server',
+    (value) => value === false,
+  ],
 ];
 
 const foldedPath = (key: string): string => key.split('.').map(folded).join('.');

@@ -12,6 +12,9 @@ const SECRET_KEY =
 const SECRET_TEXT =
   /PRIVATE KEY-----|:\/\/[^/?#\s:@]{0,256}:[^/?#\s@]{0,256}@|[?&\s](\w{0,32}_)?(token|secret|password|api_?key)=[^&\s]/i;
 
+/** A switch or a duration, as in the header `Access-Control-Allow-Credentials`, or the DNS TTL of a service named `auth-token`. */
+const PLAIN_SETTING = /^(true|false|(\d{1,5}(ms|s|m|h)){1,3})$/i;
+
 const SECRET: Problem = {
   code: SECRET_VALUE,
   message: msg`this would store a secret in the document; use secure.acl and applications for ACL tokens, and put other secrets in your own file in the config directory on the host`,
@@ -24,7 +27,7 @@ export function isSecret({ keys, value }: Entry): boolean {
     return Object.entries(value).some(
       ([key, name]) => folded(key) === 'name' && SECRET_KEY.test(folded(String(name))),
     );
-  if (typeof value !== 'string' || value === '') return false;
+  if (typeof value !== 'string' || value === '' || PLAIN_SETTING.test(value)) return false;
   return SECRET_KEY.test(keys.at(-1) ?? '') || SECRET_TEXT.test(value);
 }
 
