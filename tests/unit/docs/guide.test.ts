@@ -1,10 +1,10 @@
-/** Checks the guide against the app: bold words are labels, commands exist, and both languages have the same pages. */
+/** Checks the docs and hints against the app: commands exist, the guide's bold words are labels, and both languages have the same pages. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { zh as catalogue } from '../../../src/shared/text/chinese.js';
 import { guideExamples } from '../../compatibility/applications/guide.js';
-import { raftyard } from '../cli/fake-io.js';
+import { commandsIn, hints, manualPages, unknownIn } from './mentions.js';
 
 const LANGUAGES = ['en', 'zh'] as const;
 const PAGES = readdirSync('docs/guide/en');
@@ -39,17 +39,6 @@ describe.each(LANGUAGES)('the guide in %s', (language) => {
     expect(bold.filter((name) => !labels.includes(name))).toEqual([]);
   });
 
-  it('names only commands and options that exist', async () => {
-    const lines = new Set(all(whole, /(?:^|`)raftyard ([^`#\n]+)/gm));
-    expect(lines.size).toBeGreaterThan(30);
-    for (const line of lines) {
-      const command = /^[a-z-]+( [a-z-]+(?<! -.*)(?= |$))?/.exec(line)?.[0] ?? line;
-      const { stdout } = await raftyard([...command.split(' '), '--help']);
-      expect(stdout, line).toContain(`Usage: raftyard ${command.replace(/^lab .*/, 'lab')} `);
-      for (const option of all(line, / (--[a-z-]+)/g)) expect(stdout, line).toContain(` ${option} `);
-    }
-  });
-
   it('links from its index to every page', () => {
     for (const page of PAGES) expect(read(language, 'README.md')).toContain(`${page})`);
   });
@@ -72,4 +61,28 @@ it('keeps no picture that it does not show', () => {
   expect(readdirSync('docs/images').filter((file) => file.endsWith('.png') && !shown.includes(file))).toEqual(
     [],
   );
+});
+
+describe('commands and options', () => {
+  it('exist wherever a page names them', () => {
+    const pages = manualPages();
+    expect(pages.flatMap(({ text }) => commandsIn(text)).length).toBeGreaterThan(300);
+    expect(pages.flatMap(unknownIn)).toEqual([]);
+  });
+
+  it('exist wherever a hint or its translation names them', () => {
+    const texts = hints();
+    expect(texts.flatMap(({ text }) => commandsIn(text)).length).toBeGreaterThan(100);
+    expect(texts.flatMap(unknownIn)).toEqual([]);
+  });
+
+  it.each([
+    'use apply --min-quorum instead',
+    'Run raftyard snapshot take FILE.',
+    'raftyard deploy',
+    'raftyard status FILE --finish',
+    'Add --no-such-option.',
+  ])('are found to be wrong in %j', (text) => {
+    expect(unknownIn({ file: 'example', text })).toHaveLength(1);
+  });
 });
