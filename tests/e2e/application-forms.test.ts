@@ -89,6 +89,9 @@ it('connects, edits and removes an application', async ({ app, file, page, main 
   await page.getByTestId('save-application').click();
   await page.getByTestId('edit-application').click();
   await page.getByTestId('application-read').fill('config/');
+  await page.getByTestId('application-rules').fill('operater = "read"');
+  await page.getByText('is not a supported ACL resource').waitFor();
+  await page.getByTestId('application-rules').fill('operator = "read"');
   await page.getByTestId('save-application').click();
   expect(await written(app, file)).toMatchObject({
     api: 'containers',
@@ -98,6 +101,7 @@ it('connects, edits and removes an application', async ({ app, file, page, main 
         services: ['orders'],
         keys: { read: ['config/'], write: ['service/orders/'] },
         locks: true,
+        rules: 'operator = "read"',
       },
     ],
   });

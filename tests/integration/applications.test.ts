@@ -24,6 +24,8 @@ const SHOP: Application = {
   keys: { read: ['config/'], write: ['shop/'] },
   locks: true,
   readAgent: true,
+  rules:
+    'event "deploy" { policy = "write" }\nkey_prefix "shop/private/" { policy = "deny" }\noperator = "read"',
 };
 /** Shares a service name with the shop. */
 const OTHER: Application = {
@@ -117,10 +119,53 @@ describe('applications', { timeout: 400_000 }, () => {
     await expect(consul(ENV, 'kv put config/a 1')).rejects.toThrow('403');
     const { hosts } = JSON.parse(await command(0, 'app check FILE shop --json')) as AccessCheck;
     expect(hosts.flatMap(({ results }) => results.map(({ kind }) => kind)).join(' ')).toBe(
-      'file reach token catalog service service read write locks agent limit',
+      'file reach token catalog service service read write locks agent rule rule rule limit',
     );
     expect(await onClient('docker ps -aq | wc -l; docker volume ls -q | wc -l')).toBe('1\n1');
     expect([await instances('shop'), await consul(ENV, 'kv get -keys shop/')]).toEqual([[], 'shop/a']);
+  });
+
+  it('get no request at an outdated address, which status reports', async () => {
+    // This host's loopback: even a faulty check would send nothing to another machine.
+    await onClient(
+      `cp -p ${ENV} /root/kept.env; sed -i 's/^CONSUL_HTTP_ADDR=.*/CONSUL_HTTP_ADDR=127.0.0.9:8500/' ${ENV}`,
+    );
+    const { hosts } = JSON.parse(await command(1, 'app check FILE shop --json')) as AccessCheck;
+    expect(hosts[0]?.results).toMatchObject([{ kind: 'file', ok: false }]);
+    const status = await command(0, 'status FILE --json');
+    expect(status).toMatch(/shop.env on docker02 has the address \S+127.0.0.9:8500/);
+    expect(status).not.toContain('other.env');
+    await onClient(`mv /root/kept.env ${ENV}`);
+  });
+
+  more.it('are checked from a named network, and under the name that Spring registers', async () => {
+    await onClient(`docker network create plain; docker network create --internal closed
+      docker network create -o com.docker.network.bridge.name=br-shop named`);
+    try {
+      expect(await command(0, 'app check FILE shop --network plain')).toContain('on the network plain');
+      expect(await command(1, 'app check FILE shop --network closed')).toContain('has no route');
+      expect(await command(1, 'app check FILE shop --network named')).toContain('bridge.name');
+      const spring = {
+        ...presetApplication('spring', 'my_app'),
+        services: ['my_app'],
+        hosts: [CLIENT],
+        locks: true,
+      };
+      await apply(SHOP, OTHER, {
+        ...spring,
+        rules: 'service_prefix "job-" { policy = "write", intentions = "write" }',
+      });
+      const output = await command(1, 'app check FILE my_app');
+      expect(output.match(/✗.*/g)).toEqual(['✗ register the service my-app']);
+      expect(output).toMatch(/Containers on named cannot reach[\s\S]*also needs readAgent/);
+      await consul(ENV.replace('shop', 'my_app'), 'services register -name job-1');
+      await until('job-1 is in the catalog', 30_000, async () => (await instances('job-1')).length === 1);
+      await settled();
+      await apply(SHOP, OTHER);
+      expect(await instances('job-1')).toEqual([]);
+    } finally {
+      await onClient('docker network rm plain closed named');
+    }
   });
 
   more.it('are printed with the contents of their env file, which apply repairs', async () => {
@@ -130,6 +175,7 @@ describe('applications', { timeout: 400_000 }, () => {
       `sed -i 's/^CONSUL_HTTP_TOKEN=.*/CONSUL_HTTP_TOKEN=${randomUUID()}/' ${ENV}; chmod 644 ${ENV}`,
     );
     expect(await command(1, 'app check FILE shop')).toMatch(/✗ .*shop.env[\s\S]*✗ Consul accepts the token/);
+    expect(await command(0, 'status FILE --json')).toContain('shop.env on docker02 was edited');
     save([{ ...SHOP, services: ['shop', 'new'] }, OTHER]);
     expect(await command(1, `app check FILE shop --host ${SERVER}`)).toContain('✗ register the service new');
     save([{ ...SHOP, group: 'nobody-has-this' }, OTHER]);
@@ -186,6 +232,7 @@ describe('applications', { timeout: 400_000 }, () => {
     expect(await command(0, 'acl-reset FILE --yes')).toMatch(/shop\s+\(docker02\),\s+other\s+\(docker02\)/);
     expect(await Promise.all([...tokens].map(isValid))).not.toContain(true);
     expect(await isValid(await token())).toBe(true);
+    expect(await consul(ENV, 'event -name deploy')).toContain('Event ID');
     await settled();
   });
 

@@ -10,7 +10,9 @@ export const applicationChannels = {
   /** Returns an application's environment on a host. The token is masked unless `reveal` is set. */
   'applications:env': ask(z.strictObject({ ...application, reveal: z.boolean() })).answers<ApplicationEnv>(),
   /** Tests every grant of an application from inside a container. */
-  'applications:check': ask(z.strictObject(application)).answers<AccessCheck>(),
+  'applications:check': ask(
+    z.strictObject({ ...application, network: name.exactOptional() }),
+  ).answers<AccessCheck>(),
   /** Returns the applications whose previous token is still valid. Never prompts. */
   'applications:in-overlap': ask(z.strictObject({ text: documentText })).answers<readonly string[]>(),
 };

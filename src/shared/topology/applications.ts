@@ -2,10 +2,11 @@
 import { z } from 'zod';
 import { RaftyardError } from '../errors.js';
 import { msg } from '../text/message.js';
+import { parseRules } from './acl-rules.js';
 import * as rule from './fields.js';
 import { serviceName } from './service-fields.js';
 import { show } from './text.js';
-import { text } from './text-shape.js';
+import { refuse, text } from './text-shape.js';
 
 export interface Application {
   readonly name: string;
@@ -19,6 +20,8 @@ export interface Application {
   readonly locks: boolean;
   /** It may read the agents' own settings and metrics. */
   readonly readAgent: boolean;
+  /** Further ACL rules, in HCL or JSON. */
+  readonly rules?: string;
   /** Group on the hosts that may read its env file; absent: only root. */
   readonly group?: string;
 }
@@ -80,8 +83,19 @@ export const application = z.strictObject({
     .optional()
     .describe('Services that it can register.'),
   keys: applicationKeys.optional().describe('Access to the KV store. `/` means all keys.'),
-  locks: z.boolean().optional().describe('Allow it to create sessions.'),
+  locks: z
+    .boolean()
+    .optional()
+    .describe('Allow it to create sessions. `consul lock` also needs `readAgent`.'),
   readAgent: z.boolean().optional().describe("Allow it to read agents' settings, metrics and logs."),
+  rules: z
+    .string()
+    .max(16_384)
+    .superRefine((value, context) => {
+      for (const message of parseRules(value).problems) refuse(context, { code: 'bad-grant', message });
+    })
+    .optional()
+    .describe('Further ACL rules, in HCL or JSON.'),
   group: z
     .preprocess((value) => (typeof value === 'number' ? String(value) : value), text(groupName))
     .optional()
@@ -93,13 +107,14 @@ export function applicationsFrom(
   written: readonly z.infer<typeof application>[] = [],
 ): readonly Application[] | undefined {
   const applications = written.map(
-    ({ name, hosts = [], services = [], keys, locks = false, readAgent = false, group }) => ({
+    ({ name, hosts = [], services = [], keys, locks = false, readAgent = false, rules, group }) => ({
       name,
       hosts,
       services,
       keys: { read: keys?.read ?? [], write: keys?.write ?? [] },
       locks,
       readAgent,
+      ...(rules === undefined ? {} : { rules }),
       ...(group === undefined ? {} : { group }),
     }),
   );
@@ -116,6 +131,7 @@ export function writeApplication({
   keys,
   locks,
   readAgent,
+  rules,
   group,
 }: Application): Record<string, unknown> {
   const grants = { ...listed('read', keys.read), ...listed('write', keys.write) };
@@ -126,6 +142,7 @@ export function writeApplication({
     ...(Object.keys(grants).length === 0 ? {} : { keys: grants }),
     ...(locks ? { locks } : {}),
     ...(readAgent ? { readAgent } : {}),
+    ...(rules === undefined ? {} : { rules }),
     ...(group === undefined ? {} : { group }),
   };
 }

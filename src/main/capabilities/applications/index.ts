@@ -2,6 +2,7 @@
 
 import { envPath } from '../../../shared/capabilities/applications/desired/env.js';
 import type { MainPart } from '../contract.js';
+import { envFileProblems } from './health.js';
 import { applicationFacts, ENV_FILES_SCRIPT, envFilesAfterMove } from './preflight.js';
 import { findRegistrations } from './registrations.js';
 import { deregisterServices, revokeAccess, writeEnvFile } from './steps.js';
@@ -27,6 +28,6 @@ export const applicationsMain = {
     'application-revoke': revokeAccess,
   },
   afterApply: null,
-  health: null,
+  health: { isEnabled: ({ applications }) => applications !== undefined, problems: envFileProblems },
   afterRestore: null,
 } satisfies MainPart;

@@ -8,8 +8,9 @@ import type { HostConnection, HttpResponse } from '../../host/types.js';
 /** The container removes itself after this time if Raftyard is killed. */
 const LIFETIME_S = 600;
 
-/** Arguments: method, path, body, its length in bytes. printf is built into the shell, so the token is in no argument list. */
-export const REQUEST_SCRIPT = `if command -v curl >/dev/null 2>&1; then
+/** Arguments: method, path, body, its length in bytes, and `anonymous` to send no token. printf is built into the shell, so the token is in no argument list. */
+export const REQUEST_SCRIPT = `[ "$5" != anonymous ] || CONSUL_HTTP_TOKEN=
+if command -v curl >/dev/null 2>&1; then
   printf 'header = "X-Consul-Token: %s"\\n' "$CONSUL_HTTP_TOKEN" |
     curl -sS -i -g -m 10 --noproxy '*' -K - -X "$1" --data-binary "$3" "http://$CONSUL_HTTP_ADDR$2"
 else
@@ -18,16 +19,19 @@ else
     "$1" "$2" "$CONSUL_HTTP_ADDR" "$CONSUL_HTTP_TOKEN" "$4" "$3" | nc -w 10 "\${host%]}" "\${CONSUL_HTTP_ADDR##*:}"
 fi`;
 
+/** The request that tests the connection. It is sent without the token. */
+export const REACH_PATH = '/v1/status/leader';
+
 /** Sends a request with the application's token. @throws RaftyardError consul-api if nothing answers; Docker's errors */
-export type Probe = (method: 'GET' | 'PUT', path: string, body?: object) => Promise<HttpResponse>;
+export type Probe = (method: 'GET' | 'PUT' | 'POST', path: string, body?: object) => Promise<HttpResponse>;
 
 export interface ProbeSetting {
   /** An image that the host has, with a shell and curl or nc. */
   readonly image: string;
   /** Content of an env file. */
   readonly env: string;
-  /** On Docker's default bridge; otherwise in the host's network. */
-  readonly bridged: boolean;
+  /** Name of a Docker network. */
+  readonly network: string;
 }
 
 /**
@@ -36,7 +40,7 @@ export interface ProbeSetting {
  */
 export async function withProbe<T>(
   connection: HostConnection,
-  { image, env, bridged }: ProbeSetting,
+  { image, env, network }: ProbeSetting,
   use: (probe: Probe) => Promise<T>,
 ): Promise<T> {
   const host = connection.host.name;
@@ -51,7 +55,7 @@ export async function withProbe<T>(
       User: '65534:65534',
       Env: env.split('\n').filter((line) => /^CONSUL_HTTP_(ADDR|TOKEN)=/.test(line)),
       HostConfig: {
-        NetworkMode: bridged ? 'bridge' : 'host',
+        NetworkMode: network,
         AutoRemove: true,
         ReadonlyRootfs: true,
         CapDrop: ['ALL'],
@@ -63,6 +67,7 @@ export async function withProbe<T>(
     return await use(async (method, path, value) => {
       const body = value === undefined ? '' : JSON.stringify(value);
       const argv = ['sh', '-c', REQUEST_SCRIPT, 'sh', method, path, body, String(Buffer.byteLength(body))];
+      if (path === REACH_PATH) argv.push('anonymous');
       const { stdout, stderr } = await runInContainer(connection, container.id, argv);
       const response = parseHttp(stdout);
       if (response !== null) return response;

@@ -4,7 +4,12 @@
  */
 import PQueue from 'p-queue';
 import { z } from 'zod';
-import { applicationToken } from '../../../shared/capabilities/applications/desired/acl.js';
+import {
+  applicationRules,
+  applicationToken,
+  isAmong,
+  servicesInRules,
+} from '../../../shared/capabilities/applications/desired/acl.js';
 import { previousToken } from '../../../shared/capabilities/applications/plan/rotation.js';
 import { withdrawnServices } from '../../../shared/capabilities/applications/plan/tokens.js';
 import { imageFamily } from '../../../shared/consul/index.js';
@@ -73,9 +78,12 @@ export async function findRegistrations(
   { found, secrets, lookUp }: KnownTokens,
 ): Promise<Registrations | undefined> {
   const watched = new Map(withdrawnServices(topology, found.rules));
-  for (const { name, services } of topology.applications ?? [])
+  for (const application of topology.applications ?? []) {
+    const { name } = application;
+    const services = servicesInRules(applicationRules(application));
     if (services.length > 0 && found.tokens[previousToken(name)] !== undefined)
       watched.set(name, [...(watched.get(name) ?? []), ...services]);
+  }
   if (watched.size === 0) return undefined;
   const answers = await new PQueue({ concurrency: AT_ONCE }).addAll(
     nodeLocations(topology).map((place) => async () => ({
@@ -95,7 +103,9 @@ export async function findRegistrations(
   for (const { node, all } of answers)
     for (const { id, service, token: secret } of (all ?? []).toSorted((a, b) => (a.id < b.id ? -1 : 1)))
       for (const [application, services] of watched) {
-        const token = services.includes(service) ? await kindOf(application, secret) : null;
+        const token = isAmong(services, service) ? await kindOf(application, secret) : null;
+        // A prefix is too weak a sign that an instance with an unknown token is this application's.
+        if (token === 'invalid' && !services.includes(service)) continue;
         if (token !== null) instances.push({ application, node, id, service, token });
       }
   return { instances, unread: answers.flatMap(({ node, all }) => (all === null ? [node] : [])) };

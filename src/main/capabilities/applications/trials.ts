@@ -1,18 +1,21 @@
 /** Tests each grant of an application with real requests. Writes no keys, and removes everything that it creates. */
 import { randomUUID } from 'node:crypto';
 import {
+  accessOf,
   consulPrefix,
   describeGrant,
   type Grant,
   grantsOf,
 } from '../../../shared/capabilities/applications/desired/acl.js';
+import { renamedServices } from '../../../shared/capabilities/applications/desired/presets.js';
 import type { AccessResult } from '../../../shared/capabilities/applications/desired/results.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { type Message, msg, suggest, type Text } from '../../../shared/text/index.js';
+import type { AclRule } from '../../../shared/topology/acl-rules.js';
 import type { Application } from '../../../shared/topology/applications.js';
 import type { HttpResponse } from '../../host/types.js';
 import { stopIfAborted } from '../../lib/wait.js';
-import type { Probe } from './probe.js';
+import { type Probe, REACH_PATH } from './probe.js';
 
 const unique = (): string => `raftyard-check-${randomUUID()}`;
 
@@ -52,6 +55,28 @@ async function tryCatalog(probe: Probe): Promise<void> {
     throw new RaftyardError('consul-api', msg`Consul returns an empty catalog for this token`);
 }
 
+/** Asks Consul for its decision, as its web UI does: firing an event or changing Raft as a test would have effects. */
+async function tryRule(probe: Probe, { resource, name = '', policy, intentions }: AclRule): Promise<void> {
+  const kind = resource.replace(/_prefix$/, '');
+  const Segment = kind === resource ? name : `${name}${unique()}`;
+  for (const [Resource, level] of [
+    [kind, policy],
+    ['intention', intentions],
+  ]) {
+    if (level === undefined) continue;
+    const denies = level === 'deny';
+    const response = await probe('POST', '/v1/internal/acl/authorize', [
+      { Resource, Segment, Access: denies ? 'read' : level },
+    ]);
+    expectStatus(response, 200);
+    if (/"Allow":\s*true/.test(response.body) === denies)
+      throw new RaftyardError(
+        'consul-api',
+        msg`this rule is not in effect: it has not been applied, or another rule overrides it`,
+      );
+  }
+}
+
 async function tryGrant(probe: Probe, grant: Grant): Promise<void> {
   switch (grant.kind) {
     case 'catalog':
@@ -66,6 +91,8 @@ async function tryGrant(probe: Probe, grant: Grant): Promise<void> {
       return await trySession(probe);
     case 'agent':
       return expectStatus(await probe('GET', '/v1/agent/self'), 200);
+    case 'rule':
+      return await tryRule(probe, grant.rule);
   }
 }
 
@@ -79,35 +106,67 @@ async function tryLimit(probe: Probe, prefix: string): Promise<void> {
   expectStatus(response, 403);
 }
 
-interface Trial extends Pick<AccessResult, 'kind' | 'name' | 'what'> {
+interface Trial extends Pick<AccessResult, 'kind' | 'name' | 'what' | 'note'> {
   readonly attempt: () => Promise<void>;
-  /** Hint if this test fails; the remaining tests are then skipped. */
-  readonly essential?: Message;
+  readonly hint?: Message;
+  /** If this test fails, the remaining tests are skipped. */
+  readonly essential?: true;
 }
 
 export interface TrialSetting {
   readonly acl: boolean;
-  readonly bridged: boolean;
+  /** Name of the host's node. */
+  readonly node: string;
+  /** Describes the test of the connection. */
+  readonly reach: Pick<Trial, 'what' | 'note' | 'hint'>;
   readonly signal: AbortSignal;
 }
 
-function trialsOf(probe: Probe, application: Application, { acl, bridged }: TrialSetting): readonly Trial[] {
+function grantTrials(probe: Probe, application: Application, { acl, node }: TrialSetting): readonly Trial[] {
+  const lacksAgent = acl && accessOf(application, 'agent', node) === 'deny';
+  const granted = grantsOf(application)
+    .filter(({ kind }) => acl || kind !== 'rule')
+    .map(
+      (grant): Trial => ({
+        kind: grant.kind,
+        ...('name' in grant ? { name: grant.name } : {}),
+        what: describeGrant(grant),
+        ...(grant.kind === 'locks' && lacksAgent
+          ? { note: msg`The consul lock command also needs readAgent: true.` }
+          : {}),
+        attempt: () => tryGrant(probe, grant),
+      }),
+    );
+  const renamed = renamedServices(application).map(
+    ({ program, written, service }): Trial => ({
+      kind: 'service',
+      name: service,
+      what: describeGrant({ kind: 'service', name: service }),
+      hint: msg`${program} cannot register the name ${written}. Add ${service} to services.`,
+      attempt: () => tryService(probe, service),
+    }),
+  );
+  return [...granted, ...renamed];
+}
+
+function trialsOf(probe: Probe, application: Application, setting: TrialSetting): readonly Trial[] {
+  const { acl } = setting;
   const outside = ['raftyard-check/', '~raftyard-check/'].find(
-    (key) => !application.keys.write.some((prefix) => key.startsWith(consulPrefix(prefix))),
+    (key) => accessOf(application, 'key', key) !== 'write',
   );
   const reach: Trial = {
     kind: 'reach',
-    what: bridged
-      ? msg`reach the agent from a container on a bridge network`
-      : msg`reach the agent from a container on the host network; bridge networks need api: containers`,
-    attempt: async () => expectStatus(await probe('GET', '/v1/status/leader'), 200),
-    essential: msg`Check the status of the agent${suggest('status')}, and apply the document${suggest('apply')}.`,
+    hint: msg`Check the status of the agent${suggest('status')}, and apply the document${suggest('apply')}.`,
+    ...setting.reach,
+    attempt: async () => expectStatus(await probe('GET', REACH_PATH), 200),
+    essential: true,
   };
   const token: Trial = {
     kind: 'token',
     what: msg`Consul accepts the token`,
     attempt: async () => expectStatus(await probe('GET', '/v1/acl/token/self'), 200),
-    essential: msg`Apply the document.`,
+    hint: msg`Apply the document.`,
+    essential: true,
   };
   const limit = (prefix: string): Trial => ({
     kind: 'limit',
@@ -117,11 +176,7 @@ function trialsOf(probe: Probe, application: Application, { acl, bridged }: Tria
   return [
     reach,
     ...(acl ? [token] : []),
-    ...grantsOf(application).map((grant) => ({
-      ...grant,
-      what: describeGrant(grant),
-      attempt: () => tryGrant(probe, grant),
-    })),
+    ...grantTrials(probe, application, setting),
     ...(acl && outside !== undefined ? [limit(outside)] : []),
   ];
 }
@@ -133,7 +188,7 @@ export async function tryAccess(
   setting: TrialSetting,
 ): Promise<readonly AccessResult[]> {
   const results: AccessResult[] = [];
-  for (const { attempt, essential, ...trial } of trialsOf(probe, application, setting)) {
+  for (const { attempt, essential, hint, ...trial } of trialsOf(probe, application, setting)) {
     stopIfAborted(setting);
     const reason: Text | null = await attempt().then(
       () => null,
@@ -144,7 +199,7 @@ export async function tryAccess(
       results.push({
         ...trial,
         ok: false,
-        problem: essential === undefined ? reason : msg`${reason} — ${essential}`,
+        problem: hint === undefined ? reason : msg`${reason} — ${hint}`,
       });
     if (reason !== null && essential !== undefined) break;
   }

@@ -29,8 +29,12 @@ const SUGGESTED_NAMES: Readonly<Record<Preset, string>> = {
   traefik: 'traefik',
   prometheus: 'prometheus',
   patroni: 'postgres',
+  vault: 'vault',
+  nomad: 'nomad',
   generic: 'app',
 };
+
+const EXAMPLE_RULE = 'event "deploy" { policy = "write" }';
 
 const nodeHosts = ({ datacenters }: Draft): string[] =>
   datacenters.flatMap(({ nodes }) => nodes.flatMap(({ host }) => host ?? []));
@@ -86,7 +90,7 @@ export function ApplicationDialog({ topology, index, onClose }: ApplicationDialo
       'data-testid': `application-${field}`,
     };
   };
-  const lines = (field: 'services' | 'read' | 'write', label: Message, help: Message) => (
+  const lines = (field: 'services' | 'read' | 'write' | 'rules', label: Message, help: Message) => (
     <Textarea
       {...notes(field, label, help)}
       classNames={{ input: styles.lines ?? '' }}
@@ -177,6 +181,11 @@ export function ApplicationDialog({ topology, index, onClose }: ApplicationDialo
             </div>
             <Checkbox
               label={say(msg`May take locks and elect a leader`)}
+              description={
+                form.locks && !form.readAgent
+                  ? say(msg`The consul lock command also needs the next permission.`)
+                  : undefined
+              }
               checked={form.locks}
               onChange={(event) => set({ locks: event.currentTarget.checked })}
             />
@@ -185,6 +194,7 @@ export function ApplicationDialog({ topology, index, onClose }: ApplicationDialo
               checked={form.readAgent}
               onChange={(event) => set({ readAgent: event.currentTarget.checked })}
             />
+            {lines('rules', msg`Further ACL rules`, msg`HCL or JSON, such as ${EXAMPLE_RULE}`)}
             {unreachable && (
               <Checkbox
                 label={say(msg`Serve the API to containers`)}

@@ -55,6 +55,8 @@ const PRESET_NAMES: Readonly<Record<Preset, Text>> = {
   traefik: 'Traefik',
   prometheus: 'Prometheus',
   patroni: 'Patroni',
+  vault: 'Vault',
+  nomad: 'Nomad',
   generic: msg`Generic`,
 };
 

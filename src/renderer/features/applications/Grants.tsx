@@ -1,4 +1,4 @@
-import { Button } from '@mantine/core';
+import { Button, TextInput } from '@mantine/core';
 import { CircleCheck, CircleX } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { describeGrant, grantsOf } from '../../../shared/capabilities/applications/desired/acl.js';
@@ -17,22 +17,43 @@ export function Grants({ application, acl }: { readonly application: Application
   const say = useSay();
   const task = useTask('check-access');
   const [checked, setChecked] = useState<AccessCheck | null>(null);
+  const [network, setNetwork] = useState('');
   useEffect(() => task.cancel, [task.cancel]);
   const check = async (): Promise<void> => {
     if (task.running) return;
     setChecked(null);
     const text = validText();
+    const from = network.trim() === '' ? {} : { network: network.trim() };
     setChecked(
-      await task.run((id) => call('applications:check', { task: id, text, name: application.name })),
+      await task.run((id) => call('applications:check', { task: id, text, name: application.name, ...from })),
     );
   };
   return (
     <Part
       title={msg`Grants`}
       actions={
-        <Button size="xs" variant="default" onClick={() => void check()} data-testid="check-access">
-          {say(msg`Check access`)}
-        </Button>
+        <form
+          className={styles.actions}
+          onSubmit={(event) => {
+            event.preventDefault();
+            void check();
+          }}
+        >
+          <TextInput
+            size="xs"
+            w={190}
+            aria-label={say(msg`Docker network (optional)`)}
+            placeholder={say(msg`Docker network (optional)`)}
+            spellCheck={false}
+            autoComplete="off"
+            value={network}
+            onChange={(event) => setNetwork(event.currentTarget.value)}
+            data-testid="check-network"
+          />
+          <Button type="submit" size="xs" variant="default" data-testid="check-access">
+            {say(msg`Check access`)}
+          </Button>
+        </form>
       }
     >
       {!acl && (
@@ -79,7 +100,7 @@ export function Grants({ application, acl }: { readonly application: Application
   );
 }
 
-function Result({ result: { kind, ok, what, problem } }: { readonly result: AccessResult }) {
+function Result({ result: { kind, ok, what, problem, note } }: { readonly result: AccessResult }) {
   const say = useSay();
   const Icon = ok ? CircleCheck : CircleX;
   return (
@@ -93,6 +114,7 @@ function Result({ result: { kind, ok, what, problem } }: { readonly result: Acce
       <span>
         {say(what)}
         {problem !== undefined && <span className={styles.problem}>{say(problem)}</span>}
+        {note !== undefined && <span className={`${styles.problem} ${styles.warning}`}>{say(note)}</span>}
       </span>
     </li>
   );

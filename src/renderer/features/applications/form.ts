@@ -25,17 +25,25 @@ export interface ApplicationForm {
   readonly write: string;
   readonly locks: boolean;
   readonly readAgent: boolean;
+  readonly rules: string;
   readonly group: string;
 }
 
 export type FormField = keyof ApplicationForm;
 
 /** Returns the form's values for an application. */
-export const formOf = ({ services, keys, group = '', ...rest }: Application): ApplicationForm => ({
+export const formOf = ({
+  services,
+  keys,
+  rules = '',
+  group = '',
+  ...rest
+}: Application): ApplicationForm => ({
   ...rest,
   services: services.join('\n'),
   read: keys.read.join('\n'),
   write: keys.write.join('\n'),
+  rules,
   group,
 });
 
@@ -44,13 +52,14 @@ export function writtenApplications(document: Fields): Application[] {
   const texts = (value: unknown): string[] => (typeof value === 'string' ? [value] : list(value).map(String));
   return list(document['applications'])
     .map(fields)
-    .map(({ name, hosts, services, keys, locks, readAgent, group }) => ({
+    .map(({ name, hosts, services, keys, locks, readAgent, rules, group }) => ({
       name: String(name ?? ''),
       hosts: texts(hosts),
       services: texts(services),
       keys: { read: texts(fields(keys)['read']), write: texts(fields(keys)['write']) },
       locks: locks === true,
       readAgent: readAgent === true,
+      ...(rules === undefined ? {} : { rules: typeof rules === 'string' ? rules : JSON.stringify(rules) }),
       ...(group === undefined ? {} : { group: String(group) }),
     }));
 }
@@ -68,12 +77,21 @@ const entries = (lines: string): string[] =>
     .filter((line) => line !== '');
 
 /** Returns the application that a form describes. It may be invalid. */
-export function applicationOf({ name, services, read, write, group, ...rest }: ApplicationForm): Application {
+export function applicationOf({
+  name,
+  services,
+  read,
+  write,
+  rules,
+  group,
+  ...rest
+}: ApplicationForm): Application {
   return {
     ...rest,
     name: name.trim(),
     services: entries(services),
     keys: { read: entries(read), write: entries(write) },
+    ...(rules.trim() === '' ? {} : { rules }),
     ...(group.trim() === '' ? {} : { group: group.trim() }),
   };
 }
@@ -108,7 +126,7 @@ export interface Proposal {
   readonly findings: ReadonlyMap<FormField | 'other', readonly Note[]>;
 }
 
-const FIELDS: readonly FormField[] = ['name', 'hosts', 'services', 'read', 'write', 'group'];
+const FIELDS: readonly FormField[] = ['name', 'hosts', 'services', 'read', 'write', 'rules', 'group'];
 
 const keyOf = ({ code, path }: Finding): string => `${code}/${path.join('.')}`;
 

@@ -72,6 +72,7 @@ export type ApplicationIssueCode =
   | 'application-access'
   | 'application-group'
   | 'application-host-network'
+  | 'application-privileged'
   | 'application-restart'
   | 'application-services-left'
   | 'token-overlap'

@@ -12,6 +12,10 @@ export interface HostOptions extends VaultOptions {
   readonly host?: string;
 }
 
+export interface CheckOptions extends HostOptions {
+  readonly network?: string;
+}
+
 export interface RotateOptions extends ExecuteOptions, VaultOptions {
   readonly finish?: boolean;
 }
@@ -32,18 +36,23 @@ export async function checkAccess(
   app: App,
   file: string,
   name: string,
-  { host }: HostOptions,
+  { host, network }: CheckOptions,
 ): Promise<number> {
   const topology = await loadTopology(file);
-  const found = await checkApplication(await app.cluster(), topology, name, { host, signal: app.signal });
+  const found = await checkApplication(await app.cluster(), topology, name, {
+    host,
+    network,
+    signal: app.signal,
+  });
   const { style, out } = app;
   if (app.json) app.result<'app check'>(found);
   else
     for (const { host: where, results } of style.say(found.hosts)) {
       out.line(style('bold', msg`${name} on ${where}`));
-      for (const { ok, what, problem } of results) {
+      for (const { ok, what, problem, note } of results) {
         out.line(`  ${ok ? style('green', '✓') : style('red', '✗')} ${what}`);
         if (problem !== undefined) out.line(`      ${problem}`);
+        if (note !== undefined) out.line(`      ${style('yellow', note)}`);
       }
     }
   return found.ok ? EXIT.good : EXIT.failed;

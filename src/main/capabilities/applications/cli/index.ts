@@ -10,7 +10,7 @@ import {
   vaultOptions,
   YES,
 } from '../../../cli/program/options.js';
-import type { HostOptions, RotateOptions } from './commands.js';
+import type { CheckOptions, HostOptions, RotateOptions } from './commands.js';
 
 const commands = () => import('./commands.js');
 
@@ -32,8 +32,9 @@ export function addApplicationCommands(program: Command, act: Act): void {
     );
   command('check', msg`Test each of an application’s grants from inside a container`)
     .option('--host <host>', msg`Host to test on (default: all of the application’s hosts)`.template)
+    .option('--network <name>', msg`Docker network to test from (default: the default bridge)`.template)
     .option(...JSON_OPTION)
-    .action((file: string, name: string, options: HostOptions) =>
+    .action((file: string, name: string, options: CheckOptions) =>
       act(options, async (app) => (await commands()).checkAccess(app, file, name, options)),
     );
   command('rotate', msg`Rotate an application’s token; the previous token stays valid until --finish`)

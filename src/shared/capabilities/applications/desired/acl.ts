@@ -1,4 +1,5 @@
 import { type Message, msg } from '../../../text/index.js';
+import { type AclRule, accessTo, formatRule, parseRules } from '../../../topology/acl-rules.js';
 import { ALL_KEYS, type Application } from '../../../topology/applications.js';
 import type { Topology } from '../../../topology/types.js';
 
@@ -22,6 +23,7 @@ export const applicationOfPolicy = (name: string): string | undefined =>
 /** One permission of an application. `name` is a service name, or a key prefix as written in the document. */
 export type Grant =
   | { readonly kind: 'catalog' | 'locks' | 'agent' }
+  | { readonly kind: 'rule'; readonly rule: AclRule }
   | { readonly kind: 'service' | 'read' | 'write'; readonly name: string };
 
 /** Converts a key prefix from the document's format to Consul's. */
@@ -31,7 +33,7 @@ export const consulPrefix = (prefix: string): string => (prefix === ALL_KEYS ? '
  * Returns an application's permissions in a fixed order. Every application can read the catalog, as anonymous requests can. Consul applies
  * the longest matching prefix, so a read prefix below a write prefix is omitted: it would revoke write access.
  */
-export function grantsOf({ services, keys, locks, readAgent }: Application): readonly Grant[] {
+export function grantsOf({ services, keys, locks, readAgent, rules }: Application): readonly Grant[] {
   const named = (kind: 'service' | 'read' | 'write', names: readonly string[]): readonly Grant[] =>
     [...new Set(names)].sort().map((name) => ({ kind, name }));
   const writable = (prefix: string): boolean =>
@@ -46,6 +48,7 @@ export function grantsOf({ services, keys, locks, readAgent }: Application): rea
     ...named('write', keys.write),
     ...(locks ? [{ kind: 'locks' } as const] : []),
     ...(readAgent ? [{ kind: 'agent' } as const] : []),
+    ...parseRules(rules).rules.map((rule) => ({ kind: 'rule', rule }) as const),
   ];
 }
 
@@ -66,13 +69,18 @@ export function describeGrant(grant: Grant): Message {
       return msg`create sessions for locks`;
     case 'agent':
       return msg`read the settings and metrics of agents`;
+    case 'rule':
+      return msg`use the rule ${formatRule(grant.rule)}`;
   }
 }
 
-const rule = (resource: string, name: string, policy: 'read' | 'write'): string =>
-  `${resource} ${JSON.stringify(name)} { policy = "${policy}" }`;
+const rule = (resource: string, name: string, policy: 'read' | 'write'): AclRule => ({
+  resource,
+  name,
+  policy,
+});
 
-function rulesOf(grant: Grant): readonly string[] {
+function rulesOf(grant: Grant): readonly AclRule[] {
   switch (grant.kind) {
     case 'catalog':
       return [rule('node_prefix', '', 'read'), rule('service_prefix', '', 'read')];
@@ -85,16 +93,35 @@ function rulesOf(grant: Grant): readonly string[] {
       return [rule('session_prefix', '', 'write')];
     case 'agent':
       return [rule('agent_prefix', '', 'read')];
+    case 'rule':
+      return [grant.rule];
   }
 }
 
-/** Returns the rules of an application's policy. */
+/** Returns the rules of an application's policy. Its own rules are rewritten, so Consul gets only what was validated. */
 export const applicationRules = (application: Application): string =>
-  grantsOf(application).flatMap(rulesOf).join('\n');
+  grantsOf(application).flatMap(rulesOf).map(formatRule).join('\n');
 
-/** Returns the services that rules written by {@link applicationRules} allow to register. */
+/** Returns the access that an application's grants and rules together give to a name. */
+export const accessOf = (application: Application, resource: 'agent' | 'key' | 'service', name: string) =>
+  accessTo(grantsOf(application).flatMap(rulesOf), resource, name);
+
+/** Returns whether an application may register a service. */
+export const mayRegister = (application: Application, service: string): boolean =>
+  accessOf(application, 'service', service) === 'write';
+
+/** Returns the services that a policy's rules allow to register. A prefix ends in `*`. */
 export const servicesInRules = (rules: string): readonly string[] =>
-  [...rules.matchAll(/^service "([^"\\]+)" \{ policy = "write" \}$/gm)].map(([, name = '']) => name);
+  rules
+    .split('\n')
+    .filter((line) => line.startsWith('service'))
+    .flatMap((line) => parseRules(line).rules)
+    .filter(({ policy }) => policy === 'write')
+    .map(({ resource, name = '' }) => (resource === 'service' ? name : `${name}*`));
+
+/** Returns whether a service is among those of {@link servicesInRules}. */
+export const isAmong = (services: readonly string[], service: string): boolean =>
+  services.some((one) => (one.endsWith('*') ? service.startsWith(one.slice(0, -1)) : one === service));
 
 /** A token is recognized by the application's name at the end of its description. */
 const descriptionOf = (application: string): string => `Raftyard: the application ${application}`;

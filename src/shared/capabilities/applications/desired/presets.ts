@@ -6,13 +6,33 @@ import { endpoint } from '../../../values/index.js';
 import { servesContainers } from '../../container-api/desired/endpoint.js';
 import { envPath } from './env.js';
 
-export const PRESETS = ['spring', 'traefik', 'prometheus', 'patroni', 'generic'] as const;
+export const PRESETS = ['spring', 'traefik', 'prometheus', 'patroni', 'vault', 'nomad', 'generic'] as const;
 export type Preset = (typeof PRESETS)[number];
+
+/** Source: `ConsulAutoRegistration.normalizeForDns`. It rejects a leading digit, so the snippet sets another name then. */
+const springService = (name: string): string => name.replace(/[^a-z0-9]+/gi, '-').replace(/^\d/, 'app-$&');
+
+/** Source: `service_name_from_scope_name` in patroni/dcs/consul.py. */
+const patroniService = (scope: string): string => scope.replace(/[._ ]/g, '-');
+
+/** Returns the services that Spring or Patroni would register under another name. They are recognized by the keys that they use. */
+export const renamedServices = ({ services, keys, locks }: Application) =>
+  services
+    .flatMap((written) => {
+      if (locks && keys.write.includes(`service/${written}/`))
+        return [{ program: 'Patroni', written, service: patroniService(written) }];
+      return keys.read.includes('config/application/') && keys.read.includes(`config/${written}/`)
+        ? [{ program: 'Spring Cloud', written, service: springService(written) }]
+        : [];
+    })
+    .filter(({ service }) => !services.includes(service));
+
+const dnsLabel = (name: string): string => name.replaceAll('_', '-');
 
 const GRANTS: Readonly<Record<Preset, (name: string) => Partial<Application>>> = {
   // Spring reads config/NAME/ and config/NAME,PROFILE/. The prefix config/NAME would also match other applications.
   spring: (name) => ({
-    services: [name],
+    services: [springService(name)],
     keys: {
       read: ['config/application/', 'config/application,', `config/${name}/`, `config/${name},`],
       write: [],
@@ -22,7 +42,19 @@ const GRANTS: Readonly<Record<Preset, (name: string) => Partial<Application>>> =
   // Prometheus queries the agent for its datacenter.
   prometheus: () => ({ readAgent: true }),
   // The name is Patroni's scope, in its default namespace.
-  patroni: (name) => ({ services: [name], keys: { read: [], write: [`service/${name}/`] }, locks: true }),
+  patroni: (name) => ({
+    services: [patroniService(name)],
+    keys: { read: [], write: [`service/${name}/`] },
+    locks: true,
+  }),
+  // Vault rejects a service name that is not valid in DNS.
+  vault: (name) => ({
+    services: [dnsLabel(name)],
+    keys: { read: [], write: [`${name}/`] },
+    locks: true,
+    readAgent: true,
+  }),
+  nomad: (name) => ({ services: [dnsLabel(name), `${dnsLabel(name)}-client`], readAgent: true }),
   generic: (name) => ({ services: [name], keys: { read: [], write: [`${name}/`] } }),
 };
 
@@ -74,8 +106,13 @@ const compose = ({ name, file, bridged }: Setting, image: string, ...lines: read
     ].map((line) => `    ${line}`),
   );
 
-const published = ({ bridged }: Setting, port: number): readonly string[] =>
-  bridged ? [`ports: ["${port}:${port}"]`] : [];
+const published = (
+  { bridged }: Setting,
+  ...ports: readonly (number | `${number}/udp`)[]
+): readonly string[] =>
+  bridged
+    ? [`ports: [${ports.map((port) => `"${Number.parseInt(String(port), 10)}:${port}"`).join(', ')}]`]
+    : [];
 
 const SNIPPETS: Readonly<Record<Preset, (setting: Setting) => readonly Snippet[]>> = {
   spring: (setting) => [
@@ -83,6 +120,9 @@ const SNIPPETS: Readonly<Record<Preset, (setting: Setting) => readonly Snippet[]
     snippet(
       'application.properties',
       `spring.application.name=${setting.name}`,
+      ...(/^\d/.test(setting.name) ? ['service-name', 'instance-id'] : []).map(
+        (key) => `spring.cloud.consul.discovery.${key}=${springService(setting.name)}`,
+      ),
       'spring.config.import=consul:',
       '# Other hosts cannot reach the address of a container: register the address of its host.',
       'spring.cloud.consul.discovery.hostname=HOST_ADDRESS',
@@ -131,6 +171,50 @@ const SNIPPETS: Readonly<Record<Preset, (setting: Setting) => readonly Snippet[]
       '  - PATRONI_CONSUL_HOST=$$CONSUL_HTTP_ADDR PATRONI_CONSUL_TOKEN=$$CONSUL_HTTP_TOKEN exec patroni /etc/patroni.yml',
     ),
     snippet('patroni.yml', `scope: ${quoted(setting.name)}`, 'consul:', '  register_service: true'),
+  ],
+  vault: (setting) => [
+    compose(
+      setting,
+      'hashicorp/vault',
+      ...published(setting, 8200, 8201),
+      'entrypoint: [vault, server, -config=/etc/vault.hcl]',
+      'volumes: ["./vault.hcl:/etc/vault.hcl:ro"]',
+    ),
+    snippet(
+      'vault.hcl',
+      'storage "consul" {',
+      `  path = "${setting.name}/"`,
+      `  service = "${dnsLabel(setting.name)}"`,
+      '}',
+      'listener "tcp" {',
+      '  address = "0.0.0.0:8200"',
+      '  tls_disable = true # Use TLS for real secrets.',
+      '}',
+      'api_addr = "http://HOST_ADDRESS:8200"',
+      'disable_mlock = true',
+    ),
+  ],
+  nomad: (setting) => [
+    compose(
+      setting,
+      'hashicorp/nomad:1.11',
+      ...published(setting, 4646, 4647, 4648, '4648/udp'),
+      'entrypoint: [nomad, agent, -config=/etc/nomad.hcl]',
+      'volumes: ["./nomad.hcl:/etc/nomad.hcl:ro", "./data:/nomad/data"]',
+    ),
+    snippet(
+      'nomad.hcl',
+      'name = "HOST_NAME"',
+      'data_dir = "/nomad/data"',
+      'server { enabled = true, bootstrap_expect = 3 }',
+      'acl { enabled = true }',
+      'advertise { http = "HOST_ADDRESS", rpc = "HOST_ADDRESS", serf = "HOST_ADDRESS" }',
+      'consul {',
+      `  server_service_name = "${dnsLabel(setting.name)}"`,
+      `  client_service_name = "${dnsLabel(setting.name)}-client"`,
+      '  checks_use_advertise = true',
+      '}',
+    ),
   ],
   generic: (setting) => [
     snippet(

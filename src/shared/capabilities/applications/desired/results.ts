@@ -25,6 +25,7 @@ export interface AccessResult {
     | 'write'
     | 'locks'
     | 'agent'
+    | 'rule'
     | 'limit';
   /** The service or the prefix of keys. */
   readonly name?: string;
@@ -32,6 +33,8 @@ export interface AccessResult {
   readonly ok: boolean;
   /** Why it failed, and how to fix it. */
   readonly problem?: Text;
+  /** What a passed test does not cover. */
+  readonly note?: Text;
 }
 
 /** An application's access, as tested from a container. Contains no token. */

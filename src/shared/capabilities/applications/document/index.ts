@@ -1,5 +1,6 @@
 /** Validation of `applications` across fields: duplicates, hosts, and grants that are useless or very wide. */
 import { msg } from '../../../text/message.js';
+import { parseRules } from '../../../topology/acl-rules.js';
 import { ALL_KEYS } from '../../../topology/applications.js';
 import type { Draft } from '../../../topology/draft.js';
 import { type Fields, fields, list, text } from '../../../topology/lenient.js';
@@ -47,13 +48,17 @@ function checkHosts(written: Fields, at: Path, { listed, withNode }: Hosts, repo
 
 function checkGrants(written: Fields, at: Path, report: Report): void {
   const writable = list(fields(written['keys'])['write']);
-  if (writable.includes(ALL_KEYS))
+  const byRule = parseRules(text(written['rules'])).rules.filter(
+    ({ resource, policy }) => /^key(_prefix)?$/.test(resource) && policy === 'write',
+  );
+  const all = writable.indexOf(ALL_KEYS);
+  if (all >= 0 || byRule.some(({ name }) => name === ''))
     report.warn(
       'writes-all-keys',
-      [...at, 'keys', 'write', writable.indexOf(ALL_KEYS)],
+      all >= 0 ? [...at, 'keys', 'write', all] : [...at, 'rules'],
       msg`this application can change and delete the keys of all others`,
     );
-  if (written['locks'] === true && writable.length === 0)
+  if (written['locks'] === true && writable.length + byRule.length === 0)
     report.warn(
       'locks-without-keys',
       [...at, 'locks'],

@@ -8,6 +8,7 @@ import type { ReachableFacts } from '../../../plan/facts.js';
 import { tokensSeen } from '../../../plan/security/seen.js';
 import { commandLine } from '../../../shell/quote.js';
 import { type Message, msg, suggest } from '../../../text/index.js';
+import { type AclRule, formatRule, parseRules } from '../../../topology/acl-rules.js';
 import type { Application } from '../../../topology/applications.js';
 import { servesContainers } from '../../container-api/desired/endpoint.js';
 import {
@@ -128,11 +129,34 @@ function addEnvFiles(lane: Lane, draft: Draft, facts: ReachableFacts): void {
   );
 }
 
+/** Returns what a rule allows if it gives control over the cluster. */
+function privilegeOf({ resource, policy }: AclRule): Message | undefined {
+  if (resource === 'keyring' && policy !== 'deny') return msg`it can read the gossip keys`;
+  if (policy !== 'write') return undefined;
+  if (resource === 'acl') return msg`it can read every token and give itself any permission`;
+  return resource === 'operator' ? msg`it can remove servers from the Raft configuration` : undefined;
+}
+
+/** Asks to confirm each privileged rule that the application's policy does not have yet. */
+function confirmPrivileges(builder: PlanBuilder, { name, rules }: Application, present = ''): void {
+  for (const rule of parseRules(rules).rules) {
+    const privilege = privilegeOf(rule);
+    if (privilege !== undefined && !present.split('\n').includes(formatRule(rule)))
+      builder.issue({
+        severity: 'confirm',
+        code: 'application-privileged',
+        message: msg`The token of ${name} gets ${formatRule(rule)}: ${privilege}`,
+        hint: msg`Anyone who can read its env file or inspect its containers gets this access.`,
+      });
+  }
+}
+
 /** Reports each application's permissions if this plan sets them, since the step names only the policy. */
 function reportAccess(builder: PlanBuilder, { topology, facts }: Draft): void {
   const written = new Set(tokenSteps(builder).flatMap(({ policies }) => policies.map(({ name }) => name)));
   for (const application of topology.applications ?? []) {
     const policy = applicationPolicy(application.name);
+    if (written.has(policy)) confirmPrivileges(builder, application, tokensSeen(facts)?.rules[policy]);
     if (written.has(policy) && tokensSeen(facts)?.rules[policy] !== applicationRules(application))
       builder.issue({
         severity: 'note',

@@ -15,6 +15,8 @@ import {
   applicationOfToken,
   applicationPolicy,
   applicationToken,
+  isAmong,
+  mayRegister,
   servicesInRules,
 } from '../desired/acl.js';
 import { addRotationStart, overlapTokens, previousToken, rotationObstacle } from './rotation.js';
@@ -27,8 +29,10 @@ export function withdrawnServices(
   return new Map(
     Object.entries(rules).flatMap(([policy, text]) => {
       const application = applicationOfPolicy(policy);
-      const kept = applications.find(({ name }) => name === application)?.services ?? [];
-      const gone = servicesInRules(text).filter((service) => !kept.includes(service));
+      const kept = applications.find(({ name }) => name === application);
+      const gone = servicesInRules(text).filter(
+        (service) => kept === undefined || !mayRegister(kept, service),
+      );
       return application === undefined || gone.length === 0 ? [] : [[application, gone] as const];
     }),
   );
@@ -80,12 +84,13 @@ export function addDeregistrations(
 ): void {
   const { host, node, container, found, registrations } = asked;
   const withdrawn = withdrawnServices(topology, found.rules);
-  const allowed = new Set((topology.applications ?? []).flatMap(({ services }) => services));
   const going = (registrations?.instances ?? []).filter(
     ({ application, service, token }) =>
-      withdrawn.get(application)?.includes(service) === true &&
+      isAmong(withdrawn.get(application) ?? [], service) &&
       // With an unknown token, it may belong to another application that has the same service.
-      !(token === 'invalid' && allowed.has(service)),
+      !(topology.applications ?? []).some(
+        (one) => (one.name === application || token === 'invalid') && mayRegister(one, service),
+      ),
   );
   for (const [application, instances] of groupBy(going, (one) => one.application)) {
     const id = builder.add(
