@@ -24,6 +24,7 @@ export const STORIES = [
   ['spring', 'Register a Spring Cloud application and reload its configuration'],
   ['prometheus', 'Discover and scrape labeled containers'],
   ['patroni', 'Elect a PostgreSQL primary and fail over'],
+  ['vault-nomad', 'Fail over Vault, join three Nomad servers, and use further ACL rules'],
   ['windows', 'Deploy, back up, rotate, export and destroy with Node for Windows, under Wine'],
   ['destroy', 'Destroy a secured cluster and restore the hosts'],
 ].map(([name, about, { extra = false, second = false } = {}]) => ({ name, about, extra, second }));

@@ -138,6 +138,21 @@ const IMAGES = {
       );
     },
   },
+  'hashicorp/vault': {
+    // Libraries in Vault would otherwise look for a cloud's metadata service.
+    changes: ['ENV HOME=/tmp SNOWFLAKE_DISABLE_PLATFORM_DETECTION=true AWS_EC2_METADATA_DISABLED=true'],
+    build: async (root) => {
+      await debian(root, 'libc6');
+      cpSync(await conda('vault=2.0.1'), join(root, 'usr/bin/vault'));
+    },
+  },
+  'hashicorp/nomad:1.11': {
+    changes: ['ENV HOME=/tmp'],
+    build: async (root) => {
+      await debian(root, 'libc6');
+      cpSync(await conda('nomad=1.11.3'), join(root, 'usr/bin/nomad'));
+    },
+  },
 } satisfies Record<string, Image>;
 
 export type ImageName = keyof typeof IMAGES;

@@ -55,10 +55,14 @@ class Reader {
     return this.life.plain.hosts.find(({ name }) => name === host)?.advertise ?? '';
   }
 
-  /** Sets the keys of the guide's examples in the document, and applies it. */
+  /** Sets the keys of the guide's examples in the document, and applies it. An example that is a list has applications. */
   async apply(...examples: string[]): Promise<void> {
     const texts = [readFileSync(this.life.file, 'utf8'), ...examples.map(guideExample)];
-    writeFileSync(this.life.file, stringify(Object.assign({}, ...texts.map((text) => parse(text)))));
+    const parts: unknown[] = texts.map((text) => parse(text));
+    const document = Object.assign({}, ...parts.filter((part) => !Array.isArray(part)));
+    for (const entries of parts.filter(Array.isArray))
+      document.applications = [...(document.applications ?? []), ...entries];
+    writeFileSync(this.life.file, stringify(document));
     await this.life.apply();
   }
 

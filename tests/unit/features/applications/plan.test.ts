@@ -279,3 +279,43 @@ describe('a rotation', () => {
     expect(issue(plan, 'application-restart')).toContain('shop (docker02)');
   });
 });
+
+describe('further rules', () => {
+  const withRules = (rules: string): Application[] => [{ ...shop, rules }];
+  const inConsul = (rules: string): TokenFacts => ({
+    ...tokens,
+    rules: Object.fromEntries(
+      aclObjects({ ...empty, applications: withRules(rules) }).policies.map((one) => [one.name, one.rules]),
+    ),
+  });
+  const asked = ({ issues }: Plan) =>
+    issues.filter(({ code }) => code === 'application-privileged').map(({ severity }) => severity);
+
+  it.each(['acl = "write"', '{"operator":"write"}', 'keyring="read"'])(
+    'need confirmation once for %s',
+    (rules) => {
+      const applications = withRules(rules);
+      expect(asked(planned({ applications }))).toEqual(['confirm']);
+      expect(asked(planApply({ ...empty, applications }, bare, { secrets: known }))).toEqual(['confirm']);
+      const again = planned({ applications, found: inConsul(rules) });
+      expect([asked(again), changes(again)]).toEqual([[], []]);
+    },
+  );
+
+  it('need none for other rules', () => {
+    const plan = planned({ applications: withRules('operator = "read" # acl = "write"') });
+    expect([asked(plan), changes(plan)]).toEqual([[], ['acl-tokens']]);
+  });
+
+  it('deregister only the instances that no rule allows any more', () => {
+    const instances = ['shop', 'job-1', 'web'].map((service) => ({ ...instance, id: service, service }));
+    const plan = planned({
+      applications: withRules('service_prefix "job-" { policy = "write" }'),
+      found: inConsul('service_prefix "" { policy = "write" }'),
+      registrations: { instances, unread: [] },
+    });
+    expect(stepsOfKind(plan, 'application-deregister')).toMatchObject([
+      { action: { instances: [{ id: 'web' }] } },
+    ]);
+  });
+});
