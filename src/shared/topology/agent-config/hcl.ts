@@ -56,10 +56,12 @@ function readBody(tokens: string[], end: '}' | undefined, depth: number): Consul
   const values = new Map<string, ConfigValue[]>();
   while (tokens.at(-1) !== end) {
     const [key, value] = readEntry(tokens, depth);
+    if (tokens.at(-1) === ',') tokens.pop();
+    // Consul treats null like a missing key.
+    if (value === null) continue;
     const all = values.get(key) ?? [];
     all.push(value);
     values.set(key, all);
-    if (tokens.at(-1) === ',') tokens.pop();
   }
   tokens.pop();
   return Object.fromEntries(
