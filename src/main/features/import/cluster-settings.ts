@@ -43,7 +43,7 @@ export function clusterSettings(agents: readonly Described[]): {
     const values = among.map((agent) => effective(settingOf(agent.found.running, name), agent));
     const value = values.find((one) => one !== undefined);
     if (value === undefined) return;
-    const shown = show(JSON.stringify(value));
+    const shown = show(String(value));
     if (!SETTINGS[key].schema.safeParse(written(value)).success) {
       notes.push(msg`the document omits ${name}: ${key} does not accept ${shown}`);
       return;
