@@ -1,4 +1,4 @@
-/** Reads the log of an agent that runs without Docker: from the systemd journal, or from its file. */
+/** Reads the log of an agent that runs without Docker: from the systemd journal, from its file, or else from its API. */
 import { PassThrough } from 'node:stream';
 import { z } from 'zod';
 import { clean, oneLine } from '../../../shared/clean.js';
@@ -6,7 +6,9 @@ import { RaftyardError } from '../../../shared/errors.js';
 import type { LogLine } from '../../../shared/ipc/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { UnmanagedAgent } from '../../../shared/topology/unmanaged.js';
-import { LineSplitter } from '../../host/docker/stream.js';
+import { consulApi } from '../../consul/client.js';
+import { chunksOf, LineSplitter } from '../../host/docker/stream.js';
+import { answerLost } from '../../host/ssh/agent.js';
 import type { HostConnection } from '../../host/types.js';
 import { LONGEST } from './log-lines.js';
 
@@ -87,14 +89,43 @@ interface HostLogOptions {
   readonly onLine: (line: LogLine) => void;
 }
 
+/** Streams the lines that an agent logs from now on. */
+async function monitor(
+  connection: HostConnection,
+  node: string,
+  { follow, signal, onLine }: HostLogOptions,
+): Promise<void> {
+  const host = connection.host.name;
+  if (!follow)
+    throw new RaftyardError(
+      'io',
+      msg`${node} writes its log to neither the journal nor a file: use --follow to see new lines`,
+      { host },
+    );
+  const api = consulApi(connection, { container: node, ...(signal === undefined ? {} : { signal }) });
+  const splitter = new LineSplitter(LONGEST);
+  try {
+    for await (const chunk of chunksOf(await api.monitor(), { from: 'Consul', signal }))
+      for (const line of splitter.take(chunk))
+        onLine({ stream: 'stdout', at: timeOf(Date.now()), text: clean(line) });
+  } catch (error) {
+    throw error instanceof RaftyardError ? error : answerLost(host, error);
+  }
+}
+
 /** Reads a log, and continues after its last line when it is read again. */
 export class HostLog {
   #last = '';
 
-  constructor(readonly options: HostLogOptions) {}
+  constructor(
+    readonly node: string,
+    readonly options: HostLogOptions,
+  ) {}
 
-  /** @param agent with a `unit` or a `logFile` @throws RaftyardError io, and errors of the connection */
+  /** @throws RaftyardError io, and errors of the connection */
   async read(connection: HostConnection, agent: UnmanagedAgent): Promise<void> {
+    if ((agent.logFile ?? agent.unit) === undefined)
+      return await monitor(connection, this.node, this.options);
     const { tail, follow, signal, onLine } = this.options;
     const seen = this.#last;
     const parse = agent.logFile === undefined ? fromJournal : fromFile;

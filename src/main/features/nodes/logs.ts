@@ -89,20 +89,24 @@ export async function agentLogs(
 ): Promise<void> {
   const place = locateNode(topology, node);
   const reading = new Reading(options);
-  const onHost = new HostLog(options);
   const { unmanaged } = place.host;
   const { signal } = options;
   const stopped = (): boolean => signal?.aborted === true || context.signal?.aborted === true;
   // An abort ends the log without an error.
   const sleep = (ms: number): Promise<void> => pause(ms, { signal }).catch(() => undefined);
   let reported = false;
+  const onHost = new HostLog(node, {
+    ...options,
+    onLine(line) {
+      reported = false;
+      options.onLine(line);
+    },
+  });
   for (let failures = 0; !stopped(); ) {
     try {
       await withHost(place.host, context, async (connection) => {
-        if (unmanaged !== undefined && unmanaged.form !== 'container') {
-          reported = false;
+        if (unmanaged !== undefined && unmanaged.form !== 'container')
           return await onHost.read(connection, unmanaged);
-        }
         const { container, info } = await (options.byHand === true || unmanaged !== undefined
           ? namedContainer(connection, {
               ...place.node,
