@@ -113,7 +113,8 @@ function dnfDistribution({ family: [id = ''] }: InstallerFacts): Installation | 
 /** Returns the package with the netfilter modules of a kernel release, such as `6.12.0-55.el10_0.aarch64+64k`. */
 function modulesPackage(kernel: string): string {
   const [release, variant] = kernel.split('+');
-  if (kernel.includes('uek')) return `kernel-uek-modules-extra-netfilter-${release}`;
+  // Oracle's kernel has its own packages, and may split these modules among several.
+  if (kernel.includes('uek')) return `kernel-uek${variant ?? ''}-modules-extra*-${release}`;
   return `kernel${variant === undefined ? '' : `-${variant}`}-modules-extra-${release}`;
 }
 
