@@ -110,11 +110,4 @@ describe('a plan for agents that do not report a field', () => {
     );
     expect(without({ tls: ['DebugConfig.CAFile'] })).toBe('');
   });
-
-  it('removes no datacenter that may be the primary', () => {
-    const { topology, facts, options } = recordedCluster('secured-datacenters');
-    const smaller = { ...topology, datacenters: topology.datacenters.slice(0, 1) };
-    const plan = planApply(smaller, hiding(facts, { primary: ['DebugConfig.PrimaryDatacenter'] }), options);
-    expect(blockers(plan)).toContain('DebugConfig.PrimaryDatacenter');
-  });
 });

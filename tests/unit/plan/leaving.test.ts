@@ -251,6 +251,7 @@ describe('a datacenter that the document no longer has', () => {
           autopilot: { minQuorum: numbers.length },
           ...(host === 'docker02' ? {} : { members }),
           ...(primary === undefined ? {} : { acl: { enabled: true, deny: true, primary } }),
+          ...(primary === '' ? { unreported: { primary: ['DebugConfig.PrimaryDatacenter'] } } : {}),
         };
         return [host, { ...found, agent }];
       }),
@@ -262,6 +263,10 @@ describe('a datacenter that the document no longer has', () => {
     expect(stepsOfKind(plan, 'leave')).toMatchObject([
       { host: 'docker03', action: { datacenter: 'east', member: 'node3', server: true } },
     ]);
+  });
+
+  it('stays if the agents do not report which one is the primary', () => {
+    expect(issuesToResolve(planApply(without('dc1'), facts('')))).toContain('blocker agent-unreadable');
   });
 
   it('stays if the others get their ACLs from it', () => {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { resolverFile } from '../../../src/shared/capabilities/dns/desired/index.js';
 import { withTokenOf } from '../../../src/shared/capabilities/scheduled-snapshots/desired/timer.js';
+import { snapshotPaths } from '../../../src/shared/desired/index.js';
 import { acceptedText, releasedText } from '../../../src/shared/desired/released-text.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
@@ -51,7 +52,18 @@ it.each([
   ['released', released],
   ['current', plan],
 ])('keeps scripts with the %s wording, even if their host changes', (_name, deployed) => {
-  const facts = appliedFacts(topology, bare, deployed);
+  const { link } = snapshotPaths(topology.id, topology.workdir);
+  const facts: Facts = Object.fromEntries(
+    Object.entries(appliedFacts(topology, bare, deployed)).map(([name, found]) => {
+      const written = deployed.steps.flatMap(({ host, action }) =>
+        host === name && action.kind === 'file'
+          ? { path: action.path, mode: action.mode, sha256: sha256Hex(action.content) }
+          : [],
+      );
+      const files = [...written, { path: link, mode: 0o777, sha256: '' }];
+      return [name, found.reachable ? { ...found, workdir: { ...found.workdir, files } } : found];
+    }),
+  );
   expect(changeCount(planApply(topology, facts))).toBe(0);
   const host = facts['docker01'] as ReachableFacts;
   const containers = host.containers.map((container) => ({ ...container, running: false }));
