@@ -79,6 +79,12 @@ const SEVERITY_LABELS = {
   note: msg`Note`,
 };
 
+/** Renders the parts of a text that are between backticks as code. */
+const withCode = (text: string) =>
+  [...text.matchAll(/`([^`]+)`|[^`]+|`/g)].map(({ 0: plain, 1: code, index }) =>
+    code === undefined ? plain : <code key={index}>{code}</code>,
+  );
+
 function IssueRow({ issue, others }: IssueProps) {
   const say = useSay();
   const sentence = useSentence();
@@ -95,7 +101,7 @@ function IssueRow({ issue, others }: IssueProps) {
           </strong>{' '}
           {sentence(issue.message)}
         </p>
-        {hint !== undefined && <p className="muted">{say(hint)}</p>}
+        {hint !== undefined && <p className="muted">{withCode(say(hint))}</p>}
         <SimilarFindings others={others} />
         {issue.severity === 'confirm' && others.length > 0 && (
           <p>{say(msg`${nameList([issue, ...others].map(subjectOf), MAX_NAMED)}`)}</p>

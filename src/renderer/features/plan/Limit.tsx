@@ -23,7 +23,12 @@ export function ContinueWithout({ hosts }: { readonly hosts: readonly string[] }
   const say = useSay();
   const clients = useClientHosts();
   const { plan, options, phase, view } = useRun();
-  if (view?.plan.kind !== 'apply' || !hosts.every((host) => clients.includes(host))) return null;
+  if (
+    view?.operation !== 'apply' ||
+    options.image !== undefined ||
+    !hosts.every((host) => clients.includes(host))
+  )
+    return null;
   const limit = (options.limit ?? clients).filter((host) => !hosts.includes(host));
   return (
     <Button
