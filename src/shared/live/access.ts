@@ -8,6 +8,7 @@ export const ALL_PERMISSIONS = [
   'operator:read',
   'key:read',
   'key:write',
+  'session:read',
   'acl:write',
 ] as const;
 export type Permission = (typeof ALL_PERMISSIONS)[number];
@@ -28,6 +29,7 @@ export const DENIED: Readonly<Record<AddressFeature, Unavailable>> = {
   raft: needs(msg`ACLs hide the voters, the quorum and autopilot`, 'operator = "read"'),
   keys: needs(msg`ACLs may hide keys`, 'key_prefix "" { policy = "read" }'),
   'key-changes': needs(msg`ACLs may prevent changes to keys`, 'key_prefix "" { policy = "write" }'),
+  sessions: needs(msg`ACLs may hide sessions`, 'session_prefix "" { policy = "read" }'),
   metrics: needs(msg`ACLs hide the agent’s metrics`, READ_AGENT),
   logs: needs(msg`ACLs hide the agent’s log`, READ_AGENT),
   snapshots: needs(msg`ACLs prevent saving and restoring snapshots`, 'acl = "write"'),

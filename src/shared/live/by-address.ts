@@ -84,6 +84,7 @@ function connectionOf({ address, agent, balanced, datacenters: [own] }: AddressR
       ['raft', lacks(own, 'operator:read')],
       ['keys', lacks(own, 'key:read')],
       ['key-changes', lacks(own, 'key:write')],
+      ['sessions', lacks(own, 'session:read')],
       ['metrics', agent === null],
       ['logs', agent === null],
       ['snapshots', lacks(own, 'acl:write')],

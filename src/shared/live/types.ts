@@ -205,6 +205,7 @@ export type AddressFeature =
   | 'raft'
   | 'keys'
   | 'key-changes'
+  | 'sessions'
   | 'metrics'
   | 'logs'
   | 'snapshots';

@@ -56,6 +56,11 @@ export class DatacenterReader {
     return this.#seen;
   }
 
+  /** Returns whether the next reading of a list can wait for a change: not after a failure, or if a proxy drops Consul's headers. */
+  canBlock(list: 'checks' | 'services'): boolean {
+    return this.#indexes[list] !== null;
+  }
+
   update(change: Partial<AddressDatacenter>): void {
     this.#seen = reuse(this.#seen, { ...this.#seen, ...change });
   }
@@ -195,6 +200,7 @@ export class DatacenterReader {
 
   /** Gossip does not cross datacenters, but each leader records its members in the catalog. A node without that check has no agent. */
   async #catalogMembers(listing: ConsulApi, api: ConsulApi): Promise<AddressMember[]> {
+    if (this.#seen.checksError !== undefined) throw new RaftyardError('consul-api', this.#seen.checksError);
     const [nodes, servers] = await Promise.all([listing.nodeAddresses(), api.serviceInstances('consul')]);
     const gossip = new Map(
       this.#seen.checks.flatMap(({ id, node, status }) => (id === SERF ? [[node, status]] : [])),

@@ -94,6 +94,8 @@ export class AddressWatch implements ClusterWatch {
         ms = await read();
       }
     };
+    const leastPause = (list: 'checks' | 'services'): number =>
+      reader.own?.canBlock(list) === true ? LISTING_MS : RETRY_MS;
     let thoroughAt = performance.now();
     await Promise.all([
       repeat(NODES_MS, async () => {
@@ -104,17 +106,13 @@ export class AddressWatch implements ClusterWatch {
       }),
       repeat(0, async () => {
         await reader.own?.readChecks(signal, true);
-        const { checks = [], checksError } = reader.own?.seen ?? {};
-        return checksError === undefined ? LISTING_MS + checks.length * MS_PER.check : RETRY_MS;
+        return leastPause('checks') + (reader.own?.seen.checks.length ?? 0) * MS_PER.check;
       }),
       repeat(0, async () => {
         await services;
         publish();
         await reader.own?.readServices(signal, true);
-        const { instances, servicesError } = reader.own?.seen ?? {};
-        return servicesError === undefined
-          ? LISTING_MS + (instances?.length ?? 0) * MS_PER.instance
-          : RETRY_MS;
+        return leastPause('services') + (reader.own?.seen.instances?.length ?? 0) * MS_PER.instance;
       }),
       repeat(SLOW_MS, async () => {
         await reader.readOthers(signal);

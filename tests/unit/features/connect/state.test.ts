@@ -80,6 +80,7 @@ it('counts a voter as missing only if ACLs cannot have hidden it, and offers no 
   };
   expect(diagnose(stateOf({ members: members.slice(1) }), edits).problems).toMatchObject([
     { code: 'node-missing', remedies: [] },
+    { code: 'quorum-at-risk', remedies: [{ kind: 'place' }] },
   ]);
 });
 
