@@ -78,8 +78,11 @@ function groupByDescription(properties) {
   return groups;
 }
 
-function withTables(page, schema) {
-  const pending = new Map([['document', schema]]);
+function withTables(page, schema, connection) {
+  const pending = new Map([
+    ['document', schema],
+    ['connection', connection],
+  ]);
   const described = new Set();
   const filled = page.replace(TABLE, (_, start, name, end) => {
     const mapping = pending.get(name);
@@ -101,25 +104,27 @@ function withTables(page, schema) {
 const withoutEffects = (key, value) => (key === 'onChange' ? undefined : value);
 
 /**
- * Returns the texts of the page and the JSON Schema for a document schema, by path.
+ * Returns the texts of the page and the JSON Schema for the schemas of a document with hosts and of one with an address, by path.
  *
  * @throws Error if a key has no description, or the page has no table for a list of mappings
  */
-export function referenceOf(schema) {
+export function referenceOf(schema, addressSchema) {
   // Draft 7 has the widest support in editors. Values of Consul's own configuration are unrestricted.
-  const { $schema, ...json } = z.toJSONSchema(schema, {
-    target: 'draft-7',
-    io: 'input',
-    unrepresentable: 'any',
-  });
+  const options = { target: 'draft-7', io: 'input', unrepresentable: 'any' };
+  const { $schema, ...json } = z.toJSONSchema(z.union([schema, addressSchema]), options);
+  const [withHosts, byAddress] = json.anyOf;
   return {
-    [PAGE]: withTables(readFileSync(new URL(`../../../${PAGE}`, import.meta.url), 'utf8'), json),
+    [PAGE]: withTables(
+      readFileSync(new URL(`../../../${PAGE}`, import.meta.url), 'utf8'),
+      withHosts,
+      byAddress.properties.connection,
+    ),
     [SCHEMA]: `${JSON.stringify({ $schema, title: 'Raftyard topology document', ...json }, withoutEffects, 2)}\n`,
   };
 }
 
 /** Returns the generated files by path. Reads the compiled sources in dist. */
 export async function generate() {
-  const { documentSchema } = await import('../../../dist/shared/topology/schema.js');
-  return referenceOf(documentSchema);
+  const { addressDocumentSchema, documentSchema } = await import('../../../dist/shared/topology/schema.js');
+  return referenceOf(documentSchema, addressDocumentSchema);
 }

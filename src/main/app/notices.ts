@@ -27,8 +27,9 @@ const merged = (first: Alert, next: Alert): Alert => ({
 });
 
 /** Returns the state for the title. An alert also counts the checks of applications, which do not make the cluster itself unhealthy. */
-function stateText({ healthy }: Alert, summary: KnownCluster['summary']): Text {
+function stateText({ healthy, unknown }: Alert, summary: KnownCluster['summary']): Text {
   if (healthy) return msg`healthy`;
+  if (unknown === true) return msg`health unknown`;
   return summary?.healthy === true ? msg`healthy, with warnings` : msg`unhealthy`;
 }
 

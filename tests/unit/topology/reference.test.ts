@@ -12,23 +12,28 @@ import {
   setField,
   TEMPLATES,
 } from '../../../src/shared/topology/index.js';
-import { documentSchema } from '../../../src/shared/topology/schema.js';
+import { addressDocumentSchema, documentSchema } from '../../../src/shared/topology/schema.js';
 import { arbitraryTopology } from './arbitrary.js';
 import { GOOD } from './documents.js';
 
 const read = (path: string): string => readFileSync(path, 'utf8');
 
 describe('the generated reference', () => {
-  it.each(Object.entries(referenceOf(documentSchema)))('%s is current (npm run reference)', (path, text) => {
-    expect(read(path)).toBe(text);
-  });
+  it.each(Object.entries(referenceOf(documentSchema, addressDocumentSchema)))(
+    '%s is current (npm run reference)',
+    (path, text) => {
+      expect(read(path)).toBe(text);
+    },
+  );
 
   it('requires a description for every key, and a table for every list of mappings', () => {
-    expect(() => referenceOf(documentSchema.extend({ extra: z.string() }))).toThrow(
+    expect(() => referenceOf(documentSchema.extend({ extra: z.string() }), addressDocumentSchema)).toThrow(
       'extra has no description',
     );
     const extra = z.array(z.object({})).describe('Extra entries.');
-    expect(() => referenceOf(documentSchema.extend({ extra }))).toThrow('no table for: extra');
+    expect(() => referenceOf(documentSchema.extend({ extra }), addressDocumentSchema)).toThrow(
+      'no table for: extra',
+    );
   });
 
   it('has an example without errors', () => {
@@ -50,6 +55,12 @@ describe('the JSON Schema', () => {
     const addresses = Array.from({ length: 9 }, (_, index) => `192.0.2.${index + 1}`);
     for (const secure of [true, false])
       expect(problems(fromTemplate(template, { name: 'test', addresses, secure }))).toEqual([]);
+  });
+
+  it('accepts a connection in place of hosts', () => {
+    const connection = 'connection: { address: https://consul.example, token: prompt }';
+    expect(problems(`raftyard: 1\nid: ${crypto.randomUUID()}\nname: shop\n${connection}`)).toEqual([]);
+    expect(problems(`${GOOD}\n${connection}`)).not.toEqual([]);
   });
 
   it('accepts generated topologies', () => {

@@ -29,7 +29,7 @@ vi.doMock(TABLE, async (original) => {
 const { readModel, readTopology, serialiseTopology } = await import(
   '../../../../src/shared/topology/index.js'
 );
-const { documentSchema } = await import('../../../../src/shared/topology/schema.js');
+const { addressDocumentSchema, documentSchema } = await import('../../../../src/shared/topology/schema.js');
 const { ClusterPanel } = await import('../../../../src/renderer/features/topology/inspector/ClusterPanel.js');
 const { Settings } = await import('../../../../src/renderer/features/topology/inspector/Section.js');
 const { SettingFields } = await import(
@@ -96,11 +96,13 @@ it('a declared setting is found by its label, help and key', () => {
 });
 
 it('a declared setting is in the reference page and the JSON Schema', () => {
-  const files = referenceOf(documentSchema);
+  const files = referenceOf(documentSchema, addressDocumentSchema);
   expect(files['docs/reference/document.md']).toContain(
     '| `spareServers` | 2–9 | `4` | restart | Servers to keep in reserve. |',
   );
-  expect(JSON.parse(files['docs/reference/document.schema.json'] ?? '').properties.spareServers).toEqual({
+  expect(
+    JSON.parse(files['docs/reference/document.schema.json'] ?? '').anyOf[0].properties.spareServers,
+  ).toEqual({
     type: 'integer',
     minimum: 2,
     maximum: 9,
