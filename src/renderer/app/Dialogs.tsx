@@ -1,3 +1,4 @@
+import { ConnectDialogs } from '../features/connect/index.js';
 import { HostDialogs } from '../features/hosts/index.js';
 import { QuestionDialogs } from '../features/hosts/QuestionDialogs.js';
 import { Palette } from '../features/palette/index.js';
@@ -16,6 +17,7 @@ export function Dialogs() {
       <WelcomeDialogs />
       <FileChangedDialog />
       <HostDialogs />
+      <ConnectDialogs />
       <PullDialogs />
       <DestroyDialog />
       <SettingsDialogs />

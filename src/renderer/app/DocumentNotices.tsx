@@ -1,5 +1,6 @@
 import { Button } from '@mantine/core';
 import { TriangleAlert } from 'lucide-react';
+import type { AddressFeature } from '../../shared/live/types.js';
 import { type Message, msg, type Text } from '../../shared/text/index.js';
 import { saveFile } from '../commands/files.js';
 import { notifyError } from '../commands/notify.js';
@@ -8,15 +9,26 @@ import { fileName, useDocument } from '../stores/document.js';
 import { catchUpWithFile } from '../stores/file.js';
 import { useUi, type View } from '../stores/ui.js';
 import { showDocumentProblems } from '../ui/InvalidDocument.js';
+import { UnavailableNote } from '../ui/Unavailable.js';
 import styles from './file.module.css';
 
 /** Pages that show the document itself, and its errors. */
 const OF_DOCUMENT: ReadonlySet<View> = new Set(['topology', 'plan', 'export']);
 
-/** Says above every page when the document differs from its file, and when a page uses its last valid version. */
+/** What each page needs from a connection by address. The page stays, because a token can allow a part. */
+const NEEDS: Partial<Record<View, readonly AddressFeature[]>> = {
+  topology: ['nodes'],
+  services: ['services', 'nodes'],
+  kv: ['keys', 'key-changes'],
+  backups: ['snapshots'],
+  metrics: ['raft', 'metrics'],
+};
+
+/** Says above every page when the document differs from its file, when the page uses its last valid version, and what it cannot show. */
 export function DocumentNotices() {
   const invalid = useDocument(({ model, valid }) => model.topology === undefined && valid !== null);
   const ofCluster = useUi(({ view }) => !OF_DOCUMENT.has(view));
+  const needs = useUi(({ view }) => NEEDS[view]);
   return (
     <div className={styles.notices} role="status">
       <FileNotice />
@@ -27,6 +39,9 @@ export function DocumentNotices() {
           run={showDocumentProblems}
         />
       )}
+      {needs?.map((feature) => (
+        <UnavailableNote key={feature} feature={feature} />
+      ))}
     </div>
   );
 }

@@ -4,9 +4,11 @@ import { clusterPresence } from '../../shared/live/index.js';
 import { changeCount, isConverged } from '../../shared/plan/index.js';
 import { msg, plural } from '../../shared/text/index.js';
 import { runCommand } from '../commands/commands.js';
+import { askAdoption } from '../commands/connection.js';
 import { closeDocument } from '../commands/files.js';
 import { useSay } from '../i18n/index.js';
 import { useApp } from '../stores/app.js';
+import { hasUnmanaged, useByAddress } from '../stores/connection.js';
 import { documentLabel, documentName, fileName, isDirty, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { canApply, isCurrent, useRun } from '../stores/run.js';
@@ -14,7 +16,7 @@ import { useUi } from '../stores/ui.js';
 import { useVisit } from '../stores/visit.js';
 import { useHealth } from '../ui/health.js';
 import { useLastKnown } from '../ui/last-known.js';
-import { Connect, Dot, Label, Logo } from '../ui/parts.js';
+import { Connect, Dot, EditConnection, Label, Logo } from '../ui/parts.js';
 import styles from './App.module.css';
 import { PendingChanges, usePendingChanges } from './PendingChanges.js';
 
@@ -30,6 +32,7 @@ export function TopBar() {
   const pending = usePendingChanges();
   const file = useDocument(fileName);
   const changed = useDocument(({ disk }) => disk?.kind === 'changed');
+  const byAddress = useByAddress();
   const saved =
     path === null
       ? say(msg`never saved`)
@@ -48,9 +51,18 @@ export function TopBar() {
         {path === null ? saved : ` · ${saved}`}
       </span>
       <Health />
-      {pending.length > 0 ? <PendingChanges changes={pending} /> : <DriftNote />}
+      {pending.length > 0 && !byAddress ? <PendingChanges changes={pending} /> : <DriftNote />}
       <SearchButton />
-      <Actions edited={pending.length > 0} />
+      {byAddress ? (
+        <div className={styles.actions}>
+          <EditConnection variant="default" />
+          {dirty && (
+            <Button onClick={() => runCommand('save')}>{say(path === null ? msg`Save…` : msg`Save`)}</Button>
+          )}
+        </div>
+      ) : (
+        <Actions edited={pending.length > 0} />
+      )}
     </header>
   );
 }
@@ -71,6 +83,7 @@ function Actions({ edited }: { readonly edited: boolean }) {
   const busy = run.phase !== 'idle';
   const ready = canApply(run, text);
   const running = useVisit(({ state }) => state !== null);
+  const unmanaged = useDocument(hasUnmanaged);
   if (run.phase === 'applying') {
     return (
       <div className={styles.actions}>
@@ -94,17 +107,29 @@ function Actions({ edited }: { readonly edited: boolean }) {
       >
         {say(msg`Check hosts`)}
       </Button>
-      <Button
-        variant={ready || (running && !edited) ? 'default' : 'filled'}
-        loading={run.phase === 'planning'}
-        disabled={!valid || busy}
-        onClick={() => runCommand('plan')}
-        data-testid="make-plan"
-      >
-        {changes === null
-          ? say(msg`Plan{#verb}`)
-          : say(plural(changes, msg`Plan · 1 change`, msg`Plan · ${changes} changes`))}
-      </Button>
+      {unmanaged ? (
+        <Button
+          variant={ready ? 'default' : 'filled'}
+          loading={run.phase === 'planning'}
+          disabled={!valid || busy}
+          onClick={askAdoption}
+          data-testid="adopt"
+        >
+          {say(msg`Adopt…`)}
+        </Button>
+      ) : (
+        <Button
+          variant={ready || (running && !edited) ? 'default' : 'filled'}
+          loading={run.phase === 'planning'}
+          disabled={!valid || busy}
+          onClick={() => runCommand('plan')}
+          data-testid="make-plan"
+        >
+          {changes === null
+            ? say(msg`Plan{#verb}`)
+            : say(plural(changes, msg`Plan · 1 change`, msg`Plan · ${changes} changes`))}
+        </Button>
+      )}
       {ready && !onPlanPage && (
         <Button onClick={() => runCommand('view-plan')} data-testid="review-plan">
           {say(msg`Review plan`)}

@@ -1,11 +1,14 @@
 import { Settings } from 'lucide-react';
 import { useEffect, useRef } from 'react';
-import { msg } from '../../shared/text/index.js';
+import { type Message, msg } from '../../shared/text/index.js';
 import { labelKind } from '../../shared/values/index.js';
 import { useSay } from '../i18n/index.js';
 import { focusPage } from '../lib/focus.js';
+import { isOnlyWatched, useAwaitsAddress, useByAddress } from '../stores/connection.js';
 import { documentLabel, useDocument } from '../stores/document.js';
-import { useUi, VIEW_GROUPS } from '../stores/ui.js';
+import { useUi, VIEW_GROUPS, type View } from '../stores/ui.js';
+import { NotWatching } from '../ui/parts.js';
+import { NeedsAdoption } from '../ui/Unavailable.js';
 import { VIEW_NAMES } from '../ui/views.js';
 import styles from './App.module.css';
 import { DocumentNotices } from './DocumentNotices.js';
@@ -17,7 +20,6 @@ export function Workspace() {
   const say = useSay();
   const label = useDocument(documentLabel);
   const view = useUi((state) => state.view);
-  const View = useParts((parts) => parts[view]);
   const shown = useRef(view);
   useEffect(() => {
     if (shown.current !== view) focusPage();
@@ -29,10 +31,33 @@ export function Workspace() {
       <Rail />
       <DocumentNotices />
       <main className={styles.main} aria-label={say(VIEW_NAMES[view].label)}>
-        {View && <View />}
+        <Page view={view} />
       </main>
     </div>
   );
+}
+
+const MANAGED_ONLY: Partial<Record<View, Message>> = {
+  plan: msg`Plans need an adopted cluster`,
+  access: msg`Application tokens need an adopted cluster`,
+  export: msg`Exports need an adopted cluster`,
+};
+
+/** Pages that have something to show without the cluster. */
+const OFFLINE: ReadonlySet<View> = new Set(['overview', 'topology', 'backups']);
+
+/** Renders a page, or the step that the cluster needs for it. */
+function Page({ view }: { readonly view: View }) {
+  const Content = useParts((parts) => parts[view]);
+  const byAddress = useByAddress();
+  const onlyWatched = useDocument(isOnlyWatched);
+  const waiting = useAwaitsAddress();
+  const title = MANAGED_ONLY[view];
+  const Icon = VIEW_NAMES[view].icon;
+  if (title !== undefined && (view === 'access' ? onlyWatched : byAddress))
+    return <NeedsAdoption icon={<Icon size={26} />} title={title} />;
+  if (waiting && !OFFLINE.has(view)) return <NotWatching />;
+  return Content && <Content />;
 }
 
 /** Renders the navigation between the views of the open cluster. */

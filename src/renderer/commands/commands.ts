@@ -2,9 +2,11 @@
 import type { MenuCommand, PlanOptionsInput, PlanView } from '../../shared/ipc/index.js';
 import { onLanguageChange, sayNow } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
+import { hasUnmanaged, isByAddress } from '../stores/connection.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { canRunHere, isDestructive, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
+import { askAdoption } from './connection.js';
 import { closeDocument, openFile, saveFile, showRequested } from './files.js';
 import { backUp, restoreBackup } from './pages.js';
 import { actionLabel, runDisplayedPlan } from './plan-action.js';
@@ -28,8 +30,12 @@ const ui = () => useUi.getState();
 /** Opens the plan page and plans; without options, an ordinary apply. */
 export function showPlan(options?: PlanOptionsInput): void {
   ui().show('plan');
-  void useRun.getState().plan(options);
+  if (!isByAddress()) void useRun.getState().plan(options);
 }
+
+/** Plans the return to the agents that an adoption replaced. An unfinished one needs the token that it began with. */
+export const planGoingBack = (): void =>
+  showPlan({ adoption: { ...useRun.getState().options.adoption, undo: true } });
 
 /** Returns the plan that the menu and its shortcut would run. A destructive plan runs only from its button. */
 function planForShortcut(): PlanView | null {
@@ -55,7 +61,7 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
   },
   destroy: () => ui().openDialog({ kind: 'destroy' }),
   export: () => ui().show('export'),
-  upgrade: () => chooseUpgrade(),
+  upgrade: () => (hasUnmanaged() ? askAdoption() : chooseUpgrade()),
   'back-up': () => backUp(),
   restore: () => restoreBackup(),
   find: () => {
@@ -90,10 +96,14 @@ const WITHOUT_DOCUMENT: ReadonlySet<MenuCommand> = new Set<MenuCommand>([
   'about',
 ]);
 
+/** For a cluster connected by address, these lead to the page that says how to get them. */
+const NEED_HOSTS: ReadonlySet<MenuCommand> = new Set<MenuCommand>(['check-hosts', 'destroy', 'upgrade']);
+
 /** Runs a command; does nothing if the command is not available now. */
 export function runCommand(command: MenuCommand): void {
   if (!WITHOUT_DOCUMENT.has(command) && !hasDocument()) return;
-  (registered.get(command) ?? builtIn[command])?.();
+  if (NEED_HOSTS.has(command) && isByAddress()) ui().show('plan');
+  else (registered.get(command) ?? builtIn[command])?.();
 }
 
 export function listenToMenu(): void {
@@ -127,7 +137,7 @@ function keepMenuCurrent(): void {
       document: key !== null,
       canUndo: past.length > 0,
       canRedo: future.length > 0,
-      selection: ui().selection.length > 0,
+      selection: ui().selection.length > 0 && !isByAddress(),
       ...(view === null ? {} : { apply: sayNow(actionLabel(view)) }),
     };
     if (JSON.stringify(state) === sent) return;

@@ -2,7 +2,8 @@
 import { type HintAction, type Message, msg } from '../../shared/text/index.js';
 import { applyOptions, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
-import { showPlan } from './commands.js';
+import { planGoingBack, showPlan } from './commands.js';
+import { askAdoption } from './connection.js';
 import { importCa, mergeSecrets, restoreKit, saveKit, showKeys } from './keys.js';
 import { restoreBackup } from './pages.js';
 import { askNewId, askOverwrite, askStartEmpty, pullDocument, pullFromHost } from './pull.js';
@@ -23,10 +24,10 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'acl-reset': { label: msg`Reset tokens…`, run: () => showPlan({ resetAcl: true }) },
   adopt: { label: msg`Adopt existing containers`, run: () => showPlan({ ...applyOptions(), adopt: true }) },
   'allow-plain-http': null,
-  adoption: { label: msg`Adopt the cluster…`, run: () => showPlan({ adoption: {} }) },
+  adoption: { label: msg`Adopt…`, run: askAdoption },
   'adoption-undo': {
     label: msg`Go back to the old agents…`,
-    run: () => showPlan({ adoption: { undo: true } }),
+    run: planGoingBack,
   },
   'allow-secret-references': null,
   'app-env': applications,

@@ -6,6 +6,7 @@ import { type Message, msg } from '../../shared/text/index.js';
 import { has } from '../../shared/versions/index.js';
 import { sayNow } from '../i18n/index.js';
 import { call, newTask } from '../lib/ipc.js';
+import { hasUnmanaged, unmanagedAgentOf } from '../stores/connection.js';
 import { useDocument } from '../stores/document.js';
 import { notify, notifyError } from './notify.js';
 import { showLog } from './pages.js';
@@ -76,6 +77,7 @@ export const liveNode = (liveState: LiveState | null, { datacenter, node }: Node
 
 function possibleActions(liveState: LiveState | null, name: NodeName): readonly NodeAction[] {
   const found = liveNode(liveState, name);
+  if (found !== undefined && hasUnmanaged() && unmanagedAgentOf(name.node) !== undefined) return ['logs'];
   if (found === undefined || found.container === null || found.container === 'missing') return [];
   if (found.container !== 'running' && found.container !== 'restarting') return ['start', 'logs'];
   const canTransfer =
@@ -96,7 +98,7 @@ interface OfferedAction {
   run(): void;
 }
 
-/** Returns the actions that are currently possible on a node; none unless it has a container. */
+/** Returns the actions that are currently possible on a node; none unless it has a container or an imported agent. */
 export function nodeActions(liveState: LiveState | null, name: NodeName): readonly OfferedAction[] {
   return possibleActions(liveState, name).map((action) => ({
     action,

@@ -5,6 +5,7 @@ import type { Draft } from '../../shared/topology/index.js';
 import { useApp } from '../stores/app.js';
 import { useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
+import { drawnDraft } from '../stores/members.js';
 import { type Selected, useUi } from '../stores/ui.js';
 import { runCommand } from './commands.js';
 import { HINT_BUTTONS, type HintButton } from './hint-actions.js';
@@ -58,7 +59,7 @@ export function nodeNamed(
 
 /** Shows a node or datacenter on the canvas. */
 export function showPlace(place: Pick<LiveProblem, 'datacenter' | 'node'>): void {
-  const found = nodeNamed(useDocument.getState().shown.draft, place);
+  const found = nodeNamed(drawnDraft(), place);
   if (found === null) useUi.getState().show('topology');
   else useUi.getState().goTo(found);
 }

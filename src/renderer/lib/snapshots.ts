@@ -1,4 +1,6 @@
 /** The snapshots of the open cluster. */
+
+import { useByAddress } from '../stores/connection.js';
 import { useDocument, validText } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { call } from './ipc.js';
@@ -7,7 +9,8 @@ import { useRead } from './queries.js';
 /** Lists the snapshots on this computer and, while connected, on the hosts; newest first. */
 export function useSnapshots() {
   const cluster = useDocument((state) => state.valid?.topology.id);
-  const connected = useLive(({ watching, liveState }) => watching && liveState !== null);
+  const byAddress = useByAddress();
+  const connected = useLive(({ watching, liveState }) => watching && liveState !== null) && !byAddress;
   const enabled = cluster !== undefined;
   const local = useRead(['snapshots', cluster], () => call('snapshots:list', { cluster: cluster ?? '' }), {
     enabled,
@@ -27,7 +30,8 @@ export function useSnapshots() {
     unread: all.data?.unread ?? [],
     /** Whether every list that can be read now has arrived. */
     complete: local.data !== undefined && (!connected || all.data !== undefined),
-    connected,
+    /** Whether the hosts are asked, if there are any. */
+    connected: connected || byAddress,
     error: local.error ?? all.error,
     again: async (): Promise<void> => {
       if (connected) void all.again();

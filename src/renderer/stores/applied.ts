@@ -22,7 +22,14 @@ interface Applied {
 export const useApplied = create<Applied>(() => ({ topology: undefined, at: '', earlier: undefined }));
 
 /** Operations whose plan applies the whole document. */
-const APPLYING: ReadonlySet<PlannedOperation> = new Set(['apply', 'upgrade', 'key-rotation', 'token-reset']);
+const APPLYING: ReadonlySet<PlannedOperation> = new Set([
+  'apply',
+  'upgrade',
+  'key-rotation',
+  'token-reset',
+  'adoption',
+  'adoption-undo',
+]);
 
 const setApplied = (topology: Topology | undefined): void =>
   useApplied.setState({ topology, at: new Date().toISOString(), earlier: undefined });

@@ -23,8 +23,9 @@ interface Agent {
   readonly datacenter: string;
 }
 
-/** Returns the agents that can be queried: those that are alive, servers first. Pure. */
+/** Returns the agents that can be queried: those that are alive, servers first. An address offers no choice. Pure. */
 export function agentsIn(liveState: LiveState): Agent[] {
+  if (liveState.connection !== undefined) return [];
   return liveState.datacenters.flatMap(({ name: datacenter, nodes }) =>
     nodes
       .filter((node) => node.inTopology && node.status === 'alive' && node.reachable !== false)

@@ -93,6 +93,16 @@ export function useProblems(): Problems {
   const diagnosis = useDiagnosis();
   const failedChecks = groupSimilar(useFailedChecks(), causeOf);
   const findings = groupFindings(useDocument((state) => state.model.findings));
-  const live = diagnosis.problems.filter(({ severity }) => severity !== 'note');
-  return { ...diagnosis, failedChecks, findings, count: live.length + failedChecks.length + findings.length };
+  // What a token cannot see makes the health unknown, but is no fault of the cluster.
+  const problems = diagnosis.problems.map((one) =>
+    one.code === 'access-limited' ? { ...one, severity: 'note' as const } : one,
+  );
+  const live = problems.filter(({ severity }) => severity !== 'note');
+  return {
+    ...diagnosis,
+    problems,
+    failedChecks,
+    findings,
+    count: live.length + failedChecks.length + findings.length,
+  };
 }

@@ -9,10 +9,11 @@ import type { ClusterWay, UpgradeTask } from '../../shared/plan/index.js';
 import type { PlannedOperation } from '../../shared/plan/operation.js';
 import type { PlanIssue, Step } from '../../shared/plan/types.js';
 import type { ApplySummary, ProgressEvent } from '../../shared/run/types.js';
-import { msg } from '../../shared/text/index.js';
+import { english, msg } from '../../shared/text/index.js';
 import { call, listen, newTask } from '../lib/ipc.js';
 import { isDirty, useDocument } from './document.js';
 import { catchUpWithFile, checkFile, saveDocument } from './file.js';
+import { replaceDocument } from './replace-document.js';
 import { type StepRun, stepAfter } from './step-run.js';
 import { useUi } from './ui.js';
 
@@ -152,6 +153,8 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       set({ phase: 'idle', task: null, cancelling: false });
     }
   };
+  /** The adoption that waits for Docker to be installed. */
+  let afterDocker: PlanOptionsInput | undefined;
   let saving = false;
   /** Saves the document before a plan runs, so that no cluster depends on an unsaved one. Returns whether the plan can still run. */
   const saveFor = async (view: PlanView): Promise<boolean> => {
@@ -194,6 +197,8 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       // The typed confirmation is valid for one plan only.
       const { withoutLeader: _typed, ...kept } = chosen;
       await during('planning', async (task, text) => {
+        const last = get().options;
+        if (last.installDocker !== true) afterDocker = last.adoption && last;
         set({ ...notRun, view: unapplied(), options: kept, destroy: null });
         const view = await call('cluster:plan', {
           task,
@@ -233,7 +238,8 @@ export const useRun = create<RunState & RunActions>((set, get) => {
     apply: async (breakLock) => {
       const { view } = get();
       if (view === null || !(await saveFor(view))) return null;
-      const ended = await during('applying', async (task) => {
+      const ended = await during('applying', async (task, text) => {
+        const { key } = useDocument.getState();
         const waiting = (step: Step): [string, StepRun] => [step.id, { state: 'waiting', output: '' }];
         set({
           summary: null,
@@ -249,11 +255,18 @@ export const useRun = create<RunState & RunActions>((set, get) => {
           plan: view.plan.id,
           ...(breakLock === undefined ? {} : { breakLock }),
         });
+        if (summary.result === 'done' && view.document !== undefined && useDocument.getState().key === key) {
+          set({ text: view.document });
+          // The run has succeeded even if the file cannot be written.
+          await replaceDocument(text, view.document).catch((error: unknown) =>
+            set({ error: toEnvelope(error) }),
+          );
+        }
         set({ summary });
         return summary;
       });
       // Only now can the hosts be inspected in full. The new plan is shown, not run.
-      if (view.operation === 'docker-install' && ended?.result === 'done') await get().plan();
+      if (view.operation === 'docker-install' && ended?.result === 'done') await get().plan(afterDocker);
       return ended;
     },
     retry: async () => {
@@ -289,6 +302,7 @@ useDocument.subscribe(({ disk }, before) => {
 /** Returns the choices made for the last plan, without those that select another operation, drop the snapshot or limit the hosts. */
 export function applyOptions(): PlanOptionsInput {
   const {
+    adoption: _adoption,
     recover: _gone,
     image: _later,
     rotate: _key,
@@ -336,8 +350,9 @@ export function listenToRuns(): void {
   });
 }
 
-/** Returns the key of an issue within a plan: severity, code and host. */
-export const issueKey = (issue: PlanIssue): string => `${issue.severity}/${issue.code}/${issue.host ?? ''}`;
+/** Returns the key of an issue within a plan: severity, code and host. An adoption can ask several things with one code. */
+export const issueKey = (issue: PlanIssue): string =>
+  `${issue.severity}/${issue.code}/${issue.host ?? ''}${issue.code.startsWith('adoption') ? `/${english(issue.message)}` : ''}`;
 
 /** Returns the plan's confirmations that are not given yet. */
 export function unconfirmed(run: RunState): readonly PlanIssue[] {
@@ -347,8 +362,8 @@ export function unconfirmed(run: RunState): readonly PlanIssue[] {
 }
 
 /** Returns whether there is a plan that has changes, is not blocked and was not applied yet. */
-export const isPending = ({ view, summary }: RunState): boolean =>
-  summary === null && view?.applicable === true && view.changes > 0;
+export const isPending = ({ view, summary, text }: RunState): boolean =>
+  summary === null && view?.applicable === true && (view.changes > 0 || (view.document ?? text) !== text);
 
 /** Returns whether the plan saves a snapshot first; null if it needs none. */
 export function snapshotChoice({ view, destroy, options }: RunState): boolean | null {

@@ -116,6 +116,46 @@ export function RunningPicture() {
   );
 }
 
+/** Draws an address bar that leads to running servers. */
+export function AddressPicture() {
+  return (
+    <svg
+      viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
+      width={WIDTH}
+      height={HEIGHT}
+      aria-hidden="true"
+      focusable="false"
+    >
+      <path
+        d="M 66 20 v 20 M 34 40 v -5 q 0 -5 5 -5 h 54 q 5 0 5 5 v 5"
+        stroke="var(--ry-line-strong)"
+        fill="none"
+      />
+      <rect
+        x="23"
+        y="6"
+        width="86"
+        height="15"
+        rx="7.5"
+        fill="var(--ry-panel)"
+        stroke="var(--ry-accent)"
+        strokeWidth="1.2"
+      />
+      <path d="M 31.2 13 v -1.2 a 1.8 1.8 0 0 1 3.6 0 v 1.2" stroke="var(--ry-accent)" fill="none" />
+      <rect x="30" y="12.6" width="6" height="4.4" rx="1" fill="var(--ry-accent)" />
+      <path
+        d="M 42 13.5 h 12 m 4 0 h 26 m 4 0 h 11"
+        stroke="var(--ry-link)"
+        strokeWidth="1.6"
+        strokeLinecap="round"
+      />
+      {[34, 66, 98].map((x) => (
+        <Server key={x} place={[x, 47]} variant={x === 66 ? 'leader' : 'alive'} flag={false} scale={1} />
+      ))}
+    </svg>
+  );
+}
+
 /** Draws the place of a server that is still to be added. */
 export function EmptyPicture() {
   return <Picture datacenters={[1]} variantOf={() => 'absent'} />;

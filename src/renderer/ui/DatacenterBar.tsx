@@ -48,7 +48,7 @@ export function DatacenterBar({ liveState, all, asks }: DatacenterBarProps) {
           />
         </div>
       )}
-      {(asks || (several && datacenter !== '')) && (
+      {liveState.connection === undefined && (asks || (several && datacenter !== '')) && (
         <div className={styles.choice}>
           <span aria-hidden>{say(msg`Agent queried`)}</span>
           <Select
@@ -70,6 +70,7 @@ export function DatacenterBar({ liveState, all, asks }: DatacenterBarProps) {
 /** Shows the path of a request: from agent to server, to another datacenter, to its leader. */
 export function PathLine({ path, label }: { readonly path: readonly Hop[]; readonly label?: string }) {
   const say = useSay();
+  if (path.length === 0) return null;
   return (
     <p className={styles.path} data-forwarded={isForwarded(path) || undefined} data-testid="path">
       <Route size={14} aria-hidden />

@@ -15,6 +15,7 @@ import {
 import { notifyError } from '../commands/notify.js';
 import { useSay } from '../i18n/index.js';
 import { queryClient } from '../lib/queries.js';
+import { useByAddress } from '../stores/connection.js';
 import { useLive } from '../stores/live.js';
 import styles from './parts.module.css';
 
@@ -101,7 +102,12 @@ interface MaintenanceProps {
 const MAX = 400;
 
 /** Switches maintenance mode of a node or a service instance, which excludes it from query results; shows the consequences first. */
-export function Maintenance({ datacenter, node, service, reason: now }: MaintenanceProps) {
+export function Maintenance(props: MaintenanceProps) {
+  // Only the node's own agent can switch it.
+  return useByAddress() ? null : <MaintenanceSwitch {...props} />;
+}
+
+function MaintenanceSwitch({ datacenter, node, service, reason: now }: MaintenanceProps) {
   const say = useSay();
   const liveState = useLive((state) => state.liveState);
   const [asking, setAsking] = useState(false);

@@ -12,6 +12,7 @@ import { english, type Message, moreSimilar, msg, namesOr } from '../../shared/t
 import { type Finding, writtenAt } from '../../shared/topology/index.js';
 import { openApplication } from '../commands/pages.js';
 import { useSay } from '../i18n/index.js';
+import { isByAddress } from '../stores/connection.js';
 import { useDocument } from '../stores/document.js';
 import { fieldOfCheck } from '../stores/host-problems.js';
 import { useProblems } from '../stores/problems.js';
@@ -218,7 +219,7 @@ function FindingLinks({ finding, more }: { readonly finding: Finding; readonly m
     const application =
       path[0] === 'applications' ? writtenAt(shown.value, [...path.slice(0, 2), 'name']) : null;
     if (typeof application === 'string' && valid !== null) openApplication(application);
-    else if (path.length === 0) toText();
+    else if (path.length === 0 || isByAddress()) toText();
     else useUi.getState().goToField(path);
   };
   const text = more === 0 ? message : msg`${message} (${more} more like this)`;

@@ -1,5 +1,6 @@
 /** The cluster's health in a few words. */
 import { clusterPresence, hasMembers, type LastObservation } from '../../shared/live/index.js';
+import { isHealthUnknown } from '../../shared/live/status.js';
 import { msg, plural } from '../../shared/text/index.js';
 import { type Say, useSay, useTime } from '../i18n/index.js';
 import { useLive } from '../stores/live.js';
@@ -31,6 +32,12 @@ export function healthOf(
     const unwatched = live.hostPresence === 'present' ? msg`not connected` : msg`not connected yet`;
     return { tone: 'muted', text: say(watching ? msg`connecting…` : unwatched) };
   }
+  const byAddress = liveState.connection !== undefined;
+  if (byAddress && liveState.datacenters.length === 0)
+    return {
+      tone: 'muted',
+      text: say(liveState.problems.length === 0 ? msg`connecting…` : msg`not connected`),
+    };
   const { problems, pending } = diagnosisOf(liveState);
   const unapplied = pending.filter(({ code }) => code === 'container-not-running' || code === 'stale');
   const added = new Set(unapplied.map(({ node }) => node));
@@ -38,14 +45,19 @@ export function healthOf(
     unapplied.every(({ code, datacenter }) => code !== 'stale' || datacenter !== name),
   );
   const nodes = datacenters.flatMap((dc) =>
-    dc.nodes.filter((node) => node.inTopology && !added.has(node.name)),
+    // Without a document that lists it, a node that has left is no longer expected.
+    dc.nodes.filter(
+      (node) => node.inTopology && !added.has(node.name) && !(byAddress && node.status === 'left'),
+    ),
   );
-  if (nodes.every(({ status }) => status === 'none')) return { tone: 'muted', text: say(msg`connecting…`) };
+  if (!byAddress && nodes.every(({ status }) => status === 'none'))
+    return { tone: 'muted', text: say(msg`connecting…`) };
   if (liveState.staleSince !== null)
-    return hasMembers(liveState)
+    return byAddress || hasMembers(liveState)
       ? { tone: 'warn', text: say(msg`stale since ${time(liveState.staleSince)}`) }
       : { tone: 'bad', text: say(msg`no server responds`) };
   const asOf = say(msg`as of ${time(liveState.asOf)}`);
+  if (isHealthUnknown(liveState)) return { tone: 'muted', text: say(msg`Health unknown`), asOf };
   const alive = nodes.filter((node) => node.status === 'alive' && node.container !== 'exited').length;
   const leaders = datacenters.map((dc) => dc.leader);
   if (leaders.includes(null) || problems.some(({ code }) => code === 'quorum-lost'))

@@ -12,6 +12,7 @@ const HEALTH: Readonly<Record<Outline['health'], Message>> = {
   degraded: msg`Degraded when last seen`,
   'no-leader': msg`No leader when last seen`,
   'no-response': msg`No server responded when last seen`,
+  unknown: msg`Health unknown when last seen`,
 };
 
 /** Returns a function that formats the age of a timestamp, and renders again as time passes. */

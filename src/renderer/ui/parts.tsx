@@ -8,6 +8,7 @@ import { clusterPresence, hasMembers } from '../../shared/live/index.js';
 import { msg, nameList, shortTimeText } from '../../shared/text/index.js';
 import { labelKind } from '../../shared/values/index.js';
 import { runCommand } from '../commands/commands.js';
+import { editConnection } from '../commands/connection.js';
 import { notifyError } from '../commands/notify.js';
 import { watch } from '../commands/watch.js';
 import { useLanguage, useSay, useTime } from '../i18n/index.js';
@@ -18,6 +19,7 @@ import { useLive } from '../stores/live.js';
 import { HintButtons } from './HintButtons.js';
 import { ERROR_TITLES } from './labels.js';
 import styles from './parts.module.css';
+import { useSentence } from './problem-text.js';
 
 /** Colour of a status dot. A dot always has a text next to it. */
 export type Tone = 'good' | 'warn' | 'bad' | 'muted' | 'accent';
@@ -151,6 +153,37 @@ export function Connect(props: ButtonProps) {
   );
 }
 
+/** Opens the address, token and TLS settings of the open document. */
+export function EditConnection(props: ButtonProps) {
+  const say = useSay();
+  return (
+    <Button {...props} onClick={editConnection}>
+      {say(msg`Edit connection…`)}
+    </Button>
+  );
+}
+
+/** Says why an address has not answered yet. */
+function NoAnswer({ address }: { readonly address: string }) {
+  const say = useSay();
+  const sentence = useSentence();
+  const watching = useLive((live) => live.watching);
+  const problem = useLive(({ liveState }) => liveState?.problems.find(({ code }) => code === 'stale'));
+  if (watching && problem === undefined)
+    return <EmptyState icon={<Radio size={26} />} title={say(msg`Connecting…`)} text={address} />;
+  const lines = problem ? [problem.message, problem.hint] : [msg`Connect to see the cluster at ${address}.`];
+  return (
+    <EmptyState
+      icon={problem ? <CloudOff size={26} /> : <Radio size={26} />}
+      title={say(msg`Not connected`)}
+      text={lines.flatMap((line) => (line === undefined ? [] : sentence(line))).join('\n')}
+    >
+      <Connect />
+      <EditConnection variant="default" />
+    </EmptyState>
+  );
+}
+
 const NOT_WATCHING_TEXTS = {
   unseen: {
     title: msg`Not connected yet`,
@@ -168,6 +201,8 @@ export function NotWatching() {
   const say = useSay();
   const live = useLive();
   const presence = clusterPresence(live);
+  const address = useDocument(({ valid }) => valid?.topology.connection?.address);
+  if (address !== undefined) return <NoAnswer address={address} />;
   if (live.watching && presence !== 'absent')
     return (
       <EmptyState

@@ -8,7 +8,7 @@ const list = <T extends z.ZodType>(item: T) => z.array(item).max(100).readonly()
 
 const outlineSchema: z.ZodType<Outline> = z.object({
   at: z.iso.datetime(),
-  health: z.enum(['healthy', 'degraded', 'no-leader', 'no-response']),
+  health: z.enum(['healthy', 'degraded', 'no-leader', 'no-response', 'unknown']),
   datacenters: count,
   servers: count,
   clients: count,

@@ -1,6 +1,7 @@
 /** The figures of a cluster that the Overview shows, and that the app stores as its last known state. Contains no secrets. Pure. */
 import { type Quorum, quorumOf } from '../values/index.js';
 import { isStopped, isUndeployed } from './deployed.js';
+import { isHealthUnknown } from './status.js';
 import type { LiveDatacenter, LiveNode, LiveService, LiveState } from './types.js';
 
 const MAX_NODES = 12;
@@ -30,7 +31,7 @@ export interface NodeOutline extends Pick<LiveNode, 'name' | 'role' | 'address' 
 export interface Outline {
   /** ISO 8601 */
   readonly at: string;
-  readonly health: 'healthy' | 'degraded' | 'no-leader' | 'no-response';
+  readonly health: 'healthy' | 'degraded' | 'no-leader' | 'no-response' | 'unknown';
   readonly datacenters: number;
   readonly servers: number;
   readonly clients: number;
@@ -80,11 +81,12 @@ const serviceOutline = ({ name, datacenter, instances }: LiveService) => ({
 });
 
 function healthOf(
-  { staleSince }: LiveState,
+  liveState: LiveState,
   datacenters: readonly LiveDatacenter[],
   degraded: boolean,
 ): Outline['health'] {
-  if (staleSince !== null) return 'no-response';
+  if (liveState.staleSince !== null) return 'no-response';
+  if (isHealthUnknown(liveState)) return 'unknown';
   if (datacenters.some(({ leader }) => leader === null)) return 'no-leader';
   return degraded ? 'degraded' : 'healthy';
 }
@@ -112,7 +114,9 @@ function certificateOf(nodes: readonly LiveNode[]): Outline['certificate'] {
 export function outlineOf(liveState: LiveState, degraded: boolean): Outline | null {
   const { asOf, datacenters } = liveState;
   const members = datacenters.flatMap(({ nodes }) => nodes.filter(({ inTopology }) => inTopology));
-  if (members.every(({ status }) => status === 'none')) return null;
+  // A token may see none of the nodes at an address.
+  if (liveState.connection ? datacenters.length === 0 : members.every(({ status }) => status === 'none'))
+    return null;
   const nodes = datacenters.flatMap((datacenter) =>
     datacenter.nodes
       .filter(({ inTopology }) => inTopology)

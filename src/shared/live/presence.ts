@@ -32,6 +32,7 @@ export function nodePresence(
 
 /** Returns whether the cluster is deployed. */
 export function clusterPresence({ liveState, hostPresence }: LastObservation): Presence {
+  if (liveState?.connection !== undefined && liveState.datacenters.length > 0) return 'present';
   const nodes = (liveState?.datacenters ?? []).flatMap((datacenter) =>
     datacenter.nodes.filter(({ inTopology }) => inTopology).map(seenOf),
   );

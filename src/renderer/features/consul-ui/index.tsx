@@ -18,7 +18,7 @@ import styles from './consul-ui.module.css';
 
 /**
  * Shows the cluster's own web UI. The main process lays a native view with the page over the empty area of this view. It connects through
- * SSH; no port is opened for it.
+ * SSH or to the document's address; no port is opened for it.
  */
 export function ConsulUiView() {
   const say = useSay();
@@ -38,7 +38,7 @@ export function ConsulUiView() {
     topology?.datacenters.flatMap((dc) =>
       dc.nodes.filter(({ role }) => role === 'server').map(({ name }) => `${dc.name}/${name}`),
     ) ?? [];
-  if (topology === undefined || servers.length === 0)
+  if (topology === undefined || (servers.length === 0 && topology.connection === undefined))
     return (
       <EmptyState
         icon={<PanelsTopLeft size={26} />}
@@ -70,20 +70,22 @@ export function ConsulUiView() {
         <span className={styles.address} title={state?.title}>
           {pathOf(state?.url)}
         </span>
-        <Select
-          aria-label={say(msg`Server`)}
-          className={styles.server}
-          value={node ?? 'auto'}
-          onChange={(value) => setNode(value === 'auto' ? null : value)}
-          allowDeselect={false}
-          data={[
-            {
-              value: 'auto',
-              label: serving == null ? say(msg`Any server`) : say(msg`Any server · ${serving}`),
-            },
-            ...servers.map((name) => ({ value: name, label: name })),
-          ]}
-        />
+        {servers.length > 0 && (
+          <Select
+            aria-label={say(msg`Server`)}
+            className={styles.server}
+            value={node ?? 'auto'}
+            onChange={(value) => setNode(value === 'auto' ? null : value)}
+            allowDeselect={false}
+            data={[
+              {
+                value: 'auto',
+                label: serving == null ? say(msg`Any server`) : say(msg`Any server · ${serving}`),
+              },
+              ...servers.map((name) => ({ value: name, label: name })),
+            ]}
+          />
+        )}
         <AllowChanges
           until={state?.changesUntil ?? null}
           onAllow={(allow) => call('consul-ui:changes', { allow })}
@@ -106,7 +108,9 @@ export function ConsulUiView() {
             </ErrorNote>
           </div>
         ) : (
-          <p className={styles.waiting}>{say(msg`Connecting to the cluster over SSH…`)}</p>
+          <p className={styles.waiting}>
+            {say(topology.connection ? msg`Connecting…` : msg`Connecting to the cluster over SSH…`)}
+          </p>
         )}
       </div>
     </div>

@@ -2,11 +2,14 @@ import { Button, Checkbox, Loader, Modal } from '@mantine/core';
 import { useEffect, useState } from 'react';
 import type { Response } from '../../../shared/ipc/index.js';
 import { english, msg, plural, type Text } from '../../../shared/text/index.js';
-import { openText } from '../../commands/files.js';
+import { askAdoption } from '../../commands/connection.js';
+import { guarded, show } from '../../commands/files.js';
+import { watch } from '../../commands/watch.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { inputOf } from '../../lib/login.js';
 import { useTask } from '../../lib/tasks.js';
+import { hasUnmanaged } from '../../stores/connection.js';
 import { useIsAsking } from '../../stores/questions.js';
 import { useUi } from '../../stores/ui.js';
 import { ErrorNote } from '../../ui/parts.js';
@@ -19,7 +22,7 @@ const MAX = 64;
 
 type Found = Response<'cluster:import'>;
 
-/** Creates a topology from running Consul containers. The hosts are only read, not changed. */
+/** Creates a topology from running Consul agents. The hosts are only read, not changed. */
 export function ImportDialog() {
   const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
@@ -38,11 +41,17 @@ export function ImportDialog() {
     if (running) cancel();
     else closeDialog();
   };
-  const open = (made: Found): void => {
+  const open = ({ text }: Found, adopt: boolean): void => {
     closeDialog();
-    openText(made.text);
+    guarded(() => {
+      show({ path: null, text, layout: {} });
+      useUi.getState().show('topology');
+      if (hasUnmanaged()) void watch();
+      if (adopt) askAdoption();
+    });
   };
-  if (found !== null) return <ImportedNotes found={found} onOpen={() => open(found)} onClose={closeDialog} />;
+  if (found !== null)
+    return <ImportedNotes found={found} onOpen={(adopt) => open(found, adopt)} onClose={closeDialog} />;
   return (
     <Modal
       opened
@@ -50,11 +59,11 @@ export function ImportDialog() {
       onClose={close}
       closeOnClickOutside={!running}
       size={700}
-      title={<strong>{say(msg`Take over a running cluster`)}</strong>}
+      title={<strong>{say(msg`Adopt a running cluster`)}</strong>}
     >
       <p className={styles.text}>
         {say(
-          msg`Raftyard searches these hosts for Consul containers and creates a topology from them. Nothing is changed on the hosts.`,
+          msg`First, Raftyard searches these hosts for Consul agents, in containers or not, and creates a topology from them. Nothing is changed on the hosts.`,
         )}
       </p>
       <form
@@ -105,7 +114,7 @@ export function ImportDialog() {
 
 interface ImportedNotesProps {
   readonly found: Found;
-  onOpen(): void;
+  onOpen(adopt: boolean): void;
   onClose(): void;
 }
 
@@ -120,15 +129,10 @@ function ImportedNotes({ found, onOpen, onClose }: ImportedNotesProps) {
     </ul>
   );
   return (
-    <Modal
-      opened
-      onClose={onClose}
-      size="xl"
-      title={<strong>{say(msg`Take over a running cluster`)}</strong>}
-    >
+    <Modal opened onClose={onClose} size="xl" title={<strong>{say(msg`Adopt a running cluster`)}</strong>}>
       <p className={styles.text}>
         {say(
-          msg`A topology was created from the running containers. It opens as a draft; nothing was changed on the hosts.`,
+          msg`A topology was created from the running agents. It opens as a draft; nothing was changed on the hosts.`,
         )}
       </p>
       {found.errors.length > 0 && (
@@ -142,7 +146,15 @@ function ImportedNotes({ found, onOpen, onClose }: ImportedNotesProps) {
         <Button variant="default" onClick={onClose}>
           {say(msg`Cancel`)}
         </Button>
-        <Button data-autofocus onClick={onOpen} data-testid="import-open">
+        <Button
+          variant="default"
+          disabled={found.errors.length > 0}
+          onClick={() => onOpen(true)}
+          data-testid="import-adopt"
+        >
+          {say(msg`Adopt…`)}
+        </Button>
+        <Button data-autofocus onClick={() => onOpen(false)} data-testid="import-open">
           {say(msg`Open the topology`)}
         </Button>
       </div>

@@ -9,6 +9,7 @@ import { copyText, notify, notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
 import { POLL_MS, useRead } from '../../lib/queries.js';
+import { useUnavailable } from '../../stores/connection.js';
 import { usePageRequest, usePages } from '../../stores/pages.js';
 import { PathLine } from '../../ui/DatacenterBar.js';
 import { PageBar } from '../../ui/PageBar.js';
@@ -55,6 +56,7 @@ export function KvBrowser({ datacenter, through, chooser }: KvBrowserProps) {
   const listing = data?.listing ?? null;
   const value = loading ? null : (data?.value ?? null);
   const allow = (on: boolean): Promise<void> => call('kv:allow', { allow: on }).then(setUntil);
+  const limited = useUnavailable('keys') !== undefined;
   const locked = until === null;
   const save = async (): Promise<void> => {
     const path = await call('kv:export', { datacenter, prefix });
@@ -122,7 +124,8 @@ export function KvBrowser({ datacenter, through, chooser }: KvBrowserProps) {
               ))}
             </Breadcrumbs>
           </div>
-          {error !== null && <ErrorNote error={error} />}
+          {error !== null &&
+            (limited ? <p className={styles.note}>{say(error.message)}</p> : <ErrorNote error={error} />)}
           <ul className={page.list} aria-label={say(msg`Keys`)} aria-busy={loading}>
             {listing?.keys.map((entry) => {
               const folder = entry.endsWith('/');
@@ -152,12 +155,18 @@ export function KvBrowser({ datacenter, through, chooser }: KvBrowserProps) {
         {key === null || (value === null && !loading && error === null) ? (
           <EmptyState
             icon={<KeyRound size={26} />}
-            title={listing?.keys.length === 0 ? say(msg`No keys here`) : say(msg`Choose a key`)}
+            title={
+              listing?.keys.length === 0
+                ? say(limited ? msg`No keys are visible` : msg`No keys here`)
+                : say(msg`Choose a key`)
+            }
             text={
               listing?.keys.length === 0
                 ? say(
                     search === ''
-                      ? msg`This KV store folder is empty.`
+                      ? limited
+                        ? msg`Only the keys that the token can read are listed.`
+                        : msg`This KV store folder is empty.`
                       : msg`No key in this folder matches the search.`,
                   )
                 : say(msg`Its value is shown here.`)

@@ -7,6 +7,7 @@ import { allNodes, type Topology } from '../../../shared/topology/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import type { Level } from '../../lib/log-lines.js';
 import { matching } from '../../lib/search.js';
+import { isOnlyWatched, useUnavailable } from '../../stores/connection.js';
 import { useDocument, validTopology } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { usePages } from '../../stores/pages.js';
@@ -14,6 +15,7 @@ import { InvalidDocument } from '../../ui/InvalidDocument.js';
 import { NodeActions } from '../../ui/NodeActions.js';
 import { PageBar } from '../../ui/PageBar.js';
 import { ErrorNote, NotWatching } from '../../ui/parts.js';
+import { UnavailablePage } from '../../ui/Unavailable.js';
 import { LogLines } from './LogLines.js';
 import styles from './logs.module.css';
 import { atLeast } from './merge.js';
@@ -28,12 +30,16 @@ const LEVELS = [
   ['warn', msg`Warnings and errors`],
   ['error', msg`Errors only`],
 ] as const;
+/** An address has one log, whichever node is asked for. */
+const AT_ADDRESS = [{ datacenter: 'any', node: 'agent' }];
 const SMALL = { size: 'xs', variant: 'default' } as const;
 
 /** Shows the logs of one or more agents live, with a level filter, search and pause. */
 export function LogsView() {
   const topology = useDocument(validTopology);
   const watched = useLive((state) => state.liveState !== null && clusterPresence(state) !== 'absent');
+  const unavailable = useUnavailable('logs');
+  if (unavailable !== undefined) return <UnavailablePage reason={unavailable} />;
   if (topology === undefined)
     return (
       <InvalidDocument
@@ -56,8 +62,11 @@ function Logs({ topology }: { readonly topology: Topology }) {
   );
   const logNodes = usePages((state) => state.logNodes);
   const chosen = all.filter(({ node }) => logNodes.includes(node));
-  const followed = chosen.length > 0 ? chosen : all.slice(0, MAX_NODES);
-  const [only] = followed.length === 1 ? followed : [];
+  const { connection } = topology;
+  const agent = useLive(({ liveState }) => liveState?.connection?.agent);
+  const onlyWatched = useDocument(isOnlyWatched);
+  const followed = connection ? AT_ADDRESS : chosen.length > 0 ? chosen : all.slice(0, MAX_NODES);
+  const [only] = followed.length === 1 && !connection ? followed : [];
   const [query, setQuery] = useState('');
   const [level, setLevel] = useState<Level>('debug');
   const [wrap, setWrap] = useState(true);
@@ -93,26 +102,34 @@ function Logs({ topology }: { readonly topology: Topology }) {
           )
         }
       >
-        <MultiSelect
-          searchable
-          clearable
-          miw={260}
-          maw={520}
-          limit={50}
-          maxValues={MAX_NODES}
-          aria-label={say(msg`Nodes`)}
-          placeholder={say(
-            chosen.length > 0
-              ? msg`Add a node`
-              : all.length > MAX_NODES
-                ? msg`First ${MAX_NODES} of ${all.length} nodes`
-                : msg`All nodes`,
-          )}
-          data={all.map(({ node }) => node)}
-          value={chosen.map(({ node }) => node)}
-          onChange={(nodes) => usePages.setState({ logNodes: nodes })}
-          data-testid="log-nodes"
-        />
+        {connection ? (
+          <span className="muted">
+            {say(
+              msg`New lines from ${agent ?? connection.address}. Earlier lines and other agents need SSH access.`,
+            )}
+          </span>
+        ) : (
+          <MultiSelect
+            searchable
+            clearable
+            miw={260}
+            maw={520}
+            limit={50}
+            maxValues={MAX_NODES}
+            aria-label={say(msg`Nodes`)}
+            placeholder={say(
+              chosen.length > 0
+                ? msg`Add a node`
+                : all.length > MAX_NODES
+                  ? msg`First ${MAX_NODES} of ${all.length} nodes`
+                  : msg`All nodes`,
+            )}
+            data={all.map(({ node }) => node)}
+            value={chosen.map(({ node }) => node)}
+            onChange={(nodes) => usePages.setState({ logNodes: nodes })}
+            data-testid="log-nodes"
+          />
+        )}
       </PageBar>
       <div className={styles.bar}>
         <Select
@@ -152,37 +169,45 @@ function Logs({ topology }: { readonly topology: Topology }) {
         <Button {...SMALL} leftSection={<Eraser size={14} />} onClick={clear}>
           {say(msg`Clear`)}
         </Button>
-        <Menu position="bottom-end">
-          <Menu.Target>
-            <Button
-              {...SMALL}
-              leftSection={<ScrollText size={14} />}
-              rightSection={<ChevronDown size={13} />}
-            >
-              {say(msg`Reload log`)}
-            </Button>
-          </Menu.Target>
-          <Menu.Dropdown>
-            {TAILS.map((tail) => (
-              <Menu.Item key={tail} onClick={() => reload(tail)}>
-                {say(msg`Last ${numberText(tail, language)} lines`)}
-              </Menu.Item>
-            ))}
-          </Menu.Dropdown>
-        </Menu>
+        {!connection && (
+          <Menu position="bottom-end">
+            <Menu.Target>
+              <Button
+                {...SMALL}
+                leftSection={<ScrollText size={14} />}
+                rightSection={<ChevronDown size={13} />}
+              >
+                {say(msg`Reload log`)}
+              </Button>
+            </Menu.Target>
+            <Menu.Dropdown>
+              {TAILS.map((tail) => (
+                <Menu.Item key={tail} onClick={() => reload(tail)}>
+                  {say(msg`Last ${numberText(tail, language)} lines`)}
+                </Menu.Item>
+              ))}
+            </Menu.Dropdown>
+          </Menu>
+        )}
       </div>
       {failed[0] !== undefined && (
         <div className={styles.error}>
           <ErrorNote error={failed[0].error}>
             <p>
-              {say(msg`Logs that cannot be read: ${nameList(failed.map(({ node }) => node))}.`)} {reconnect}
+              {!connection &&
+                say(msg`Logs that cannot be read: ${nameList(failed.map(({ node }) => node))}.`)}{' '}
+              {reconnect}
             </p>
           </ErrorNote>
         </div>
       )}
       {stopped.length > 0 && (
         <p className={styles.ended}>
-          {say(msg`The log of ${nameList(stopped)} has ended: the container was stopped or recreated.`)}
+          {say(
+            onlyWatched
+              ? msg`The log of ${connection?.address ?? nameList(stopped)} has ended.`
+              : msg`The log of ${nameList(stopped)} has ended: the container was stopped or recreated.`,
+          )}
           {reconnect}
         </p>
       )}

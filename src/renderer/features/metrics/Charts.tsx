@@ -64,7 +64,13 @@ const STATE_LABELS = {
 export function Charts({ datacenter: { name, nodes } }: { readonly datacenter: LiveDatacenter }) {
   const say = useSay();
   const all = useLive((state) => state.samples);
-  const [choice, setChoice] = useState(SERVERS);
+  const [chosen, setChoice] = useState(SERVERS);
+  const connection = useLive(({ liveState }) => liveState?.connection);
+  // An address has the metrics of one agent at most.
+  const agent = connection?.unavailable.metrics
+    ? undefined
+    : nodes.find((node) => node.name === connection?.agent)?.name;
+  const choice = connection ? (agent ?? '') : chosen;
   const samples = useMemo(() => all.filter(({ datacenter }) => datacenter === name), [all, name]);
   const named = (role: 'server' | 'client'): string[] =>
     nodes.flatMap((node) => (node.role === role && node.inTopology ? node.name : []));
@@ -88,7 +94,7 @@ export function Charts({ datacenter: { name, nodes } }: { readonly datacenter: L
       colour: NODE_COLOURS[index] ?? 'muted',
     }));
     return [
-      ...(ofClients ? OF_CLIENTS : OF_NODES).map((chart) => ({ chart, lines })),
+      ...(shown === '' ? [] : ofClients ? OF_CLIENTS : OF_NODES).map((chart) => ({ chart, lines })),
       ...OF_DATACENTERS.map((chart) => ({
         chart,
         lines: STATES[chart].map(([state, colour]) => ({
@@ -103,21 +109,26 @@ export function Charts({ datacenter: { name, nodes } }: { readonly datacenter: L
     <>
       <div className={styles.head}>
         <h3>{say(msg`Last hour`)}</h3>
-        <Select
-          size="xs"
-          searchable
-          limit={50}
-          allowDeselect={false}
-          aria-label={say(msg`Nodes in the charts`)}
-          value={choice}
-          onChange={choose}
-          data={[
-            { value: SERVERS, label: say(msg`All servers`) },
-            ...(clients.length === 0 ? [] : [{ value: CLIENTS, label: say(msg`Compare clients`) }]),
-            ...servers,
-            ...clients,
-          ]}
-        />
+        {agent !== undefined && (
+          <span className="muted">{say(msg`From ${agent}. Other agents’ metrics need SSH access.`)}</span>
+        )}
+        {!connection && (
+          <Select
+            size="xs"
+            searchable
+            limit={50}
+            allowDeselect={false}
+            aria-label={say(msg`Nodes in the charts`)}
+            value={choice}
+            onChange={choose}
+            data={[
+              { value: SERVERS, label: say(msg`All servers`) },
+              ...(clients.length === 0 ? [] : [{ value: CLIENTS, label: say(msg`Compare clients`) }]),
+              ...servers,
+              ...clients,
+            ]}
+          />
+        )}
         {choice === CLIENTS && together.length < clients.length && (
           <span className="muted">
             {say(msg`${together.length} of ${clients.length}. Choose another client to sample it too.`)}

@@ -3,6 +3,7 @@ import { lazy, Suspense } from 'react';
 import { clusterPresence, type LiveDatacenter } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
+import { isOnlyWatched, useByAddress } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useUi } from '../../stores/ui.js';
@@ -22,6 +23,7 @@ export function MetricsView() {
   const liveState = useLive((state) => state.liveState);
   const absent = useLive((state) => clusterPresence(state) === 'absent');
   const scraped = useDocument((state) => state.valid?.topology.prometheus === true);
+  const managed = !useDocument(isOnlyWatched);
   const { showExport, goToField } = useUi.getState();
   if (liveState === null || absent) return <NotWatching />;
   return (
@@ -30,12 +32,14 @@ export function MetricsView() {
       <PageBar
         title={msg`Metrics`}
         actions={
-          <Button
-            variant="default"
-            onClick={() => (scraped ? showExport('prometheus') : goToField(['prometheus']))}
-          >
-            {say(scraped ? msg`Export for Prometheus and Grafana…` : msg`Keep metrics with Prometheus…`)}
-          </Button>
+          managed && (
+            <Button
+              variant="default"
+              onClick={() => (scraped ? showExport('prometheus') : goToField(['prometheus']))}
+            >
+              {say(scraped ? msg`Export for Prometheus and Grafana…` : msg`Keep metrics with Prometheus…`)}
+            </Button>
+          )
         }
       />
       <div className={page.scroll}>
@@ -52,9 +56,12 @@ export function MetricsView() {
   );
 }
 
+const HIDDEN = { tone: 'muted', text: msg`The state of the voters is unavailable.` } as const;
+
 function Datacenter({ datacenter }: { readonly datacenter: LiveDatacenter }) {
   const say = useSay();
-  const { tone, text } = raftSummary(datacenter);
+  const hidden = useByAddress() && (datacenter.raft === null || datacenter.quorum === null);
+  const { tone, text } = hidden ? HIDDEN : raftSummary(datacenter);
   return (
     <section className={styles.datacenter} aria-label={datacenter.name}>
       <div className={styles.head}>
@@ -64,7 +71,7 @@ function Datacenter({ datacenter }: { readonly datacenter: LiveDatacenter }) {
           {say(text)}
         </span>
       </div>
-      <RaftTable datacenter={datacenter} />
+      {!hidden && <RaftTable datacenter={datacenter} />}
       <Suspense>
         <Charts datacenter={datacenter} />
       </Suspense>

@@ -5,6 +5,8 @@ import { type Message, msg, nameList, plural } from '../../../shared/text/index.
 import { addService, openService } from '../../commands/pages.js';
 import { showPlace } from '../../commands/remedies.js';
 import { useSay, useTime } from '../../i18n/index.js';
+import { isOnlyWatched, useByAddress, useUnavailable } from '../../stores/connection.js';
+import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useUi } from '../../stores/ui.js';
 import { EventText, eventLine } from '../../ui/events.js';
@@ -42,6 +44,7 @@ export function Nodes({ state, current }: ListProps) {
   const say = useSay();
   const total = state.servers + state.clients;
   const several = state.datacenters > 1;
+  if (total === 0) return null;
   return (
     <Card title={say(msg`Nodes`)} count={total} testId="overview-nodes">
       <table className={styles.nodes}>
@@ -109,15 +112,24 @@ export function Services({ state: { services, serviceCount, datacenters }, curre
   const say = useSay();
   // Without a leader, the catalog keeps the last results, even those of stopped agents.
   const leaderless = useLeaderless();
+  const managed = !useDocument(isOnlyWatched);
+  const limited = useUnavailable('services') !== undefined;
   return (
     <Card
       title={say(msg`Services`)}
       count={serviceCount ?? 0}
       testId="overview-services"
-      actions={<Action label={msg`Add service…`} run={addService} />}
+      actions={managed && <Action label={msg`Add service…`} run={addService} />}
     >
-      {serviceCount === null && <p className={styles.none}>{say(msg`The catalog has not been read.`)}</p>}
-      {serviceCount === 0 && <p className={styles.none}>{say(msg`No services are registered yet.`)}</p>}
+      {limited && (
+        <p className={styles.none}>{say(msg`Only the services that the token can read are listed.`)}</p>
+      )}
+      {!limited && serviceCount === null && (
+        <p className={styles.none}>{say(msg`The catalog has not been read.`)}</p>
+      )}
+      {!limited && serviceCount === 0 && (
+        <p className={styles.none}>{say(msg`No services are registered yet.`)}</p>
+      )}
       {services.length > 0 && leaderless.length > 0 && (
         <p className={styles.none}>
           {say(msg`Health may be out of date: there is no leader in ${nameList(leaderless)}.`)}
@@ -164,12 +176,13 @@ function showHistory(): void {
 export function Events({ current }: Pick<ListProps, 'current'>) {
   const say = useSay();
   const time = useTime();
+  const byAddress = useByAddress();
   const events = useLive((live) => live.events);
   return (
     <Card
       title={say(msg`Recent events`)}
       testId="overview-events"
-      actions={<Action label={msg`Run history`} run={showHistory} />}
+      actions={!byAddress && <Action label={msg`Run history`} run={showHistory} />}
     >
       {events.length === 0 && (
         <p className={styles.none}>

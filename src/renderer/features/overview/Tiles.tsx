@@ -1,4 +1,5 @@
 import {
+  Cable,
   DatabaseBackup,
   FileBadge,
   KeyRound,
@@ -6,27 +7,44 @@ import {
   type LucideIcon,
   Package,
   ShieldCheck,
+  Wrench,
 } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { Outline } from '../../../shared/live/outline.js';
+import type { Unavailable } from '../../../shared/live/types.js';
 import { isTooOld } from '../../../shared/snapshots/index.js';
 import { dateText, dateTimeText, type Message, msg, sizeText } from '../../../shared/text/index.js';
 import { showPlan } from '../../commands/commands.js';
+import { editConnection, importOverSsh } from '../../commands/connection.js';
 import { mergeSecrets, restoreKit, saveKit } from '../../commands/keys.js';
 import { backUp, connectApplication, restoreBackup } from '../../commands/pages.js';
 import { chooseUpgrade } from '../../commands/upgrade.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import type { useSnapshots } from '../../lib/snapshots.js';
+import { isOnlyWatched, useUnavailable } from '../../stores/connection.js';
+import { useDocument } from '../../stores/document.js';
+import { useLive } from '../../stores/live.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { useAgeLabel } from '../../ui/last-known.js';
 import { useAppliedAccess } from './applied.js';
 import { Action } from './Card.js';
-import { accessFact, certificateFact, type Fact, kitFact, toleranceFact, versionFact } from './facts.js';
+import {
+  accessFact,
+  certificateFact,
+  connectionFact,
+  type Fact,
+  kitFact,
+  tokenFact,
+  toleranceFact,
+  versionFact,
+} from './facts.js';
 import type { Kit } from './kit.js';
 import styles from './overview.module.css';
 
 type Backups = ReturnType<typeof useSnapshots>;
+
+const unavailable = ({ hint }: Unavailable): Fact => ({ value: msg`Unavailable`, note: hint });
 
 interface TilesProps {
   readonly state: Outline;
@@ -35,26 +53,78 @@ interface TilesProps {
   readonly kit: Kit;
 }
 
-/** Shows the six things that a cluster's owner checks, each with its action. */
+/** Shows what a cluster's owner checks, each with its action. */
 export function Tiles({ state, current, backups, kit }: TilesProps) {
-  const language = useLanguage();
-  const { tls, acl, applications } = useAppliedAccess();
+  const managed = !useDocument(isOnlyWatched);
+  const noRaft = useUnavailable('raft');
+  const noSnapshots = useUnavailable('snapshots');
   const busy = useRun((run) => run.phase !== 'idle');
   const snapshot = useSnapshotFact(backups);
-  const certificate = certificateFact(state, tls, (at) => dateText(at, language));
-  const { show, goToField } = useUi.getState();
+  const tolerance = noRaft && state.weakest === null ? unavailable(noRaft) : toleranceFact(state);
+  const { show } = useUi.getState();
   return (
     <div className={styles.tiles}>
-      <Tile id="tolerance" icon={ShieldCheck} title={msg`Failure tolerance`} fact={toleranceFact(state)}>
+      <Tile id="tolerance" icon={ShieldCheck} title={msg`Failure tolerance`} fact={tolerance}>
         <Action label={msg`Show topology`} run={() => show('topology')} />
       </Tile>
       <Tile id="version" icon={Package} title={msg`Consul version`} fact={versionFact(state)}>
-        <Action label={msg`Upgrade…`} disabled={!current || busy} run={chooseUpgrade} />
+        {managed && <Action label={msg`Upgrade…`} disabled={!current || busy} run={chooseUpgrade} />}
       </Tile>
-      <Tile id="snapshot" icon={DatabaseBackup} title={msg`Last snapshot`} fact={snapshot}>
-        <Action label={msg`Back up…`} run={backUp} />
-        <Action label={msg`Restore…`} run={restoreBackup} />
+      <Tile
+        id="snapshot"
+        icon={DatabaseBackup}
+        title={msg`Last snapshot`}
+        fact={noSnapshots && backups.snapshots.length === 0 ? unavailable(noSnapshots) : snapshot}
+      >
+        <Action label={msg`Back up…`} disabled={noSnapshots !== undefined} run={backUp} />
+        <Action label={msg`Restore…`} disabled={noSnapshots !== undefined} run={restoreBackup} />
       </Tile>
+      {managed ? (
+        <SecurityTiles state={state} current={current} kit={kit} />
+      ) : (
+        <ConnectionTiles current={current} />
+      )}
+    </div>
+  );
+}
+
+function ConnectionTiles({ current }: Pick<TilesProps, 'current'>) {
+  const connection = useDocument(({ valid }) => valid?.topology.connection);
+  const limits = useLive(({ liveState }) =>
+    current && liveState?.staleSince === null
+      ? Object.keys(liveState.connection?.unavailable ?? {}).length
+      : null,
+  );
+  if (connection === undefined) return null;
+  return (
+    <>
+      <Tile id="connection" icon={Cable} title={msg`Connection`} fact={connectionFact(connection)}>
+        <Action label={msg`Edit…`} run={editConnection} />
+      </Tile>
+      <Tile id="access" icon={KeyRound} title={msg`Access`} fact={tokenFact(connection, limits)}>
+        <Action label={msg`Change token…`} run={editConnection} />
+      </Tile>
+      <Tile
+        id="management"
+        icon={Wrench}
+        title={msg`Management`}
+        fact={{ value: msg`Not adopted`, note: msg`Upgrades and new nodes need its hosts.` }}
+      >
+        <Action label={msg`Import over SSH…`} run={importOverSsh} />
+      </Tile>
+    </>
+  );
+}
+
+/** The document states these facts only for agents that Raftyard manages. */
+function SecurityTiles({ state, current, kit }: Omit<TilesProps, 'backups'>) {
+  const language = useLanguage();
+  const { tls, acl, applications } = useAppliedAccess();
+  const busy = useRun((run) => run.phase !== 'idle');
+  const certificate = certificateFact(state, tls, (at) => dateText(at, language));
+  const { goToField } = useUi.getState();
+  return (
+    <>
       <Tile id="access" icon={KeyRound} title={msg`Access`} fact={accessFact(acl, applications)}>
         <Action label={msg`Connect an application…`} run={connectApplication} />
       </Tile>
@@ -74,7 +144,7 @@ export function Tiles({ state, current, backups, kit }: TilesProps) {
           </>
         )}
       </Tile>
-    </div>
+    </>
   );
 }
 

@@ -8,6 +8,7 @@ import {
   plural,
   type Text,
 } from '../../../shared/text/index.js';
+import { type Connection, isPlainHttp } from '../../../shared/topology/connection.js';
 import { reaches } from '../../../shared/values/index.js';
 import { isOutOfSupport, RECOMMENDED } from '../../../shared/versions/index.js';
 import type { Tone } from '../../ui/parts.js';
@@ -112,4 +113,21 @@ export function accessFact(acl: boolean, applications: number): Fact {
       ? msg`No applications yet`
       : plural(applications, msg`1 application`, msg`${applications} applications`);
   return { value, note: msg`Each application gets its own token.` };
+}
+
+/** Returns how an address is reached. */
+export function connectionFact({ address: note, certFile }: Connection): Fact {
+  if (isPlainHttp(note)) return { value: msg`Not encrypted`, note, tone: 'warn' };
+  if (/^http:/i.test(note)) return { value: msg`HTTP on this computer`, note };
+  return { value: certFile === undefined ? 'HTTPS' : msg`HTTPS with a client certificate`, note };
+}
+
+/** Returns how much a connection can do. @param limits number of unavailable features; null while that is unknown */
+export function tokenFact({ token }: Connection, limits: number | null): Fact {
+  const source =
+    token === 'prompt' ? msg`With the token that you entered.` : msg`With the token from ${token ?? ''}.`;
+  return {
+    value: limits === null ? UNKNOWN : limits === 0 ? msg`No limits found` : msg`Limited`,
+    note: token === undefined ? msg`Without a token.` : source,
+  };
 }

@@ -3,6 +3,8 @@ import type { Outline } from '../../../shared/live/outline.js';
 import { dateTimeText, msg, plural, serversIn } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { useSnapshots } from '../../lib/snapshots.js';
+import { isOnlyWatched, useByAddress, useUnavailable } from '../../stores/connection.js';
+import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useProblems } from '../../stores/problems.js';
 import { useVisit } from '../../stores/visit.js';
@@ -15,18 +17,20 @@ import { useKit } from './kit.js';
 import { Events, Nodes, Services } from './Lists.js';
 import { NextSteps } from './NextSteps.js';
 import styles from './overview.module.css';
+import { Adoption, Limits } from './Reach.js';
 import { Tiles } from './Tiles.js';
 
 /** Shows the state of a running cluster, what needs attention, and the actions of daily work. */
 export function OverviewView() {
   const { state, current } = useVisit();
   const watching = useLive((live) => live.watching);
+  const byAddress = useByAddress();
   if (state !== null) return <Running state={state} current={current} />;
   return (
     <div className={styles.page}>
       <div className={`${styles.column} ${styles.filling}`}>
         {/* Hosts that cannot be reached explain why the connection makes no progress. */}
-        {watching && <Problems />}
+        {watching && !byAddress && <Problems />}
         <NotWatching />
       </div>
     </div>
@@ -37,13 +41,18 @@ export function OverviewView() {
 function Running({ state, current }: { readonly state: Outline; readonly current: boolean }) {
   const backups = useSnapshots();
   const kit = useKit();
+  const managed = !useDocument(isOnlyWatched);
   return (
     <div className={styles.page} data-testid="overview" data-current={current}>
       <div className={styles.column}>
         <Headline state={state} />
         <Problems />
-        {current && state.health === 'healthy' && <NextSteps state={state} backups={backups} kit={kit} />}
+        <Adoption />
+        {managed && current && state.health === 'healthy' && (
+          <NextSteps state={state} backups={backups} kit={kit} />
+        )}
         <Tiles state={state} current={current} backups={backups} kit={kit} />
+        <Limits />
         <Nodes state={state} current={current} />
         <div className={styles.pair}>
           <Services state={state} current={current} />
@@ -71,7 +80,8 @@ function Headline({ state }: { readonly state: Outline }) {
   const { servers, clients, datacenters, at } = state;
   const Icon = lastKnown === null ? ICONS[health.tone] : History;
   const facts = [
-    say(serversIn(servers)),
+    state.health === 'unknown' && say(msg`Part of the cluster cannot be seen`),
+    servers > 0 && say(serversIn(servers)),
     clients > 0 && say(plural(clients, msg`1 client`, msg`${clients} clients`)),
     datacenters > 1 && say(msg`${datacenters} datacenters`),
     lastKnown === null ? health.asOf : `${lastKnown.age} (${dateTimeText(at, language)})`,
@@ -94,7 +104,10 @@ function Headline({ state }: { readonly state: Outline }) {
 function Problems() {
   const say = useSay();
   const { count, problems, pending } = useProblems();
-  if (count + problems.length + pending.length === 0) return null;
+  // The list of what is unavailable already says so.
+  const listed = useUnavailable('services') !== undefined;
+  const others = problems.filter(({ code }) => !listed || code !== 'access-limited');
+  if (count + others.length + pending.length === 0) return null;
   return (
     <Card title={say(count > 0 ? msg`Problems` : msg`Notes`)} count={count}>
       <div className={styles.problems}>

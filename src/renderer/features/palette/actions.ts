@@ -2,7 +2,8 @@
 import { Settings, Zap } from 'lucide-react';
 import type { MenuCommand } from '../../../shared/ipc/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
-import { runCommand, showPlan } from '../../commands/commands.js';
+import { planGoingBack, runCommand, showPlan } from '../../commands/commands.js';
+import { askAdoption, connectByAddress, editConnection } from '../../commands/connection.js';
 import {
   importCa,
   restoreKit,
@@ -25,6 +26,7 @@ import {
 import { openSavedPlan, savePlan, savePlanLabel, whyNotSavable } from '../../commands/plan-file.js';
 import { watch } from '../../commands/watch.js';
 import { call } from '../../lib/ipc.js';
+import { hasUnmanaged, isByAddress, isOnlyWatched } from '../../stores/connection.js';
 import { isDirty, useDocument } from '../../stores/document.js';
 import { hasAgents, useLive } from '../../stores/live.js';
 import { useRun } from '../../stores/run.js';
@@ -84,6 +86,9 @@ export function appEntries(): readonly Entry[] {
     action(msg`Open saved plan…`, () => void openSavedPlan(), msg`apply load plan file{#synonyms}`, {
       unavailable: whyBusy(),
     }),
+    action(msg`Connect to a cluster…`, connectByAddress, msg`address URL token existing{#synonyms}`, {
+      suggested,
+    }),
     action(
       msg`Import a running cluster…`,
       dialog({ kind: 'import' }),
@@ -122,12 +127,15 @@ export function clusterActions(): readonly Entry[] {
   const { gossip, tls, acl } = shown.draft.secure;
   const { watching } = useLive.getState();
   const invalid = model.topology === undefined ? msg`The document has errors` : undefined;
-  const busy = invalid ?? whyBusy();
+  const noHosts = isByAddress() ? msg`Import the cluster over SSH first` : undefined;
+  const unmanaged = isOnlyWatched() ? (noHosts ?? msg`Adopt the cluster first`) : undefined;
+  const onHosts = noHosts ?? invalid ?? whyBusy();
+  const busy = unmanaged ?? onHosts;
   // Actions without a plan use the last valid version.
   const unusable = valid === null ? invalid : undefined;
   const offline = unusable ?? (watching ? undefined : msg`Connect first`);
   const needs = (on: boolean, otherwise = unusable): Extras => ({
-    unavailable: on ? otherwise : msg`Not enabled in the security settings`,
+    unavailable: unmanaged ?? (on ? otherwise : msg`Not enabled in the security settings`),
   });
   const daily = { unavailable: unusable, suggested: true };
   const kv = {
@@ -140,6 +148,9 @@ export function clusterActions(): readonly Entry[] {
       unavailable: watching ? msg`Already connected` : unusable,
       suggested: true,
     }),
+    ...(isByAddress()
+      ? [action(msg`Edit connection…`, editConnection, msg`address token TLS certificate{#synonyms}`)]
+      : []),
     action(msg`Plan{#verb}`, 'plan', msg`apply deploy changes drift diff renew certificates{#synonyms}`, {
       unavailable: busy,
       suggested: true,
@@ -152,20 +163,29 @@ export function clusterActions(): readonly Entry[] {
     }),
     action(msg`Add service…`, addService, msg`register new health check{#synonyms}`, {
       ...daily,
-      unavailable: invalid,
+      unavailable: unmanaged ?? invalid,
     }),
     action(
       msg`Connect an application…`,
       connectApplication,
       msg`get create token ACL policy env{#synonyms}`,
-      daily,
+      { ...daily, unavailable: unmanaged ?? unusable },
     ),
     action(msg`Check hosts`, 'check-hosts', msg`preflight test SSH connection doctor{#synonyms}`, {
-      unavailable: busy,
+      unavailable: onHosts,
     }),
-    action(msg`Add hosts…`, dialog({ kind: 'add-hosts' }), msg`new node server client machine{#synonyms}`),
+    action(msg`Adopt…`, askAdoption, msg`manage convert systemd imported{#synonyms}`, {
+      unavailable: onHosts,
+      suggested: hasUnmanaged(),
+    }),
+    action(msg`Go back to the old agents…`, planGoingBack, msg`revert adoption systemd{#synonyms}`, {
+      unavailable: onHosts,
+    }),
+    action(msg`Add hosts…`, dialog({ kind: 'add-hosts' }), msg`new node server client machine{#synonyms}`, {
+      unavailable: noHosts,
+    }),
     action(msg`Schedule snapshots…`, scheduleBackups, msg`daily automatic backup retention{#synonyms}`, {
-      unavailable: invalid,
+      unavailable: unmanaged ?? invalid,
     }),
     action(msg`Limit to hosts…`, limitToHosts, msg`plan only some clients{#synonyms}`, {
       unavailable: hasClients ? busy : msg`The document has no clients`,
@@ -233,7 +253,7 @@ export function clusterActions(): readonly Entry[] {
     ),
     action(msg`Show problems`, drawer('problems'), msg`errors warnings{#synonyms}`),
     action(msg`Show events`, drawer('events'), msg`timeline activity{#synonyms}`),
-    action(msg`Run history`, drawer('history'), msg`audit who changed{#synonyms}`),
+    action(msg`Run history`, drawer('history'), msg`audit who changed{#synonyms}`, { unavailable: noHosts }),
     action(msg`Edit as YAML`, drawer('yaml'), msg`text source{#synonyms}`),
     action(msg`Arrange Automatically`, onCanvas('auto-layout'), msg`layout canvas cards{#synonyms}`),
     action(msg`Fit to window`, onCanvas('zoom-fit'), msg`zoom canvas{#synonyms}`),

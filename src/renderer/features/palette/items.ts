@@ -6,8 +6,10 @@ import { actionTitles, nodeActions } from '../../commands/nodes.js';
 import { openApplication, openKey, openService } from '../../commands/pages.js';
 import { showPlace } from '../../commands/remedies.js';
 import { NAMED_SETTINGS } from '../../lib/setting-labels.js';
+import { isByAddress } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
+import { drawnDraft } from '../../stores/members.js';
 import { useUi } from '../../stores/ui.js';
 import type { Entry } from './search.js';
 
@@ -27,18 +29,20 @@ const SECTION_SYNONYMS: Readonly<Record<SectionName, Message>> = {
 };
 
 export const settingEntries = (): readonly Entry[] =>
-  NAMED_SETTINGS.filter(({ path }) => path[0] !== 'applications').map(({ path, label, section }) => ({
-    group: 'setting',
-    icon: SlidersHorizontal,
-    title: label,
-    detail: path.join('.'),
-    ...(section && { synonyms: SECTION_SYNONYMS[section] }),
-    run: () => {
-      // The section opens even if another setting hides the field.
-      if (section !== undefined) ui().openSection(section, true);
-      ui().goToField(path);
-    },
-  }));
+  NAMED_SETTINGS.filter(({ path }) => path[0] !== 'applications' && !isByAddress()).map(
+    ({ path, label, section }) => ({
+      group: 'setting',
+      icon: SlidersHorizontal,
+      title: label,
+      detail: path.join('.'),
+      ...(section && { synonyms: SECTION_SYNONYMS[section] }),
+      run: () => {
+        // The section opens even if another setting hides the field.
+        if (section !== undefined) ui().openSection(section, true);
+        ui().goToField(path);
+      },
+    }),
+  );
 
 const NODE_SETTINGS = {
   role: msg`Role`,
@@ -103,7 +107,7 @@ export function ownSettingEntries(query: string): readonly Entry[] {
 
 /** Returns the datacenters, nodes and hosts of the document. */
 export function topologyEntries(): readonly Entry[] {
-  const { datacenters, hosts } = useDocument.getState().shown.draft;
+  const { datacenters, hosts } = drawnDraft();
   const byName = new Map(hosts.map((host) => [host.name, host]));
   const nodes = datacenters.flatMap((dc, datacenter): Entry[] => [
     {
@@ -119,7 +123,7 @@ export function topologyEntries(): readonly Entry[] {
         group: 'node',
         icon: Server,
         title: name,
-        detail: [host, advertise].filter(Boolean).join(' · '),
+        detail: [host, advertise].filter(Boolean).join(' · ') || (dc.name ?? ''),
         synonyms: address,
         run: () => ui().goTo({ kind: 'node', datacenter, node }),
       };

@@ -7,6 +7,7 @@ import { summaryOf } from '../../../shared/plan/summary.js';
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
 import type { ApplySummary } from '../../../shared/run/types.js';
 import { changesIn, durationText, msg, nameList } from '../../../shared/text/index.js';
+import { planGoingBack } from '../../commands/commands.js';
 import { runDisplayedPlan } from '../../commands/plan-action.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
@@ -108,6 +109,11 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
           {!good && (
             <Button onClick={() => void retry()} data-testid="retry">
               {isDestructive(view) ? say(msg`Plan again`) : say(msg`Retry the remaining steps`)}
+            </Button>
+          )}
+          {view.operation === 'adoption' && (
+            <Button variant={good ? 'subtle' : 'default'} onClick={planGoingBack} data-testid="go-back">
+              {say(msg`Go back to the old agents…`)}
             </Button>
           )}
         </div>

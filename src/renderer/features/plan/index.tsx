@@ -14,11 +14,13 @@ import type { Plan } from '../../../shared/plan/types.js';
 import { tallyText } from '../../../shared/run/tally.js';
 import { durationText, msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
+import { askAdoption } from '../../commands/connection.js';
 import { actionLabel, runDisplayedPlan } from '../../commands/plan-action.js';
 import { useUpgrade } from '../../commands/upgrade.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useNow } from '../../lib/now.js';
+import { hasUnmanaged } from '../../stores/connection.js';
 import { isDirty, useDocument } from '../../stores/document.js';
 import {
   canApply,
@@ -33,6 +35,7 @@ import {
 import { useUi } from '../../stores/ui.js';
 import { EmptyState } from '../../ui/parts.js';
 import { RehearsalReport, TwinDialog } from '../../ui/Twin.js';
+import { NeedsAdoption } from '../../ui/Unavailable.js';
 import { Checks } from './Checks.js';
 import { MAX_BUTTONS } from './HostFilter.js';
 import { Issues } from './Issues.js';
@@ -115,13 +118,19 @@ export function PlanPage() {
           <PlanHead onDiscard={discard} />
           {summary === null && <Outline view={view} />}
           {canApply(run, text) && <SavedFirst />}
+          {canApply(run, text) && view.document !== undefined && (
+            <p className="muted">
+              {say(msg`When the run is done, Raftyard updates the document and saves it.`)}
+            </p>
+          )}
           {summary === null && phase !== 'applying' && <SnapshotChoice />}
           {summary === null && phase !== 'applying' && isPlainApply(view, run) && <Limit />}
           {summary === null && run.rehearsal?.plan === view.plan.id && (
             <RehearsalReport report={run.rehearsal} />
           )}
           {summary === null && <Issues issues={view.plan.issues} />}
-          {(view.changes === 0 || (summary === null && blockingIssues(view.plan).length > 0)) && (
+          {((view.changes === 0 && !isPending(run)) ||
+            (summary === null && blockingIssues(view.plan).length > 0)) && (
             <WithoutChanges plan={view.plan} />
           )}
           {view.plan.steps.length > 0 && <StepList key={view.plan.id} plan={view.plan} />}
@@ -218,6 +227,8 @@ const Note = ({ children }: { readonly children: ReactNode }) => (
 
 function Nothing() {
   const say = useSay();
+  if (useDocument(hasUnmanaged))
+    return <NeedsAdoption icon={<ListChecks size={26} />} title={msg`Plans need an adopted cluster`} />;
   return (
     <EmptyState
       icon={<ListChecks size={26} />}
@@ -328,6 +339,11 @@ function PlanHead({ onDiscard }: { onDiscard(): void }) {
         <span className="muted">
           {say(plural(open, msg`Confirm 1 warning below`, msg`Confirm ${open} warnings below`))}
         </span>
+      )}
+      {waiting && view.operation === 'adoption' && (
+        <Button variant="default" disabled={run.phase !== 'idle'} onClick={askAdoption}>
+          {say(msg`Token and CA key…`)}
+        </Button>
       )}
       {!applying && <PlanFileMenu />}
       {waiting && (

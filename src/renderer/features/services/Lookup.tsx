@@ -18,6 +18,7 @@ import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { agentOf, useDatacenter } from '../../stores/datacenter.js';
 import { PathLine } from '../../ui/DatacenterBar.js';
+import { Paged } from '../../ui/Paged.js';
 import { EmptyState, ErrorNote } from '../../ui/parts.js';
 import styles from './lookup.module.css';
 
@@ -95,7 +96,9 @@ export function LookupPanel({ liveState }: { readonly liveState: LiveState }) {
           icon={<SearchCheck size={26} />}
           title={say(msg`Which instances does a name resolve to?`)}
           text={say(
-            msg`Enter a service or a node. Raftyard queries the agent over DNS and HTTP, and shows whether each registered instance is in the response, and if not, why.`,
+            liveState.connection
+              ? msg`Enter a service or a node. Raftyard queries the HTTP API, and shows whether each registered instance is in the response, and if not, why.`
+              : msg`Enter a service or a node. Raftyard queries the agent over DNS and HTTP, and shows whether each registered instance is in the response, and if not, why.`,
           )}
         />
       ) : (
@@ -124,8 +127,10 @@ function Answer({ result }: { readonly result: LookupResult }) {
       <div className={styles.two}>
         <section aria-label="DNS" className={styles.box} data-testid="lookup-dns">
           <h3>DNS</h3>
-          <PathLine path={dns.path} />
-          {dns.problem !== undefined && <p className={styles.bad}>{say(dns.problem)}</p>}
+          {!dns.unavailable && <PathLine path={dns.path} />}
+          {dns.problem !== undefined && (
+            <p className={dns.unavailable ? styles.none : styles.bad}>{say(dns.problem)}</p>
+          )}
           {dns.problem === undefined && records.length === 0 && (
             <p className={styles.none}>{say(msg`No record (${statuses})`)}</p>
           )}
@@ -146,7 +151,7 @@ function Answer({ result }: { readonly result: LookupResult }) {
         <section aria-label="HTTP" className={styles.box} data-testid="lookup-http">
           <h3>
             HTTP{' '}
-            <span className={`mono ${styles.url}`}>{result.http.url.replace(/^http:\/\/[^/]+/, '')}</span>
+            <span className={`mono ${styles.url}`}>{result.http.url.replace(/^https?:\/\/[^/]+/, '')}</span>
           </h3>
           <PathLine path={http.path} />
           {http.problem !== undefined && <p className={styles.bad}>{say(http.problem)}</p>}
@@ -154,11 +159,13 @@ function Answer({ result }: { readonly result: LookupResult }) {
             <p className={styles.none}>{say(msg`No instance is healthy.`)}</p>
           )}
           <ul className={styles.answers}>
-            {http.answers.map((answer) => (
-              <li key={answer} className="mono">
-                {answer}
-              </li>
-            ))}
+            <Paged items={http.answers} step={50} as="li">
+              {(answer) => (
+                <li key={answer} className="mono">
+                  {answer}
+                </li>
+              )}
+            </Paged>
           </ul>
         </section>
       </div>
@@ -166,9 +173,15 @@ function Answer({ result }: { readonly result: LookupResult }) {
         <section aria-label={say(msg`Registered instances`)}>
           <h3 className={styles.heading}>{say(msg`Registered instances`)}</h3>
           <ul className={styles.instances}>
-            {instances.map((instance) => (
-              <Instance key={`${instance.node}/${instance.id}`} instance={instance} />
-            ))}
+            <Paged items={instances} step={50} as="li">
+              {(instance) => (
+                <Instance
+                  key={`${instance.node}/${instance.id}`}
+                  instance={instance}
+                  withDns={!dns.unavailable}
+                />
+              )}
+            </Paged>
           </ul>
         </section>
       )}
@@ -178,7 +191,9 @@ function Answer({ result }: { readonly result: LookupResult }) {
         </p>
       ))}
       <section aria-label={say(msg`Equivalent command`)}>
-        <h3 className={styles.heading}>{say(msg`Equivalent command on ${result.asked.host}`)}</h3>
+        <h3 className={styles.heading}>
+          {say(dns.unavailable ? msg`Equivalent command` : msg`Equivalent command on ${result.asked.host}`)}
+        </h3>
         <ul className={styles.commands}>
           {result.commands.map((command) => (
             <Command key={command} command={command} />
@@ -195,11 +210,21 @@ const LEFT_OUT_LABELS = {
   http: msg`Excluded from HTTP:`,
 };
 
-function Instance({ instance }: { readonly instance: ExplainedInstance }) {
+function Instance({
+  instance,
+  withDns,
+}: {
+  readonly instance: ExplainedInstance;
+  readonly withDns: boolean;
+}) {
   const say = useSay();
   const { node, id, tags, inDns, inHttp } = instance;
   return (
-    <li className={styles.instance} data-testid={`lookup-${id === '' ? node : id}`} data-in-dns={inDns}>
+    <li
+      className={styles.instance}
+      data-testid={`lookup-${id === '' ? node : id}`}
+      data-in-dns={withDns ? inDns : undefined}
+    >
       <div className={styles.head}>
         <strong>{node}</strong>
         {id !== '' && <span className="muted">{id}</span>}
@@ -210,15 +235,17 @@ function Instance({ instance }: { readonly instance: ExplainedInstance }) {
           </Badge>
         ))}
         <span className={styles.marks}>
-          <Mark name="DNS" is={inDns} />
+          {withDns && <Mark name="DNS" is={inDns} />}
           {inHttp !== null && <Mark name="HTTP" is={inHttp} />}
         </span>
       </div>
-      {reasonsOf(instance).map(({ text, of }) => (
-        <p key={english(text)} className={styles.reason}>
-          <span className="muted">{say(LEFT_OUT_LABELS[of])}</span> {say(text)}
-        </p>
-      ))}
+      {reasonsOf(instance)
+        .filter(({ of }) => withDns || of !== 'dns')
+        .map(({ text, of }) => (
+          <p key={english(text)} className={styles.reason}>
+            <span className="muted">{say(LEFT_OUT_LABELS[of])}</span> {say(text)}
+          </p>
+        ))}
     </li>
   );
 }

@@ -15,12 +15,14 @@ import { useSay, useTime } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
 import { usePages } from '../../stores/pages.js';
 import { Maintenance } from '../../ui/NodeActions.js';
+import { Paged } from '../../ui/Paged.js';
 import page from '../../ui/page.module.css';
 import { Dot, EmptyState } from '../../ui/parts.js';
 import {
   changesOf,
   FLAPS_FROM,
   filterServices,
+  instancesByHealth,
   type NodeHealth,
   nodesByHealth,
   serviceHealth,
@@ -35,6 +37,8 @@ interface ServiceBrowserProps {
   /** Empty: all datacenters. */
   readonly datacenter: string;
 }
+
+const CARDS = 25;
 
 const HEALTH_LABELS = {
   passing: msg`passing`,
@@ -57,6 +61,8 @@ export function ServiceBrowser({ liveState, datacenter }: ServiceBrowserProps) {
     services.find(
       ({ name, datacenter: place }) => name === chosen?.name && (chosen.datacenter ?? place) === place,
     ) ?? services[0];
+  const { services: hidden, nodes } = liveState.connection?.unavailable ?? {};
+  const limited = (hidden ?? nodes) !== undefined;
   const many = liveState.datacenters.length > 1;
   return (
     <div className={page.split}>
@@ -71,39 +77,49 @@ export function ServiceBrowser({ liveState, datacenter }: ServiceBrowserProps) {
           />
         </div>
         <ul className={page.list} aria-label={say(msg`Services`)}>
-          {services.map((entry) => (
-            <li key={serviceKey(entry)}>
-              <button
-                type="button"
-                className="list-button"
-                aria-current={entry === service ? 'true' : undefined}
-                onClick={() =>
-                  usePages.setState({ service: { name: entry.name, datacenter: entry.datacenter } })
-                }
-                data-testid={`service-${entry.name}`}
-              >
-                <Dot tone={TONE[serviceHealth(entry)]} />
-                <span className={page.rowName}>{entry.name}</span>
-                <Flaps service={entry} />
-                {many && <span className="muted">{entry.datacenter}</span>}
-                <span className="muted">
-                  {say(
-                    plural(entry.instances.length, msg`1 instance`, msg`${entry.instances.length} instances`),
-                  )}
-                </span>
-                <span className="visually-hidden">{say(HEALTH_LABELS[serviceHealth(entry)])}</span>
-              </button>
-            </li>
-          ))}
+          <Paged items={services} step={100} as="li">
+            {(entry) => (
+              <li key={serviceKey(entry)}>
+                <button
+                  type="button"
+                  className="list-button"
+                  aria-current={entry === service ? 'true' : undefined}
+                  onClick={() =>
+                    usePages.setState({ service: { name: entry.name, datacenter: entry.datacenter } })
+                  }
+                  data-testid={`service-${entry.name}`}
+                >
+                  <Dot tone={TONE[serviceHealth(entry)]} />
+                  <span className={page.rowName}>{entry.name}</span>
+                  <Flaps service={entry} />
+                  {many && <span className="muted">{entry.datacenter}</span>}
+                  <span className="muted">
+                    {say(
+                      plural(
+                        entry.instances.length,
+                        msg`1 instance`,
+                        msg`${entry.instances.length} instances`,
+                      ),
+                    )}
+                  </span>
+                  <span className="visually-hidden">{say(HEALTH_LABELS[serviceHealth(entry)])}</span>
+                </button>
+              </li>
+            )}
+          </Paged>
         </ul>
       </div>
       {service === undefined ? (
         <EmptyState
           icon={<Layers size={26} />}
-          title={say(msg`No services`)}
+          title={say(limited ? msg`No services are visible` : msg`No services`)}
           text={
             query === ''
-              ? say(msg`No services are registered in Consul yet.`)
+              ? say(
+                  limited
+                    ? msg`Only the services that the token can read are listed.`
+                    : msg`No services are registered in Consul yet.`,
+                )
               : say(msg`Nothing matches the search.`)
           }
         />
@@ -121,14 +137,16 @@ function ServiceDetail({ service }: { readonly service: LiveService }) {
       <h2>
         {service.name} <span className="muted">{service.datacenter}</span>
       </h2>
-      {service.instances.map((instance) => (
-        <Instance
-          key={`${instance.node}/${instance.id}`}
-          datacenter={service.datacenter}
-          service={service.name}
-          instance={instance}
-        />
-      ))}
+      <Paged key={serviceKey(service)} items={instancesByHealth(service)} step={CARDS}>
+        {(instance) => (
+          <Instance
+            key={`${instance.node}/${instance.id}`}
+            datacenter={service.datacenter}
+            service={service.name}
+            instance={instance}
+          />
+        )}
+      </Paged>
       {service.instances.length === 0 && <p className="muted">{say(msg`No instance is registered.`)}</p>}
     </section>
   );
@@ -252,9 +270,9 @@ export function HealthTable({ liveState }: { readonly liveState: LiveState }) {
     return <EmptyState icon={<HeartPulse size={26} />} title={say(msg`No checks known`)} />;
   return (
     <section className={page.scroll} aria-label={say(msg`Health`)} data-testid="health-table">
-      {nodes.map((node) => (
-        <NodeChecks key={`${node.datacenter}/${node.name}`} node={node} />
-      ))}
+      <Paged items={nodes} step={CARDS}>
+        {(node) => <NodeChecks key={`${node.datacenter}/${node.name}`} node={node} />}
+      </Paged>
     </section>
   );
 }

@@ -1,4 +1,6 @@
 /** Aggregates health checks, and filters and sorts the lists of the views. Pure. */
+
+import { groupBy } from '../../../shared/group-by.js';
 import {
   type CheckHistory,
   type CheckStatus,
@@ -10,7 +12,7 @@ import {
   type LiveState,
   maintenanceOf,
 } from '../../../shared/live/index.js';
-
+import { oncePer } from '../../../shared/memo.js';
 import { matching } from '../../lib/search.js';
 import type { Tone } from '../../ui/parts.js';
 
@@ -34,10 +36,9 @@ export function worst(all: readonly LiveCheck[]): Health {
 }
 
 /** Returns the health of a service: the worst of all its instances' checks. */
-export function serviceHealth(service: LiveService): Health {
-  const all = service.instances.flatMap((instance) => instance.checks);
-  return worst(all);
-}
+export const serviceHealth = oncePer(
+  ({ instances }: LiveService): Health => worst(instances.flatMap(({ checks }) => checks)),
+);
 
 /** Sort order: unhealthy first. */
 const ORDER: Readonly<Record<Health, number>> = {
@@ -48,6 +49,27 @@ const ORDER: Readonly<Record<Health, number>> = {
   none: 4,
 };
 
+/** Returns the instances of a service, unhealthy first. */
+export const instancesByHealth = oncePer(({ instances }: LiveService) =>
+  instances.toSorted((a, b) => ORDER[worst(a.checks)] - ORDER[worst(b.checks)]),
+);
+
+const searchText = oncePer(({ name, instances }: LiveService) =>
+  [name, ...instances.flatMap(({ node, tags }) => [node, ...tags])].join(' '),
+);
+
+const checkKeys = oncePer(({ datacenter, instances }: LiveService) =>
+  instances.flatMap(({ node, id, checks }) =>
+    checks.map((check) => checkKey(datacenter, node, id, check.id)),
+  ),
+);
+
+const checksOf = oncePer(({ datacenter, name: service, instances }: LiveService) =>
+  instances.flatMap(({ node, checks }) =>
+    checks.map((check) => ({ place: `${datacenter}/${node}`, entry: { service, check } })),
+  ),
+);
+
 export interface ServiceFilter {
   readonly query: string;
   /** Empty: all datacenters. */
@@ -56,10 +78,7 @@ export interface ServiceFilter {
 
 /** Returns the services whose name, tag or node contains all search terms; unhealthy first, then by name. */
 export function filterServices(liveState: LiveState, filter: ServiceFilter): LiveService[] {
-  const found = matching(liveState.services, filter.query, ({ name, instances }) =>
-    [name, ...instances.flatMap(({ node, tags }) => [node, ...tags])].join(' '),
-  );
-  return found
+  return matching(liveState.services, filter.query, searchText)
     .filter((service) => filter.datacenter === '' || service.datacenter === filter.datacenter)
     .sort(
       (a, b) =>
@@ -75,15 +94,8 @@ export const serviceKey = (service: LiveService): string => `${service.datacente
 export const FLAPS_FROM = 4;
 
 /** Returns how often the checks of all instances of a service changed in the last hour. @param now milliseconds since the epoch */
-export function changesOf(
-  { datacenter, instances }: LiveService,
-  history: CheckHistory,
-  now: number,
-): number {
-  const keys = instances.flatMap(({ node, id, checks }) =>
-    checks.map((check) => checkKey(datacenter, node, id, check.id)),
-  );
-  return keys.reduce((sum, key) => sum + changesWithin(history.get(key) ?? [], now).length, 0);
+export function changesOf(service: LiveService, history: CheckHistory, now: number): number {
+  return checkKeys(service).reduce((sum, key) => sum + changesWithin(history.get(key) ?? [], now).length, 0);
 }
 
 export interface NodeHealth {
@@ -97,16 +109,14 @@ export interface NodeHealth {
 
 /** Returns the nodes with all their checks, including those of their services; unhealthy first, then by name. */
 export function nodesByHealth({ datacenters, services }: LiveState): NodeHealth[] {
+  const byNode = groupBy(
+    services.flatMap((service) => checksOf(service)),
+    ({ place }) => place,
+  );
   return datacenters
     .flatMap(({ name: datacenter, nodes }) =>
       nodes.map((node): NodeHealth => {
-        const own = services.flatMap((service) =>
-          service.datacenter === datacenter
-            ? service.instances
-                .filter((instance) => instance.node === node.name)
-                .flatMap(({ checks }) => checks.map((check) => ({ service: service.name, check })))
-            : [],
-        );
+        const own = byNode.get(`${datacenter}/${node.name}`)?.map(({ entry }) => entry) ?? [];
         const checks = [...node.nodeChecks.map((check) => ({ service: '', check })), ...own];
         return {
           datacenter,

@@ -1,9 +1,10 @@
 import { Button, SegmentedControl } from '@mantine/core';
-import { Plus } from 'lucide-react';
+import { Container, Plus } from 'lucide-react';
 import { clusterPresence, type Hop, type LiveState } from '../../../shared/live/index.js';
 import { msg, nameList } from '../../../shared/text/index.js';
 import { addService } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
+import { isOnlyWatched } from '../../stores/connection.js';
 import { agentOf, useDatacenter } from '../../stores/datacenter.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
@@ -13,6 +14,7 @@ import { DatacenterBar, PathLine } from '../../ui/DatacenterBar.js';
 import { NoLeader, useLeaderless } from '../../ui/NoLeader.js';
 import { PageBar } from '../../ui/PageBar.js';
 import { ErrorNote, NotWatching, Stale } from '../../ui/parts.js';
+import { NeedsAdoption } from '../../ui/Unavailable.js';
 import { AddServiceDialog } from './AddServiceDialog.js';
 import { Containers } from './Containers.js';
 import { LookupPanel } from './Lookup.js';
@@ -32,6 +34,7 @@ export function ServicesView() {
   const live = useLive((state) => (clusterPresence(state) === 'absent' ? null : state.liveState));
   const topology = useDocument((state) => state.model.topology);
   const tab = usePages((state) => state.servicesTab);
+  const managed = !useDocument(isOnlyWatched);
   const leaderless = useLeaderless();
   const adding = usePageDialog('add-service', ({ model }) => model.topology !== undefined) !== null;
   return (
@@ -44,15 +47,17 @@ export function ServicesView() {
             {live !== null && tab !== 'containers' && (
               <DatacenterBar liveState={live} all={tab !== 'look-up'} asks={tab === 'look-up'} />
             )}
-            <Button
-              variant="default"
-              leftSection={<Plus size={14} />}
-              disabled={topology === undefined}
-              onClick={addService}
-              data-testid="add-service"
-            >
-              {say(msg`Add service…`)}
-            </Button>
+            {managed && (
+              <Button
+                variant="default"
+                leftSection={<Plus size={14} />}
+                disabled={topology === undefined}
+                onClick={addService}
+                data-testid="add-service"
+              >
+                {say(msg`Add service…`)}
+              </Button>
+            )}
           </>
         }
       >
@@ -71,7 +76,14 @@ export function ServicesView() {
       {live === null ? (
         <NotWatching />
       ) : tab === 'containers' ? (
-        <Containers liveState={live} />
+        managed ? (
+          <Containers liveState={live} />
+        ) : (
+          <NeedsAdoption
+            icon={<Container size={26} />}
+            title={msg`Registering containers needs an adopted cluster`}
+          />
+        )
       ) : tab === 'look-up' ? (
         <LookupPanel liveState={live} />
       ) : (
@@ -96,7 +108,7 @@ function Catalog({ live, byNode }: { readonly live: LiveState; readonly byNode: 
   const liveState = withReading(live, datacenter, forwarded === null ? null : reading);
   return (
     <>
-      {several && (
+      {several && live.connection === undefined && (
         <Paths
           live={live}
           datacenter={datacenter}

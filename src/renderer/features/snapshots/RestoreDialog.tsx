@@ -10,6 +10,7 @@ import { useRead } from '../../lib/queries.js';
 import { useTask } from '../../lib/tasks.js';
 import { validText } from '../../stores/document.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
+import { useDatacenterNames } from './datacenters.js';
 import type { SnapshotRef } from './SnapshotDialogs.js';
 import styles from './snapshots.module.css';
 
@@ -71,7 +72,8 @@ export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose 
     setDatacenter(undefined);
   };
   const offer = planned === undefined ? null : restoreText(cluster, planned, Date.now(), language);
-  const several = cluster.datacenters.length > 1;
+  const datacenters = useDatacenterNames(cluster);
+  const several = datacenters.length > 1;
   const options = snapshots.map(({ name, takenAt, host, datacenter: of }) => ({
     value: name,
     label: [dateTimeText(takenAt, language), ...(several ? [of] : []), host ?? say(msg`this computer`)].join(
@@ -128,7 +130,7 @@ export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose 
                 label={say(msg`Datacenter`)}
                 allowDeselect={false}
                 disabled={running}
-                data={cluster.datacenters.map(({ name }) => name)}
+                data={datacenters}
                 value={planned?.datacenter ?? datacenter ?? null}
                 onChange={(name) => setDatacenter(name ?? undefined)}
               />

@@ -8,6 +8,7 @@ import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { validText } from '../../stores/document.js';
 import { FormDialog } from '../../ui/FormDialog.js';
+import { useDatacenterNames } from './datacenters.js';
 import { Outcome } from './SnapshotDialogs.js';
 
 interface SaveDialogProps {
@@ -23,7 +24,7 @@ interface SaveDialogProps {
 export function SaveDialog({ topology, leaderless, download, onClose }: SaveDialogProps) {
   const say = useSay();
   const work = useTask('snapshot');
-  const names = topology.datacenters.map(({ name }) => name);
+  const names = useDatacenterNames(topology);
   const [datacenter, setDatacenter] = useState(leaderless[0] ?? names[0] ?? '');
   const [toFile, setToFile] = useState(false);
   const [encrypt, setEncrypt] = useState(false);
@@ -35,7 +36,12 @@ export function SaveDialog({ topology, leaderless, download, onClose }: SaveDial
     const pruning = toFile || keep === '' ? {} : { keep: Number(keep) };
     const saved =
       download === undefined
-        ? await call('snapshots:save', { ...request, datacenter, stale, ...pruning })
+        ? await call('snapshots:save', {
+            ...request,
+            ...(datacenter === '' ? {} : { datacenter }),
+            stale,
+            ...pruning,
+          })
         : await call('snapshots:download', { ...request, name: download }).then(
             (copy) => copy && { ...copy, deleted: [] },
           );
@@ -83,12 +89,14 @@ export function SaveDialog({ topology, leaderless, download, onClose }: SaveDial
               <Radio value="file" label={say(msg`A file that you choose`)} />
             </Stack>
           </Radio.Group>
-          <Checkbox
-            label={say(msg`Encrypt with the recovery kit`)}
-            description={say(msg`Another computer needs the kit’s passphrase to restore it.`)}
-            checked={encrypt}
-            onChange={(event) => setEncrypt(event.currentTarget.checked)}
-          />
+          {topology.connection === undefined && (
+            <Checkbox
+              label={say(msg`Encrypt with the recovery kit`)}
+              description={say(msg`Another computer needs the kit’s passphrase to restore it.`)}
+              checked={encrypt}
+              onChange={(event) => setEncrypt(event.currentTarget.checked)}
+            />
+          )}
           {download === undefined && (
             <>
               <Checkbox

@@ -3,6 +3,7 @@ import { Ellipsis } from 'lucide-react';
 import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
 import { dateTimeText, type Message, msg, numberText, sizeText } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
+import { useByAddress } from '../../stores/connection.js';
 import page from '../../ui/page.module.css';
 
 export type SnapshotAction = 'restore' | 'inspect' | 'drill' | 'download' | 'upload';
@@ -24,6 +25,7 @@ const marksOf = ({ name, stale, drill }: StoredSnapshot): Message[] => [
 export function SnapshotTable({ snapshots, showDatacenter, canRestore, onAction }: SnapshotTableProps) {
   const say = useSay();
   const language = useLanguage();
+  const byAddress = useByAddress();
   const columns = [
     msg`Taken`,
     msg`Location`,
@@ -96,7 +98,9 @@ export function SnapshotTable({ snapshots, showDatacenter, canRestore, onAction 
                         {host !== undefined && (
                           <Menu.Item onClick={act('download')}>{say(msg`Download…`)}</Menu.Item>
                         )}
-                        <Menu.Item onClick={act('upload')}>{say(msg`Upload to S3…`)}</Menu.Item>
+                        {!byAddress && (
+                          <Menu.Item onClick={act('upload')}>{say(msg`Upload to S3…`)}</Menu.Item>
+                        )}
                       </Menu.Dropdown>
                     </Menu>
                   </Group>

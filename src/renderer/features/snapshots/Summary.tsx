@@ -7,6 +7,8 @@ import type { Topology } from '../../../shared/topology/index.js';
 import { scheduleBackups } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
 import { useNow } from '../../lib/now.js';
+import { isOnlyWatched } from '../../stores/connection.js';
+import { useDocument } from '../../stores/document.js';
 import { useAgeLabel } from '../../ui/last-known.js';
 import { Dot, type Tone } from '../../ui/parts.js';
 import styles from './snapshots.module.css';
@@ -30,6 +32,7 @@ export function Summary({ topology, snapshots, complete, hostsListed, onDrill }:
   const age = useAgeLabel();
   const now = useNow(true, MINUTE_MS, Date.now);
   const [latest] = snapshots;
+  const onlyWatched = useDocument(isOnlyWatched);
   const daily = savesDaily(topology);
   const kept = topology.dailySnapshots ?? 0;
   const scheduled = snapshots.some(({ host }) => host !== undefined);
@@ -55,26 +58,35 @@ export function Summary({ topology, snapshots, complete, hostsListed, onDrill }:
   return (
     <div className={styles.cards}>
       <Card title={msg`Last snapshot`} {...last()} testId="snapshot-age" />
-      <Card
-        title={msg`Schedule`}
-        tone={daily && scheduled ? 'good' : 'muted'}
-        value={daily ? msg`Daily` : msg`Off`}
-        text={
-          !daily
-            ? msg`The servers’ hosts can save a snapshot every day.`
-            : hostsListed && !scheduled
-              ? msg`Set in the document. No host has saved one yet.`
-              : plural(
-                  kept,
-                  msg`Each server’s host keeps the latest.`,
-                  msg`Each server’s host keeps the latest ${kept}.`,
-                )
-        }
-      >
-        <Button {...SMALL} onClick={scheduleBackups} data-testid="schedule-snapshots">
-          {say(daily ? msg`Edit…` : msg`Set up…`)}
-        </Button>
-      </Card>
+      {onlyWatched ? (
+        <Card
+          title={msg`Schedule`}
+          tone="muted"
+          value={msg`Unavailable`}
+          text={msg`Daily snapshots need an adopted cluster.`}
+        />
+      ) : (
+        <Card
+          title={msg`Schedule`}
+          tone={daily && scheduled ? 'good' : 'muted'}
+          value={daily ? msg`Daily` : msg`Off`}
+          text={
+            !daily
+              ? msg`The servers’ hosts can save a snapshot every day.`
+              : hostsListed && !scheduled
+                ? msg`Set in the document. No host has saved one yet.`
+                : plural(
+                    kept,
+                    msg`Each server’s host keeps the latest.`,
+                    msg`Each server’s host keeps the latest ${kept}.`,
+                  )
+          }
+        >
+          <Button {...SMALL} onClick={scheduleBackups} data-testid="schedule-snapshots">
+            {say(daily ? msg`Edit…` : msg`Set up…`)}
+          </Button>
+        </Card>
+      )}
       <Card
         title={msg`Restore drill`}
         tone={drill === undefined ? 'muted' : drill.good ? 'good' : 'bad'}

@@ -9,6 +9,7 @@ import { backUp, restoreBackup } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useSnapshots } from '../../lib/snapshots.js';
+import { useUnavailable } from '../../stores/connection.js';
 import { useDocument, validTopology } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { usePageDialog } from '../../stores/pages.js';
@@ -19,6 +20,7 @@ import { PageBar } from '../../ui/PageBar.js';
 import page from '../../ui/page.module.css';
 import { Connect, EmptyState, ErrorNote } from '../../ui/parts.js';
 import { BucketDialog } from './BucketDialog.js';
+import { useDatacenterNames } from './datacenters.js';
 import { RestoreDialog } from './RestoreDialog.js';
 import { SaveDialog } from './SaveDialog.js';
 import { ScheduleDialog } from './ScheduleDialog.js';
@@ -52,6 +54,9 @@ function Backups({ topology, requested }: BackupsProps) {
   const { snapshots, unread, complete, connected, error, again } = useSnapshots();
   const deployed = useLive((state) => clusterPresence(state) !== 'absent');
   const watching = useLive((state) => state.watching);
+  const allowed = useUnavailable('snapshots') === undefined && deployed;
+  const hasHosts = topology.connection === undefined;
+  const datacenters = useDatacenterNames(topology);
   const leaderless = useLeaderless();
   const [own, setOwn] = useState<{ readonly action: SnapshotAction; readonly snapshot?: SnapshotRef } | null>(
     null,
@@ -83,23 +88,27 @@ function Backups({ topology, requested }: BackupsProps) {
                 </Button>
               </Menu.Target>
               <Menu.Dropdown>
-                <Menu.Item
-                  onClick={() =>
-                    latest === undefined ? setOwn({ action: 'upload' }) : act('upload', latest.name)
-                  }
-                  data-testid="bucket"
-                >
-                  {say(msg`S3 storage…`)}
-                </Menu.Item>
-                <Menu.Item onClick={withFile('upload')}>{say(msg`Upload a file to S3…`)}</Menu.Item>
+                {hasHosts && (
+                  <>
+                    <Menu.Item
+                      onClick={() =>
+                        latest === undefined ? setOwn({ action: 'upload' }) : act('upload', latest.name)
+                      }
+                      data-testid="bucket"
+                    >
+                      {say(msg`S3 storage…`)}
+                    </Menu.Item>
+                    <Menu.Item onClick={withFile('upload')}>{say(msg`Upload a file to S3…`)}</Menu.Item>
+                  </>
+                )}
                 <Menu.Item onClick={withFile('inspect')}>{say(msg`Verify a file…`)}</Menu.Item>
                 <Menu.Item onClick={withFile('drill')}>{say(msg`Drill with a file…`)}</Menu.Item>
               </Menu.Dropdown>
             </Menu>
-            <Button variant="default" disabled={!deployed} onClick={restoreBackup} data-testid="open-restore">
+            <Button variant="default" disabled={!allowed} onClick={restoreBackup} data-testid="open-restore">
               {say(msg`Restore…`)}
             </Button>
-            <Button disabled={!deployed} onClick={backUp} data-testid="open-back-up">
+            <Button disabled={!allowed} onClick={backUp} data-testid="open-back-up">
               {say(msg`Back up…`)}
             </Button>
           </>
@@ -135,12 +144,12 @@ function Backups({ topology, requested }: BackupsProps) {
         {latest !== undefined && (
           <SnapshotTable
             snapshots={snapshots}
-            showDatacenter={topology.datacenters.length > 1}
-            canRestore={deployed}
+            showDatacenter={datacenters.length > 1}
+            canRestore={allowed}
             onAction={act}
           />
         )}
-        {!watching && deployed && (
+        {hasHosts && !watching && deployed && (
           <p className={styles.connect}>
             {say(msg`Connect to also list the snapshots on the hosts.`)}
             <Connect size="compact-sm" variant="default" />

@@ -4,9 +4,10 @@ import { ChevronUp, PanelRight } from 'lucide-react';
 import { useDeferredValue } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
+import { useAwaitsAddress, useByAddress } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
-import { EmptyState, Stale } from '../../ui/parts.js';
+import { EmptyState, NotWatching, Stale } from '../../ui/parts.js';
 import { Canvas } from './canvas/Canvas.js';
 import { RemovalDialog } from './canvas/RemovalDialog.js';
 import { Drawer } from './drawer/index.js';
@@ -23,17 +24,19 @@ export function TopologyView() {
   const { toggleDrawer, toggleInspector } = useUi.getState();
   const empty = useDocument((state) => state.shown.draft.datacenters.length === 0 && !state.model.readable);
   const [height, setHeight] = useDrawerHeight();
+  const byAddress = useByAddress();
+  const waiting = useAwaitsAddress();
   useNarrow();
   // Render the cards first, and defer the lists, forms and tools.
   const complete = useDeferredValue(true, false);
   return (
     <ReactFlowProvider zIndexMode="manual">
-      <div className={styles.view} data-inspector={inspectorOpen}>
+      <div className={styles.view} data-inspector={inspectorOpen} data-palette={!byAddress}>
         <RemovalDialog />
-        <Palette hosts={complete} />
+        {!byAddress && <Palette hosts={complete} />}
         <div className={styles.middle}>
           <Stale />
-          {empty ? <Unreadable /> : <Canvas tools={complete} />}
+          {waiting ? <NotWatching /> : empty && !byAddress ? <Unreadable /> : <Canvas tools={complete} />}
           {drawerOpen ? (
             <>
               <Splitter height={height} onHeight={setHeight} />

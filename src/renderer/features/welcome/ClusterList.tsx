@@ -96,6 +96,7 @@ function Card({ cluster }: { readonly cluster: KnownCluster }) {
           <Facts cluster={cluster} />
         </div>
       )}
+      {cluster.address !== undefined && <Facts cluster={cluster} />}
       {finding !== undefined && (
         <p className={styles.finding} data-tone={tone}>
           {say(finding)}
@@ -128,7 +129,7 @@ function Card({ cluster }: { readonly cluster: KnownCluster }) {
 }
 
 /** Shows data from the agents if available, otherwise from the document. */
-function Facts({ cluster: { summary, datacenters } }: { readonly cluster: KnownCluster }) {
+function Facts({ cluster: { summary, datacenters, address } }: { readonly cluster: KnownCluster }) {
   const say = useSay();
   const language = useLanguage();
   const facts =
@@ -150,7 +151,10 @@ function Facts({ cluster: { summary, datacenters } }: { readonly cluster: KnownC
         ] as const);
   return (
     <dl className={styles.facts}>
-      {facts.map(([what, value]) => (
+      {[
+        ...(address === undefined ? [] : [[msg`Address`, address] as const]),
+        ...(address !== undefined && summary === null ? [] : facts),
+      ].map(([what, value]) => (
         <Fragment key={what.template}>
           <dt className="muted">{say(what)}</dt>
           <dd>{value ?? '–'}</dd>

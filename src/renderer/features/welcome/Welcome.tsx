@@ -3,18 +3,24 @@ import { FileDown, FlaskConical, FolderOpen, LifeBuoy, Settings } from 'lucide-r
 import { type ReactNode, useEffect, useState } from 'react';
 import type { Recoverable } from '../../../shared/ipc/index.js';
 import { dateTimeText, type Message, msg } from '../../../shared/text/index.js';
+import { connectByAddress, importOverSsh } from '../../commands/connection.js';
 import { openFile, show } from '../../commands/files.js';
 import { notifyError } from '../../commands/notify.js';
 import { recoverFromHost } from '../../commands/pull.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useUi } from '../../stores/ui.js';
-import { PracticePicture, RunningPicture, TemplatePicture } from '../../ui/ClusterPictures.js';
+import {
+  AddressPicture,
+  PracticePicture,
+  RunningPicture,
+  TemplatePicture,
+} from '../../ui/ClusterPictures.js';
 import { Logo } from '../../ui/parts.js';
 import { ClusterList } from './ClusterList.js';
 import styles from './welcome.module.css';
 
-/** Renders the first screen: the three ways to start, and the clusters known on this computer. */
+/** Renders the first screen: the four ways to start, and the clusters known on this computer. */
 export function Welcome() {
   const say = useSay();
   const openDialog = useUi((state) => state.openDialog);
@@ -59,11 +65,18 @@ export function Welcome() {
               onClick={() => openDialog({ kind: 'range' })}
             />
             <Start
+              picture={<AddressPicture />}
+              title={msg`Connect to a cluster`}
+              text={msg`Watch and back up any cluster. You only need its address.`}
+              testId="welcome-connect"
+              onClick={connectByAddress}
+            />
+            <Start
               picture={<RunningPicture />}
-              title={msg`Take over a running cluster`}
-              text={msg`Import Consul containers that already run, without a restart.`}
+              title={msg`Adopt a running cluster`}
+              text={msg`Import its agents over SSH, then let Raftyard manage them.`}
               testId="welcome-import"
-              onClick={() => openDialog({ kind: 'import' })}
+              onClick={importOverSsh}
             />
           </div>
           <div className={styles.others}>

@@ -26,6 +26,7 @@ import { type DragEvent, type KeyboardEvent, type MouseEvent, memo, useMemo, use
 import { msg, plural } from '../../../../shared/text/index.js';
 import { runCommand } from '../../../commands/commands.js';
 import { useSay } from '../../../i18n/index.js';
+import { useByAddress } from '../../../stores/connection.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { isNarrow } from '../panels.js';
@@ -72,7 +73,7 @@ function showDetails({ shiftKey, ctrlKey, metaKey, target }: MouseEvent, { id, d
   if (data.kind === 'card') useCanvas.getState().show(id);
 }
 
-/** Renders the cluster as an editable diagram; with `tools`, also its buttons and the minimap. */
+/** Renders the cluster as a diagram, editable if the document lists its nodes; with `tools`, also its buttons and the minimap. */
 export function Canvas({ tools }: { readonly tools: boolean }) {
   const say = useSay();
   const graph = useGraph();
@@ -83,7 +84,8 @@ export function Canvas({ tools }: { readonly tools: boolean }) {
   const flow = useReactFlow<FlowNode>();
   const key = useDocument((state) => state.key);
   const before = viewportOf(key);
-  const spoken = useAriaLabels();
+  const readOnly = useByAddress();
+  const spoken = useAriaLabels(readOnly);
   useCanvasCommands();
   useCanvasView(graph.current);
   useRequestedItem();
@@ -94,14 +96,14 @@ export function Canvas({ tools }: { readonly tools: boolean }) {
     flow.screenToFlowPosition({ x: event.clientX, y: event.clientY }, { snapToGrid: false });
   const onDragOver = (event: DragEvent): void => {
     const dragged = draggedBy(event.dataTransfer);
-    if (dragged === null) return;
+    if (dragged === null || readOnly) return;
     event.preventDefault();
     setTarget(targetOf(currentAreas(), dragged, placeOf(event)));
   };
   const onDrop = (event: DragEvent): void => {
     const dragged = draggedBy(event.dataTransfer);
     endDrag();
-    if (dragged === null) return;
+    if (dragged === null || readOnly) return;
     event.preventDefault();
     drop(dragged, placeOf(event));
   };
@@ -113,7 +115,7 @@ export function Canvas({ tools }: { readonly tools: boolean }) {
   const openMenu = (event: MouseEvent | globalThis.MouseEvent, node: FlowNode | null): void => {
     event.preventDefault();
     if (node !== null && node.selected !== true) select(selectedBy([{ ...node, selected: true }]));
-    setMenu({ x: event.clientX, y: event.clientY, node, at: placeOf(event) });
+    if (!readOnly) setMenu({ x: event.clientX, y: event.clientY, node, at: placeOf(event) });
   };
   const onKeyDown = (event: KeyboardEvent): void => {
     // React also bubbles key events from the menus' portals; those are handled by the menus.
@@ -155,6 +157,7 @@ export function Canvas({ tools }: { readonly tools: boolean }) {
           fitView={before === null && !crowded}
           fitViewOptions={FIT}
           defaultViewport={before ?? FIRST}
+          nodesDraggable={!readOnly}
           snapToGrid
           snapGrid={SNAP}
           nodeDragThreshold={2}
@@ -214,6 +217,7 @@ const TOOL_LABELS = {
 
 /** Buttons for zoom, arrange and find; the menu and the keyboard run the same commands. */
 const CanvasControls = memo(function CanvasControls() {
+  const readOnly = useByAddress();
   const say = useSay();
   return (
     <div
@@ -222,7 +226,7 @@ const CanvasControls = memo(function CanvasControls() {
       aria-orientation="vertical"
       aria-label={say(msg`Canvas tools`)}
     >
-      {TOOLS.map(([command, Icon]) => (
+      {TOOLS.filter(([command]) => !readOnly || command !== 'auto-layout').map(([command, Icon]) => (
         <Tooltip key={command} label={say(TOOL_LABELS[command])} position="right">
           <ActionIcon
             variant="subtle"
@@ -282,7 +286,9 @@ function Area({ id, data, selected, positionAbsoluteX, positionAbsoluteY }: Node
       </div>
       <Painting area={id} x={positionAbsoluteX} y={positionAbsoluteY} />
       {data.servers + data.clients === 0 && (
-        <p className={styles.areaEmpty}>{say(msg`Drop a server or a host here.`)}</p>
+        <p className={styles.areaEmpty}>
+          {say(data.observed ? msg`No nodes are visible.` : msg`Drop a server or a host here.`)}
+        </p>
       )}
       {data.pooled && (
         <p className={styles.areaNote}>

@@ -4,6 +4,7 @@ import {
   CircleCheck,
   CircleX,
   Crown as CrownIcon,
+  Eye,
   Flag,
   Layers,
   TriangleAlert,
@@ -66,6 +67,11 @@ export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
               </strong>
               <div className={styles.marks}>
                 {data.errors > 0 && <Problem />}
+                {data.unmanaged && (
+                  <Eye size={15} className="muted" role="img" aria-label={say(msg`Not adopted yet`)}>
+                    <title>{say(msg`Not adopted yet`)}</title>
+                  </Eye>
+                )}
                 {data.services > 0 && <ServicesMark data={data} />}
                 {data.flag && <BootstrapFlag data={data} />}
               </div>

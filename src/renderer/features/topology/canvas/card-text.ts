@@ -156,11 +156,11 @@ export function statusLine(data: CardData): StatusLine {
 
 /** Returns the summary of a datacenter: `3 servers`, `1 client`, `tolerates 1 failure`. */
 export function areaSummary(data: AreaData, say: Say): string[] {
-  const { servers, clients } = data;
+  const { servers, clients, observed, quorum } = data;
   return [
-    servers > 0 ? say(serversIn(servers)) : say(msg`no server yet`),
+    ...(servers > 0 ? [say(serversIn(servers))] : observed ? [] : [say(msg`no server yet`)]),
     ...(clients > 0 ? [say(plural(clients, msg`1 client`, msg`${clients} clients`))] : []),
-    ...(servers > 0 ? [outlook(data, say)] : []),
+    ...(servers > 0 && !(observed && quorum === null) ? [outlook(data, say)] : []),
   ];
 }
 
@@ -220,6 +220,7 @@ function cardName(data: CardData, say: Say): string {
     ...(doing !== null ? [say(line.text)] : []),
     ...(live === null || live.status === 'none' ? [] : [say(STATE_LABELS[live.status])]),
     ...(live?.maintenance === undefined || doing !== null ? [] : [say(line.text)]),
+    ...(data.unmanaged ? [say(msg`Not adopted yet`)] : []),
     ...(data.ghost ? [say(msg`not in this topology`)] : []),
     ...(data.services > 0 ? [servicesText(data, say)] : []),
     ...(data.serviceNames === '' ? [] : [data.serviceNames]),

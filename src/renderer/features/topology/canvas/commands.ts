@@ -12,6 +12,7 @@ import {
 import { type Reference, referencesTo, removeReferences } from '../../../../shared/topology/references.js';
 import { registerCommand } from '../../../commands/commands.js';
 import { attempt } from '../../../commands/notify.js';
+import { useByAddress } from '../../../stores/connection.js';
 import { useDocument } from '../../../stores/document.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
 import { settle } from './arrange.js';
@@ -37,13 +38,19 @@ const MS = 180;
 export function useCanvasCommands(): void {
   const flow = useReactFlow();
   const fit = useFit();
+  const readOnly = useByAddress();
   useEffect(() => {
+    const edits = readOnly
+      ? []
+      : [
+          registerCommand('copy', copySelected),
+          registerCommand('paste', paste),
+          registerCommand('duplicate', duplicateSelected),
+          registerCommand('delete', removeSelected),
+          registerCommand('select-all', selectAll),
+        ];
     const ends = [
-      registerCommand('copy', copySelected),
-      registerCommand('paste', paste),
-      registerCommand('duplicate', duplicateSelected),
-      registerCommand('delete', removeSelected),
-      registerCommand('select-all', selectAll),
+      ...edits,
       registerCommand('zoom-in', () => {
         useCanvas.setState({ moved: true });
         void flow.zoomIn({ duration: MS });
@@ -61,7 +68,7 @@ export function useCanvasCommands(): void {
     return () => {
       for (const end of ends) end();
     };
-  }, [flow, fit]);
+  }, [flow, fit, readOnly]);
 }
 
 const ui = () => useUi.getState();

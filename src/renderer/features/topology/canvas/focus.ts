@@ -1,16 +1,17 @@
 /** Moves the keyboard focus to items of the canvas and the host list. */
 import { useNodesInitialized, useReactFlow } from '@xyflow/react';
 import { useEffect } from 'react';
+import { drawnDraft } from '../../../stores/members.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
 import { areaIds } from './arrange.js';
-import { doc, idOf, useCanvas } from './state.js';
+import { idOf, useCanvas } from './state.js';
 
 const MS = 180;
 
 /** Returns the id of an item's card or area; undefined for a host. */
 function canvasId(item: Selected): string | undefined {
   if (item.kind === 'host') return undefined;
-  return item.kind === 'node' ? idOf(item) : areaIds(doc().shown.draft)[item.datacenter];
+  return item.kind === 'node' ? idOf(item) : areaIds(drawnDraft())[item.datacenter];
 }
 
 function elementOf(item: Selected): HTMLElement | null {
@@ -50,7 +51,7 @@ export function useRequestedItem(): void {
   const item = useUi((state) => state.reveal);
   useEffect(() => {
     if (item === null || (!ready && item.kind !== 'host')) return;
-    const area = item.kind === 'node' ? areaIds(doc().shown.draft)[item.datacenter] : undefined;
+    const area = item.kind === 'node' ? areaIds(drawnDraft())[item.datacenter] : undefined;
     if (area !== undefined) useCanvas.getState().expand(area);
     // React Flow has the card of a hidden or painted client one frame later.
     const frame = requestAnimationFrame(() => {

@@ -54,6 +54,8 @@ export interface CardData {
   readonly errors: number;
   /** Present if a check of the node's host failed. */
   readonly checkFailed?: true;
+  /** Present if its agent is imported and not adopted yet. */
+  readonly unmanaged?: true;
   /** Number of services besides the agent: those in the document and those registered with the agent. */
   readonly services: number;
   /** Names of these services, with the number of instances if there are several: `api, web ×2`. */
@@ -73,6 +75,8 @@ export interface AreaData {
   readonly collapsible: boolean;
   /** Whether the outline represents the gossip pool instead of links. */
   readonly pooled: boolean;
+  /** Present if its nodes come from the cluster, so that a token can hide some. */
+  readonly observed?: true;
   readonly leaderless: boolean;
   /** Current state of the voters; null if unknown. */
   readonly quorum: Quorum | null;
@@ -141,7 +145,7 @@ const instancesOn = indexed((services: NonNullable<View['liveState']>['services'
     services
       .filter(({ name }) => name !== 'consul')
       .flatMap(({ datacenter, name, instances }) =>
-        instances.map((instance) => ({ ...instance, datacenter, name })),
+        instances.map(({ node, id, checks }) => ({ node, id, checks, datacenter, name })),
       ),
     ({ datacenter, node }) => `${datacenter}/${node}`,
   ),
@@ -184,7 +188,7 @@ export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData
   return {
     kind: 'card',
     name: draft.name ?? '',
-    address: host?.advertise ?? host?.address ?? '',
+    address: host?.advertise ?? host?.address ?? (view.liveState?.connection && live?.address) ?? '',
     role: draft.role,
     flag: server && draft.bootstrap,
     ref: node.ref,
@@ -202,6 +206,7 @@ export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData
       (view.errors[`datacenters.${node.ref.datacenter}.nodes.${node.ref.node}`] ?? 0) + (checkFailed ? 1 : 0),
     ...(operation === undefined ? {} : { operation }),
     ...(checkFailed ? { checkFailed } : {}),
+    ...(host?.unmanaged && { unmanaged: true }),
     ...servicesOf(view, area.draft.name, draft.name, draft.services),
   };
 }
@@ -260,6 +265,7 @@ export function areaDataOf(area: PlacedArea, view: View): AreaData {
     hiddenClients: area.hiddenClients,
     collapsible: clients > 4,
     pooled: servers > MAX_LINKED,
+    ...(view.liveState?.connection && { observed: true }),
     leaderless:
       live !== undefined &&
       live.leader === null &&

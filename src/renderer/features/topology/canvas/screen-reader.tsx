@@ -84,20 +84,21 @@ const MOVED_LABELS = {
 };
 
 /** Returns React Flow's own screen reader texts in the user's language. */
-export function useAriaLabels(): Partial<AriaLabelConfig> {
+export function useAriaLabels(readOnly: boolean): Partial<AriaLabelConfig> {
   const say = useSay();
+  const keys = say(
+    readOnly
+      ? msg`Enter shows its details.`
+      : msg`Arrow keys move the card, Delete removes it, F2 or Enter edits it, the menu key shows more actions.`,
+  );
   return useMemo(
     () => ({
-      'node.a11yDescription.default': say(
-        msg`Arrow keys move the card, Delete removes it, F2 or Enter edits it, the menu key shows more actions.`,
-      ),
-      'node.a11yDescription.keyboardDisabled': say(
-        msg`Arrow keys move the card, Delete removes it, F2 or Enter edits it, the menu key shows more actions.`,
-      ),
+      'node.a11yDescription.default': keys,
+      'node.a11yDescription.keyboardDisabled': keys,
       'node.a11yDescription.ariaLiveMessage': ({ direction }) =>
         isDirection(direction) ? say(MOVED_LABELS[direction]) : '',
       'minimap.ariaLabel': say(msg`Minimap`),
     }),
-    [say],
+    [say, keys],
   );
 }

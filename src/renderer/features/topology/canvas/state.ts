@@ -9,6 +9,7 @@ import { notifyError } from '../../../commands/notify.js';
 import { call } from '../../../lib/ipc.js';
 import { openClusterId } from '../../../stores/cluster-id.js';
 import { useDocument } from '../../../stores/document.js';
+import { drawnDraft } from '../../../stores/members.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
 import { areaIds, arrange, nodeIds, type PlacedArea, settle } from './arrange.js';
 
@@ -82,12 +83,11 @@ export function areasOf(...inputs: Required<Parameters<typeof arrange>>): Placed
 }
 
 export function currentAreas(): PlacedArea[] {
-  const { shown, layout } = doc();
-  return areasOf(shown.draft, layout, useCanvas.getState().collapsed);
+  return areasOf(drawnDraft(), doc().layout, useCanvas.getState().collapsed);
 }
 
 export function idOf(ref: NodeRef): string | undefined {
-  const { draft } = doc().model;
+  const draft = drawnDraft();
   const node = draft.datacenters[ref.datacenter]?.nodes[ref.node];
   return node === undefined ? undefined : nodeIds(draft).get(node);
 }
@@ -168,7 +168,7 @@ export function useFollowDocument(): void {
       useDocument.subscribe((state, before) => {
         if (state.shown === before.shown) return;
         const { selection, select } = useUi.getState();
-        const kept = keptSelection(state.shown.draft, selection);
+        const kept = keptSelection(drawnDraft(), selection);
         if (kept !== selection) select(kept);
         // Undo, redo and opening a document restore the matching layout themselves.
         if (state.key !== before.key || state.layout !== before.layout) return;

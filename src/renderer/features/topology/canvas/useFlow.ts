@@ -7,6 +7,7 @@ import { useNodeOperations } from '../../../commands/nodes.js';
 import { useDocument } from '../../../stores/document.js';
 import { useFailedChecks } from '../../../stores/host-problems.js';
 import { useLive } from '../../../stores/live.js';
+import { useDrawnDraft } from '../../../stores/members.js';
 import { useRun } from '../../../stores/run.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
 import type { PlacedArea } from './arrange.js';
@@ -37,7 +38,7 @@ interface Graph {
 
 /** Returns the diagram of the document with live data and running steps; unchanged parts keep their identity. */
 export function useGraph(): Graph {
-  const latest = useDocument((state) => state.shown.draft);
+  const latest = useDrawnDraft();
   const findings = useDocument((state) => state.shown.findings);
   const positions = useDocument((state) => state.layout);
   const selected = useUi((state) => state.selection);

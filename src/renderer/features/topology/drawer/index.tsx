@@ -3,6 +3,7 @@ import { ChevronDown } from 'lucide-react';
 import { lazy, Suspense } from 'react';
 import { msg } from '../../../../shared/text/index.js';
 import { useSay, useTime } from '../../../i18n/index.js';
+import { useByAddress } from '../../../stores/connection.js';
 import { useLive } from '../../../stores/live.js';
 import { useProblems } from '../../../stores/problems.js';
 import { type DrawerTab, useUi } from '../../../stores/ui.js';
@@ -22,7 +23,8 @@ const isTab = (value: string | null): value is DrawerTab =>
 /** Renders the drawer below the canvas: problems, events, history, and the document as text. */
 export function Drawer() {
   const say = useSay();
-  const drawer = useUi((state) => state.drawer);
+  const byAddress = useByAddress();
+  const drawer = useUi((state) => (byAddress && state.drawer === 'history' ? 'events' : state.drawer));
   const { openDrawer, toggleDrawer } = useUi.getState();
   const { count } = useProblems();
   return (
@@ -39,9 +41,11 @@ export function Drawer() {
         <Tabs.Tab value="events" data-testid="tab-events">
           {say(msg`Events`)}
         </Tabs.Tab>
-        <Tabs.Tab value="history" data-testid="tab-history">
-          {say(msg`History`)}
-        </Tabs.Tab>
+        {!byAddress && (
+          <Tabs.Tab value="history" data-testid="tab-history">
+            {say(msg`History`)}
+          </Tabs.Tab>
+        )}
         <Tabs.Tab value="yaml" data-testid="tab-yaml">
           {say(msg`YAML`)}
         </Tabs.Tab>

@@ -75,6 +75,7 @@ export function LiveFacts({ datacenter, node }: NodeName) {
       <NodeActions datacenter={datacenter} node={node} />
       <dl className={styles.facts}>
         {found.role === 'server' && <Fact label="Raft" value={say(voteWord(found))} />}
+        {live.liveState?.connection && <Fact label={say(msg`Address`)} value={found.address} />}
         {found.version !== '' && <Fact label={say(msg`Consul`)} value={found.version} />}
         {found.container !== null && (
           <Fact label={say(msg`Container`)} value={say(CONTAINER_LABELS[found.container])} />
@@ -165,7 +166,7 @@ function trafficWord({ gossip, tls }: LiveSecurity) {
   return gossip ? 'gossip' : tls ? 'tls' : 'none';
 }
 
-function Fact({ label, value }: { readonly label: string; readonly value: string }) {
+export function Fact({ label, value }: { readonly label: string; readonly value: string }) {
   return (
     <>
       <dt>{label}</dt>

@@ -16,6 +16,7 @@ import { isIpAddress } from '../../../../shared/values/index.js';
 import { runCommand } from '../../../commands/commands.js';
 import { copyText } from '../../../commands/notify.js';
 import { useSay } from '../../../i18n/index.js';
+import { hasUnmanaged, unmanagedAgentOf } from '../../../stores/connection.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { AddressField } from './AddressField.js';
@@ -27,6 +28,7 @@ import { asText, commandLines } from './fields.js';
 import { type Choice, ChoiceField, LinesField, SwitchField, TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { LiveFacts } from './LiveFacts.js';
+import { Unmanaged } from './ObservedPanel.js';
 import { Glossary, GroupNote, Panel } from './Panel.js';
 import { ServicesFields } from './Services.js';
 
@@ -58,6 +60,9 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
   const draft = useDocument((state) => state.shown.draft);
   const datacenter = draft.datacenters[at.datacenter];
   const node = datacenter?.nodes[at.node];
+  const agent = useDocument((state) =>
+    hasUnmanaged(state) ? unmanagedAgentOf(node?.name ?? '', state) : undefined,
+  );
   const configured = useWritten([...(node?.path ?? []), 'config']) !== undefined;
   if (datacenter === undefined || node === undefined) return null;
   const path = (field: (typeof FIELDS)[number]): DocumentPath => [...node.path, field];
@@ -71,6 +76,7 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
   return (
     <Panel title={say(kindLabels(name)[node.role])} path={node.path} fields={FIELDS.map(path)}>
       <LiveFacts datacenter={datacenter.name ?? ''} node={node.name ?? ''} />
+      {agent !== undefined && <Unmanaged agent={agent} />}
       {node.grouped && <GroupNote />}
       <TextField
         path={path('name')}
@@ -125,7 +131,7 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
         />
       )}
       <ServicesFields at={at} services={node.services} />
-      <Command datacenter={at.datacenter} host={node.host} />
+      {agent === undefined && <Command datacenter={at.datacenter} host={node.host} />}
       <div className={styles.buttons}>
         <Button
           variant="default"

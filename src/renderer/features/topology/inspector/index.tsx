@@ -5,7 +5,8 @@ import { hostsIn, msg, plural } from '../../../../shared/text/index.js';
 import { type NodeRef, type Role, setRole } from '../../../../shared/topology/index.js';
 import { runCommand } from '../../../commands/commands.js';
 import { useSay } from '../../../i18n/index.js';
-import { useDocument } from '../../../stores/document.js';
+import { useByAddress } from '../../../stores/connection.js';
+import { useDrawnDraft } from '../../../stores/members.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
 import { PAINT_THRESHOLD } from '../canvas/detail.js';
 import { focusItem } from '../canvas/focus.js';
@@ -17,12 +18,13 @@ import { nearestField } from './fields.js';
 import { HostPanel } from './HostPanel.js';
 import styles from './inspector.module.css';
 import { NodePanel } from './NodePanel.js';
+import { ObservedPanel } from './ObservedPanel.js';
 import { Panel } from './Panel.js';
 
 /** Renders the inspector for the selection: a node, a datacenter, a host, several items, or the cluster itself. */
 export function Inspector() {
   const selection = useUi((state) => state.selection);
-  const draft = useDocument((state) => state.shown.draft);
+  const draft = useDrawnDraft();
   const panel = useRef<HTMLDivElement>(null);
   // An undo may have removed the selected item.
   const there = keptSelection(draft, selection);
@@ -60,6 +62,7 @@ function leaveOnEscape(
 /** Renders the selection's panel. */
 const Chosen = memo(function Chosen({ selection }: { readonly selection: readonly Selected[] }) {
   const [first] = selection;
+  if (useByAddress()) return <ObservedPanel item={first} />;
   if (first === undefined) return <ClusterPanel />;
   if (selection.length > 1) return <SeveralPanel selection={selection} />;
   switch (first.kind) {

@@ -1,0 +1,58 @@
+/** The Overview's sections for a cluster that Raftyard does not manage. */
+import { LockKeyhole } from 'lucide-react';
+import { msg } from '../../../shared/text/index.js';
+import { askAdoption, editConnection } from '../../commands/connection.js';
+import { useSay } from '../../i18n/index.js';
+import { hasUnmanaged } from '../../stores/connection.js';
+import { useDocument } from '../../stores/document.js';
+import { useLive } from '../../stores/live.js';
+import { useRun } from '../../stores/run.js';
+import { useSentence } from '../../ui/problem-text.js';
+import { Action, Card } from './Card.js';
+import styles from './overview.module.css';
+
+/** Lists what the connection cannot do, each with the permission or step that it needs. */
+export function Limits() {
+  const say = useSay();
+  const sentence = useSentence();
+  const limits = Object.entries(useLive(({ liveState }) => liveState?.connection?.unavailable) ?? {});
+  if (limits.length === 0) return null;
+  return (
+    <Card
+      title={say(msg`Unavailable with this connection`)}
+      count={limits.length}
+      testId="overview-limits"
+      actions={<Action label={msg`Edit connection…`} run={editConnection} />}
+    >
+      <ul className={`${styles.rows} ${styles.limits}`}>
+        {limits.map(([feature, { message, hint }]) => (
+          <li key={feature}>
+            <LockKeyhole size={14} className="muted" aria-hidden />
+            <span>{sentence(message)}</span>
+            <span className="muted">{sentence(hint)}</span>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}
+
+/** Offers to adopt imported agents. */
+export function Adoption() {
+  const say = useSay();
+  const busy = useRun(({ phase }) => phase !== 'idle');
+  if (!useDocument(hasUnmanaged)) return null;
+  return (
+    <Card
+      title={say(msg`Not adopted yet`)}
+      testId="overview-adoption"
+      actions={<Action label={msg`Adopt…`} disabled={busy} run={askAdoption} />}
+    >
+      <p className={styles.none}>
+        {say(
+          msg`You can watch this cluster, read its logs and back it up. Adopt it to also upgrade, grow and secure it.`,
+        )}
+      </p>
+    </Card>
+  );
+}

@@ -1,0 +1,129 @@
+/** The inspector for agents that Raftyard does not manage. */
+import { Button } from '@mantine/core';
+import { endpointText } from '../../../../shared/live/index.js';
+import { msg } from '../../../../shared/text/index.js';
+import type { UnmanagedAgent } from '../../../../shared/topology/unmanaged.js';
+import { askAdoption, importOverSsh } from '../../../commands/connection.js';
+import type { NodeName } from '../../../commands/nodes.js';
+import { openService } from '../../../commands/pages.js';
+import { useSay } from '../../../i18n/index.js';
+import { documentName, useDocument } from '../../../stores/document.js';
+import { useLive } from '../../../stores/live.js';
+import { useDrawnDraft } from '../../../stores/members.js';
+import type { Selected } from '../../../stores/ui.js';
+import { Paged } from '../../../ui/Paged.js';
+import { TextField } from './inputs.js';
+import styles from './inspector.module.css';
+import { Fact, LiveFacts } from './LiveFacts.js';
+import { Panel } from './Panel.js';
+
+/** Shows a node or a datacenter of a cluster that is connected by address; without one, the connection. */
+export function ObservedPanel({ item }: { readonly item: Selected | undefined }) {
+  const { datacenters } = useDrawnDraft();
+  if (item === undefined || item.kind === 'host') return <Cluster />;
+  const { name = '', nodes = [] } = datacenters[item.datacenter] ?? {};
+  if (item.kind === 'datacenter') return <Datacenter name={name} />;
+  return <Member datacenter={name} node={nodes[item.node]?.name ?? ''} />;
+}
+
+function Cluster() {
+  const say = useSay();
+  const name = useDocument(documentName);
+  const address = useDocument(({ valid }) => valid?.topology.connection?.address);
+  const agent = useLive(({ liveState }) => liveState?.connection?.agent);
+  return (
+    <Panel title={name}>
+      <section className={styles.state}>
+        <dl className={styles.facts}>
+          <Fact label={say(msg`Address`)} value={address ?? '–'} />
+          <Fact label={say(msg`Agent queried`)} value={agent ?? '–'} />
+        </dl>
+      </section>
+      <TextField path={['name']} label={say(msg`Name`)} />
+      <TextField path={['label']} label={say(msg`Label`)} placeholder="production" optional />
+      <p className={styles.note}>
+        {say(
+          msg`The nodes come from the cluster and stay current. To change them, import the cluster over SSH, then adopt it.`,
+        )}
+      </p>
+      <Button variant="default" size="xs" onClick={importOverSsh}>
+        {say(msg`Import over SSH…`)}
+      </Button>
+    </Panel>
+  );
+}
+
+function Datacenter({ name }: { readonly name: string }) {
+  const say = useSay();
+  const live = useLive(({ liveState }) => liveState?.datacenters.find((one) => one.name === name));
+  const count = (role: string): string =>
+    String(live?.nodes.filter((node) => node.role === role).length ?? 0);
+  return (
+    <Panel title={name}>
+      <dl className={styles.facts}>
+        <Fact label={say(msg`Leader`)} value={(live?.staleSince === null && live.leader) || '–'} />
+        <Fact label={say(msg`Servers`)} value={count('server')} />
+        <Fact label={say(msg`Clients`)} value={count('client')} />
+      </dl>
+    </Panel>
+  );
+}
+
+function Member({ datacenter, node }: NodeName) {
+  const say = useSay();
+  const instances = (useLive(({ liveState }) => liveState?.services) ?? [])
+    .filter((service) => service.datacenter === datacenter)
+    .flatMap(({ name, instances: all }) =>
+      all.filter((one) => one.node === node).map((one) => ({ ...one, name })),
+    );
+  return (
+    <Panel title={node}>
+      <LiveFacts datacenter={datacenter} node={node} />
+      {instances.length > 0 && (
+        <section className={styles.state}>
+          <strong>{say(msg`Services`)}</strong>
+          <Paged items={instances} step={30}>
+            {(instance) => (
+              <div key={instance.id} className={styles.instance}>
+                <button
+                  type="button"
+                  className={styles.link}
+                  onClick={() => openService(instance.name, datacenter)}
+                >
+                  {instance.name}
+                </button>
+                <span className="mono muted">{endpointText(instance)}</span>
+              </div>
+            )}
+          </Paged>
+        </section>
+      )}
+      <p className={styles.note}>{say(msg`Restarts and maintenance mode need SSH access to the host.`)}</p>
+    </Panel>
+  );
+}
+
+/** Says how an imported agent runs, and that edits do not reach it yet. */
+export function Unmanaged({
+  agent: { form, unit = '', container = '' },
+}: {
+  readonly agent: UnmanagedAgent;
+}) {
+  const say = useSay();
+  const forms = {
+    systemd: msg`Runs as the systemd service ${unit}.`,
+    process: msg`Runs as a process without a systemd service.`,
+    container: msg`Runs in the container ${container}.`,
+  };
+  return (
+    <section className={styles.state} data-testid="unmanaged">
+      <strong>{say(msg`Not adopted yet`)}</strong>
+      <p className={styles.note}>
+        {say(forms[form])} {say(msg`Changes to these settings have no effect until you adopt it.`)}
+      </p>
+      <Button variant="default" size="xs" onClick={askAdoption}>
+        {say(msg`Adopt…`)}
+      </Button>
+    </section>
+  );
+}
