@@ -165,7 +165,16 @@ more.describe('the registrar', () => {
       'node2:kinds:3:udp',
       'node2:shared:5',
     ]);
-    await client('docker rm -f shared hosted kinds');
+    await client(`docker network create -o com.docker.network.bridge.name=shop shop
+      gateway=$(docker network inspect -f '{{(index .IPAM.Config 0).Gateway}}' shop)
+      docker run -d --name bridged -p "$gateway::80" -l SERVICE_NAME=kinds --entrypoint sleep ${CONSUL} 999
+      docker restart -t 0 kinds`);
+    await pass();
+    // Neither the port on a bridge nor the container that lost its network.
+    await eventually(async () =>
+      (await ids('kinds')).filter((id) => /bridged|shared|kinds:1/.test(id)),
+    ).toEqual(['node2:kinds:1']);
+    await client('docker rm -f shared hosted kinds bridged; docker network rm shop');
     await eventually(() => ids('kinds')).toEqual([]);
   });
 
