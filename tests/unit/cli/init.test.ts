@@ -92,6 +92,10 @@ c     ops@10.1.0.1   10.1.0.1  server*  west
     ]);
   });
 
+  it('keeps a host on the command line, whatever its name', async () => {
+    expect((await raftyard(['init', 'lb1.example.com'])).stdout).toContain('address: lb1.example.com');
+  });
+
   it('reports what is still missing for a host that has only a name', async () => {
     const { code, stdout, stderr } = await raftyard(['init', 'web.example.com']);
     expect(code).toBe(65);

@@ -147,6 +147,10 @@ it.each([
   'NAME   STATUS   ROLES    INTERNAL-IP   EXTERNAL-IP\na      Ready    <none>   10.0.0.1      <none>',
   'VirtualMachine    PublicIPAddresses    PrivateIPAddresses\na                                      10.0.0.1',
   '[{"virtualMachine":{"name":"a","network":{"privateIpAddresses":["10.0.0.1"],"publicIpAddresses":[]}}}]',
+  'ID\t\tIP\t\tLABEL\n0123456789\t10.0.0.1\ta',
+  'i-0abc\ta\t10.0.0.1\tNone\trunning',
+  '{"items":[{"metadata":{"name":"a"},"status":{"addresses":[{"type":"InternalIP","address":"10.0.0.1"},{"type":"Hostname","address":"a"}]}}]}',
+  '\x1b[1mNAME  IP\x1b[0m\na     10.0.0.1',
 ])('reads %j', (text) => expect([hosts(text), said(text)]).toEqual([['a 10.0.0.1'], '']));
 
 it.each([
@@ -157,6 +161,9 @@ it.each([
   ' Id   Name   State\n 1    a      running',
   '{"terraform_version":"1.9.0","resources":[]}',
   '["10.0.0.1","10.0.0.300"]',
+  'name,ip\na,10.0.0.5/6/7',
+  'name,ip,user\na,10.0.0.1,10.0.0.2,ops',
+  'ips = [\n  "10.0.0.1",\n]',
 ])('refuses %j', (text) => expect(said(text)).toContain('error'));
 
 it('keeps a Terraform machine whose public address is empty', () => {
@@ -195,4 +202,11 @@ it('offers the address in the hosts’ common network, never that of a NAT or a 
     ['192.168.56.12'],
   ]);
   expect(advertiseOffers([vm({})])).toEqual([[]]);
+});
+
+it('names addresses that it does not use', () => {
+  expect(said('name,ip,second\na,10.0.0.1,192.0.2.1')).toContain('further addresses of a: 192.0.2.1');
+  const text = output({ dns_servers: ['192.0.2.53'], vpc: '10.0.0.128/25', vms: ['10.0.0.129/25'] });
+  expect(hosts(text)).toEqual(['docker01 10.0.0.129']);
+  expect(said(text)).toMatch(/dns_servers.*\n.*vpc/);
 });

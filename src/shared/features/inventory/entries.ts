@@ -48,7 +48,7 @@ export const warning = (line: number, message: Message): ListProblem => ({
 
 /** Returns whether a value is what tools and people write for nothing. */
 export const isPlaceholder = (value: string): boolean =>
-  /^([-–—?/]*|[<([]?(#?n\/a|null|nil|nan|none|no value|unknown|undefined|unassigned|not set|pending|tbd|)[>)\]]?|暂?无|未分配|待定)$/i.test(
+  /^([-–—?/]*|[<([]?(#?n\/a|null|nil|nan|none|no value|unknown|undefined|unassigned|not set|pending|tbd)[>)\]]?|\[\]|暂?无|未分配|待定)$/i.test(
     value,
   );
 

@@ -1,4 +1,5 @@
 /** Reads the host lists that people already have. It never invents a host or a user: what it does not understand is a problem with its line. */
+import { clean } from '../../clean.js';
 import { groupBy } from '../../group-by.js';
 import { type Message, msg } from '../../text/message.js';
 import type { HostFields, Role } from '../../topology/index.js';
@@ -56,10 +57,9 @@ const NOT_A_HOST =
 function readItems(given: string): Item[] {
   if (given.length > MAX_TEXT) return [error(1, msg`the list is larger than 4 MiB`)];
   // NFKC turns full-width digits and punctuation and non-breaking spaces into plain ones.
-  const text = given
+  const text = clean(given.replace(/\r\n?/g, '\n'))
     .normalize('NFKC')
-    .replace(/[\u200b\ufeff]/g, '')
-    .replace(/\r\n?/g, '\n')
+    .replace(/\u200b/g, '')
     .replace(/^[ \t]*(```|\/\/).*$/gm, '')
     .replace(/[│┃║]/g, '|')
     .replace(/[\u2500-\u257f]/g, '-')
@@ -96,10 +96,13 @@ function invalidValue({ address, advertise, user, port }: Entry): Message | unde
   if (advertise !== undefined && !isIpAddress(advertise))
     return msg`"${show(advertise)}" is not an IP address`;
   if (port !== undefined && !isPort(port)) return msg`"${show(port)}" is not a port from 1 to 65535`;
-  return user === undefined || isUserName(user)
+  return user === undefined || (isUserName(user) && !isIpAddress(user))
     ? undefined
     : msg`"${show(user.replace(/:.*/, ':…'))}" is not a user name`;
 }
+
+const firstLabel = (address: string): string | undefined =>
+  isIpAddress(address) || /^(localhost|[\d.]+)$/.test(address) ? undefined : address.split('.')[0];
 
 /** Returns a function that gives each host a unique name: its own, the first label of its DNS name, or docker01, docker02, … */
 function namer(
@@ -117,10 +120,7 @@ function namer(
     }
   };
   return ({ name: given, address }) => {
-    const own = [
-      given,
-      isIpAddress(address) || /^(localhost|[\d.]+)$/.test(address) ? undefined : address.split('.')[0],
-    ].find((word) => word !== undefined && isHostEntryName(word));
+    const own = [given, firstLabel(address)].find((word) => word !== undefined && isHostEntryName(word));
     const name =
       own === undefined
         ? numbered('docker', 2)
@@ -174,7 +174,11 @@ function add(entry: Entry, machines: Machines, known: ReadonlySet<string>): List
       ...add({ ...entry, port: undefined }, machines, known),
     ];
   // A loopback address with a port of its own is a forwarded port, as Vagrant sets them up.
-  if (NOT_A_HOST.test(address) || (isForwarded(address) && port === '22'))
+  if (
+    NOT_A_HOST.test(address) ||
+    entry.name?.endsWith('.docker.internal') ||
+    (isForwarded(address) && port === '22')
+  )
     return [warning(line, msg`skipped ${show(address)}: not the address of another host`)];
   const invalid = invalidValue(entry);
   if (invalid !== undefined) return [error(line, invalid)];
@@ -184,7 +188,7 @@ function add(entry: Entry, machines: Machines, known: ReadonlySet<string>): List
   return repeated === undefined ? [] : [repeated];
 }
 
-function nameProblems({ line, name, address }: Entry, given: string): ListProblem[] {
+function nameProblems({ line, address, name = firstLabel(address) }: Entry, given: string): ListProblem[] {
   if (name === undefined || name === given) return [];
   return [
     warning(
@@ -214,8 +218,11 @@ function distinct(problems: readonly ListProblem[], text: string): ListProblem[]
   return [...kinds.values()].map(([first]) => first).sort((a, b) => a.line - b.line);
 }
 
-/** Reads a list in any of the formats of docs/reference/host-lists.md. Never throws. */
-export function parseHostList(text: string, present: Present = []): HostList {
+/**
+ * Reads a list in any of the formats of docs/reference/host-lists.md. Never throws.
+ * @param options.isChosen the user named each host for this cluster, so none is skipped for its name
+ */
+export function parseHostList(text: string, present: Present = [], { isChosen = false } = {}): HostList {
   const known = new Set(
     present.flatMap(({ address, port, advertise }) =>
       address ? [loginKey(address, port), loginKey(address), loginKey(advertise ?? address)] : [],
@@ -224,7 +231,10 @@ export function parseHostList(text: string, present: Present = []): HostList {
   const machines = new Machines();
   const problems: ListProblem[] = [];
   const items = readItems(text);
-  const classify = nodeRules(items.filter((item) => 'address' in item));
+  const classify = nodeRules(
+    items.filter((item) => 'address' in item),
+    isChosen,
+  );
   for (const item of items.flatMap((one) => ('address' in one ? classify(one) : one))) {
     for (const one of 'address' in item ? expand(item) : [item])
       problems.push(...('address' in one ? add(one, machines, known) : [one]));

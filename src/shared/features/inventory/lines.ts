@@ -46,7 +46,10 @@ export function fromCells(line: number, content: string): Item[] {
   // A bullet or row number.
   const cells = /^([-*•]|\d{1,4}[.)]?)$/.test(all[0] ?? '') ? all.slice(1) : all;
   const state = cells.length > 2 || /[\t|]/.test(content) ? cells.findLast(isState) : undefined;
-  const words = cells.filter((word) => word !== state && !isPlaceholder(word));
+  const filled = cells.filter((word) => word !== state && !isPlaceholder(word));
+  // EC2's instance ID serves as the name only if there is no other.
+  const hasName = filled.filter((word) => !isIpTarget(word)).length > 1;
+  const words = filled.filter((word) => !(hasName && /^i-[\da-f]+$/.test(word)));
   if (words.length < cells.length && words.length < 3 && !words.some((word) => /[.:@]/.test(word)))
     return [{ line, address: '', name: words[0] }];
   // A table that is turned on its side.
@@ -139,6 +142,8 @@ export function readLines(text: string): Item[] {
       if (key === undefined) inventory.report(error(line, msg`expected a variable, as in ansible_user=root`));
       else inventory.group(group).variables.set(key, value.replace(/^(["'])(.*)\1$/, '$2'));
     } else if (kind !== 'hosts') continue;
+    else if (/^\w+ = ([[{"]|to(list|map|set)\()/.test(content) && !isInventory)
+      return [error(line, msg`this is Terraform's text output; use terraform output -json`)];
     else if (/^ssh(\.exe)?$/.test(first) && rest.length > 0) plain.push(...fromSshCommand(line, rest));
     else if (variables !== undefined && !/[,;|=]/.test(first))
       inventory.addHosts(line, first, group, variables);

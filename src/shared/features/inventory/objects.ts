@@ -50,7 +50,10 @@ function nestedAddresses(value: unknown, side: string, depth: number): Pair[] {
 }
 
 /** Returns an object as a row, if it describes one machine rather than a collection. */
-export function machineRow(object: Fields): Pair[] | undefined {
+export function machineRow(given: Fields): Pair[] | undefined {
+  // Kubernetes has the name and labels there.
+  const { name, labels } = fields(given['metadata']);
+  const object: Fields = { name, labels, ...given };
   const own = Object.entries(object).flatMap(([key, value]): Pair[] =>
     isScalar(value) || value === null ? [[key, String(value ?? '')]] : [],
   );
@@ -70,6 +73,7 @@ export function machineRow(object: Fields): Pair[] | undefined {
     ) ||
     (isNamed &&
       (hasState ||
+        'status' in object ||
         (nested.length > 0 && new Set(nested.map(([side]) => side)).size === nested.length) ||
         'network' in object));
   return isMachine && !isCollection ? [...own, ...tags, ...nested] : undefined;

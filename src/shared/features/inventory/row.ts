@@ -51,16 +51,26 @@ export function columnOf(header: string): Column | undefined {
 export const isAddressHeader = (header: string): boolean =>
   /^(address|public|private)$/.test(columnOf(header) ?? '');
 
+/** Returns the address of `10.0.0.5/24`; undefined for a network such as `10.0.0.128/25`, and for any other text. */
+export function withoutPrefix(text: string): string | undefined {
+  const [, address = '', bits] = /^(.+)\/(\d+)$/.exec(text) ?? [];
+  if (!isIpAddress(address) || address.endsWith('::')) return undefined;
+  const number = address.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0);
+  return number % 2 ** (32 - Number(bits)) === 0 ? undefined : address;
+}
+
 /** Returns the addresses in a cell such as `net=10.0.0.5, 192.0.2.5`, `10.0.0.5/24` or `10.0.0.5 (eth0)`; undefined if it has something else. */
 function addressesIn([header, cell]: Pair): string[] | undefined {
   if (isUnspecified(cell) || /^(true|false|yes|no)$/i.test(cell)) return [];
   if (isIpTarget(cell)) return [cell];
-  const found = [...cell.matchAll(/(?<![\w.:-])([\da-f.:]+)(\/\d+)?(?![\w.:-])(?: ?\(([^()]*)\))?/gi)].filter(
-    ([, address = '']) => isIpAddress(address),
-  );
+  const found = [
+    ...cell.matchAll(/(?<![\w.:-])([\da-f.:]+)(\/\d+)?(?![\w.:/-])(?: ?\(([^()]*)\))?/gi),
+  ].filter(([, address = '']) => isIpAddress(address));
   if (found.length > 0)
     return found.flatMap(([, address = '', prefix, device = '']) =>
-      (prefix !== undefined && /(::|\.0)$/.test(address)) || isLinkLocal(address) || isGuestInterface(device)
+      (prefix !== undefined && prefix !== '/32' && withoutPrefix(address + prefix) === undefined) ||
+      isLinkLocal(address) ||
+      isGuestInterface(device)
         ? []
         : address,
     );
@@ -104,7 +114,7 @@ export function readRow(line: number, given: readonly Pair[], mayUseName: boolea
   const [general = [], outer = [], inner = []] = kinds.map((kind) =>
     byRank(kind.flatMap((cell) => addressesIn(cell) ?? [])),
   );
-  const plain = general.filter((one) => isIpAddress(one) && rank(one) === 0);
+  const plain = general.filter((one) => isIpAddress(one) && !isUnspecified(one) && rank(one) === 0);
   const [open, reserved] = [false, true].map((wanted) =>
     plain.find((one) => isPrivateAddress(one) === wanted),
   );
@@ -112,7 +122,10 @@ export function readRow(line: number, given: readonly Pair[], mayUseName: boolea
   const address =
     open ?? byRank([...general, ...outer, ...inner])[0] ?? (mayUseName ? named : undefined) ?? '';
   const advertise = inner[0] ?? (reserved === address ? undefined : reserved);
-  const unused = [...new Set([...general, ...outer, ...inner])].filter(
+  const elsewhere = cells.flatMap(([header, cell]) =>
+    /gateway|mask|dns|version|网关|掩码/i.test(header) ? [] : cell,
+  );
+  const unused = [...new Set([...general, ...outer, ...inner, ...elsewhere])].filter(
     (one) => one !== address && one !== advertise && isIpAddress(one) && rank(one) !== 1,
   );
   const { groups, variables } = tagsOf(cells);

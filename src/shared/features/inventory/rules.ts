@@ -151,7 +151,7 @@ function unusable(shown: string, { address, user }: Entry, variables: Variables)
 }
 
 /** Returns a function that gives an entry of the list its role and datacenter, or the reason why it is no node. */
-export function nodeRules(all: readonly Entry[]): (entry: Entry) => Item[] {
+export function nodeRules(all: readonly Entry[], isChosen: boolean): (entry: Entry) => Item[] {
   const allGroups = [...new Set(all.flatMap(({ groups = [] }) => groups))];
   const roleOfGroup = impliedRoles(allGroups);
   const roleOfName = impliedRoles(all.map(labelOf));
@@ -179,11 +179,11 @@ export function nodeRules(all: readonly Entry[]): (entry: Entry) => Item[] {
       isOtherThanNode(labelOf(entry)) ||
       variables.some(([key, value]) => ROLE_KEY.test(key) && isOtherThanNode(value)) ||
       (ownGroups.length > 0 && ownGroups.every(isOtherThanNode));
-    if (isOther && !isMember && (stated ?? guessed) === undefined)
+    if (isOther && !isChosen && !isMember && (stated ?? guessed) === undefined)
       return [
         warning(
           line,
-          msg`skipped ${shown}: it looks like a jump host, gateway or load balancer; to keep it, give it a role`,
+          msg`skipped ${shown}: it looks like a jump host, gateway or load balancer; to keep it, give it a role or add it by its IP address`,
         ),
       ];
 

@@ -113,7 +113,19 @@ export function readTable(text: string): Item[] | undefined {
         );
       cells = aligned ?? cells;
     }
-    const row = names.map((name, i): Pair => [name, cells[i] ?? '']);
+    // Some tools pad their columns with further tabs.
+    const named = names.filter(Boolean);
+    const isPadded =
+      separator === '\\t' &&
+      cells.length !== names.length &&
+      named.length < names.length &&
+      cells.filter(Boolean).length === named.length;
+    if (isPadded) cells = cells.filter(Boolean);
+    else if (!isSpaced && cells.slice(names.length).some(Boolean))
+      problems.push(
+        warning(line, msg`this row does not line up with the header, and was read from the left`),
+      );
+    const row = (isPadded ? named : names).map((name, i): Pair => [name, cells[i] ?? '']);
     const above = rows.at(-1)?.row ?? [];
     if ((isSpaced || separator === '\\|') && continues(row, above)) above.push(...row);
     else rows.push({ line, row });

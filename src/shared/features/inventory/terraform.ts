@@ -7,7 +7,7 @@ import { isHostName, isIpAddress } from '../../values/index.js';
 import { type Entry, type Item, isPlaceholder, keyOf, type Pair, warning, wordsOf } from './entries.js';
 import { addressPair, fromCells } from './lines.js';
 import { isScalar, machineRow } from './objects.js';
-import { columnOf, isIpTarget, readRow } from './row.js';
+import { columnOf, isAddressHeader, isIpTarget, readRow, withoutPrefix } from './row.js';
 import { DATACENTER_KEY, FILLER, isInfrastructure } from './rules.js';
 import { fromSshCommand, shellWords } from './ssh.js';
 
@@ -15,6 +15,7 @@ type LineOf = (word: string) => number;
 
 /** Returns whether the name of an output says that its addresses are not those of cluster hosts. */
 const isOtherOutput = (name: string): boolean =>
+  /^(dns|ntp)(server|ip|resolver)/.test(keyOf(name)) ||
   wordsOf(name).some((word) => isInfrastructure(word) || /^(url|ui|endpoint|my)$/.test(word));
 
 const PRIVATE = /^(private|internal|priv|lan)$/;
@@ -60,9 +61,7 @@ function machineIn(value: unknown, { key, path }: Place, lineOf: LineOf): Item[]
     const [first, ...rest] = shellWords(value.slice(0, 1024));
     if (first === 'ssh') return fromSshCommand(lineOf(key), rest);
     const isName = isHostName(value) && /\.[a-z]/i.test(value) && /host|fqdn|dns|addr|^$/i.test(key);
-    const address = value.replace(/(?<=\.[1-9]\d{0,2})\/\d\d?$/, (prefix) =>
-      /net|range|block|allow/i.test(key) ? prefix : '',
-    );
+    const address = withoutPrefix(value) ?? value;
     return isName || isIpTarget(address) || /^\d+(\.\d+){3}$/.test(value)
       ? [{ line: lineOf(value), address }]
       : undefined;
@@ -82,7 +81,7 @@ function machineIn(value: unknown, { key, path }: Place, lineOf: LineOf): Item[]
   return readRow(
     lineOf(word),
     row,
-    row.some(([field]) => columnOf(field) === 'hostname'),
+    row.some(([field]) => columnOf(field) === 'hostname') && !row.some(([field]) => isAddressHeader(field)),
   );
 }
 

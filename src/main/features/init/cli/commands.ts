@@ -43,7 +43,7 @@ type SourceProblem = ListProblem & { readonly source: string };
 const MAX_SHOWN = 20;
 
 async function readHosts(app: App, words: readonly string[], file: string | undefined) {
-  const given = parseHostList(words.join('\n'));
+  const given = parseHostList(words.join('\n'), [], { isChosen: true });
   const problems: SourceProblem[] = given.problems.map((problem) => ({ source: 'arguments', ...problem }));
   if (file === undefined) return { hosts: given.hosts, problems };
   const source = file === '-' ? 'stdin' : file;
