@@ -11,8 +11,14 @@ import { EditConnection, EmptyState } from './parts.js';
 import styles from './parts.module.css';
 import { useSentence } from './problem-text.js';
 
-/** Says above a page what it lacks, and which permission or step provides it. */
-export function UnavailableNote({ feature }: { readonly feature: AddressFeature }) {
+/** Says above a page what it lacks, and which permission or step provides it; with `plain`, inside a dialog. */
+export function UnavailableNote({
+  feature,
+  plain = false,
+}: {
+  readonly feature: AddressFeature;
+  readonly plain?: boolean;
+}) {
   const sentence = useSentence();
   const reason = useUnavailable(feature);
   if (reason === undefined) return null;
@@ -22,7 +28,7 @@ export function UnavailableNote({ feature }: { readonly feature: AddressFeature 
       <p>
         <strong>{sentence(reason.message)}</strong> <span className="muted">{sentence(reason.hint)}</span>
       </p>
-      <EditConnection size="compact-sm" variant="subtle" />
+      {!plain && <EditConnection size="compact-sm" variant="subtle" />}
     </div>
   );
 }

@@ -7,7 +7,9 @@ import { msg } from '../../../shared/text/index.js';
 import { useSay, useTime } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { POLL_MS, useRead } from '../../lib/queries.js';
+import { useUnavailable } from '../../stores/connection.js';
 import { ErrorNote } from '../../ui/parts.js';
+import { UnavailableNote } from '../../ui/Unavailable.js';
 import { type KeyChangeRequest, KeyReview } from './KeyReview.js';
 
 /** `value: null`: a new key. */
@@ -65,7 +67,12 @@ export function KeyDialogs({ dialog, lock, onClose, ...place }: KeyDialogsProps)
       <div hidden={request !== null}>
         {dialog.kind === 'edit' && <Editor prefix={place.prefix} value={dialog.value} onRequest={setNext} />}
         {dialog.kind === 'edits' && <Edits {...place} onRequest={setNext} />}
-        {dialog.kind === 'sessions' && <Sessions {...place} />}
+        {dialog.kind === 'sessions' && (
+          <>
+            <UnavailableNote feature="sessions" plain />
+            <Sessions {...place} />
+          </>
+        )}
       </div>
       {request !== null && (
         <KeyReview
@@ -165,6 +172,7 @@ function Edits({ datacenter, onRequest }: Place & { onRequest(request: KeyChange
 
 function Sessions({ datacenter, prefix }: Place) {
   const say = useSay();
+  const limited = useUnavailable('sessions') !== undefined;
   const { data: answer, error } = useRead(
     ['kv-sessions', datacenter, prefix],
     () => call('kv:sessions', { datacenter, prefix }),
@@ -173,7 +181,9 @@ function Sessions({ datacenter, prefix }: Place) {
   if (error !== null) return <ErrorNote error={error} />;
   if (answer === undefined) return <Loader size="sm" />;
   if (answer.length === 0)
-    return <p className="muted">{say(msg`There are no sessions, so no keys are locked.`)}</p>;
+    return limited ? null : (
+      <p className="muted">{say(msg`There are no sessions, so no keys are locked.`)}</p>
+    );
   return (
     <Table
       fz="xs"

@@ -73,6 +73,8 @@ const STEP_PROGRESS: Record<StepKind, Message> = {
   'api-guard': msg`changing the drop rule for its API…`,
   'api-check': msg`checking its API for containers…`,
   'dns-check': msg`querying Consul’s DNS…`,
+  'agent-adopt': msg`adopting its agent…`,
+  'agent-return': msg`going back to its old agent…`,
   adopt: msg`adopting its container…`,
   record: msg`recording the current state…`,
   'file-remove': msg`removing files…`,
