@@ -1,6 +1,5 @@
 /** Early warnings from hosts and agents, and servers that must not run. Checked once by `status`, and periodically by the live view. */
 
-import { isDeepStrictEqual } from 'node:util';
 import { API_PORT, isEnterprise } from '../../../shared/consul/index.js';
 import { dailyKept, snapshotPaths } from '../../../shared/desired/index.js';
 import {
@@ -10,6 +9,7 @@ import {
   type ObservedMember,
   problem,
 } from '../../../shared/live/index.js';
+import { oncePerVersion } from '../../../shared/live/version-warnings.js';
 import { clockOf, diskOf, type HostVitals } from '../../../shared/plan/checks/vitals.js';
 import { hasReturned, WIPE_HINT } from '../../../shared/plan/cluster/returned.js';
 import type { GoneServer, ListenerFacts } from '../../../shared/plan/facts.js';
@@ -241,14 +241,6 @@ export function versionProblems(
       ),
     );
 }
-
-/** Keeps only the first warning about a version that runs in several datacenters. */
-const oncePerVersion = (problems: readonly LiveProblem[]): readonly LiveProblem[] =>
-  problems.filter(
-    (one, index) =>
-      one.code !== 'version-unsupported' ||
-      problems.findIndex(({ message }) => isDeepStrictEqual(message, one.message)) === index,
-  );
 
 /**
  * Returns the problems found on hosts and agents: warnings, and servers that were declared lost but run again with their old data.
