@@ -12,6 +12,7 @@ import type { ObservedDatacenter, ObservedMember, ObservedRaft, ObservedWan } fr
 import { because, bySeverity, checkProblem, problem, unreadListings } from './problems.js';
 import { byName, checksOfNode, servicesOf } from './state.js';
 import type { LiveConnection, LiveDatacenter, LiveNode, LiveProblem, LiveState } from './types.js';
+import { oncePerVersion } from './version-warnings.js';
 
 export interface AddressMember extends ObservedMember {
   /** `address:port` of a server: several may share an address. */
@@ -274,7 +275,7 @@ export function buildAddressState(
     services: reading.datacenters.flatMap(servicesOf),
     problems:
       failure === null
-        ? pairs.flatMap(({ live, seen }) => problemsIn(live, seen)).sort(bySeverity)
+        ? oncePerVersion(pairs.flatMap(({ live, seen }) => problemsIn(live, seen))).sort(bySeverity)
         : [staleProblem(own, cluster, failure)],
   };
   return previous === null ? liveState : reuse(previous, liveState);
