@@ -33,14 +33,17 @@ function hostListeners(placement: Placement): AgentListeners {
   const isLow = ports.some(({ port }) => port > 0 && port < 1024);
   return {
     settings: {},
-    options: ports.flatMap(({ protocol, port }) => {
-      const key = protocol === 'grpcTls' ? 'grpc_tls' : protocol;
-      const addresses = JSON.stringify(addressesOf(protocol, placement).join(' '));
-      return [
-        `-hcl=ports { ${key} = ${port} }`,
-        ...(port < 0 ? [] : [`-hcl=addresses { ${key} = ${addresses} }`]),
-      ];
-    }),
+    options: [
+      ...(host.listen?.bind === undefined ? [] : [`-bind=${host.listen.bind}`]),
+      ...ports.flatMap(({ protocol, port }) => {
+        const key = protocol === 'grpcTls' ? 'grpc_tls' : protocol;
+        const addresses = JSON.stringify(addressesOf(protocol, placement).join(' '));
+        return [
+          `-hcl=ports { ${key} = ${port} }`,
+          ...(port < 0 ? [] : [`-hcl=addresses { ${key} = ${addresses} }`]),
+        ];
+      }),
+    ],
     env: [
       ...(api === undefined ? [] : [apiVariable(api)]),
       ...(isLow && readsVariable(family, found?.get(host.name), LOW_PORTS) ? [LOW_PORTS] : []),

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { msg } from '../text/message.js';
 import { isIpAddress, isPort, parseEndpoint } from '../values/index.js';
-import type { Rule } from './fields.js';
+import { advertiseAddress, type Rule } from './fields.js';
 import { show } from './text.js';
 import { refuse, text } from './text-shape.js';
 
@@ -10,7 +10,10 @@ export const PROTOCOLS = ['http', 'https', 'dns', 'grpc', 'grpcTls'] as const;
 export type Protocol = (typeof PROTOCOLS)[number];
 
 /** `address:port` by protocol. An empty list turns a protocol off. */
-export type Listen = { readonly [Key in Protocol]?: readonly string[] | undefined };
+export type Listen = { readonly [Key in Protocol]?: readonly string[] | undefined } & {
+  /** Address for RPC and gossip. */
+  readonly bind?: string | undefined;
+};
 
 export const portOf = (place: string): number => Number(parseEndpoint(place)?.port);
 
@@ -41,6 +44,7 @@ const places = (description: string, least = 0) =>
 
 export const listenShape = z
   .strictObject({
+    bind: text(advertiseAddress).optional().describe('IP address for RPC and gossip. Defaults to all.'),
     http: places('Such as `[192.0.2.11:8500]`. Loopback is always added.', 1),
     https: places('Needs `secure.tls`. Loopback is always added.', 1),
     dns: places('`[]` turns DNS off. Ignored if the document has `dns`.'),

@@ -13,7 +13,7 @@ import type { RunningAgent } from '../import/discovery.js';
 import { DATA_ENTRIES } from './data.js';
 import { originOf, pathOnHost } from './origin.js';
 import { impossible, Refusal } from './refusal.js';
-import { publishedListeners, type Runtime, readRuntime } from './runtime.js';
+import { publishedListeners, type Runtime, readRuntime, registeredCommands } from './runtime.js';
 import { compareSettings } from './settings.js';
 
 /** The first version that reports its listeners, and takes `-hcl`. */
@@ -119,7 +119,10 @@ export async function describeAgent(
     throw impossible(msg`its data is in memory, or in storage that Raftyard cannot copy`);
   const found = await originOf(connection, agent);
   const moves = await checkDisk(inspected, topology, dataDir);
-  const { dropped, losses, clusterKeys, ...kept } = compareSettings(topology, node, agent, runtime);
+  const { dropped, losses, clusterKeys, ...kept } = compareSettings(topology, node, agent, {
+    ...runtime,
+    commands: await registeredCommands(connection, dataDir),
+  });
   const { listen, lost } =
     container?.address === undefined
       ? { listen: runtime.listen, lost: [] }

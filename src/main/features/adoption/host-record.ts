@@ -50,6 +50,9 @@ const stored = z.object({
   }),
 });
 
+export const parseRecord = (text: string): AdoptedHost['record'] =>
+  stored.shape.record.parse(JSON.parse(text));
+
 /** Returns a host's record; undefined if it has none. @throws RaftyardError io if it is damaged */
 export async function readRecord(
   connection: HostConnection,

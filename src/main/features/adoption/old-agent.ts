@@ -15,6 +15,7 @@ const DROP_IN = 'dropin=/etc/systemd/system/$1.d/zz-raftyard-adopted.conf\n';
 const STOP_UNIT = `${DROP_IN}mkdir -p -m 755 "\${dropin%/*}"
 cat >"$dropin" <<UNIT
 # Raftyard runs this agent in a container. The data of this unit is stale: go back with raftyard adopt --undo.
+# Remove this file yourself only after the cluster was destroyed.
 [Unit]
 ConditionPathExists=!$dropin
 

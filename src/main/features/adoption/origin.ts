@@ -11,7 +11,7 @@ import type { AgentContainer } from '../import/containers.js';
 import type { RunningAgent } from '../import/discovery.js';
 import { impossible, Refusal } from './refusal.js';
 
-export interface Found {
+interface Found {
   readonly origin: Origin;
   /** Options of its container that the new one does not have. */
   readonly dropped: readonly string[];

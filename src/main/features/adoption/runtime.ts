@@ -16,11 +16,11 @@ const self = z.object({
     DNSAddrs: addresses,
     GRPCAddrs: addresses.optional(),
     GRPCTLSAddrs: addresses.optional(),
+    BindAddr: z.string(),
     LeaveOnTerm: z.boolean().optional(),
     SerfPortWAN: z.number().optional(),
   }),
 });
-const checks = z.record(z.string(), z.object({ Type: z.string().optional() }));
 
 export interface Runtime {
   /** As the agent sees them, so inside its container. */
@@ -28,8 +28,6 @@ export interface Runtime {
   readonly sockets: readonly string[];
   readonly leaves: boolean;
   readonly wanPort: number;
-  /** IDs of the checks that run a command. */
-  readonly commandChecks: readonly string[];
 }
 
 async function get<T>(connection: HostConnection, path: string, schema: z.ZodType<T>): Promise<T> {
@@ -52,10 +50,7 @@ async function get<T>(connection: HostConnection, path: string, schema: z.ZodTyp
 
 /** @throws RaftyardError consul-api, and connection errors */
 export async function readRuntime(connection: HostConnection): Promise<Runtime> {
-  const [{ DebugConfig: config }, all] = await Promise.all([
-    get(connection, '/v1/agent/self', self),
-    get(connection, '/v1/agent/checks', checks),
-  ]);
+  const { DebugConfig: config } = await get(connection, '/v1/agent/self', self);
   const urls: Record<Protocol, readonly string[]> = {
     http: config.HTTPAddrs ?? [],
     https: config.HTTPSAddrs ?? [],
@@ -64,23 +59,31 @@ export async function readRuntime(connection: HostConnection): Promise<Runtime> 
     grpcTls: config.GRPCTLSAddrs ?? [],
   };
   return {
-    listen: Object.fromEntries(
-      PROTOCOLS.flatMap((protocol) => {
-        const places = urls[protocol].flatMap((url) => /^tcp:\/\/(.+)/.exec(url)?.[1] ?? []);
-        // DNS is the only one that a new agent would open by itself, and does not need.
-        return places.length > 0 || protocol === 'dns' ? [[protocol, places]] : [];
-      }),
-    ),
+    listen: {
+      ...(isUnspecified(config.BindAddr) ? {} : { bind: config.BindAddr }),
+      ...Object.fromEntries(
+        PROTOCOLS.flatMap((protocol) => {
+          const places = urls[protocol].flatMap((url) => /^tcp:\/\/(.+)/.exec(url)?.[1] ?? []);
+          // DNS is the only one that a new agent would open by itself, and does not need.
+          return places.length > 0 || protocol === 'dns' ? [[protocol, places]] : [];
+        }),
+      ),
+    },
     sockets: Object.values(urls).flatMap((some) => some.filter((url) => url.startsWith('unix:'))),
     leaves: config.LeaveOnTerm !== false,
     wanPort: config.SerfPortWAN ?? 8302,
-    commandChecks: Object.entries(all)
-      .flatMap(([id, { Type }]) => (Type === 'script' || Type === 'docker' ? id : []))
-      .sort(),
   };
 }
 
-export type Published = Readonly<
+const COMMAND_CHECKS = `grep -hs '"ScriptArgs":\\["' -- "$1"/checks/* | sed 's/"CheckID":"/\\n@/' | sed -n 's/^@\\([^"]*\\).*/\\1/p' | sort`;
+
+/** Returns the IDs of the checks with a command that were registered through the API, which does not report the type of every check. */
+export async function registeredCommands(connection: HostConnection, dataDir: string): Promise<string[]> {
+  const { stdout } = await connection.script(COMMAND_CHECKS, [dataDir], { root: true });
+  return stdout.split('\n').filter((id) => id !== '');
+}
+
+type Published = Readonly<
   Record<string, readonly { readonly HostIp: string; readonly HostPort: string }[] | null>
 >;
 
@@ -97,7 +100,9 @@ export function publishedListeners(inner: Listen, ports: Published): { listen: L
         endpoint(HostIp === '' || isUnspecified(HostIp) ? '0.0.0.0' : HostIp, Number(HostPort)),
     );
     const [first] = all;
-    if (first === undefined) return [];
+    // What was not published must not become reachable.
+    if (first === undefined)
+      return Number.isNaN(port) || protocol === 'http' ? [] : [[protocol, [endpoint('127.0.0.1', port)]]];
     const places = [...new Set(all)];
     lost.push(...places.filter((place) => portOf(place) !== portOf(first)));
     return [[protocol, places.filter((place) => portOf(place) === portOf(first))]];

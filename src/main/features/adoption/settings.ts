@@ -6,7 +6,7 @@ import type { DocumentKeys, OldAgent } from '../../../shared/plan/adoption/types
 import { type Message, msg } from '../../../shared/text/index.js';
 import { effectiveConfig, isFilled } from '../../../shared/topology/agent-config/keys.js';
 import { agentOption } from '../../../shared/topology/fields.js';
-import type { Node, Topology } from '../../../shared/topology/index.js';
+import { hostOf, type Node, type Topology } from '../../../shared/topology/index.js';
 import { fields, list, writtenAt } from '../../../shared/topology/lenient.js';
 import { show } from '../../../shared/topology/text.js';
 import { flagName } from '../../../shared/versions/index.js';
@@ -18,7 +18,6 @@ import type { Runtime } from './runtime.js';
 const AS_OPTIONS = {
   domain: 'domain',
   recursors: 'recursor',
-  bind_addr: 'bind',
   serf_lan: 'serf-lan-bind',
   serf_wan: 'serf-wan-bind',
 } as const;
@@ -28,7 +27,7 @@ const HANDLED = new RegExp(
   `^(${[
     ...Object.keys(AS_OPTIONS),
     'encrypt.*|acl.*|tls.*|verify_.*|ca_file|ca_path|cert_file|key_file|server_name|auto_encrypt|auto_config|primary_datacenter',
-    'addresses|ports|unix_sockets|node_id|services|checks|watches|autopilot|performance\\.raft_multiplier',
+    'bind_addr|addresses|ports|unix_sockets|node_id|services|checks|watches|autopilot|performance\\.raft_multiplier',
     'disable_update_check|server_rejoin_age_max',
   ].join('|')})(\\.|$)`,
 );
@@ -36,7 +35,7 @@ const HANDLED = new RegExp(
 /** Consul's default; Raftyard's is 1. */
 const DEFAULT_MULTIPLIER = 5;
 
-export interface Compared extends Pick<OldAgent, 'options' | 'nodeKeys' | 'clusterKeys'> {
+interface Compared extends Pick<OldAgent, 'options' | 'nodeKeys' | 'clusterKeys'> {
   /** Keys that the new agent does not have, or has with another value. */
   readonly dropped: readonly string[];
   /** What applications may depend on, and the new agent cannot do. */
@@ -52,6 +51,19 @@ function optionsOf({ config, container }: RunningAgent): string[] {
   return keyed.filter(
     (option) => agentOption(option) === undefined && !(isBridged && flagName(option).endsWith('bind')),
   );
+}
+
+/** Returns the WAN settings that the document does not imply: those of clients, and those for datacenters that it lacks. */
+function wanOptions(topology: Topology, node: Node, { config }: RunningAgent): string[] {
+  if (node.role === 'server' && topology.datacenters.length > 1) return [];
+  const { advertiseWan } = hostOf(topology, node.host);
+  return [
+    ...(advertiseWan === undefined ? [] : [`-advertise-wan=${advertiseWan}`]),
+    // Cloud auto-join may contain credentials. The agent also finds its peers from its data.
+    ...list(config['retry_join_wan']).flatMap((peer) =>
+      String(peer).includes('=') ? [] : `-retry-join-wan=${peer}`,
+    ),
+  ];
 }
 
 function clusterKeysOf({ config }: RunningAgent, { role }: Node): DocumentKeys {
@@ -74,6 +86,11 @@ const idOf = (definition: unknown): string =>
 const checksOf = (definition: unknown): unknown[] =>
   [fieldOf(definition, 'check') ?? [], fieldOf(definition, 'checks') ?? []].flat();
 
+/** Returns whether a check of the document runs a program in the agent's own container. */
+const runsProgram = (check: unknown): boolean =>
+  (fieldOf(check, 'args') ?? fieldOf(check, 'script')) !== undefined &&
+  fieldOf(check, 'docker_container_id') === undefined;
+
 /** Returns a watch's type and program; arguments and URLs may contain secrets. */
 function watchName(watch: unknown): string {
   const command = list(fieldOf(watch, 'args'))[0] ?? fieldOf(watch, 'handler') ?? 'http';
@@ -84,7 +101,7 @@ export function compareSettings(
   topology: Topology,
   node: Node,
   agent: RunningAgent,
-  runtime: Runtime,
+  runtime: Pick<Runtime, 'sockets'> & { readonly commands: readonly string[] },
 ): Compared {
   const imported = importConfig(agent);
   // A document in the classic style could not hold them.
@@ -95,14 +112,21 @@ export function compareSettings(
   const keptChecks = checksOf(config).map(idOf);
   const kept = (service: unknown) => services.find(({ id }) => id === idOf(service));
   const defined = list(agent.config['services']);
+  const options = [...optionsOf(agent), ...wanOptions(topology, node, agent)];
+  const flags = [...topology.agentOptions, ...node.agentOptions, ...options, '-bind', '-node-id'].map(
+    flagName,
+  );
+  // Raftyard turns the UI on for servers only.
+  const needsUi = node.role === 'client' && agent.config['ui'] === true && config['ui'] === undefined;
+  const ownConfig = { ...(added ? config : {}), ...(needsUi ? { ui: true } : {}) };
   const watches = list(agent.config['watches']);
   const lose = (names: readonly string[], text: (shown: readonly string[]) => Message): Message[] =>
     names.length === 0 ? [] : [text(names.map((name) => show(name)))];
   return {
-    options: optionsOf(agent),
+    options,
     clusterKeys: clusterKeysOf(agent, node),
     nodeKeys: {
-      ...(added && isFilled(config) ? { config } : {}),
+      ...(isFilled(ownConfig) ? { config: ownConfig } : {}),
       ...(added && services.length > 0 ? { services } : {}),
     },
     dropped: [
@@ -112,6 +136,9 @@ export function compareSettings(
             !HANDLED.test(key) && !(key === 'enable_local_script_checks' && topology.scriptChecks === true),
         ),
         ...Object.keys(imported.config).filter((key) => key !== 'checks' && differs(key)),
+        ...imported.agentOptions.map(flagName).flatMap((name) => (flags.includes(name) ? [] : `-${name}`)),
+        ...(needsUi && node.config !== undefined ? ['ui'] : []),
+        ...(agent.config['ui_dir'] === undefined ? [] : ['ui_dir']),
         ...Object.keys(HOST_ONLY).filter((key) => Boolean(agent.config[key])),
       ]),
     ].sort(),
@@ -133,7 +160,11 @@ export function compareSettings(
         (ids) => msg`checks that the document lacks are removed: ${ids}`,
       ),
       ...lose(
-        runtime.commandChecks,
+        [
+          ...runtime.commands,
+          ...services.filter(({ checks }) => checks.some(runsProgram)).map(({ id }) => `service:${id}`),
+          ...checksOf(config).filter(runsProgram).map(idOf),
+        ],
         (ids) =>
           msg`checks that run a command fail or are removed, unless the document has them and the image has their program: ${ids}`,
       ),

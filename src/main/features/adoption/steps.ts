@@ -17,7 +17,7 @@ import { assertRunning, createAndStart, inspectOrNull } from '../../cluster/appl
 import { errorText } from '../../cluster/sessions/servers.js';
 import { dockerError, orNull } from '../../host/docker/errors.js';
 import { copyFromVolume, copyToVolume, ownerIn } from './data.js';
-import { readRecord, type Site, writeStage } from './host-record.js';
+import { parseRecord, readRecord, type Site, writeStage } from './host-record.js';
 import { assertOldRuns, haltContainer, startOld, stopOld } from './old-agent.js';
 
 interface Handover extends Site {
@@ -29,8 +29,9 @@ interface Handover extends Site {
 
 const UNKNOWN: StateBeforeStop = { index: null };
 
-async function handoverOf({ record, volume }: AdoptionAction, context: StepContext): Promise<Handover> {
+async function handoverOf({ record: text, volume }: AdoptionAction, context: StepContext): Promise<Handover> {
   const { connection, topology } = context;
+  const record = parseRecord(text);
   const docker = await connection.docker();
   return { connection, cluster: topology.id, record, context, docker, node: record.agent.node, volume };
 }
@@ -95,7 +96,11 @@ async function afterFailure(
     () => msg`the old agent is running again`,
     (second: unknown) => msg`the old agent has not recovered either: ${errorText(second)}`,
   );
-  return new RaftyardError(code, msg`${text}; ${outcome}`, { host, hint, cause: error });
+  return new RaftyardError(code, msg`${handover.node} was not adopted, and ${outcome}. The cause: ${text}`, {
+    host,
+    hint,
+    cause: error,
+  });
 }
 
 /** Replaces the old agent with a container; goes back if that does not become healthy. */
@@ -150,7 +155,8 @@ export async function returnAgent(action: Action<'agent-return'>, context: StepC
   const handover = await handoverOf(action, context);
   const { node } = handover;
   const servicesBack = await recordServices(context, node);
-  const runs = (await ownContainer(handover))?.State.Running === true;
+  const state = (await ownContainer(handover))?.State;
+  const runs = state?.Running === true && !state.Restarting;
   const before = runs ? await passGate(handover, (await stageOf(handover)) !== 'adopted') : UNKNOWN;
   stopIfCancelled(context);
   try {

@@ -18,13 +18,18 @@ import { flagName } from '../../versions/index.js';
 import type { AdoptionRecord, DocumentKeys, OldAgent } from './types.js';
 
 /** By host name. */
-export type Records = Readonly<Record<string, AdoptionRecord>>;
+type Records = Readonly<Record<string, AdoptionRecord>>;
 
 /** Keys of a host that only an unmanaged agent has. */
 export const IMPORTED_KEYS = ['httpApi', 'token', 'unmanaged'] as const;
 
 /** Settings that write to the host, with their options. An agent in a container does not start with them. */
 export const HOST_ONLY = { enable_syslog: 'syslog', log_file: 'log-file', pid_file: 'pid-file' };
+
+const OF_ONE_NODE = /-(bind|wan)$/;
+
+/** The data has the ID, and `listen` the address. As options, they would keep a node from moving, and the cluster from growing. */
+const KEPT_ELSEWHERE = /^--?(node-id=.*|bind=[\d.:a-f[\]]+)$/;
 
 /** For plain HTTP on loopback, if HTTPS has its usual port. */
 const SPARE_PORT = 18_500;
@@ -38,7 +43,7 @@ function unusualListeners({ listen, server }: OldAgent, client: string): Listen 
   };
   const taken = listen.http === undefined && listen.https?.some((place) => portOf(place) === API_PORT);
   const all = taken === true ? { ...listen, http: [endpoint('127.0.0.1', SPARE_PORT)] } : listen;
-  return Object.fromEntries(
+  const unusual = Object.fromEntries(
     PROTOCOLS.flatMap((protocol) => {
       const places = all[protocol];
       return places === undefined || places.join() === endpoint(client, usual[protocol] ?? 0)
@@ -46,6 +51,7 @@ function unusualListeners({ listen, server }: OldAgent, client: string): Listen 
         : [[protocol, places]];
     }),
   );
+  return { ...(listen.bind === undefined ? {} : { bind: listen.bind }), ...unusual };
 }
 
 /** Returns the nodes that have a record, with their paths in the document. */
@@ -66,13 +72,17 @@ function addMissing(document: TopologyDocument, at: DocumentPath, keys: Document
 const hasDefault = (topology: Topology, key: string): boolean =>
   [undefined, writtenAt(SETTINGS, [key, 'default'])].includes(writtenAt(topology, [key]));
 
-/** Removes {@link HOST_ONLY} from the configurations and the options of the cluster or a node. */
+/** Removes {@link HOST_ONLY} and {@link KEPT_ELSEWHERE} from the configurations and the options of the cluster or a node. */
 function dropHostOnly(document: TopologyDocument, at: DocumentPath, configs: readonly string[]): void {
   for (const path of configs.flatMap((config) => Object.keys(HOST_ONLY).map((key) => [...at, config, key])))
     if (document.get(path) !== undefined) document.delete(path);
   const options = list(document.get([...at, 'agentOptions'])).map(String);
-  const kept = options.filter((option) => !Object.values(HOST_ONLY).includes(flagName(option)));
-  if (kept.length < options.length) document.set([...at, 'agentOptions'], kept);
+  const kept = options.filter(
+    (option) => !KEPT_ELSEWHERE.test(option) && !Object.values(HOST_ONLY).includes(flagName(option)),
+  );
+  if (kept.length === options.length) return;
+  if (kept.length === 0) document.delete([...at, 'agentOptions']);
+  else document.set([...at, 'agentOptions'], kept);
 }
 
 /** Returns the document under which Raftyard manages these agents, with its comments. */
@@ -104,7 +114,7 @@ export function managedDocument(text: string, topology: Topology, records: Recor
     });
     // Nodes that are added later need the cluster's domain too, but not another host's address.
     const common = (lacking[0] ?? []).filter(
-      (option) => !flagName(option).endsWith('bind') && lacking.every((own) => own.includes(option)),
+      (option) => !OF_ONE_NODE.test(flagName(option)) && lacking.every((own) => own.includes(option)),
     );
     if (common.length > 0) document.set(['agentOptions'], [...topology.agentOptions, ...common]);
     for (const [index, { node, record, nodeAt, hostAt }] of places.entries()) {

@@ -3,7 +3,7 @@ import { templateOf } from '../../desired/index.js';
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import { commandLine } from '../../shell/quote.js';
 import { msg, nameList, suggest } from '../../text/index.js';
-import { portOf } from '../../topology/listen.js';
+import { PROTOCOLS, portOf } from '../../topology/listen.js';
 import type { Topology } from '../../topology/types.js';
 import { PlanBuilder, stepWith } from '../builder.js';
 import { addReplacements, atOnceBy } from '../cluster/rolling.js';
@@ -32,7 +32,7 @@ import type { AdoptedHost, Origin } from './types.js';
 /** Returns a host as its first container finds it: without the old agent, and without a container that never became healthy. */
 function vacated(found: ReachableFacts, { record: { agent } }: AdoptedHost, cluster: string): ReachableFacts {
   const { origin, listen } = agent;
-  const ports = [8300, 8301, 8302, ...Object.values(listen).flatMap((places = []) => places.map(portOf))];
+  const ports = [8300, 8301, 8302, ...PROTOCOLS.flatMap((protocol) => listen[protocol] ?? []).map(portOf)];
   const { keyring: _keyring, certificate: _certificate, ...rest } = found;
   const { adopted: _adopted, beyond: _beyond, dataIn: _dataIn, ...state } = found.workdir.state ?? {};
   return {
@@ -76,7 +76,7 @@ function addAdoption(
   const { origin, dataDir, version } = record.agent;
   const volume = node.volume?.name ?? '';
   return builder.lane(node).add(
-    { kind: 'agent-adopt', record, container: node.container, volume },
+    { kind: 'agent-adopt', record: JSON.stringify(record), container: node.container, volume },
     {
       title: msg`Adopt ${node.role} ${node.node}`,
       before: msg`Consul ${version} runs in ${originText(origin)}`,
@@ -144,11 +144,13 @@ const withTokens: Phase = (draft) => {
   };
 };
 
-/** Marks the hosts from their first record until all steps have succeeded. */
+/** Marks the hosts from their first record until all steps have succeeded. Meanwhile an old container is no conflict. */
 const markHosts: Phase = (draft) => {
   const steps = draft.steps.map((step) =>
     step.action.kind === 'record'
-      ? stepWith(step, { action: { ...step.action, state: { ...step.action.state, adopting: true } } })
+      ? stepWith(step, {
+          action: { ...step.action, state: { ...step.action.state, adopting: true, adopted: true } },
+        })
       : step,
   );
   const all = steps.map(({ id }) => id);

@@ -32,10 +32,17 @@ export const isInterrupted = ({ stage }: AdoptedHost): boolean => stage === 'ori
 
 export const IN_TURN = msg`One agent at a time: clients first, the leader last. A server is stopped only if the others are healthy, up to date and have quorum without it.`;
 
-/** Returns a host's state as a step records it, without the mark of a running adoption. */
+/** Returns a host's state as a step records it, without the marks of a running adoption. */
 export function stateOn({ workdir }: ReachableFacts): RecordedState | undefined {
   if (workdir.state === undefined) return undefined;
-  const { since: _since, updated: _updated, lastPlan: _plan, adopting: _adopting, ...state } = workdir.state;
+  const {
+    since: _since,
+    updated: _updated,
+    lastPlan: _plan,
+    adopting: _adopting,
+    adopted: _adopted,
+    ...state
+  } = workdir.state;
   return state;
 }
 

@@ -69,16 +69,17 @@ export interface AdoptedHost {
   readonly stage?: AdoptionStage;
 }
 
+/** `record` is an {@link AdoptionRecord} as JSON, which the step writes on the host. */
 export type AdoptionAction =
   /** Replaces the old agent with a container that runs on a copy of its data. */
   | {
       readonly kind: 'agent-adopt';
-      readonly record: AdoptionRecord;
+      readonly record: string;
       readonly container: DesiredContainer;
       readonly volume: string;
     }
   /** Removes the container, and starts the old agent on the container's data. */
-  | { readonly kind: 'agent-return'; readonly record: AdoptionRecord; readonly volume: string };
+  | { readonly kind: 'agent-return'; readonly record: string; readonly volume: string };
 
 export type AdoptionIssueCode =
   | 'adoption'

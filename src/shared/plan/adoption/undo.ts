@@ -1,7 +1,7 @@
 /** Plans the return to the agents that an adoption replaced. Pure. */
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg, nameList } from '../../text/index.js';
+import { type Message, msg, nameList, suggest } from '../../text/index.js';
 import { isSecured, type Topology } from '../../topology/index.js';
 import { PlanBuilder } from '../builder.js';
 import { PLAN_PARTS } from '../capabilities.js';
@@ -94,7 +94,7 @@ function addReturn(builder: PlanBuilder, { node, record }: Turn, needs: readonly
   const { origin, dataDir } = record.agent;
   const [{ name }, volume] = [node.container, node.volume?.name ?? ''];
   return builder.lane(node).add(
-    { kind: 'agent-return', record, volume },
+    { kind: 'agent-return', record: JSON.stringify(record), volume },
     {
       title: msg`Go back to the old agent of ${node.node}`,
       before: msg`the old agent is stopped, and its data is stale`,
@@ -136,6 +136,19 @@ export function planUndo(
   );
   for (const issue of [...issues, ...unreachableBlockers(cluster), ...turns.flatMap(obstacles)])
     builder.issue(issue);
+  const names = new Set(cluster.nodes.map(({ node }) => node));
+  const unlisted = new Set(
+    turns
+      .flatMap((turn) => turn.facts.workdir.state?.nodes ?? [])
+      .flatMap(({ name }) => (names.has(name) ? [] : name)),
+  );
+  if (unlisted.size > 0)
+    builder.issue(
+      refusal(
+        msg`The cluster has nodes that are not in the document: ${nameList([...unlisted])}`,
+        msg`Apply the document to remove them, or get the current one${suggest('pull')}.`,
+      ),
+    );
   if (added.length > 0 && isSecured(topology.secure))
     builder.issue(
       refusal(
@@ -155,7 +168,7 @@ export function planUndo(
     return state?.clusterId === topology.id ? [{ ...turn, state, lane: builder.lane(turn.node) }] : [];
   });
   if (turns.length > 0)
-    for (const one of recorded) addRecord(one.lane, one, { ...one.state, adopting: true });
+    for (const one of recorded) addRecord(one.lane, one, { ...one.state, adopting: true, adopted: true });
   const last = addInTurn(builder, cluster, turns, {
     snapshot: snapshot !== false,
     add: (turn, needs) => addReturn(builder, turn, needs),

@@ -41,12 +41,14 @@ describe('the document of an adopted cluster', () => {
 
   it('shares common options, drops those that write to the host, and is stable when a run resumes', () => {
     const records = recordsOf((n) => ({
-      options: ['-domain=shop', `-bind=192.0.2.${n}`],
+      options: ['-domain=shop', `-advertise-wan=198.51.100.${n}`],
+      listen: { bind: `192.0.2.${n}` },
       clusterKeys: { raftMultiplier: 5 },
     }));
-    const text = managed(records, setField(IMPORTED, ['agentOptions'], ['-syslog']));
+    const text = managed(records, setField(IMPORTED, ['agentOptions'], ['-syslog', '-bind=192.0.2.1']));
     expect(topologyOf(text)).toMatchObject({ agentOptions: ['-domain=shop'], raftMultiplier: 5 });
-    expect(topologyOf(text).datacenters[0]?.nodes[1]?.agentOptions).toEqual(['-bind=192.0.2.2']);
+    expect(topologyOf(text).datacenters[0]?.nodes[1]?.agentOptions).toEqual(['-advertise-wan=198.51.100.2']);
+    expect(desiredNodes(topologyOf(text))[1]?.container.command).toContain('-bind=192.0.2.2');
     expect(managed(records, text)).toBe(text);
   });
 
@@ -76,7 +78,7 @@ describe('the document of an adopted cluster', () => {
       '8600/tcp': null,
     };
     expect(publishedListeners({ http: ['0.0.0.0:8500'], dns: ['0.0.0.0:8600'] }, ports)).toEqual({
-      listen: { http: ['0.0.0.0:80'] },
+      listen: { http: ['0.0.0.0:80'], dns: ['127.0.0.1:8600'] },
       lost: ['127.0.0.1:81'],
     });
   });

@@ -61,6 +61,10 @@ export async function adopt(app: App, file: string, options: AdoptOptions): Prom
     question: undo ? msg`Go back to the old agents?` : msg`Adopt these agents?`,
     // The old agents already listen there.
     exposeApi: true,
+    shown: ({ issues }) => {
+      if (issues.some((issue) => issue.code === 'docker-not-installed'))
+        app.note(msg`To install Docker and then adopt, add --install-docker.`);
+    },
   });
   if (code !== EXIT.good || adoption.document === document.text) return code;
   await document.replace(adoption.document);
