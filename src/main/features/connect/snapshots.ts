@@ -173,11 +173,12 @@ export function clusterInSnapshot(
   record: SnapshotRecord | null,
 ): Topology {
   const count = Math.min(MAX_TWIN_SERVERS, Math.max(1, servers.length));
+  const release = /^\d+\.\d+\.\d+/.exec(record?.consul ?? '')?.[0];
   return newTopology({
     name,
     hosts: Array.from({ length: count }, (_, index) => ({ name: `server${index + 1}`, address: '' })),
     secure: { ...NOT_SECURED, acl: (records?.['ACLToken'] ?? 0) > 0 },
     ...(record === null ? {} : { datacenter: record.datacenter }),
-    ...(/^\d+\.\d+\.\d+$/.test(record?.consul ?? '') ? { image: `hashicorp/consul:${record?.consul}` } : {}),
+    ...(release === undefined ? {} : { image: `hashicorp/consul:${release}` }),
   });
 }
