@@ -18,7 +18,7 @@ const OF_DOCUMENT: ReadonlySet<View> = new Set(['topology', 'plan', 'export']);
 /** What each page needs from a connection by address. The page stays, because a token can allow a part. */
 const NEEDS: Partial<Record<View, readonly AddressFeature[]>> = {
   topology: ['nodes'],
-  services: ['services', 'nodes'],
+  services: ['services'],
   kv: ['keys', 'key-changes'],
   backups: ['snapshots'],
   metrics: ['raft', 'metrics'],

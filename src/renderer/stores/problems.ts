@@ -95,7 +95,7 @@ export function useProblems(): Problems {
   const findings = groupFindings(useDocument((state) => state.model.findings));
   // What a token cannot see makes the health unknown, but is no fault of the cluster.
   const problems = diagnosis.problems.map((one) =>
-    one.code === 'access-limited' ? { ...one, severity: 'note' as const } : one,
+    one.code === 'access-limited' ? { ...one, severity: 'note' as const, remedies: [] } : one,
   );
   const live = problems.filter(({ severity }) => severity !== 'note');
   return {

@@ -19,6 +19,7 @@ import { useProblems } from '../stores/problems.js';
 import { useUi } from '../stores/ui.js';
 import { RemedyButtons } from './HintButtons.js';
 import { CHECK_NAMES } from './labels.js';
+import { Paged } from './Paged.js';
 import { findingText, useSentence } from './problem-text.js';
 import styles from './problems.module.css';
 
@@ -34,10 +35,15 @@ const MAX_DETAILS = 50;
 export function ProblemList() {
   const { problems, pending, failedChecks, findings } = useProblems();
   if (problems.length + pending.length + failedChecks.length + findings.length === 0) return null;
-  const live = (isError: boolean): ReactNode =>
-    problems
-      .filter(({ severity }) => (severity === 'error') === isError)
-      .map((diagnosis) => <LiveRow key={diagnosis.key} diagnosis={diagnosis} />);
+  const live = (isError: boolean): ReactNode => (
+    <Paged
+      items={problems.filter(({ severity }) => (severity === 'error') === isError)}
+      step={MAX_DETAILS}
+      as="li"
+    >
+      {(diagnosis) => <LiveRow key={diagnosis.key} diagnosis={diagnosis} />}
+    </Paged>
+  );
   return (
     <ul className={styles.list} data-testid="problems">
       {live(true)}

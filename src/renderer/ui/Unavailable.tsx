@@ -11,14 +11,23 @@ import { EditConnection, EmptyState } from './parts.js';
 import styles from './parts.module.css';
 import { useSentence } from './problem-text.js';
 
-/** Says above a page what it lacks, and which permission or step provides it; with `plain`, inside a dialog. */
-export function UnavailableNote({
-  feature,
-  plain = false,
-}: {
-  readonly feature: AddressFeature;
-  readonly plain?: boolean;
-}) {
+/** Shows the step that provides a feature. Its ACL rule, if it has one, is set as code. */
+export function Needed({ hint }: Pick<Unavailable, 'hint'>) {
+  const text = useSay()(hint);
+  const [rule] = hint.values;
+  if (typeof rule !== 'string') return <span className="muted">{text}</span>;
+  const [before, after] = text.split(rule);
+  return (
+    <span className="muted">
+      {before}
+      <code className={styles.rule}>{rule}</code>
+      {after}
+    </span>
+  );
+}
+
+/** Says above a page what it lacks, and which permission or step provides it. */
+export function UnavailableNote({ feature }: { readonly feature: AddressFeature }) {
   const sentence = useSentence();
   const reason = useUnavailable(feature);
   if (reason === undefined) return null;
@@ -26,9 +35,8 @@ export function UnavailableNote({
     <div className={styles.unavailable} data-testid={`unavailable-${feature}`}>
       <LockKeyhole size={15} aria-hidden />
       <p>
-        <strong>{sentence(reason.message)}</strong> <span className="muted">{sentence(reason.hint)}</span>
+        <strong>{sentence(reason.message)}</strong> <Needed hint={reason.hint} />
       </p>
-      {!plain && <EditConnection size="compact-sm" variant="subtle" />}
     </div>
   );
 }
@@ -40,7 +48,7 @@ export function UnavailablePage({ reason }: { readonly reason: Unavailable }) {
     <EmptyState
       icon={<LockKeyhole size={26} />}
       title={sentence(reason.message)}
-      text={sentence(reason.hint)}
+      text={<Needed hint={reason.hint} />}
     >
       <EditConnection variant="default" />
     </EmptyState>

@@ -61,7 +61,7 @@ export function Label({ label }: { readonly label: string | undefined }) {
 interface EmptyStateProps {
   readonly icon?: ReactNode;
   readonly title: string;
-  readonly text?: string;
+  readonly text?: ReactNode;
   readonly children?: ReactNode;
 }
 

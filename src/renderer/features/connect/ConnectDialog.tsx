@@ -6,7 +6,7 @@ import { plainHttpWarning } from '../../../shared/features/connect/consent.js';
 import { english, msg } from '../../../shared/text/index.js';
 import { baseUrl, isPlainHttp, TLS_KEYS } from '../../../shared/topology/connection.js';
 import { guarded, show } from '../../commands/files.js';
-import { notify, notifyError } from '../../commands/notify.js';
+import { notifyError } from '../../commands/notify.js';
 import { watch } from '../../commands/watch.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
@@ -68,7 +68,6 @@ export function ConnectDialog({ edit }: { readonly edit: boolean }) {
     // The dialog may have been closed meanwhile.
     if (opened === null || address.current === null || useDocument.getState().key !== key) return;
     closeDialog();
-    for (const note of opened.notes) notify(say(note));
     if (edit) await reconnect(opened.text);
     else guarded(() => show({ path: null, text: opened.text, layout: {}, connect: true }));
   };

@@ -69,7 +69,7 @@ export function KeyDialogs({ dialog, lock, onClose, ...place }: KeyDialogsProps)
         {dialog.kind === 'edits' && <Edits {...place} onRequest={setNext} />}
         {dialog.kind === 'sessions' && (
           <>
-            <UnavailableNote feature="sessions" plain />
+            <UnavailableNote feature="sessions" />
             <Sessions {...place} />
           </>
         )}

@@ -70,6 +70,8 @@ export function Charts({ datacenter: { name, nodes } }: { readonly datacenter: L
   const agent = connection?.unavailable.metrics
     ? undefined
     : nodes.find((node) => node.name === connection?.agent)?.name;
+  // Counts of what a token can see would pass for those of the cluster.
+  const partial = (connection?.unavailable.nodes ?? connection?.unavailable.services) !== undefined;
   const choice = connection ? (agent ?? '') : chosen;
   const samples = useMemo(() => all.filter(({ datacenter }) => datacenter === name), [all, name]);
   const named = (role: 'server' | 'client'): string[] =>
@@ -95,7 +97,7 @@ export function Charts({ datacenter: { name, nodes } }: { readonly datacenter: L
     }));
     return [
       ...(shown === '' ? [] : ofClients ? OF_CLIENTS : OF_NODES).map((chart) => ({ chart, lines })),
-      ...OF_DATACENTERS.map((chart) => ({
+      ...OF_DATACENTERS.filter((chart) => !partial || chart === 'leaderChanges').map((chart) => ({
         chart,
         lines: STATES[chart].map(([state, colour]) => ({
           name: state,
@@ -104,7 +106,7 @@ export function Charts({ datacenter: { name, nodes } }: { readonly datacenter: L
         })),
       })),
     ];
-  }, [shown, ofClients, say]);
+  }, [shown, ofClients, partial, say]);
   return (
     <>
       <div className={styles.head}>

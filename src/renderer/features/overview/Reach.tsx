@@ -8,6 +8,7 @@ import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useRun } from '../../stores/run.js';
 import { useSentence } from '../../ui/problem-text.js';
+import { Needed } from '../../ui/Unavailable.js';
 import { Action, Card } from './Card.js';
 import styles from './overview.module.css';
 
@@ -29,7 +30,7 @@ export function Limits() {
           <li key={feature}>
             <LockKeyhole size={14} className="muted" aria-hidden />
             <span>{sentence(message)}</span>
-            <span className="muted">{sentence(hint)}</span>
+            <Needed hint={hint} />
           </li>
         ))}
       </ul>

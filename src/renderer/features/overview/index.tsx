@@ -3,7 +3,7 @@ import type { Outline } from '../../../shared/live/outline.js';
 import { dateTimeText, msg, plural, serversIn } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { useSnapshots } from '../../lib/snapshots.js';
-import { isOnlyWatched, useByAddress, useUnavailable } from '../../stores/connection.js';
+import { isOnlyWatched, useByAddress } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useProblems } from '../../stores/problems.js';
@@ -52,12 +52,12 @@ function Running({ state, current }: { readonly state: Outline; readonly current
           <NextSteps state={state} backups={backups} kit={kit} />
         )}
         <Tiles state={state} current={current} backups={backups} kit={kit} />
-        <Limits />
         <Nodes state={state} current={current} />
         <div className={styles.pair}>
-          <Services state={state} current={current} />
+          <Services state={state} current={current && state.health !== 'no-response'} />
           <Events current={current} />
         </div>
+        <Limits />
       </div>
     </div>
   );
@@ -104,10 +104,7 @@ function Headline({ state }: { readonly state: Outline }) {
 function Problems() {
   const say = useSay();
   const { count, problems, pending } = useProblems();
-  // The list of what is unavailable already says so.
-  const listed = useUnavailable('services') !== undefined;
-  const others = problems.filter(({ code }) => !listed || code !== 'access-limited');
-  if (count + others.length + pending.length === 0) return null;
+  if (count + problems.length + pending.length === 0) return null;
   return (
     <Card title={say(count > 0 ? msg`Problems` : msg`Notes`)} count={count}>
       <div className={styles.problems}>

@@ -60,7 +60,7 @@ export function Welcome() {
             <Start
               picture={<PracticePicture />}
               title={msg`Try on this computer`}
-              text={msg`Deploy to three disposable practice hosts. You only need Docker.`}
+              text={msg`Deploy to three practice hosts. You only need Docker.`}
               testId="welcome-range"
               onClick={() => openDialog({ kind: 'range' })}
             />

@@ -40,7 +40,7 @@ function Cluster() {
         </dl>
       </section>
       <TextField path={['name']} label={say(msg`Name`)} />
-      <TextField path={['label']} label={say(msg`Label`)} placeholder="production" optional />
+      <TextField path={['label']} label={say(msg`Label`)} optional />
       <p className={styles.note}>
         {say(
           msg`The nodes come from the cluster and stay current. To change them, import the cluster over SSH, then adopt it.`,
