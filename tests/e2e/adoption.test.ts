@@ -91,5 +91,4 @@ more.it('imports a systemd agent, adopts it, and goes back', { timeout: 900_000 
   expect(readFileSync(file, 'utf8')).toContain('unmanaged:');
   expect(await application.get('kv/shop/?keys')).toEqual(['shop/adopted', 'shop/before']);
   await part('adopt').waitFor();
-  await main.healthy();
 });

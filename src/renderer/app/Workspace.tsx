@@ -54,7 +54,7 @@ function Page({ view }: { readonly view: View }) {
   const waiting = useAwaitsAddress();
   const title = MANAGED_ONLY[view];
   const Icon = VIEW_NAMES[view].icon;
-  if (title !== undefined && (view === 'access' ? onlyWatched : byAddress))
+  if (title !== undefined && (view === 'plan' ? byAddress : onlyWatched))
     return <NeedsAdoption icon={<Icon size={26} />} title={title} />;
   if (waiting && !OFFLINE.has(view)) return <NotWatching />;
   return Content && <Content />;

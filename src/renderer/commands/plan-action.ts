@@ -10,7 +10,7 @@ const actionLabels = (count: number, name: string) => ({
   upgrade: msg`Upgrade ${name}`,
   images: msg`Transfer the images`,
   'key-rotation': msg`Rotate the gossip key`,
-  adoption: msg`Adopt ${name}`,
+  adoption: msg`Adopt the cluster`,
   'adoption-undo': msg`Go back to the old agents`,
   'docker-install': msg`Install Docker`,
   'token-reset': msg`Reset the ACL tokens`,

@@ -111,6 +111,10 @@ function purposesOf(plan: Plan, operation: PlannedOperation, isNew: boolean): Te
       return [msg`Destroy ${name}`];
     case 'recovery':
       return [msg`Recover ${name}`];
+    case 'adoption':
+      return [msg`Adopt the cluster ${name}`];
+    case 'adoption-undo':
+      return [msg`Go back to the old agents`];
     case 'images':
       return [msg`Transfer the images`];
     case 'key-rotation':

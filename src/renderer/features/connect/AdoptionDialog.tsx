@@ -50,7 +50,7 @@ export function AdoptionDialog() {
     });
   };
   return (
-    <FormDialog title={say(msg`Adopt ${name}`)} onClose={closeDialog}>
+    <FormDialog title={say(msg`Adopt the cluster ${name}`)} onClose={closeDialog}>
       <form
         onSubmit={(event) => {
           event.preventDefault();

@@ -118,7 +118,7 @@ export function PlanPage() {
           <PlanHead onDiscard={discard} />
           {summary === null && <Outline view={view} />}
           {canApply(run, text) && <SavedFirst />}
-          {canApply(run, text) && view.document !== undefined && (
+          {canApply(run, text) && view.document !== undefined && view.changes === 0 && (
             <p className="muted">
               {say(msg`When the run is done, Raftyard updates the document and saves it.`)}
             </p>
