@@ -75,7 +75,7 @@ export async function adopt(ui, shoot, hosts) {
   await ui.part('import-open').click();
   await ui.plan();
   await shoot('conflict');
-  await ui.part('issue-foreign-container').getByRole('button').click();
+  await ui.part('issue-foreign-container').getByTestId('hint-adopt').click();
   await ui.part('apply-button').waitFor();
   await shoot('plan');
 }

@@ -37,11 +37,16 @@ const LOADABLE: ReadonlySet<IssueCode> = new Set<IssueCode>(['schema-1-image', '
 
 /** Returns the actions that resolve an issue. */
 function remediesOf(issue: PlanIssue): readonly Remedy[] {
+  // Its advice is for after the adoption.
+  if (issue.code === 'adoption-keyring') return [];
   const suggested = suggestedBy(issue);
   const canAdopt = issue.severity === 'conflict' && ADOPTABLE.has(issue.code);
-  return canAdopt && !suggested.some(({ action }) => action === 'adopt')
-    ? [{ kind: 'hint', action: 'adopt' }, ...suggested]
-    : suggested;
+  const actions = new Set([
+    ...(canAdopt ? (['adopt'] as const) : []),
+    ...(issue.code === 'foreign-container' ? (['adoption'] as const) : []),
+    ...suggested.map(({ action }) => action),
+  ]);
+  return [...actions].map((action) => ({ kind: 'hint', action }));
 }
 
 /** Lists blocking issues, confirmations and notes, most severe first. */
