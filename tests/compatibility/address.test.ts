@@ -13,7 +13,8 @@ import { reaches } from '../../src/shared/values/index.js';
 import { cli, type Listening, listen, opened, started } from '../by-address.js';
 import { removeAgents } from '../foreign/hosts.js';
 import { RemoteEngine } from '../integration/compose.js';
-import { CONSUL, consulVersion, range, until } from '../integration/support.js';
+import { givenConsul } from '../integration/given.js';
+import { CONSUL, consulVersion, raftyard, range, until } from '../integration/support.js';
 import { Machine } from '../lifecycle/machine.js';
 
 const [host] = range.hosts;
@@ -22,6 +23,7 @@ const machine = new Machine(range, host);
 const engine = new RemoteEngine(host);
 const folder = mkdtempSync(join(tmpdir(), 'compose-'));
 const file = join(folder, 'shop.raftyard');
+const archive = join(folder, 'shop.snap');
 const [management, application] = [randomUUID(), randomUUID()];
 const SERVERS = ['server1', 'server2', 'server3'];
 const SOON = { timeout: 120_000, interval: 250 };
@@ -137,7 +139,7 @@ it('opens, watches and backs up the cluster while an application writes', async 
   await expect.poll(() => state()?.datacenters[0]?.quorum, SOON).toMatchObject({ voters: 3, alive: 3 });
   await expect.poll(watch.output, SOON).toContain(': healthy');
   await expect.poll(() => Object.keys(state()?.connection?.unavailable ?? {}), SOON).toEqual(['metrics']);
-  expect(await cli(['snapshot', 'save', file])).toMatchObject({ code: 0 });
+  expect(await cli(['snapshot', 'save', file, '--out', archive])).toMatchObject({ code: 0 });
 
   await compose('up', '-d', 'client1');
   await expect
@@ -186,4 +188,18 @@ it('finds a second datacenter, and reports its loss and that of quorum', async (
   await compose('kill', 'server1');
   await expect.poll(() => state()?.problems.map(({ code }) => code), SOON).toEqual(['stale']);
   expect(state()?.datacenters[0]?.nodes).toHaveLength(4);
+});
+
+it('drills the snapshot without knowing the servers', { timeout: 900_000 }, async () => {
+  const consul = givenConsul().flatMap((path) => ['--consul', path]);
+  const { stdout, stderr } = await raftyard(
+    'snapshot',
+    'drill',
+    file,
+    '--snapshot',
+    archive,
+    '--yes',
+    ...consul,
+  );
+  expect(stdout, stderr).toMatch(/keys.*ACL tokens.*All compared data was restored/s);
 });

@@ -15,8 +15,6 @@ import { removeAgents } from '../foreign/hosts.js';
 import { startUnderSystemd } from '../foreign/systemd.js';
 import { Agent } from '../lifecycle/agent.js';
 import { Machine } from '../lifecycle/machine.js';
-import { givenConsul } from './given.js';
-import { more } from './steps.js';
 import { CONSUL, consulVersion, raftyard, range } from './support.js';
 
 const [host] = range.hosts;
@@ -198,13 +196,4 @@ it('saves, verifies and restores a snapshot, and reports a token that the restor
     stdout: expect.stringContaining('no longer valid'),
   });
   expect((await cli(['status', newer])).stdout).toMatch(/health unknown.*does not know the ACL token/s);
-});
-
-more.it('drills a snapshot without knowing the servers', { timeout: 900_000 }, async () => {
-  const file = await connect(management);
-  await agent.put('kv/price', { cents: 3 });
-  await cli(['snapshot', 'save', file]);
-  const consul = givenConsul().flatMap((path) => ['--consul', path]);
-  const { stdout, stderr } = await raftyard('snapshot', 'drill', file, '--yes', ...consul);
-  expect(stdout, stderr).toMatch(/ACL tokens.*All compared data was restored/s);
 });
