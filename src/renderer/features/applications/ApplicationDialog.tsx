@@ -194,7 +194,6 @@ export function ApplicationDialog({ topology, index, onClose }: ApplicationDialo
               checked={form.readAgent}
               onChange={(event) => set({ readAgent: event.currentTarget.checked })}
             />
-            {lines('rules', msg`Further ACL rules`, msg`HCL or JSON, such as ${EXAMPLE_RULE}`)}
             {unreachable && (
               <Checkbox
                 label={say(msg`Serve the API to containers`)}
@@ -208,6 +207,7 @@ export function ApplicationDialog({ topology, index, onClose }: ApplicationDialo
                 data-testid="serve-containers"
               />
             )}
+            {lines('rules', msg`Further ACL rules`, msg`HCL or JSON, such as ${EXAMPLE_RULE}`)}
             {(['error', 'warning'] as const).flatMap((severity) =>
               findings('other', severity).map((words) => (
                 <p key={words} className={styles[severity]} role={severity === 'error' ? 'alert' : undefined}>

@@ -100,7 +100,9 @@ export function applicationOf({
 export function presetOf(application: Application): Preset {
   const grants = (of: Application): string => JSON.stringify(grantsOf(of));
   const own = grants(application);
-  return PRESETS.find((preset) => grants(presetApplication(preset, application.name)) === own) ?? 'generic';
+  // Any service that takes locks can have the same grants as Vault.
+  const likely = PRESETS.filter((preset) => preset !== 'vault' || application.name.includes(preset));
+  return likely.find((preset) => grants(presetApplication(preset, application.name)) === own) ?? 'generic';
 }
 
 export interface Placement {

@@ -147,7 +147,7 @@ function* limits({ topology, node, all }: Agent): Generator<Lockout> {
     hint: msg`Set it to at least ${least}, or remove it.`,
   });
   const server = node.role === 'server';
-  // Zero turns off a connection limit or a timeout, and a negative rate is unlimited.
+  // Zero turns off a connection limit or a timeout, and a negative rate is unlimited. A zero rpc_rate takes effect at the next reload.
   const connections = {
     http_max_conns_per_client: HTTP_CONNECTIONS,
     ...(server ? { rpc_max_conns_per_client: RPC_CONNECTIONS } : {}),
