@@ -2,11 +2,10 @@
 import type { MenuCommand, PlanOptionsInput, PlanView } from '../../shared/ipc/index.js';
 import { onLanguageChange, sayNow } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
-import { hasUnmanaged, isByAddress } from '../stores/connection.js';
+import { isByAddress } from '../stores/connection.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { canRunHere, isDestructive, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
-import { askAdoption } from './connection.js';
 import { closeDocument, openFile, saveFile, showRequested } from './files.js';
 import { backUp, restoreBackup } from './pages.js';
 import { actionLabel, runDisplayedPlan } from './plan-action.js';
@@ -61,7 +60,7 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
   },
   destroy: () => ui().openDialog({ kind: 'destroy' }),
   export: () => ui().show('export'),
-  upgrade: () => (hasUnmanaged() ? askAdoption() : chooseUpgrade()),
+  upgrade: () => chooseUpgrade(),
   'back-up': () => backUp(),
   restore: () => restoreBackup(),
   find: () => {

@@ -6,9 +6,11 @@ import type { ClusterWay, UpgradeTask } from '../../shared/plan/index.js';
 import type { ApplySummary } from '../../shared/run/types.js';
 import { runUpgrade, type UpgradeChange, type UpgradeUi } from '../../shared/run/upgrade.js';
 import { msg } from '../../shared/text/index.js';
+import { hasUnmanaged } from '../stores/connection.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { issueKey, unconfirmed, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
+import { askAdoption } from './connection.js';
 import { saveFile } from './files.js';
 import { notifyError } from './notify.js';
 
@@ -44,7 +46,8 @@ async function findUpgradePath(version: string): Promise<ClusterWay | null> {
 export const useUpgradeDialog = create<{ readonly opened: boolean }>(() => ({ opened: false }));
 
 /** Opens the dialog for choosing the target version. */
-export const chooseUpgrade = (): void => useUpgradeDialog.setState({ opened: true });
+export const chooseUpgrade = (): void =>
+  hasUnmanaged() ? askAdoption() : useUpgradeDialog.setState({ opened: true });
 
 /** Shows the upgrade path to a Consul version on the plan page. */
 export async function showUpgrade(version: string): Promise<void> {
