@@ -181,6 +181,8 @@ const PARTS = {
   canvas: async (_hostsOf, folder, rounds) => (await import('./lib/nodes.mjs')).canvasPart(folder, rounds),
   'large-documents': async (_hostsOf, folder, rounds) =>
     (await import('./lib/nodes.mjs')).nodesPart(folder, rounds),
+  address: async (_hostsOf, folder, rounds) =>
+    (await import('./lib/address.mjs')).addressPart(folder, rounds),
   async rolling(hostsOf, folder, rounds, rangeTopology) {
     const { CLIENTS, measureRolling, rollingSection } = await import('./lib/rolling.mjs');
     const hosts = await hostsOf(3 + CLIENTS);
