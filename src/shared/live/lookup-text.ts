@@ -105,7 +105,7 @@ export function noteText(note: LookupNote): Message {
     case 'node-any-health':
       return msg`DNS answers for node names regardless of health: ${note.node} may not be alive`;
     case 'access-limited':
-      return msg`${DENIED[note.of].message}. ${DENIED[note.of].hint}`;
+      return msg`${DENIED[note.of].message}. ${note.hint}`;
     case 'query-own-rules':
       return msg`a prepared query has its own rules and may fail over to other datacenters`;
     case 'udp-limit':

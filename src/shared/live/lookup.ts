@@ -93,7 +93,7 @@ export type LookupNote =
   | { readonly code: 'no-such-node'; readonly node: string; readonly datacenter: string }
   | { readonly code: 'node-any-health'; readonly node: string }
   | { readonly code: 'query-own-rules' }
-  | { readonly code: 'access-limited'; readonly of: 'nodes' | 'services' }
+  | { readonly code: 'access-limited'; readonly of: 'nodes' | 'services'; readonly hint: Text }
   | { readonly code: 'udp-limit'; readonly limit: number; readonly records: number }
   | { readonly code: 'record-limit'; readonly limit: number };
 

@@ -1,4 +1,6 @@
 /** Lookups in a cluster that is connected by address. Its DNS port is another address, so only the HTTP API is asked. */
+
+import { DENIED, DENY_RULE, UNKNOWN_PERMISSIONS } from '../../../shared/live/access.js';
 import type { LookupResult } from '../../../shared/live/index.js';
 import { quote } from '../../../shared/shell/quote.js';
 import { msg } from '../../../shared/text/index.js';
@@ -46,10 +48,9 @@ export async function lookUpByAddress(
   const permissions = await permissionsOf(
     consulApi(asked.connection, { ...options, datacenter: found.datacenter }),
   ).catch(() => null);
-  const seesAll =
-    !filtered &&
-    permissions?.includes('node:read') === true &&
-    (of === 'nodes' || permissions.includes('service:read'));
+  const mayRead =
+    permissions?.includes('node:read') === true && (of === 'nodes' || permissions.includes('service:read'));
+  const hint = permissions === null ? UNKNOWN_PERMISSIONS : mayRead ? DENY_RULE : DENIED[of].hint;
   return {
     ...found,
     dns: {
@@ -60,11 +61,12 @@ export async function lookUpByAddress(
     },
     commands: [curlCommand(connection, found.http.url)],
     instances: found.instances.map((instance) => ({ ...instance, whyNotDns: [] })),
-    notes: seesAll
-      ? found.notes
-      : [
-          ...found.notes.filter(({ code }) => code !== 'none-registered' && code !== 'no-such-node'),
-          { code: 'access-limited', of },
-        ],
+    notes:
+      mayRead && !filtered
+        ? found.notes
+        : [
+            ...found.notes.filter(({ code }) => code !== 'none-registered' && code !== 'no-such-node'),
+            { code: 'access-limited', of, hint },
+          ],
   };
 }

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { App } from '../../../../src/main/cli/app.js';
 import { consulApi } from '../../../../src/main/consul/client.js';
 import { AddressConnector } from '../../../../src/main/host/address/connector.js';
 import type { ConnectorPrompts } from '../../../../src/main/host/types.js';
@@ -13,6 +14,7 @@ import { Questions } from '../../../../src/main/ipc/questions.js';
 import type { Connection } from '../../../../src/shared/topology/connection.js';
 import { addressDocument } from '../../../../src/shared/topology/serialise.js';
 import { cli, listen } from '../../../by-address.js';
+import { fakeIo, fakeServices } from '../../cli/fake-io.js';
 
 const ID = randomUUID();
 const token = 'env:SHOP_TOKEN';
@@ -189,4 +191,15 @@ it.each([
   );
   expect(stderr).toMatch(/by address.*raftyard import --host/);
   expect([code, requests]).toEqual([1, []]);
+});
+
+it.each([
+  [{ allowPlainHttp: true }, [], 'given'],
+  [{ allowPlainHttp: true }, [token], 'nobody'],
+  [{ allowSecretReferences: true, yes: true }, [token], 'nobody'],
+  [{ allowSecretReferences: true, allowPlainHttp: true }, [token], 'given'],
+])('answers for plain HTTP with %j and the secrets %j: %s', async (options, secrets, consent) => {
+  const { prompts } = new App(fakeIo(), fakeServices(), options, 'en');
+  const address = { url: 'http://consul.example', plainHttp: true, secrets, trust: [] };
+  expect(await prompts.consent?.({ hosts: [], address })).toBe(consent);
 });
