@@ -91,13 +91,14 @@ describe('a cluster without ACLs', () => {
       await bareHosts(topology);
       expect((await applyTo(topology)).summary.result).toBe('done');
       const { before, found } = await restore(topology, saved);
-      expect(found).toEqual({ services: ['consul'], keys: 1 });
+      expect(found?.keys).toBe(1);
       const now = new Set(before.nodes.map(({ id }) => id));
-      // The leader compares members and catalog once a minute.
+      // The leader compares members and catalog once a minute, and only then registers the service consul.
       await until('all have registered', 90_000, () =>
         asking(topology, 'docker01', null, async (api) => {
           const ids = (await api.catalogNodes()).map(({ id }) => id);
-          return ids.length === 3 && ids.every((id) => now.has(id));
+          const { value: services } = await api.catalogServices();
+          return 'consul' in services && ids.length === 3 && ids.every((id) => now.has(id));
         }),
       );
       expect((await statusOf(topology)).problems).toEqual([]);
