@@ -95,8 +95,15 @@ function configNotes({ found: { host, settings }, name }: Described, classic: bo
 
 function agentNotes({ found, name, httpApi, unmanaged }: Described): readonly Text[] {
   const { agent, host } = found;
+  const key =
+    unmanaged?.keyFile === undefined
+      ? []
+      : [
+          msg`${host.name}: ${name} requires a client certificate; Raftyard reads ${unmanaged.keyFile} when it connects, and does not store it`,
+        ];
   if (!answers(agent))
     return [
+      ...key,
       msg`${host.name}: cannot read the agent’s runtime configuration (${agent.problem}); the document uses its files and start options`,
       ...(unmanaged?.https === true && !agent.denied
         ? [
@@ -113,11 +120,7 @@ function agentNotes({ found, name, httpApi, unmanaged }: Described): readonly Te
     ...(moved.length === 0
       ? []
       : [msg`${host.name}: ${name} uses the non-default ports ${moved}; the document has no key for them`]),
-    ...(unmanaged?.keyFile === undefined
-      ? []
-      : [
-          msg`${host.name}: ${name} requires a client certificate; Raftyard reads ${unmanaged.keyFile} when it connects, and does not store it`,
-        ]),
+    ...key,
     ...(httpApi === undefined
       ? []
       : [
