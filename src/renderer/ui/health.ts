@@ -57,7 +57,8 @@ export function healthOf(
       ? { tone: 'warn', text: say(msg`stale since ${time(liveState.staleSince)}`) }
       : { tone: 'bad', text: say(msg`no server responds`) };
   const asOf = say(msg`as of ${time(liveState.asOf)}`);
-  if (isHealthUnknown(liveState)) return { tone: 'muted', text: say(msg`Health unknown`), asOf };
+  const unknown: Health = { tone: 'muted', text: say(msg`Health unknown`), asOf };
+  if (isHealthUnknown(liveState)) return unknown;
   const alive = nodes.filter((node) => node.status === 'alive' && node.container !== 'exited').length;
   const leaders = datacenters.map((dc) => dc.leader);
   if (leaders.includes(null) || problems.some(({ code }) => code === 'quorum-lost'))
@@ -69,9 +70,12 @@ export function healthOf(
   const cut = liveState.wan.find(({ state }) => state === 'cut');
   if (cut !== undefined && problems.some(({ code }) => code === 'wan-cut'))
     return { tone: 'warn', text: say(msg`Disconnected · ${cut.a} and ${cut.b}`), asOf };
-  const errors = problems.filter(({ severity }) => severity === 'error').length;
+  const errors = problems.filter(
+    ({ severity, code }) => severity === 'error' && code !== 'access-limited',
+  ).length;
   if (errors > 0)
     return { tone: 'warn', text: say(plural(errors, msg`1 error`, msg`${errors} errors`)), asOf };
+  if (liveState.problems.some(({ code }) => code === 'access-limited')) return unknown;
   const only = leaders.length === 1 ? leaders[0] : undefined;
   const text = only == null ? say(msg`Healthy`) : say(msg`Healthy · leader ${only}`);
   return { tone: 'good', text, asOf };

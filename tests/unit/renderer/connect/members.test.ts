@@ -47,4 +47,14 @@ it.each([[[]], [['node1']]])('has an Overview of unknown health if a token sees 
   expect(clusterPresence(live)).toBe('present');
   expect(outlineOf(liveState, true)?.health).toBe('unknown');
   expect(healthOf(live, english, String)).toMatchObject({ tone: 'muted', text: 'Health unknown' });
+  const check = {
+    code: 'check-critical',
+    severity: 'error',
+    datacenter: 'dc1',
+    node: 'node1',
+    service: 'web',
+    message: msg`fails`,
+  } as const;
+  const failing = { ...liveState, problems: [...liveState.problems, check] };
+  expect(healthOf({ ...live, liveState: failing }, english, String).text).toBe('Health unknown');
 });
