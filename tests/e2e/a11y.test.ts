@@ -32,7 +32,7 @@ describe.each(['light', 'dark'] as const)('in the %s theme', (theme) => {
   });
 
   it('its dialogs', async () => {
-    for (const open of ['welcome-new', 'welcome-range', 'welcome-import']) {
+    for (const open of ['welcome-new', 'welcome-range', 'welcome-connect', 'welcome-import']) {
       await app.page.getByTestId(open).click();
       await app.page.getByRole('dialog').waitFor();
       expect(await findings(app.page)).toEqual([]);
