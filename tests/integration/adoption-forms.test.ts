@@ -180,7 +180,7 @@ more.describe('a secured systemd server that serves only HTTPS, on port 8500', L
     writeFileSync(`${file}.token`, managementToken, { mode: 0o600 });
     const allow = '--allow-secret-references';
     const secrets = ['--vault', `${file}.vault`, '--vault-passphrase-file', `${file}.token`, allow];
-    await exits(0, 'import', ...importArguments([first]), '--token', `file:${file}.token`);
+    await exits(0, 'import', ...importArguments([first]), '--token', `file:${file}.token`, allow);
 
     await killAt('copying its data', ...secrets);
     await exits(0, 'adopt', '--yes', ...secrets);
