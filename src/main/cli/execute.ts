@@ -54,7 +54,7 @@ export interface Execution {
   readonly change: Change;
   /** Confirmation prompt: `Apply this plan?` */
   readonly question: Message;
-  /** Consent to an API that is open to the network without ACLs; only `apply` has the option for it. */
+  /** Consent to an API that is open to the network without ACLs; only `apply` and `upgrade` have the option for it. */
   readonly exposeApi?: boolean;
   /** Returns whether there is nothing to do for a new plan; prints the message itself. */
   readonly hasNothingToDo?: (planned: PlannedChange) => boolean;

@@ -43,6 +43,7 @@ const COMMON: Readonly<Record<string, Option>> = {
   '--of': because('the open document'),
   '--consul': 'consul',
   '--consul-image': TWIN_IMAGE,
+  '--expose-api': because('a confirmation on the plan page'),
   '--break-lock': 'cluster:apply',
   '--no-snapshot': 'options.snapshot',
   '--image-archive': 'options.imageArchive',
@@ -73,7 +74,6 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     {
       ...PLAN,
       '--install-docker': 'options.installDocker',
-      '--expose-api': because('a confirmation on the plan page'),
     },
   ],
   destroy: [

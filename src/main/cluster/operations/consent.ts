@@ -10,7 +10,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 
 /**
  * Requires explicit consent, in addition to `--yes`, for an API that is open to the network or to containers without ACLs.
- * @param exposeApi consent was given; only `apply` has the option for it
+ * @param exposeApi consent was given; only `apply` and `upgrade` have the option for it
  * @throws RaftyardError usage
  */
 export function refuseOpenApi(topology: Topology, plan: Plan, exposeApi: boolean): void {

@@ -18,6 +18,7 @@ export interface UpgradeOptions extends ExecuteOptions, VaultOptions {
   readonly plan?: boolean;
   /** false: save no snapshot before each version. */
   readonly snapshot: boolean;
+  readonly exposeApi?: boolean;
 }
 
 const terminalUi = (app: App, file: string, options: UpgradeOptions): UpgradeUi => ({
@@ -41,6 +42,7 @@ const terminalUi = (app: App, file: string, options: UpgradeOptions): UpgradeUi 
       : runChange(app, topology, options, {
           change: { kind, options: { snapshot: options.snapshot } },
           question: msg`Upgrade to Consul ${version}?`,
+          exposeApi: options.exposeApi === true,
           begins: beforeApply,
         }));
     return applied ?? 'unchanged';

@@ -5,6 +5,7 @@ import {
   type Act,
   ARCHIVE,
   BREAK_LOCK,
+  EXPOSE,
   JSON_LINES,
   NO_SNAPSHOT,
   VERBOSE,
@@ -26,6 +27,7 @@ export function addUpgradeCommand(program: Command, act: Act): void {
     .option(...NO_SNAPSHOT)
     .option(...YES)
     .option(...ARCHIVE)
+    .option(...EXPOSE)
     .option(...BREAK_LOCK)
     .option(...VERBOSE)
     .option(...JSON_LINES)
