@@ -9,7 +9,7 @@ it('adopts containers that were started by hand, and secures them', { timeout: 1
   const story = await adoptedContainers(test);
   const { application, machines } = story;
   story.edit(() => ({ secure: { ...FULLY_SECURED, acl: false } }));
-  expect(await story.change('apply')).toBeLessThan(SLOW_ELECTION_MS);
+  expect(await story.change('apply', '--expose-api')).toBeLessThan(SLOW_ELECTION_MS);
   await story.judgeManaged();
 
   // The application has no token yet, so its writes are denied from the last round until it reads its env file.

@@ -11,7 +11,7 @@ it('adopts containers that were started by hand, and upgrades them', { timeout: 
     version = imageFamily(stop).version ?? '';
     for (const machine of story.machines) await machine.run(`docker tag ${stop} ${imageAt(IMAGE, version)}`);
   }
-  expect(await story.change('upgrade', '--to', version)).toBeLessThan(SLOW_ELECTION_MS);
+  expect(await story.change('upgrade', '--to', version, '--expose-api')).toBeLessThan(SLOW_ELECTION_MS);
   for (const machine of story.machines) {
     const self = await story.application.on(machine).get<{ Config: { Version: string } }>('agent/self');
     expect(self.Config.Version).toContain(version);

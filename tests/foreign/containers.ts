@@ -8,7 +8,7 @@ export async function startByHand(servers: readonly Machine[], image: string): P
     const join = index === 0 ? `-bootstrap-expect ${servers.length}` : `-retry-join ${servers[0]?.address}`;
     await machine.run(`set -e
       ${OPEN_PORTS}
-      docker run -d --restart always -h ${nodeName(machine)} --net=host --name consul0${index + 1} ${image} \\
+      docker run --pull never -d --restart always -h ${nodeName(machine)} --net=host --name consul0${index + 1} ${image} \\
         agent -ui -client 0.0.0.0 -server -advertise ${machine.address} ${join}`);
   }
   await formed(servers);
