@@ -115,6 +115,7 @@ module.exports = {
         capabilityNames,
         '^src/shared/(desired|consul|topology|shell|digest)',
         '^src/shared/errors',
+        ...npm('fastest-levenshtein'),
         ground,
         '^src/shared/clean',
         ...npm('yaml', 'diff'),
