@@ -3,7 +3,7 @@ import { imageFamily } from '../../consul/index.js';
 import { settingsPath } from '../../desired/agent-config/settings.js';
 import { type DesiredNode, DOCKER_SOCKET, mismatchedServices } from '../../desired/index.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg, plural } from '../../text/index.js';
+import { type Message, msg, plural, suggest } from '../../text/index.js';
 import { needsReload, unwantedSettings } from '../agent-config/changes.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
@@ -198,8 +198,8 @@ export function serviceIssues(
       severity: 'warning',
       code: 'services-adopted',
       host,
-      message: msg`${node.node} runs in an adopted container, which Raftyard does not change: its services are not registered`,
-      hint: msg`Remove the container so that Raftyard creates its own, or remove the services from the document.`,
+      message: msg`${node.node} runs in an adopted container, which Raftyard does not change: changes to its services in the document have no effect`,
+      hint: msg`Adopt the cluster to manage it${suggest('adoption')}.`,
     });
   const socket = ({ mounts }: Pick<ContainerFacts, 'mounts'>): boolean =>
     mounts.some(({ source }) => source === DOCKER_SOCKET);
