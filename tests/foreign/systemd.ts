@@ -6,7 +6,7 @@ import type { Machine } from '../lifecycle/machine.js';
 import { until } from '../until.js';
 import { formed, nodeName, OPEN_PORTS, START_MS } from './hosts.js';
 
-export interface SystemdOptions extends Partial<Secure> {
+interface SystemdOptions extends Partial<Secure> {
   /** The image that the binary is copied from. */
   readonly image: string;
   readonly servers: readonly Machine[];
