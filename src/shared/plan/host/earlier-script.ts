@@ -63,7 +63,11 @@ export function withAcceptedScripts(node: DesiredNode, facts: Facts): DesiredNod
   const found = facts[node.host];
   if (found?.reachable !== true) return node;
   const accepted = (files: readonly DesiredFile[]): DesiredFile[] =>
-    files.map((file) => ({ ...file, content: acceptedText(file.content, digestAt(found, file.path)) }));
+    files.map((file) => {
+      const content = acceptedText(file.content, digestAt(found, file.path));
+      // Other parts of the node refer to these objects.
+      return content === file.content ? file : { ...file, content };
+    });
   const { files, snapshots } = node;
   return {
     ...node,
