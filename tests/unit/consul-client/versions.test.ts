@@ -72,6 +72,8 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
     keyring: [(consul) => consul.keyring(), '/v1/operator/keyring', [0, 'Keys']],
     metrics: [(consul) => consul.metrics(), '/v1/agent/metrics', ['Timestamp']],
     catalogNodes: [(consul) => consul.catalogNodes(), '/v1/catalog/nodes', [0, 'Node']],
+    nodeAddresses: [(consul) => consul.nodeAddresses(), '/v1/catalog/nodes', [0, 'Node']],
+    datacenters: [(consul) => consul.datacenters(), '/v1/catalog/datacenters', [0]],
     catalogNode: [(consul) => consul.catalogNode('client1'), '/v1/catalog/node/client1', ['Node', 'Address']],
     catalogServices: [(consul) => consul.catalogServices(), '/v1/catalog/services', ['web', 0]],
     registeredServices: [
@@ -117,11 +119,11 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
     aclToken: [(consul) => consul.aclToken('self'), '/v1/acl/token/self', ['AccessorID']],
   };
 /**
- * They change something, or answer with a stream of bytes. Sessions, single policies and Connect roots have no recording:
- * tests/e2e/production-cluster.test.ts and tests/integration/lifecycle.test.ts read real ones.
+ * They change something, or answer with a stream of bytes. Sessions, single policies, permissions and Connect roots have no recording:
+ * tests/e2e/production-cluster.test.ts, tests/integration/lifecycle.test.ts and address.test.ts read real ones.
  */
 const OTHERS =
-  'aclGrant aclPolicy connectRoots ' +
+  'aclGrant aclPolicy connectRoots permissions monitor ' +
   'aclCreateExpiring aclDeletePolicy deregisterAtAgent deregisterInCatalog ' +
   'aclBootstrap aclDeleteToken aclPutPolicy aclPutToken aclRoles changeKeyring deregisterNode forceLeave join leave reload removePeer ' +
   'kvCommit sessions restoreSnapshot setAgentToken setAutopilot setMaintenance snapshot transferLeader';

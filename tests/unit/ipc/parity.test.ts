@@ -118,7 +118,11 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   lookup: ['live:look-up', { '--node': 'node', '--datacenter': 'about' }],
   containers: [
     'containers:list',
-    { '--node': because('output filter'), '--deregister': 'containers:remove-instance' },
+    {
+      '--node': because('output filter'),
+      '--all': because('output filter'),
+      '--deregister': 'containers:remove-instance',
+    },
   ],
   consul: because('the one exception: it runs Consul’s own CLI'),
   token: ['token:create', { '--ttl': 'ttlMs' }],
@@ -176,7 +180,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   ],
   recover: ['cluster:plan', { '--gone': 'options.recover' }],
   'app env': ['applications:env', { '--host': 'host' }],
-  'app check': ['applications:check', { '--host': 'host' }],
+  'app check': ['applications:check', { '--host': 'host', '--network': 'network' }],
   'app rotate': ['cluster:plan', { '--finish': 'options.rotation' }],
   rotate: ['cluster:plan'],
   'acl-reset': ['cluster:plan'],
