@@ -2,7 +2,7 @@
 import { mkdtempSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import { root, Stop } from '../../../scripts/lib/run.mjs';
+import { root } from '../../../scripts/lib/run.mjs';
 import { electron, painted } from './electron.mjs';
 import { INSTANCES_PER_SERVICE, largeCluster, RECORDED } from './large-cluster.mjs';
 import { atMost, median, section, within } from './report.mjs';
@@ -61,19 +61,27 @@ async function visit(label, selector, stayMs) {
   return { open, longest: Math.max(...frames), frame: frames.reduce((sum, ms) => sum + ms) / frames.length };
 }
 
+/** Runs in the page. Returns the time of day at which the Overview has an event of a service. */
+async function untilEvent(service) {
+  while (!document.querySelector('[data-testid="overview-events"]').textContent.includes(`${service} on `))
+    await new Promise(requestAnimationFrame);
+  return Date.now();
+}
+
 async function measure(withApp, folder, [nodes, instances]) {
   const cluster = await largeCluster(nodes, instances);
-  const changing = setInterval(cluster.flip, CHANGE_MS);
+  let turn = 0;
+  // Another one each time: two changes of one check between two readings would cancel out.
+  const changing = setInterval(() => cluster.flip(turn++ % INSTANCES_PER_SERVICE), CHANGE_MS);
   try {
     return await withApp([root], mkdtempSync(join(folder, 'home-')), async ({ inPage }) => {
       try {
         const result = await inPage(connect, cluster.url, instances / INSTANCES_PER_SERVICE);
         for (const [label, selector] of Object.entries(PAGES))
           result[label] = await inPage(visit, label, selector, STAY_MS);
-        const events = await inPage(
-          () => document.querySelector('[data-testid="overview-events"]').textContent,
-        );
-        if (!events.includes('web-1')) throw new Stop('The window did not show the changes of the check.');
+        const failed = Date.now();
+        cluster.flip(INSTANCES_PER_SERVICE);
+        result.delay = (await inPage(untilEvent, 'web-2')) - failed;
         return { ...result, connections: cluster.connections.peak };
       } finally {
         // The window would ask about the unsaved document before it closes.
@@ -107,12 +115,14 @@ export async function addressPart(folder, rounds) {
   const body = `A mock on loopback multiplies the recorded responses of Consul ${RECORDED}. Each service has ${INSTANCES_PER_SERVICE} instances with one check each, and
 one check changes every second. The app (Electron ${version}) connects from its first screen, then stays ${STAY_MS / 1000} s on each page. The two sizes
 take turns for ${rounds} rounds. The mock counts the connections, and shares the cores with the app. Load average at the end: ${loadavg()[0].toFixed(1)}.
+The app reads longer lists less often, so a change in the large cluster appears later.
 
 | Time, ms | 1,000 nodes, 10,000 instances | 10 nodes, 100 instances |
 |---|---|---|
 ${[
   row('from Connect to the Overview', (run) => run.overview),
   row('until it counts every service', (run) => run.complete),
+  row('from a failing check to its event', (run) => run.delay),
   ...pages.map((page) => row(`${page}: from the click until it is painted`, (run) => run[page].open)),
   ...pages.map((page) => row(`${page}: longest time between frames`, (run) => run[page].longest)),
 ].join('\n')}`;

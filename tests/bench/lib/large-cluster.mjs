@@ -85,7 +85,7 @@ function catalogOf(nodes, instances) {
   ]);
 }
 
-/** Starts the API. `flip` fails or mends the first check of `web-1`, and wakes the blocking queries on checks. */
+/** Starts the API. `flip` fails or mends the check of an instance, and wakes the blocking queries on checks. */
 export async function largeCluster(nodes, instances) {
   const bodies = catalogOf(nodes, instances);
   const CHECKS = '/v1/health/state/any';
@@ -127,8 +127,8 @@ export async function largeCluster(nodes, instances) {
   return {
     url: `http://127.0.0.1:${server.address().port}`,
     connections,
-    flip() {
-      const [check] = bodies.get(CHECKS);
+    flip(instance) {
+      const check = bodies.get(CHECKS)[instance];
       check.Status = check.Status === 'passing' ? 'critical' : 'passing';
       changes += 1;
       for (const wake of blocked) wake();
