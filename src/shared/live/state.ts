@@ -219,7 +219,7 @@ function toDatacenter(
 /** Returns services with their instances, and each instance with its checks. */
 export function servicesOf(seen: Pick<ObservedDatacenter, 'name' | 'instances' | 'checks'>): LiveService[] {
   const checks = groupBy(
-    seen.checks.filter((check) => check.serviceId !== ''),
+    seen.checks.filter((check) => check.serviceId !== '' || check.status !== 'passing'),
     (check) => JSON.stringify([check.node, check.serviceId]),
   );
   return [...groupBy(seen.instances ?? [], (instance) => instance.service)]
@@ -228,6 +228,7 @@ export function servicesOf(seen: Pick<ObservedDatacenter, 'name' | 'instances' |
       name,
       instances: instances.map(({ node, id, address, port, ports, tags }) => {
         const own = (checks.get(JSON.stringify([node, id])) ?? []).map(toCheck);
+        const failingNodeChecks = checks.get(JSON.stringify([node, '']))?.map(toCheck);
         const maintenance = maintenanceOf(own);
         return {
           node,
@@ -237,6 +238,7 @@ export function servicesOf(seen: Pick<ObservedDatacenter, 'name' | 'instances' |
           ...(ports === undefined ? {} : { ports }),
           tags,
           checks: own,
+          ...(failingNodeChecks === undefined ? {} : { failingNodeChecks }),
           ...(maintenance === undefined ? {} : { maintenance }),
         };
       }),

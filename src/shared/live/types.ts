@@ -104,6 +104,8 @@ export interface LiveServiceInstance extends ServiceEndpoint {
   readonly id: string;
   readonly tags: readonly string[];
   readonly checks: readonly LiveCheck[];
+  /** Checks of its node that are not passing, which Consul counts against the instance; absent if there are none. */
+  readonly failingNodeChecks?: readonly LiveCheck[];
   /** Reason of the maintenance, empty if none was given; absent if the instance is not in maintenance. */
   readonly maintenance?: string;
 }

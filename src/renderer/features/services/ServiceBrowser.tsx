@@ -20,6 +20,7 @@ import page from '../../ui/page.module.css';
 import { Dot, EmptyState } from '../../ui/parts.js';
 import {
   changesOf,
+  decidingChecks,
   FLAPS_FROM,
   filterServices,
   instancesByHealth,
@@ -166,7 +167,7 @@ const isServersOwn = (service: string, { id, port }: LiveServiceInstance): boole
 
 function Instance({ datacenter, service, instance }: InstanceProps) {
   const say = useSay();
-  const health = worst(instance.checks);
+  const health = worst(decidingChecks(instance));
   return (
     <article className={page.card}>
       <header>
@@ -189,7 +190,7 @@ function Instance({ datacenter, service, instance }: InstanceProps) {
           />
         )}
       </header>
-      {instance.checks.map((check) => (
+      {decidingChecks(instance).map((check) => (
         <CheckRow key={check.id} name={check.name} check={check}>
           <Changes of={checkKey(datacenter, instance.node, instance.id, check.id)} />
         </CheckRow>

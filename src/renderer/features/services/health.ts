@@ -12,6 +12,7 @@ import {
   type LiveState,
   maintenanceOf,
 } from '../../../shared/live/index.js';
+import type { LiveServiceInstance } from '../../../shared/live/types.js';
 import { oncePer } from '../../../shared/memo.js';
 import { matching } from '../../lib/search.js';
 import type { Tone } from '../../ui/parts.js';
@@ -35,9 +36,13 @@ export function worst(all: readonly LiveCheck[]): Health {
   return checks.length === 0 ? 'none' : 'passing';
 }
 
+/** Returns the checks that decide an instance's health. On a failed node, its own checks keep their last result. */
+export const decidingChecks = ({ checks, failingNodeChecks }: LiveServiceInstance): readonly LiveCheck[] =>
+  failingNodeChecks === undefined ? checks : [...failingNodeChecks, ...checks];
+
 /** Returns the health of a service: the worst of all its instances' checks. */
 export const serviceHealth = oncePer(
-  ({ instances }: LiveService): Health => worst(instances.flatMap(({ checks }) => checks)),
+  ({ instances }: LiveService): Health => worst(instances.flatMap(decidingChecks)),
 );
 
 /** Sort order: unhealthy first. */
@@ -51,7 +56,7 @@ const ORDER: Readonly<Record<Health, number>> = {
 
 /** Returns the instances of a service, unhealthy first. */
 export const instancesByHealth = oncePer(({ instances }: LiveService) =>
-  instances.toSorted((a, b) => ORDER[worst(a.checks)] - ORDER[worst(b.checks)]),
+  instances.toSorted((a, b) => ORDER[worst(decidingChecks(a))] - ORDER[worst(decidingChecks(b))]),
 );
 
 const searchText = oncePer(({ name, instances }: LiveService) =>
