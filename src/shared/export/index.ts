@@ -1,5 +1,7 @@
 /** Exports a topology as files. Pure, from the same desired state as the plan. */
 
+import { RaftyardError } from '../errors.js';
+import { msg, suggest } from '../text/index.js';
 import { refuseTooManyPeers } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import { ansibleFiles } from './ansible/index.js';
@@ -27,7 +29,7 @@ const LISTING_PEERS: ReadonlySet<ExportFormat> = new Set(['scripts', 'compose', 
 /**
  * Returns a topology as files, in a stable order, the top-level README first.
  *
- * @throws RaftyardError invalid-topology for a document that validation rejects; blocked for too many hosts without networks.
+ * @throws RaftyardError invalid-topology for a document that validation rejects; blocked for too many hosts without networks, or unmanaged agents.
  */
 export function exportTopology(
   topology: Topology,
@@ -44,6 +46,14 @@ export function previewExport(
   format: ExportFormat,
   options: ExportOptions = {},
 ): ExportedFile[] {
+  if (topology.hosts.some(({ unmanaged }) => unmanaged !== undefined))
+    throw new RaftyardError(
+      'blocked',
+      msg`the document does not fully describe its imported agents, so it cannot be exported`,
+      {
+        hint: msg`Adopt the cluster to manage it${suggest('adoption')}.`,
+      },
+    );
   if (topology.networks === undefined && LISTING_PEERS.has(format)) refuseTooManyPeers(topology);
   return WRITERS[format](exportInput(topology, options));
 }
