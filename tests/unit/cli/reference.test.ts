@@ -21,5 +21,9 @@ it('lists exactly the environment variables that the command line and the app re
   // `env['NAME']`, `env.NAME`, and `const { NAME } = process.env`.
   const reads = source.match(/\benv(\['|\.)[A-Z][A-Z_]+\b|const \{[^}]*\} = [\w.]*\benv\b/g) ?? [];
   const read = new Set(reads.flatMap((text) => text.match(/\b[A-Z][A-Z_]+\b/g) ?? []));
+  // Connections by address get the whole environment. The variables that they only warn of are not listed.
+  const connection = readFileSync('src/shared/features/connect/settings.ts', 'utf8');
+  for (const [name] of connection.replace(/^const UNSUPPORTED .*/m, '').matchAll(/\bCONSUL_[A-Z_]+/g))
+    read.add(name);
   expect(ENVIRONMENT.flatMap(([names]) => names.split(' ')).sort()).toEqual([...read].sort());
 });

@@ -20,7 +20,7 @@ const FIRST = { index: 0, added: true, serveContainers: false };
 const shop = presetApplication('generic', 'shop');
 
 it.each(PRESETS)('keeps the grants of the %s preset through the form, and recognises them', (preset) => {
-  const application = presetApplication(preset, 'shop');
+  const application = presetApplication(preset, `shop-${preset}`);
   expect(applicationOf(formOf(application))).toEqual(application);
   expect(presetOf(application)).toBe(preset);
 });
