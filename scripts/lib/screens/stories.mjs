@@ -13,6 +13,7 @@ export async function empty(ui, shoot) {
   };
   await shoot('welcome');
   await dialog('new', ui.part('welcome-new').click());
+  await dialog('connect', ui.part('welcome-connect').click());
   await dialog('practice', ui.part('welcome-range').click());
   await dialog('settings', ui.menu('view-settings'));
   await dialog('shortcuts', ui.menu('shortcuts'));
