@@ -107,13 +107,15 @@ describe('config', () => {
       const { summary } = await applyTo(topology);
       expect(summary.failed).toEqual([]);
       const byApply = await Promise.all(topology.hosts.map(({ name }) => settingsOf(topology, name)));
+      // The classic style has this setting as an option, which the export's README keeps on the command line.
+      const rest = bootstrap === 'classic' ? ["'-hcl=disable_update_check = true'"] : [];
       await Promise.all(
         topology.hosts.map(async ({ name }) => {
           await rootScript(topology, name, 'docker rm -fv $(docker ps -aq) >/dev/null');
           await upload(topology, 'config', name, place);
           const checked = await rootScript(topology, name, consul(CONSUL, '--rm', 'validate', file));
           expect(checked).toContain('Configuration is valid!');
-          await rootScript(topology, name, consul(CONSUL, '-d', 'agent', `-config-file=${file}`));
+          await rootScript(topology, name, consul(CONSUL, '-d', 'agent', `-config-file=${file}`, ...rest));
         }),
       );
       await until('a leader and three peers', 90_000, async () => {
