@@ -13,7 +13,6 @@ import {
   planFor,
   rangeDocument,
   rootScript,
-  SHORT_TIMERS,
   statusOf,
   until,
 } from './support.js';
@@ -31,7 +30,7 @@ describe('servers without a leader', () => {
   let changed: Topology;
 
   beforeAll(async () => {
-    first = await rangeDocument({ autopilot: SHORT_TIMERS.autopilot, image: CONSUL });
+    first = await rangeDocument({ image: CONSUL });
     changed = { ...first, raftMultiplier: 2 };
     await bareHosts(first);
   });
