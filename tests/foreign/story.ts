@@ -123,7 +123,11 @@ export class AdoptionStory {
       await this.application.on(machine).put('agent/service/register', { Name: SERVICE, Port: 80 });
       await this.application.write(machine);
     }
-    this.#before = await this.#unchanging();
+    // Before 1.11, a new follower stays in legacy ACL mode for a while.
+    await until('every agent lists the ACLs', START_MS, async () => {
+      this.#before = await this.#unchanging();
+      return true;
+    });
     const token = this.#management === '' ? [] : ['--token', `file:${this.save('token', this.#management)}`];
     await this.#computer.expect(
       0,
