@@ -6,10 +6,11 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { listen } from '../by-address.js';
-import { machinesOf, removeAgents } from '../foreign/hosts.js';
+import { machinesOf, removeAgents, START_MS } from '../foreign/hosts.js';
 import { startUnderSystemd } from '../foreign/systemd.js';
 import { CONSUL, range } from '../integration/support.js';
 import { Agent } from '../lifecycle/agent.js';
+import { until } from '../until.js';
 import { RunningApp } from './app.js';
 import { findings } from './axe.js';
 import { BackupsPage } from './pages/backups.js';
@@ -93,6 +94,11 @@ it('opens a cluster by address, and shows what its token allows', async () => {
   await page.keyboard.press('Delete');
   await page.keyboard.press('Control+d');
   await agent.put('agent/service/register', { Name: 'web', Port: 80 });
+  await until(
+    'web is in the catalog',
+    START_MS,
+    async () => (await agent.get<unknown[]>('catalog/service/web')).length > 0,
+  );
   await part('inspector').getByRole('button', { name: 'web' }).click();
   await part('service-web').waitFor();
   expect(await app.saved(file)).toBe(text);

@@ -45,10 +45,17 @@ const REMOVE_UNIT = `if [ -e /usr/local/bin/consul ]; then
   systemctl daemon-reload
 fi`;
 
-/** Removes the agents, adopted or not, and closes the connections, which reopen on use. */
+/**
+ * Removes the agents, adopted or not, and closes the connections, which reopen on use. It wipes the range's other hosts too: agents that an
+ * earlier file left there would join the next cluster.
+ */
 export async function removeAgents(machines: readonly Machine[]): Promise<void> {
+  const others = machines
+    .slice(0, 1)
+    .flatMap(({ range }) => machinesOf(range))
+    .filter((other) => !machines.some(({ name }) => name === other.name));
   await Promise.all(
-    machines.map(async (machine) => {
+    [...machines, ...others].map(async (machine) => {
       await machine.run(REMOVE_UNIT);
       await machine.wipe();
       await machine.run('rm -rf /opt/raftyard* /var/lib/raftyard-adoption-*');
