@@ -21,7 +21,7 @@ export const NODE_STATES = [
   'not-deployed',
   'unknown',
 ] as const;
-type NodeState = (typeof NODE_STATES)[number];
+export type NodeState = (typeof NODE_STATES)[number];
 
 export interface NodeOutline extends Pick<LiveNode, 'name' | 'role' | 'address' | 'version'> {
   readonly datacenter: string;
