@@ -118,7 +118,7 @@ module.exports = {
         ...npm('fastest-levenshtein'),
         ground,
         '^src/shared/clean',
-        ...npm('yaml', 'diff'),
+        ...npm('yaml', 'diff', 'smol-toml'),
       ],
     ),
     only(
