@@ -184,8 +184,8 @@ describe('autopilot', () => {
 });
 
 describe('the history', () => {
-  it('lists the runs that changed the cluster, newest first', async ({ page }) => {
-    await page.getByTestId('tab-history').click();
+  it('lists the runs that changed the cluster, newest first', async ({ page, main }) => {
+    await main.show('History');
     const runs = page.getByTestId('history').getByRole('listitem');
     expect(await runs.first().textContent()).toMatch(
       /Update the autopilot settings in dc1.*done · 2 changes/,

@@ -112,8 +112,11 @@ async function watch(ui, shoot, hosts) {
   await ui.menu('view-consul-ui');
   await (await consulUi(ui.app)).getByText('consul', { exact: true }).first().waitFor();
   await shoot('consul-ui');
+  await ui.menu('view-history');
+  await ui.part('history').waitFor();
+  await shoot('history');
   await ui.menu('view-topology');
-  for (const tab of ['yaml', 'history', 'events']) {
+  for (const tab of ['yaml', 'events']) {
     await ui.part(`tab-${tab}`).click();
     await ui.part(tab).waitFor();
     await shoot(tab);

@@ -40,6 +40,7 @@ export function Workspace() {
 const MANAGED_ONLY: Partial<Record<View, Message>> = {
   plan: msg`Plans need an adopted cluster`,
   access: msg`Application tokens need an adopted cluster`,
+  history: msg`The run history is stored on the hosts`,
   export: msg`Exports need an adopted cluster`,
 };
 
@@ -54,7 +55,7 @@ function Page({ view }: { readonly view: View }) {
   const waiting = useAwaitsAddress();
   const title = MANAGED_ONLY[view];
   const Icon = VIEW_NAMES[view].icon;
-  if (title !== undefined && (view === 'plan' ? byAddress : onlyWatched))
+  if (title !== undefined && (view === 'plan' || view === 'history' ? byAddress : onlyWatched))
     return <NeedsAdoption icon={<Icon size={26} />} title={title} />;
   if (waiting && !OFFLINE.has(view)) return <NotWatching />;
   return Content && <Content />;

@@ -19,6 +19,7 @@ const LOADERS: Readonly<Record<Part, () => Promise<ComponentType>>> = {
   backups: async () => (await import('../features/snapshots/index.js')).BackupsView,
   metrics: async () => (await import('../features/metrics/index.js')).MetricsView,
   logs: async () => (await import('../features/logs/index.js')).LogsView,
+  history: async () => (await import('../features/history/index.js')).HistoryView,
   'consul-ui': async () => (await import('../features/consul-ui/index.js')).ConsulUiView,
   export: async () => (await import('../features/export/index.js')).ExportView,
 };

@@ -78,6 +78,7 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
   'view-access': () => ui().show('access'),
   'view-consul-ui': () => ui().show('consul-ui'),
   'view-logs': () => ui().show('logs'),
+  'view-history': () => ui().show('history'),
   'view-export': () => ui().show('export'),
   'view-settings': () => ui().openDialog({ kind: 'settings' }),
   'toggle-yaml': () => ui().toggleDrawer('yaml'),

@@ -7,7 +7,7 @@ import type { ExportFormat } from '../../shared/export/types.js';
 export const VIEW_GROUPS = [
   ['overview', 'topology', 'plan'],
   ['services', 'kv', 'access', 'backups'],
-  ['metrics', 'logs', 'consul-ui'],
+  ['metrics', 'logs', 'history', 'consul-ui'],
   ['export'],
 ] as const;
 export const VIEWS = VIEW_GROUPS.flat();

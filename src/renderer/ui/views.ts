@@ -4,6 +4,7 @@ import {
   DatabaseBackup,
   FileUp,
   FolderTree,
+  History,
   KeyRound,
   Layers,
   LayoutDashboard,
@@ -26,6 +27,7 @@ export const VIEW_NAMES: Readonly<Record<View, { readonly label: Message; readon
   backups: { label: msg`Backups`, icon: DatabaseBackup },
   metrics: { label: msg`Metrics`, icon: Activity },
   logs: { label: msg`Logs`, icon: ScrollText },
+  history: { label: msg`History`, icon: History },
   'consul-ui': { label: msg`Consul UI`, icon: PanelsTopLeft },
   export: { label: msg`Export`, icon: FileUp },
 };

@@ -294,6 +294,7 @@ export const MENU_COMMANDS = [
   'view-metrics',
   'view-consul-ui',
   'view-logs',
+  'view-history',
   'view-export',
   'view-settings',
   'toggle-yaml',

@@ -11,6 +11,7 @@ export const VIEW_NAMES = [
   'Backups',
   'Metrics',
   'Logs',
+  'History',
   'Consul UI',
   'Export',
 ] as const;

@@ -253,7 +253,6 @@ export function clusterActions(): readonly Entry[] {
     ),
     action(msg`Show problems`, drawer('problems'), msg`errors warnings{#synonyms}`),
     action(msg`Show events`, drawer('events'), msg`timeline activity{#synonyms}`),
-    action(msg`Run history`, drawer('history'), msg`audit who changed{#synonyms}`, { unavailable: noHosts }),
     action(msg`Edit as YAML`, drawer('yaml'), msg`text source{#synonyms}`),
     action(msg`Arrange Automatically`, onCanvas('auto-layout'), msg`layout canvas cards{#synonyms}`),
     action(msg`Fit to window`, onCanvas('zoom-fit'), msg`zoom canvas{#synonyms}`),
@@ -284,6 +283,7 @@ const PAGE_SYNONYMS: Readonly<Record<View, Message>> = {
   backups: msg`snapshots restore drill S3 bucket{#synonyms}`,
   metrics: msg`charts Raft telemetry monitoring{#synonyms}`,
   logs: msg`agent output tail{#synonyms}`,
+  history: msg`run history audit who changed{#synonyms}`,
   'consul-ui': msg`web browser{#synonyms}`,
   export: msg`scripts Ansible Compose picture PNG SVG{#synonyms}`,
 };

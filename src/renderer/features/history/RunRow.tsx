@@ -1,0 +1,77 @@
+import type { Operation } from '../../../shared/plan/operation.js';
+import { endOf, operationOf, type RecordedRun } from '../../../shared/run/history.js';
+import { changesIn, dateTimeText, durationText, msg } from '../../../shared/text/index.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
+import { Dot } from '../../ui/parts.js';
+import styles from './history.module.css';
+
+const TONES = { done: 'good', partial: 'warn', failed: 'bad', cancelled: 'muted' } as const;
+
+const HISTORY_OPERATION_LABELS = {
+  apply: msg`Apply`,
+  destroy: msg`Destroy`,
+  recovery: msg`Recovery`,
+  upgrade: msg`Upgrade`,
+  images: msg`Image transfer`,
+  'key-rotation': msg`Key rotation`,
+  adoption: msg`Adoption`,
+  'adoption-undo': msg`Adoption undone`,
+  'docker-install': msg`Docker installation`,
+  'token-reset': msg`Token reset`,
+  restore: msg`Restore`,
+  start: msg`Start`,
+  stop: msg`Stop`,
+  restart: msg`Restart`,
+  maintenance: msg`Maintenance`,
+  token: msg`Management token`,
+  consul: msg`Consul command`,
+  deregister: msg`Instance removal`,
+  leadership: msg`Transfer leadership`,
+};
+
+/** Operations whose title already begins with their name. */
+const TITLED: ReadonlySet<Operation> = new Set(['restore', 'start', 'stop', 'restart', 'leadership']);
+
+/** Shows what a run did, who started it, and its result. */
+export function RunRow({ past }: { readonly past: RecordedRun }) {
+  const say = useSay();
+  const { at, who, plan, image, what, titles = what, end } = past;
+  const operation = operationOf(past);
+  const details = titles.map(say).join(' · ');
+  const facts = [
+    say(endOf(past)),
+    ...(end === undefined
+      ? []
+      : [
+          ...(plan === '' ? [] : [say(changesIn(end.changed))]),
+          durationText(Date.parse(end.at) - Date.parse(at)),
+        ]),
+    who,
+    ...(plan === '' ? [] : [say(msg`plan ${plan.slice(0, 8)}`), image]),
+  ];
+  return (
+    <li>
+      <When at={at} />
+      <Dot tone={end === undefined ? 'warn' : TONES[end.result]} />
+      <span className={styles.what}>
+        {TITLED.has(operation) && titles.length > 0 ? (
+          <strong>{details}</strong>
+        ) : (
+          <>
+            <strong>{say(HISTORY_OPERATION_LABELS[operation])}</strong> {details}
+          </>
+        )}
+        <span className={styles.facts}>{facts.join(' · ')}</span>
+      </span>
+    </li>
+  );
+}
+
+export function When({ at }: { readonly at: string }) {
+  const language = useLanguage();
+  return (
+    <time dateTime={at} className={styles.time}>
+      {dateTimeText(at, language)}
+    </time>
+  );
+}
