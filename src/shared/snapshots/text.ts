@@ -1,5 +1,6 @@
 /** Messages about restores and restore drills. */
 import { ago, dateTimeText, type Language, type Message, msg } from '../text/index.js';
+import { keyCountOf, keyCountText, reasonText, STALE_NOTE } from './label.js';
 import type { DrillReport, PlannedRestore, Restored } from './types.js';
 
 /** The parts of a topology that a restore is described with. */
@@ -22,6 +23,8 @@ export function restoreText(
   language: Language,
 ): { readonly lines: readonly Message[]; readonly notes: readonly Message[] } {
   const of = record?.cluster;
+  const keys = keyCountOf(content);
+  const reason = record === null ? undefined : reasonText(record);
   const clients = cluster.datacenters.some(
     ({ name, nodes }) => name === datacenter && nodes.some(({ role }) => role === 'client'),
   );
@@ -30,6 +33,13 @@ export function restoreText(
       record === null
         ? msg`Snapshot with index ${content.index}.`
         : msg`Snapshot of ${record.cluster.name}, ${record.datacenter}, taken ${ago(record.takenAt, now, language)} (${dateTimeText(record.takenAt, language)}), index ${content.index}, Consul ${record.consul || '?'}.`,
+      ...(keys === undefined
+        ? []
+        : [
+            reason === undefined
+              ? msg`It contains ${keyCountText(keys, language)}.`
+              : msg`It contains ${keyCountText(keys, language)}. Reason: ${reason}.`,
+          ]),
       msg`It replaces all keys, services, sessions, ACLs and settings in ${datacenter} of ${cluster.name}. The current state is saved first.`,
       ...(cluster.secure.acl
         ? [msg`Tokens that Raftyard manages stay valid. Other tokens revert to those in the snapshot.`]
@@ -56,6 +66,12 @@ export function restoreText(
             msg`This archive has no Raftyard .json file next to it, so its Consul version and datacenter are unknown.`,
           ]
         : []),
+      ...(record?.stale === true ? [STALE_NOTE] : []),
+      ...(record?.reason === 'before-restore'
+        ? [
+            msg`This snapshot has the state that an earlier restore replaced. Restoring it undoes that restore.`,
+          ]
+        : []),
       ...(mayLoseToken === true
         ? [
             msg`The snapshot may not contain your token. Continue only if you have a management token from its time: without one, you cannot undo the restore.`,
@@ -71,7 +87,7 @@ export function restoredText(
   { content }: PlannedRestore,
   { before, found, notes }: Restored,
 ): readonly Message[] {
-  const keys = content.records?.['KVS'] ?? (content.records === null ? '?' : 0);
+  const keys = keyCountOf(content) ?? '?';
   return [
     msg`Restored. The previous state is saved in ${before.path}`,
     ...(found === null

@@ -38,6 +38,10 @@ export interface SnapshotRecord {
   readonly consul: string;
   /** Taken from one server's own state, without a leader. */
   readonly stale: boolean;
+  /** Why it was saved: `manual`, `scheduled`, `before-restore`, `before-upgrade`, …; absent in records of earlier versions. */
+  readonly reason?: string;
+  /** Number of keys in its KV store; absent if they were not counted, as on a host. */
+  readonly keyCount?: number;
   readonly index: number;
   /** Agents of the datacenter. New machines can get the earlier ids. */
   readonly nodes: readonly {

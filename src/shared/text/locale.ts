@@ -13,6 +13,8 @@ const dateFormat =
 export const dateText = dateFormat({ dateStyle: 'medium' });
 /** Formats a timestamp as `Mar 4, 2026, 17:05`. */
 export const dateTimeText = dateFormat({ dateStyle: 'medium', timeStyle: 'short' });
+/** Formats a timestamp as `Mar 4, 2026, 17:05:09`. */
+export const exactTimeText = dateFormat({ dateStyle: 'medium', timeStyle: 'medium' });
 /** Formats a timestamp as `17:05:09`. */
 export const timeText = dateFormat({ timeStyle: 'medium' });
 /** Formats a timestamp as `17:05`. */

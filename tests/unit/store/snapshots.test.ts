@@ -115,7 +115,7 @@ describe('the store', () => {
     expect(latest).toMatchObject({ index: 54, size: bytes.length, consul: '1.8.7' });
     const path = await findSnapshot(latest?.name ?? '');
     expect(readFileSync(path)).toEqual(bytes);
-    expect(recordOf(path)).toEqual({ ...newer, index: 54 });
+    expect(recordOf(path)).toEqual({ ...newer, index: 54, keyCount: 40 });
     if (process.platform !== 'win32')
       for (const file of [path, `${path}.json`]) expect(statSync(file).mode & 0o777).toBe(0o600);
     await deleteSnapshot(path);

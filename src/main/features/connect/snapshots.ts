@@ -56,7 +56,7 @@ function describe(topology: Topology, wanted: string | undefined, context: HostC
 /** Saves and verifies a snapshot. @throws RaftyardError usage, blocked, consul-api, io, and connection errors */
 export async function saveByAddress(
   topology: Topology,
-  { datacenter: wanted, stale = false, out }: SnapshotRequest,
+  { datacenter: wanted, stale = false, reason = 'manual', out }: SnapshotRequest,
   context: HostContext,
 ): Promise<SavedSnapshot> {
   const { api, datacenter, leader, consul, nodes, accessor } = await describe(topology, wanted, context);
@@ -70,6 +70,7 @@ export async function saveByAddress(
     takenAt: new Date().toISOString(),
     consul,
     stale,
+    reason,
     nodes,
     ...(accessor === undefined ? {} : { managementToken: accessor }),
     document: serialiseTopology(topology),
@@ -142,7 +143,7 @@ export const restoreByAddress: typeof restoreSnapshot = async (
   { onPart, onSend, before: out },
 ) => {
   onPart(msg`Saving the current state`);
-  const before = await saveByAddress(topology, { datacenter, out }, context);
+  const before = await saveByAddress(topology, { datacenter, out, reason: 'before-restore' }, context);
   return await queryAgent(topology, { datacenter }, context, async ({ connection }) => {
     const api = consulApi(connection, { datacenter });
     onPart(msg`Restoring`);

@@ -15,6 +15,7 @@ import {
 } from './host-folder.js';
 import {
   keepSnapshot,
+  listCountedSnapshots,
   listSnapshots,
   newSnapshotPath,
   readSnapshot,
@@ -54,7 +55,16 @@ export async function findSnapshots(topology: Topology, context: HostContext): P
     const { archives, record } = await readFolder(connection, topology, signal);
     const nodes = record?.nodes ?? [];
     return archives.map(({ file, ...archive }): StoredSnapshot => {
-      return { ...archive, cluster, datacenter, nodes, stale: false, host, name: `${host}:${file}` };
+      return {
+        ...archive,
+        cluster,
+        datacenter,
+        nodes,
+        stale: false,
+        reason: 'scheduled',
+        host,
+        name: `${host}:${file}`,
+      };
     });
   };
   const onHosts = await Promise.all(
@@ -66,7 +76,7 @@ export async function findSnapshots(topology: Topology, context: HostContext): P
     ),
   );
   signal?.throwIfAborted();
-  const all = [...(await listSnapshots(topology.id)), ...onHosts.flat()];
+  const all = [...(await listCountedSnapshots(topology.id)), ...onHosts.flat()];
   return { snapshots: all.sort((a, b) => b.takenAt.localeCompare(a.takenAt)), unread };
 }
 
@@ -133,7 +143,7 @@ export async function downloadSnapshot(
       return await keepSnapshot(
         path,
         archiveContent(connection, archive, signal),
-        { ...known, cluster, datacenter, takenAt, consul, stale: false },
+        { ...known, cluster, datacenter, takenAt, consul, stale: false, reason: 'scheduled' },
         { kit: keys?.kit ?? kit ?? undefined, seal, signal },
       );
     },

@@ -257,7 +257,12 @@ export async function restoreSnapshot(
     for (const error of locks.refusedOn(hosts).values()) if (!DOWN.has(error.code)) throw error;
     onPart(msg`Saving the current state`);
     const present = await readPresent(topology, datacenter, context, secrets);
-    const before = await saveSnapshot(topology, { datacenter, out, keys }, context, secrets);
+    const before = await saveSnapshot(
+      topology,
+      { datacenter, out, keys, reason: 'before-restore' },
+      context,
+      secrets,
+    );
     onPart(msg`Restoring`);
     const whole = { connector: context.connector };
     const failure = await queryWithManagementToken(

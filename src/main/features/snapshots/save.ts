@@ -2,6 +2,7 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { statePath } from '../../../shared/plan/index.js';
 import type { SavedSnapshot } from '../../../shared/snapshots/index.js';
+import type { SnapshotReason } from '../../../shared/snapshots/label.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import { serialiseTopology } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -22,6 +23,8 @@ export interface SnapshotRequest {
   readonly datacenter?: string | undefined;
   /** Read from the most up-to-date server, without a leader. */
   readonly stale?: boolean | undefined;
+  /** Default: `manual`. */
+  readonly reason?: SnapshotReason | undefined;
   /** Document stored next to the archive; default: the one whose servers are queried. */
   readonly document?: Topology | undefined;
   /** File to write; absent: a new one in the store. */
@@ -69,7 +72,15 @@ async function furthestServer(
  */
 export async function saveSnapshot(
   topology: Topology,
-  { datacenter: wanted, stale = false, out, encrypt = false, keys, document = topology }: SnapshotRequest,
+  {
+    datacenter: wanted,
+    stale = false,
+    reason = 'manual',
+    out,
+    encrypt = false,
+    keys,
+    document = topology,
+  }: SnapshotRequest,
   context: HostContext,
   secrets: ClusterSecrets | undefined | null,
 ): Promise<SavedSnapshot> {
@@ -106,6 +117,7 @@ export async function saveSnapshot(
         takenAt: new Date().toISOString(),
         consul,
         stale,
+        reason,
         nodes,
         ...(management === null ? {} : { managementToken: management }),
         ...(keys === undefined ? {} : { keys: keys.names }),

@@ -2,6 +2,8 @@
 import { basename, dirname, join } from 'node:path';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { RunningServer, SnapshotSource } from '../../../shared/plan/snapshot-source.js';
+import { operationOf } from '../../../shared/run/history.js';
+import type { SnapshotReason } from '../../../shared/snapshots/label.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type Action, type StepContext, stopIfCancelled } from '../../cluster/apply/context.js';
@@ -28,6 +30,19 @@ function divergedPath({ id, name }: Topology, { node, datacenter }: RunningServe
   return join(dirname(path), 'diverged', `${node.replace(/[^\w-]/g, '_')}-${basename(path)}`);
 }
 
+function reasonOf({ run }: StepContext, source: SnapshotSource | undefined): SnapshotReason {
+  const operation = operationOf(run);
+  if (
+    operation === 'destroy' ||
+    operation === 'recovery' ||
+    operation === 'adoption' ||
+    operation === 'upgrade'
+  )
+    return `before-${operation}`;
+  // An apply upgrades too, if the image was edited.
+  return source === undefined ? 'before-upgrade' : 'before-change';
+}
+
 /**
  * Saves and verifies a snapshot of a datacenter on this computer. The document kept with it has the image and the ACLs of that moment.
  * @throws RaftyardError with the reason, and how to continue without a snapshot; cancelled
@@ -43,7 +58,7 @@ export async function saveRunSnapshot(
     const out = source?.diverged === true ? divergedPath(topology, source.server) : undefined;
     const saved = await saveSnapshot(
       source === undefined ? document : onlySource(document, source),
-      { datacenter, keys, document, out, stale: source?.stale },
+      { datacenter, keys, document, out, stale: source?.stale, reason: reasonOf(context, source) },
       { connector, signal },
       acl ? secrets : undefined,
     );

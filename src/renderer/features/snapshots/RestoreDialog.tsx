@@ -1,7 +1,8 @@
 import { Button, Group, Loader, Modal, Select, TextInput } from '@mantine/core';
 import { useEffect, useRef, useState } from 'react';
 import { restoredText, restoreText, type StoredSnapshot } from '../../../shared/snapshots/index.js';
-import { dateTimeText, type Message, msg } from '../../../shared/text/index.js';
+import { snapshotLabel, snapshotToOffer } from '../../../shared/snapshots/label.js';
+import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { notify, notifyError } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
@@ -20,7 +21,7 @@ interface RestoreDialogProps {
   readonly snapshots: readonly StoredSnapshot[];
   /** Whether the list is complete, so that its first entry is the latest. */
   readonly complete: boolean;
-  /** Default: the latest. */
+  /** Default: see {@link snapshotToOffer}. */
   readonly snapshot: SnapshotRef | undefined;
   onClose(): void;
 }
@@ -31,8 +32,9 @@ export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose 
   const language = useLanguage();
   const [text] = useState(() => validText());
   const [chosen, setChosen] = useState(snapshot);
+  const offered = snapshotToOffer(snapshots);
   // Chosen once: a list that changes later must not replace the snapshot that the user is confirming.
-  if (chosen === undefined && complete && snapshots[0] !== undefined) setChosen({ name: snapshots[0].name });
+  if (chosen === undefined && complete && offered !== undefined) setChosen({ name: offered.name });
   const [datacenter, setDatacenter] = useState<string>();
   const [typed, setTyped] = useState('');
   const [outcome, setOutcome] = useState<readonly Message[] | null>(null);
@@ -74,12 +76,14 @@ export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose 
   const offer = planned === undefined ? null : restoreText(cluster, planned, Date.now(), language);
   const datacenters = useDatacenterNames(cluster);
   const several = datacenters.length > 1;
-  const options = snapshots.map(({ name, takenAt, host, datacenter: of }) => ({
-    value: name,
-    label: [dateTimeText(takenAt, language), ...(several ? [of] : []), host ?? say(msg`this computer`)].join(
-      ' · ',
-    ),
+  const options = snapshots.map((one) => ({
+    value: one.name,
+    label: [...(several ? [one.datacenter] : []), snapshotLabel(one, language)].join(' · '),
   }));
+  const listed = chosen?.file === undefined ? snapshots.find(({ name }) => name === chosen?.name) : undefined;
+  const newer = snapshots.find(
+    (one) => one.datacenter === listed?.datacenter && one.takenAt > listed.takenAt,
+  );
   const close = running ? cancel : onClose;
   return (
     <Modal
@@ -87,7 +91,7 @@ export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose 
       onClose={close}
       closeOnClickOutside={false}
       title={<strong>{say(msg`Restore a snapshot into ${cluster.name}`)}</strong>}
-      size="lg"
+      size={700}
     >
       {outcome !== null ? (
         <div role="status" data-testid="restored">
@@ -144,6 +148,11 @@ export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose 
               {say(msg`From a file…`)}
             </Button>
           </Group>
+          {newer !== undefined && (
+            <p className={`${styles.text} muted`}>
+              {say(msg`There is a newer snapshot: ${snapshotLabel(newer, language)}`)}
+            </p>
+          )}
           {offer?.lines.map((line) => (
             <p key={line.template} className={styles.text}>
               {say(line)}

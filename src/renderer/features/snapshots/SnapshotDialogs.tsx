@@ -3,8 +3,9 @@
 import { Button, Modal, Table } from '@mantine/core';
 import { useEffect, useState } from 'react';
 import { drillVerdict, type SnapshotContent } from '../../../shared/snapshots/index.js';
+import { keyCountOf, keyCountText } from '../../../shared/snapshots/label.js';
 import { msg, sizeText } from '../../../shared/text/index.js';
-import { useSay } from '../../i18n/index.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { type Task, useTask } from '../../lib/tasks.js';
 import { validText } from '../../stores/document.js';
@@ -42,6 +43,8 @@ export function SnapshotDialog({ snapshot: { name, file }, onClose }: DialogProp
   const work = useTask('snapshot');
   const { run, running, cancel } = work;
   const [content, setContent] = useState<SnapshotContent | null>(null);
+  const language = useLanguage();
+  const keys = content === null ? undefined : keyCountOf(content);
   const [deleting, setDeleting] = useState(false);
   useEffect(() => {
     void run((task) => call('snapshots:verify', { task, text, name, file })).then(setContent);
@@ -58,6 +61,9 @@ export function SnapshotDialog({ snapshot: { name, file }, onClose }: DialogProp
           <p className={styles.text}>
             {say(msg`The checksums match. Index ${content.index}, ${sizeText(content.stateSize)} of state.`)}
           </p>
+          {keys !== undefined && (
+            <p className={styles.text}>{say(msg`It contains ${keyCountText(keys, language)}.`)}</p>
+          )}
           <Table
             fz="xs"
             verticalSpacing={3}

@@ -1,7 +1,8 @@
 import { ActionIcon, Badge, Button, Group, Menu } from '@mantine/core';
 import { Ellipsis } from 'lucide-react';
 import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
-import { dateTimeText, type Message, msg, numberText, sizeText } from '../../../shared/text/index.js';
+import { reasonText, STALE_NOTE } from '../../../shared/snapshots/label.js';
+import { exactTimeText, type Message, msg, numberText, sizeText } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { useByAddress } from '../../stores/connection.js';
 import page from '../../ui/page.module.css';
@@ -15,9 +16,8 @@ interface SnapshotTableProps {
   onAction(action: SnapshotAction, name: string): void;
 }
 
-const marksOf = ({ name, stale, drill }: StoredSnapshot): Message[] => [
+const marksOf = ({ name, drill }: StoredSnapshot): Message[] => [
   ...(name.endsWith('.enc') ? [msg`encrypted{#snapshot}`] : []),
-  ...(stale ? [msg`stale{#snapshot}`] : []),
   ...(drill === undefined ? [] : [drill.good ? msg`drill passed` : msg`drill incomplete`]),
 ];
 
@@ -28,6 +28,8 @@ export function SnapshotTable({ snapshots, showDatacenter, canRestore, onAction 
   const byAddress = useByAddress();
   const columns = [
     msg`Taken`,
+    msg`Reason`,
+    msg`Keys{#count}`,
     msg`Location`,
     ...(showDatacenter ? [msg`Datacenter`] : []),
     msg`Index`,
@@ -49,13 +51,25 @@ export function SnapshotTable({ snapshots, showDatacenter, canRestore, onAction 
         </thead>
         <tbody>
           {snapshots.map((snapshot) => {
-            const { name, path, host, takenAt, datacenter, index, size, consul } = snapshot;
+            const { name, path, host, takenAt, datacenter, index, size, consul, stale, keyCount } = snapshot;
             const act = (action: SnapshotAction) => (): void => onAction(action, name);
             return (
               <tr key={name} data-testid="snapshot">
                 <th scope="row" title={path}>
                   <Group gap={8} fw={550}>
-                    <time dateTime={takenAt}>{dateTimeText(takenAt, language)}</time>
+                    <time dateTime={takenAt}>{exactTimeText(takenAt, language)}</time>
+                    {stale && (
+                      <Badge
+                        size="sm"
+                        bg="var(--ry-warn-soft)"
+                        c="var(--ry-text)"
+                        tt="none"
+                        fw={500}
+                        title={say(STALE_NOTE)}
+                      >
+                        {say(msg`stale{#snapshot}`)}
+                      </Badge>
+                    )}
                     {marksOf(snapshot).map((mark) => (
                       <Badge key={mark.template} size="sm" variant="default" tt="none" fw={500}>
                         {say(mark)}
@@ -63,6 +77,14 @@ export function SnapshotTable({ snapshots, showDatacenter, canRestore, onAction 
                     ))}
                   </Group>
                 </th>
+                <td>{say(reasonText(snapshot) ?? '–')}</td>
+                <td>
+                  {keyCount === undefined ? (
+                    <span title={say(msg`Verify the snapshot to count its keys.`)}>–</span>
+                  ) : (
+                    numberText(keyCount, language)
+                  )}
+                </td>
                 <td>{host ?? say(msg`this computer`)}</td>
                 {showDatacenter && <td>{datacenter}</td>}
                 <td>{numberText(index, language)}</td>

@@ -4,6 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { savesDaily } from '../../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
 import { type BucketAccess, type DrillRecord, isTooOld } from '../../../../shared/snapshots/index.js';
+import { keyCountText, reasonText } from '../../../../shared/snapshots/label.js';
 import { ago, type Message, msg, sizeText } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
@@ -124,12 +125,15 @@ export async function listOfSnapshots(app: App, file: string, { bucket }: Downlo
   }
   const now = Date.now();
   for (const row of table(
-    all.map(({ name, consul, index, size, takenAt, drill }) => [
+    all.map(({ name, consul, index, size, takenAt, drill, keyCount, stale, ...rest }) => [
       name,
       consul === '' ? '' : `Consul ${consul}`,
       app.style.say(msg`index ${index}`),
       sizeText(size),
       ago(takenAt, now, app.language),
+      app.style.say(reasonText(rest) ?? ''),
+      keyCount === undefined ? '' : app.style.say(keyCountText(keyCount, app.language)),
+      stale ? app.style.say(msg`stale{#snapshot}`) : '',
       drill === undefined ? '' : app.style.say(drilled(drill, ago(drill.at, now, app.language))),
     ]),
   ))

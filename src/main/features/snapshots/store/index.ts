@@ -5,6 +5,7 @@ import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { SnapshotContent, SnapshotRecord, StoredSnapshot } from '../../../../shared/snapshots/index.js';
+import { keyCountOf } from '../../../../shared/snapshots/label.js';
 import { msg, suggest } from '../../../../shared/text/index.js';
 import { writeFileAtomic, writeStreamAtomic } from '../../../store/atomic.js';
 import { fileError } from '../../../store/file-error.js';
@@ -40,6 +41,8 @@ const recordSchema: z.ZodType<SnapshotRecord> = clusterSchema.extend({
   takenAt: z.string(),
   consul: z.string(),
   stale: z.boolean(),
+  reason: z.string().exactOptional(),
+  keyCount: z.number().exactOptional(),
   index: z.number(),
   managementToken: z.string().exactOptional(),
   drill: z.object({ at: z.string(), consul: z.string(), good: z.boolean() }).exactOptional(),
@@ -114,6 +117,11 @@ async function stored(path: string): Promise<StoredSnapshot | null> {
   return { ...rest, name: basename(path), path, size };
 }
 
+function counted(content: SnapshotContent): Pick<SnapshotRecord, 'keyCount'> {
+  const keyCount = keyCountOf(content);
+  return keyCount === undefined ? {} : { keyCount };
+}
+
 interface KeepOptions {
   /** Content of the recovery kit, kept beside the archive. */
   readonly kit?: string | undefined;
@@ -140,14 +148,14 @@ export async function keepSnapshot(
     const found = await writeStreamAtomic(path, written, PRIVATE, async (temporary) => {
       const read = await readSnapshot(temporary, signal, { name: path, seal });
       // Write the record before the archive gets its final name, so that no archive is ever without one.
-      const whole: SnapshotRecord = { ...record, index: read.index };
+      const whole: SnapshotRecord = { ...record, index: read.index, ...counted(read) };
       if (kit !== undefined) await writeFileAtomic(kitPath(path), kit, PRIVATE);
       await writeFileAtomic(recordPath(path), `${JSON.stringify(whole, null, 2)}\n`, PRIVATE);
       return read;
     });
     const { size } = await stat(path);
     const { document: _, ...rest } = record;
-    return { ...rest, ...found, name: basename(path), path, size };
+    return { ...rest, ...found, ...counted(found), name: basename(path), path, size };
   } catch (error) {
     throw fileError(msg`cannot write to ${path}`, error);
   }
@@ -166,6 +174,22 @@ export async function listSnapshots(cluster: string): Promise<readonly StoredSna
       .map((name) => stored(join(folder, name))),
   );
   return found.filter((one) => one !== null).sort((a, b) => b.takenAt.localeCompare(a.takenAt));
+}
+
+/** Bytes of archives that one listing may read to count their keys. */
+const MAX_COUNTED_BYTES = 2 << 20;
+
+/** Like {@link listSnapshots}, and counts the keys of the latest archives whose records, from earlier versions, have no count. */
+export async function listCountedSnapshots(cluster: string): Promise<readonly StoredSnapshot[]> {
+  const all: StoredSnapshot[] = [];
+  let left = MAX_COUNTED_BYTES;
+  for (const one of await listSnapshots(cluster)) {
+    const reads = one.keyCount === undefined && !one.name.endsWith(ENCRYPTED) && one.size <= left;
+    if (reads) left -= one.size;
+    // A damaged archive stays in the list, where it can be verified and deleted.
+    all.push(reads ? { ...one, ...(await readSnapshot(one.path).then(counted, () => ({}))) } : one);
+  }
+  return all;
 }
 
 type Origin = Pick<SnapshotRecord, 'cluster' | 'lineage' | 'datacenter' | 'nodes'>;

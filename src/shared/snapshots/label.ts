@@ -1,0 +1,63 @@
+/** What tells one snapshot from another, in the same words everywhere. */
+import {
+  exactTimeText,
+  format,
+  type Language,
+  type Message,
+  msg,
+  numberText,
+  plural,
+  type Text,
+} from '../text/index.js';
+import type { SnapshotContent, StoredSnapshot } from './types.js';
+
+const REASONS = {
+  manual: msg`Manual{#snapshot}`,
+  scheduled: msg`Scheduled{#snapshot}`,
+  'before-restore': msg`Before restore`,
+  'before-upgrade': msg`Before upgrade`,
+  'before-destroy': msg`Before destroy`,
+  'before-recovery': msg`Before recovery`,
+  'before-adoption': msg`Before adoption`,
+  'before-change': msg`Before server change`,
+};
+
+export type SnapshotReason = keyof typeof REASONS;
+
+export const STALE_NOTE = msg`This snapshot is stale: no leader confirmed it, so it may lack the last writes.`;
+
+/** Returns why a snapshot was saved. A reason from a newer Raftyard is shown as recorded. */
+export const reasonText = ({ reason }: Pick<StoredSnapshot, 'reason'>): Text | undefined =>
+  Object.entries(REASONS).find(([name]) => name === reason)?.[1] ?? reason;
+
+/** Returns the number of keys in an archive; undefined if its state has an unknown form. */
+export const keyCountOf = ({ records }: Pick<SnapshotContent, 'records'>): number | undefined =>
+  records === null ? undefined : (records['KVS'] ?? 0);
+
+export const keyCountText = (count: number, language: Language): Message =>
+  plural(count, msg`1 key`, msg`${numberText(count, language)} keys`);
+
+/** Returns one line for a snapshot, such as `Mar 4, 2026, 17:05:09 · Before restore · stale · 12 keys · this computer`. */
+export function snapshotLabel(
+  snapshot: Pick<StoredSnapshot, 'takenAt' | 'reason' | 'stale' | 'keyCount' | 'host'>,
+  language: Language,
+): string {
+  const { takenAt, stale, keyCount, host } = snapshot;
+  return [
+    exactTimeText(takenAt, language),
+    reasonText(snapshot),
+    stale ? msg`stale{#snapshot}` : undefined,
+    keyCount === undefined ? undefined : keyCountText(keyCount, language),
+    host ?? msg`this computer`,
+  ]
+    .flatMap((part) => (part === undefined ? [] : format(part, language)))
+    .join(' · ');
+}
+
+/**
+ * Returns the snapshot to offer for a restore. A stale one may lack writes, and one from before a restore has the state that the user
+ * wanted to replace, so these are offered only if there is no other.
+ * @param snapshots newest first
+ */
+export const snapshotToOffer = (snapshots: readonly StoredSnapshot[]): StoredSnapshot | undefined =>
+  snapshots.find(({ stale, reason }) => !stale && reason !== 'before-restore') ?? snapshots[0];
