@@ -52,6 +52,12 @@ export const ENVIRONMENT = [
     'RAFTYARD_HOME',
     'Data directory: vault, snapshots, journals and logs. Default: `~/.local/share/raftyard` (Linux), `~/Library/Application Support/raftyard` (macOS), `%APPDATA%\\raftyard` (Windows)',
   ],
+  ['RAFTYARD_DOCUMENT', 'Document of a command that names none'],
+  ['RAFTYARD_VAULT', 'Default for `--vault`'],
+  [
+    'RAFTYARD_VAULT_PASSPHRASE_FILE RAFTYARD_VAULT_PASSPHRASE_FD RAFTYARD_VAULT_PASSPHRASE_COMMAND',
+    'Defaults for the options of the same names. Set only one; any of the three options overrides it',
+  ],
   ['XDG_DATA_HOME APPDATA', 'Parent of the default data directory on Linux and on Windows'],
   ['RAFTYARD_DEBUG', '`1` prints stack traces, and the debug log of the app'],
   ['LC_ALL LC_MESSAGES LANG', 'Output language; the first one that is set applies'],
@@ -113,7 +119,8 @@ function commandSections(program, groups) {
       ['Option', 'Description'],
       options.map((one) => [code(one.flags), describe(one)]),
     );
-  const all = groups.flatMap(([, commands]) => commands).flatMap(({ options }) => options);
+  const optionsOf = ({ options }) => options.filter(({ hidden }) => !hidden);
+  const all = groups.flatMap(([, commands]) => commands).flatMap(optionsOf);
   // `--json` has two descriptions, and the commands that print events say so.
   const keyOf = ({ flags, description }) => (flags === '--json' ? flags : `${flags} ${description}`);
   const isShared = (option) =>
@@ -129,12 +136,12 @@ function commandSections(program, groups) {
     return code(long.replace(/^(--vault|--kit-passphrase).*/, '$1*'));
   };
   const entry = (command) => {
-    const names = [...new Set(command.options.filter(isShared).flatMap(sharedName))];
+    const names = [...new Set(optionsOf(command).filter(isShared).flatMap(sharedName))];
     const items = [
       ...command.registeredArguments
         .filter((argument) => argument.name() !== 'file')
         .map((argument) => `- ${code(argument.name())}: ${help.argumentDescription(argument)}`),
-      ...command.options
+      ...optionsOf(command)
         .filter((option) => !isShared(option))
         .map(
           (option) => `- ${code(option.flags)}${option.mandatory ? ' (required)' : ''}: ${describe(option)}`,

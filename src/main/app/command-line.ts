@@ -13,7 +13,7 @@ const flushed = (stream: NodeJS.WriteStream): Promise<unknown> =>
   new Promise((done) => stream.write('', done));
 
 /**
- * Runs one command and exits. It uses the app's keyring, unless there is none, an option selects the vault, or only the vault has the cluster.
+ * Runs one command and exits. It uses the app's keyring, unless there is none, an option or variable selects the vault, or only the vault has the cluster.
  * @param folder the app's data folder
  */
 export async function runCommandLine(argv: readonly string[], folder: string): Promise<void> {
@@ -22,7 +22,11 @@ export async function runCommandLine(argv: readonly string[], folder: string): P
   await app.whenReady();
   // The fuses disable NODE_EXTRA_CA_CERTS, so a private CA must come from the system.
   setWebClient(systemWebClient);
-  const usesVault = argv.some((word) => word.startsWith('--vault'));
+  const usesVault =
+    argv.some((word) => word.startsWith('--vault')) ||
+    Object.entries(process.env).some(
+      ([name, value]) => /^RAFTYARD_VAULT(_PASSPHRASE_(FILE|FD|COMMAND))?$/.test(name) && value !== '',
+    );
   let keyring: SecretStore | null = null;
   const { main }: typeof import('../cli/main.js') = await import(/* @vite-ignore */ CLI);
   await main(argv, (services) => ({

@@ -40,6 +40,9 @@ export function helpIn(style: Style): HelpConfiguration {
     // Any other title is the message template of a command group.
     styleTitle: (title) => say(TITLES[title] ?? `${inWords(title)}:`),
     styleUsage: inPlace,
+    // The usage has the arguments as they were declared.
+    subcommandTerm: (command) =>
+      command.commands.length === 0 ? `${command.name()} ${command.usage()}` : command.name(),
     styleSubcommandTerm: inPlace,
     commandDescription: (command) => inWords(command.description()),
     subcommandDescription: (command) => inWords(command.description()),

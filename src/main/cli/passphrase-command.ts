@@ -1,4 +1,4 @@
-/** Takes a passphrase from a password manager. The command comes only from the command line, never from a document. */
+/** Takes a passphrase from a password manager. The command comes only from an option or the environment, never from a document. */
 import { spawn } from 'node:child_process';
 import { RaftyardError } from '../../shared/errors.js';
 import { type Message, msg } from '../../shared/text/index.js';

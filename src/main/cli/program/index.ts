@@ -29,16 +29,21 @@ import { addUpgradeCommand } from '../../features/upgrade/cli/index.js';
 import { addValidateCommand } from '../../features/validate/cli/index.js';
 import { addWatchCommand } from '../../features/watch/cli/index.js';
 import type { App, CommonOptions } from '../app.js';
+import { findDocument } from '../find-document.js';
 import { helpIn } from '../help.js';
 import type { Io } from '../io.js';
 import { LANGUAGES } from '../language.js';
 import { type Style, wrap } from '../print/style.js';
+import { acceptCommonOptions } from './common-options.js';
+import { supplyDocument } from './document.js';
 import { type Act, JSON_OPTION } from './options.js';
 
 /** Runs the selected command. */
 export type Perform = (options: CommonOptions, work: (app: App) => Promise<number>) => Promise<void>;
 
 const EXIT_CODES = msg`Exit codes: 0 success, 1 failure or partial failure, 2 changes or warnings (drift, --detailed-exitcode), 64 usage error, 65 invalid topology, 130 cancelled.`;
+
+const DEFAULTS = msg`[file] defaults to RAFTYARD_DOCUMENT, or else the only .raftyard file in this directory. Every command accepts --json, --yes, --verbose and the --vault options.`;
 
 const HELP_COMMAND = ['help [command]', msg`Show help for a command`.template] as const;
 
@@ -105,6 +110,9 @@ function addReferenceCommands(program: Command, act: Act, { stdout }: Io, style:
   program.helpCommand(...HELP_COMMAND);
 }
 
+const runnable = (command: Command): Command[] =>
+  command.commands.length === 0 ? [command] : command.commands.flatMap(runnable);
+
 /** Returns the command tree; parsing calls `perform`. Parse errors are thrown (exitOverride). */
 export function buildProgram(io: Io, style: Style, perform: Perform, version: string): Command {
   const program = new Command('raftyard')
@@ -156,6 +164,7 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
     })
     .configureHelp(helpIn(style))
     .showSuggestionAfterError()
+    .addHelpText('afterAll', () => `\n${wrap(style.say(DEFAULTS), io.stdout.columns)}`)
     .addHelpText('after', () => `\n${wrap(style.say(EXIT_CODES), io.stdout.columns)}`);
   const act: Act = (options, work) => perform({ ...program.opts<CommonOptions>(), ...options }, work);
   for (const [title, ...commands] of GROUPS) {
@@ -163,5 +172,9 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
     for (const add of commands) add(program, act);
   }
   addReferenceCommands(program, act, io, style);
+  for (const command of runnable(program)) {
+    acceptCommonOptions(command, io.env);
+    supplyDocument(command, () => findDocument(io, style));
+  }
   return program;
 }

@@ -1,6 +1,7 @@
 /** The `app` commands. */
 import type { Command } from 'commander';
 import { type Message, msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import {
   type Act,
   BREAK_LOCK,
@@ -19,7 +20,7 @@ export function addApplicationCommands(program: Command, act: Act): void {
   const command = (name: string, description: Message): Command =>
     vaultOptions(group.command(name))
       .description(description.template)
-      .argument('<file>', msg`Topology document`.template)
+      .addArgument(documentArgument())
       .argument('<name>', msg`Application name`.template);
   command('env', msg`Print an application’s env file, including its token`)
     .option(

@@ -1,6 +1,7 @@
 /** Defines `raftyard containers`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import { type Act, JSON_OPTION, vaultOptions, YES } from '../../../cli/program/options.js';
 import type { ContainersOptions } from './containers.js';
 
@@ -9,7 +10,7 @@ export function addContainersCommand(program: Command, act: Act): void {
     .description(
       msg`List the containers on each host with their services, or why they are not registered`.template,
     )
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option('--node <node>', msg`List only this node’s host`.template)
     .option('--all', msg`Also list Raftyard’s own containers`.template)
     .option(

@@ -1,6 +1,7 @@
 /** Defines `raftyard adopt`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import {
   type Act,
   ARCHIVE,
@@ -15,7 +16,7 @@ import type { AdoptOptions } from './commands.js';
 export function addAdoptCommand(program: Command, act: Act): void {
   vaultOptions(program.command('adopt'))
     .description(msg`Replace imported agents with containers that Raftyard manages, one at a time`.template)
-    .argument('<file>', msg`Topology document; updated when all agents are replaced`.template)
+    .addArgument(documentArgument('[file]', msg`Topology document; updated when all agents are replaced`))
     .option(
       '--token <reference>',
       msg`Management token: env:NAME, file:PATH or prompt (default: the document’s)`.template,

@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
 import type { ExecuteOptions } from '../../../cli/execute.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import {
   type Act,
   ADOPT,
@@ -38,7 +39,7 @@ const START_EMPTY = [
 export function addDeployCommands(program: Command, act: Act): void {
   vaultOptions(program.command('plan'))
     .description(msg`Check the hosts and show what apply would change`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option('--out <plan>', msg`Save the plan to a file for raftyard apply PLAN`.template)
     .option('--host <name>', msg`Show only the steps for this host`.template)
     .option('--detailed-exitcode', msg`Exit with code 2 if there are changes`.template)
@@ -57,7 +58,7 @@ export function addDeployCommands(program: Command, act: Act): void {
     );
   vaultOptions(program.command('apply'))
     .description(msg`Apply the document to the hosts`.template)
-    .argument('<file>', msg`Topology document, or a plan saved by raftyard plan --out`.template)
+    .addArgument(documentArgument('[file]', msg`Topology document, or a plan saved by raftyard plan --out`))
     .option(...YES)
     .option(...LIMIT)
     .option(...ADOPT)
@@ -77,7 +78,7 @@ export function addDeployCommands(program: Command, act: Act): void {
     );
   vaultOptions(program.command('destroy'))
     .description(msg`Remove everything that Raftyard created on the hosts`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument('<file>'))
     .option('--keep-data', msg`Keep the data volumes`.template)
     .option(...OVERWRITE)
     .option(...NO_SNAPSHOT)
@@ -96,7 +97,7 @@ export function addMinQuorumCommand(program: Command, act: Act): void {
     .description(
       msg`Set autopilot’s MinQuorum to the number of servers and keep it updated on every apply`.template,
     )
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option(...YES)
     .option(...BREAK_LOCK)
     .option(...VERBOSE)

@@ -1,6 +1,7 @@
 /** Defines `raftyard drift`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import { type Act, JSON_OPTION, vaultOptions } from '../../../cli/program/options.js';
 import type { VaultOptions } from '../../../cli/vault.js';
 
@@ -10,7 +11,7 @@ export function addDriftCommand(program: Command, act: Act): void {
     .description(
       msg`Show configuration drift; exit code 2 if there is drift, 1 if it cannot be determined`.template,
     )
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option(...JSON_OPTION)
     .action((file: string, options: VaultOptions) =>
       act(options, async (app) => (await import('./commands.js')).drift(app, file)),

@@ -2,6 +2,7 @@
 import { type Command, Option } from 'commander';
 import { EXPORT_FORMATS } from '../../../../shared/export/types.js';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import { type Act, FORCE, JSON_OPTION } from '../../../cli/program/options.js';
 import type { ExportCommandOptions } from './commands.js';
 
@@ -10,7 +11,7 @@ export function addExportCommand(program: Command, act: Act): void {
   program
     .command('export')
     .description(msg`Export start scripts or files for other tools without connecting to the hosts`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .requiredOption('--out <dir>', msg`Output directory`.template)
     .addOption(
       new Option('--format <format>', msg`Export format`.template)

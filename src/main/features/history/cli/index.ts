@@ -1,6 +1,7 @@
 /** Defines `raftyard history`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import { type Act, JSON_OPTION } from '../../../cli/program/options.js';
 
 /** Adds `history` to the program. */
@@ -10,7 +11,7 @@ export function addHistoryCommand(program: Command, act: Act): void {
     .description(
       msg`Show run history: who changed the cluster, when, with which plan, and the result`.template,
     )
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option(...JSON_OPTION)
     .action((file: string, options: object) =>
       act(options, async (app) => (await import('./commands.js')).history(app, file)),

@@ -1,6 +1,7 @@
 /** Defines `raftyard fetch-image`, `raftyard pin`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import { type Act, FORCE, JSON_LINES, JSON_OPTION } from '../../../cli/program/options.js';
 import type { FetchImageCommandOptions } from './fetch.js';
 import type { PinOptions } from './pin.js';
@@ -10,7 +11,7 @@ export function addImageCommands(program: Command, act: Act): void {
   program
     .command('fetch-image')
     .description(msg`Pull the image with Docker on this computer and save it for --image-archive`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .requiredOption('--out <tar>', msg`Output archive`.template)
     .option(
       '--architecture <name>',
@@ -28,7 +29,7 @@ export function addImageCommands(program: Command, act: Act): void {
       msg`Pin the document’s image to its current digest so that all hosts run the same image; does not change the hosts`
         .template,
     )
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option('--remove', msg`Remove the digest from the document`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: PinOptions) =>

@@ -1,6 +1,7 @@
 /** Defines `raftyard lookup`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import { type Act, JSON_OPTION, vaultOptions } from '../../../cli/program/options.js';
 import type { LookupCommandOptions } from './commands.js';
 
@@ -8,7 +9,7 @@ import type { LookupCommandOptions } from './commands.js';
 export function addLookupCommand(program: Command, act: Act): void {
   vaultOptions(program.command('lookup'))
     .description(msg`Resolve a name over DNS and HTTP, and show why any instances are excluded`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .argument(
       '<name>',
       'web, v1.web.service.east.consul, _web._tcp.service.consul, node2.node.consul, nearest.query.consul',

@@ -1,6 +1,7 @@
 /** Defines `raftyard maintenance`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import { type Act, JSON_OPTION, vaultOptions, YES } from '../../../cli/program/options.js';
 import type { MaintenanceOptions } from './commands.js';
 
@@ -10,7 +11,7 @@ export function addMaintenanceCommand(program: Command, act: Act): void {
     .description(
       msg`Set maintenance mode on a node or service, which excludes it from DNS and health queries`.template,
     )
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .requiredOption('--node <node>', msg`Node name`.template)
     .option('--service <id>', msg`Limit to this service on the node`.template)
     .option('--on', msg`Enable maintenance mode`.template)

@@ -1,6 +1,7 @@
 /** Definitions of `raftyard consul`, `token`, `logs` and `restart`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import {
   type Act,
   integerOption,
@@ -16,8 +17,8 @@ const commands = () => import('./commands.js');
 export function addOperatorToolCommands(program: Command, act: Act): void {
   vaultOptions(program.command('consul'))
     .description(msg`Run the Consul CLI against the cluster; read-only without --write`.template)
-    .usage('[options] <file> -- <args...>')
-    .argument('<file>', msg`Topology document`.template)
+    .usage('[options] [file] -- <args...>')
+    .addArgument(documentArgument())
     .argument(
       '<args...>',
       msg`Arguments for consul, after --. The command runs in the agent’s container, so paths refer to that container. Pass local files on standard input, as in "kv import - < keys.json"`
@@ -35,7 +36,7 @@ export function addOperatorToolCommands(program: Command, act: Act): void {
     );
   vaultOptions(program.command('token'))
     .description(msg`Create and print a temporary management token`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option('--ttl <duration>', msg`Token lifetime, from 1m to 24h`.template, '1h')
     .option(...YES)
     .option(...JSON_OPTION)
@@ -45,7 +46,7 @@ export function addOperatorToolCommands(program: Command, act: Act): void {
   program
     .command('logs')
     .description(msg`Print the logs of one agent or all agents`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .argument('[node]', msg`Node name (default: all nodes)`.template)
     .option('-f, --follow', msg`Follow the log output, including across agent restarts`.template)
     .option(
@@ -60,9 +61,12 @@ export function addOperatorToolCommands(program: Command, act: Act): void {
     );
   vaultOptions(program.command('restart'))
     .description(msg`Restart a node’s agent when quorum allows, and wait for it to recover`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .argument('<node>', msg`Node name`.template)
-    .option('--anyway', msg`Restart a server even if the cluster would lose quorum`.template)
+    .option(
+      '--anyway',
+      msg`Restart a server even if the cluster would lose quorum; --yes does not cover this`.template,
+    )
     .option(...JSON_OPTION)
     .action((file: string, node: string, options: RestartOptions) =>
       act(options, async (app) => (await commands()).restart(app, file, node, options)),

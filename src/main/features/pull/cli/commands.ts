@@ -14,6 +14,7 @@ import type { Host } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
 import { parseTopology, writeNew } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
+import { findDocument } from '../../../cli/find-document.js';
 import { parseHosts } from '../../import/cli/hosts.js';
 import { openDocumentFile } from '../document-file.js';
 import { fetchApplied, markPulled, revisionsOn, summaryOf } from '../operations.js';
@@ -41,8 +42,11 @@ const usage = (message: Text): RaftyardError =>
   });
 
 /** `raftyard pull FILE`, and `raftyard pull --host … --out FILE`: neither changes the hosts. */
-export async function pull(app: App, file: string | undefined, options: PullOptions): Promise<number> {
+export async function pull(app: App, named: string | undefined, options: PullOptions): Promise<number> {
   const { out, identity } = options;
+  const recovers = RECOVERY_ONLY.some((key) => options[key] !== undefined);
+  const hint = msg`specify a document, or both --host and --out`;
+  const file = named ?? (recovers ? undefined : findDocument(app.io, app.errStyle, hint));
   const [host] = parseHosts(options.host === undefined ? [] : [options.host], identity);
   const misplaced = (file === undefined ? MERGE_ONLY : RECOVERY_ONLY).find(
     (key) => options[key] !== undefined,
@@ -52,7 +56,7 @@ export async function pull(app: App, file: string | undefined, options: PullOpti
     if (misplaced !== undefined) throw usage(msg`--${misplaced} cannot be used with a document`);
     return await merge(app, file, host, options);
   }
-  if (host === undefined || out === undefined) throw usage(msg`specify a document, or both --host and --out`);
+  if (host === undefined || out === undefined) throw usage(hint);
   if (misplaced !== undefined) throw usage(msg`--${misplaced} requires a document`);
   return await recover(app, host, out, options);
 }

@@ -1,6 +1,7 @@
 /** Defines `raftyard pull` and `raftyard new-id`. */
 import { type Command, Option } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import { type Act, FORCE, JSON_OPTION, YES } from '../../../cli/program/options.js';
 import type { PullOptions } from './commands.js';
 
@@ -38,7 +39,7 @@ export function addPullCommands(program: Command, act: Act): void {
   program
     .command('new-id')
     .description(msg`Give a copy of a document its own ID, so that it describes a separate cluster`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option(...YES)
     .option(...JSON_OPTION)
     .action((file: string, options: { readonly yes?: boolean }) =>

@@ -1,6 +1,7 @@
 /** Defines `raftyard recover`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import {
   type Act,
   BREAK_LOCK,
@@ -19,7 +20,7 @@ export function addRecoverCommand(program: Command, act: Act): void {
       msg`Recover from the permanent loss of most servers; keeps a copy of the remaining servers’ data`
         .template,
     )
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument('<file>'))
     .option(
       '--gone <node...>',
       msg`Servers that are permanently lost; in a terminal, Raftyard prompts for each. --yes does not cover this`

@@ -1,6 +1,7 @@
 /** Defines `raftyard rehearse`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import {
   type Act,
   CONSUL,
@@ -14,7 +15,7 @@ import {
 export function addRehearseCommand(program: Command, act: Act): void {
   vaultOptions(program.command('rehearse'))
     .description(msg`Rehearse the plan on a twin of the cluster; exit code 1 if the rehearsal fails`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option(...CONSUL)
     .option(...CONSUL_IMAGE)
     .option(...YES)

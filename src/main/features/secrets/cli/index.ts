@@ -1,7 +1,8 @@
 /** Commands for the keys of clusters. */
-import type { Command } from 'commander';
+import type { Argument, Command } from 'commander';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import type { ExecuteOptions } from '../../../cli/execute.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import {
   type Act,
   BREAK_LOCK,
@@ -20,10 +21,15 @@ import type { KitOptions, RestoreKitOptions, ScrapeOptions } from './commands.js
 type Change = typeof import('./rotate.js').rotate;
 
 export function addSecretCommands(program: Command, act: Act): void {
-  const change = (name: string, description: Message, load: () => Promise<Change>): void => {
+  const change = (
+    name: string,
+    document: Argument,
+    description: Message,
+    load: () => Promise<Change>,
+  ): void => {
     vaultOptions(program.command(name))
       .description(description.template)
-      .argument('<file>', msg`Topology document`.template)
+      .addArgument(document)
       .option(...YES)
       .option(...BREAK_LOCK)
       .option(...VERBOSE)
@@ -34,11 +40,13 @@ export function addSecretCommands(program: Command, act: Act): void {
   };
   change(
     'rotate',
+    documentArgument(),
     msg`Rotate the gossip key of a secured cluster without restarting agents`,
     async () => (await import('./rotate.js')).rotate,
   );
   change(
     'acl-reset',
+    documentArgument('<file>'),
     msg`Create new tokens if the management token is lost`,
     async () => (await import('./acl-reset.js')).resetAcl,
   );
@@ -47,7 +55,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     .description(msg`Manage the cluster keys that Raftyard created`.template);
   kitOptions(vaultOptions(secrets.command('kit')))
     .description(msg`Export a cluster’s keys to a recovery kit`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .requiredOption('--out <kit>', msg`Output file`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: KitOptions) =>
@@ -64,7 +72,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     );
   vaultOptions(secrets.command('share'))
     .description(msg`Keep a cluster’s keys in an encrypted file beside its document, for a team`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option(
       '--new-passphrase-file <file>',
       msg`File containing the passphrase of the new secrets file; must be readable only by you`.template,
@@ -75,7 +83,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     );
   kitOptions(vaultOptions(secrets.command('merge')))
     .description(msg`Merge diverged versions of a secrets file, such as after a git conflict`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .argument('[other]', msg`Another version of the secrets file, or a recovery kit`.template)
     .option(...JSON_OPTION)
     .action((file: string, other: string | undefined, options: VaultOptions) =>
@@ -83,7 +91,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     );
   vaultOptions(secrets.command('prometheus'))
     .description(msg`Create a metrics token and write it to a directory with the CA certificate`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .requiredOption('--out <folder>', msg`Output directory`.template)
     .option('--renew', msg`Revoke the current token and overwrite its file`.template)
     .option(...FORCE)
@@ -95,7 +103,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     .description(
       msg`Use your own CA for the cluster’s certificates; run before TLS is first applied`.template,
     )
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .requiredOption('--cert <pem>', msg`CA certificate`.template)
     .requiredOption('--key <pem>', msg`CA private key, without a passphrase`.template)
     .option(...JSON_OPTION)
@@ -104,7 +112,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     );
   vaultOptions(secrets.command('supply'))
     .description(msg`Import a node’s certificate, if Raftyard does not have the CA’s key`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .argument('<node>', msg`Node name`.template)
     .requiredOption('--cert <pem>', msg`Certificate, followed by any intermediates`.template)
     .requiredOption('--key <pem>', msg`Private key, without a passphrase`.template)
@@ -118,7 +126,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     .description(
       msg`Write each host’s certificates to a directory, for exported scripts and playbooks`.template,
     )
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .requiredOption('--out <folder>', msg`Output directory`.template)
     .option('--force', msg`Overwrite existing files`.template)
     .option(...JSON_OPTION)

@@ -1,6 +1,7 @@
 /** `raftyard snapshot`: snapshots of Consul's state. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import {
   type Act,
   BREAK_LOCK,
@@ -32,7 +33,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
   const of = ['--of <file>', msg`Topology document, for snapshots stored on its hosts`.template] as const;
   vaultOptions(snapshot.command('save'))
     .description(msg`Save and verify a snapshot on this computer`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option('--out <file>', msg`Output archive (default: in the Raftyard data directory)`.template)
     .option('--datacenter <name>', msg`Datacenter to save (default: the first)`.template)
     .option(...encrypt)
@@ -49,7 +50,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     );
   vaultOptions(snapshot.command('list'))
     .description(msg`List a cluster’s snapshots on this computer and on its hosts`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option(...bucket)
     .option(...JSON_OPTION)
     .action((file: string, options: DownloadOptions) =>
@@ -57,7 +58,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     );
   kitOptions(vaultOptions(snapshot.command('upload')))
     .description(msg`Upload a snapshot to a bucket, encrypted with the cluster’s recovery kit`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .argument('<archive>', archive)
     .requiredOption(...bucket)
     .option(...JSON_OPTION)
@@ -68,7 +69,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     );
   kitOptions(vaultOptions(snapshot.command('download')))
     .description(msg`Download a snapshot from a host or bucket and verify it`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .argument('<name>', msg`Snapshot name in the list`.template)
     .option('--out <file>', msg`Output archive (default: in the Raftyard data directory)`.template)
     .option(...encrypt)
@@ -97,12 +98,12 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     );
   kitOptions(vaultOptions(snapshot.command('restore')))
     .description(msg`Replace the state of a running cluster with a snapshot`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument('<file>'))
     .argument('<archive>', archive)
     .option('--datacenter <name>', msg`Datacenter to restore (default: the snapshot’s datacenter)`.template)
     .option(
       '--replace <name>',
-      msg`Cluster name, to confirm without a terminal; --yes is not available`.template,
+      msg`Cluster name, to confirm without a terminal; --yes does not cover this`.template,
     )
     .option(...BREAK_LOCK)
     .option(...JSON_LINES)
@@ -114,7 +115,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
       msg`Restore a snapshot on practice hosts and verify the data; exit code 1 if anything is missing`
         .template,
     )
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option('--snapshot <archive>', msg`Snapshot to restore (default: the latest)`.template)
     .option(...CONSUL)
     .option(...CONSUL_IMAGE)

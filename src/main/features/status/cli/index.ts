@@ -1,6 +1,7 @@
 /** Defines `raftyard status`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import { type Act, JSON_OPTION, vaultOptions } from '../../../cli/program/options.js';
 import type { StatusOptions } from './commands.js';
 
@@ -8,7 +9,7 @@ import type { StatusOptions } from './commands.js';
 export function addStatusCommand(program: Command, act: Act): void {
   vaultOptions(program.command('status'))
     .description(msg`Show cluster status; exit code 1 if the cluster is unhealthy`.template)
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .option('--detailed-exitcode', msg`Exit with code 2 if the cluster is healthy but has warnings`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: StatusOptions) =>

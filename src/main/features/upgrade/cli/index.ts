@@ -1,6 +1,7 @@
 /** Defines `raftyard upgrade`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import {
   type Act,
   ARCHIVE,
@@ -21,7 +22,7 @@ export function addUpgradeCommand(program: Command, act: Act): void {
       msg`Upgrade Consul, including required intermediate versions, and update the document at each one`
         .template,
     )
-    .argument('<file>', msg`Topology document`.template)
+    .addArgument(documentArgument())
     .requiredOption('--to <version>', msg`Target version, such as 1.18.2`.template)
     .option('--plan', msg`Show the upgrade path without upgrading`.template)
     .option(...NO_SNAPSHOT)

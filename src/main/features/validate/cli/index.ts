@@ -1,6 +1,7 @@
 /** Defines `raftyard validate`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import { type Act, JSON_OPTION } from '../../../cli/program/options.js';
 
 /** Adds `validate` to the program. */
@@ -8,7 +9,7 @@ export function addValidateCommand(program: Command, act: Act): void {
   program
     .command('validate')
     .description(msg`Validate a topology document without connecting to the hosts`.template)
-    .argument('<file>', msg`Topology document (.raftyard)`.template)
+    .addArgument(documentArgument())
     .option(...JSON_OPTION)
     .action((file: string, options: object) =>
       act(options, async (app) => (await import('./commands.js')).validate(app, file)),

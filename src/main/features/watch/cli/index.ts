@@ -1,6 +1,7 @@
 /** Defines `raftyard watch`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
 import { type Act, JSON_LINES, vaultOptions } from '../../../cli/program/options.js';
 import type { WatchOptions } from './commands.js';
 
@@ -8,7 +9,7 @@ import type { WatchOptions } from './commands.js';
 export function addWatchCommand(program: Command, act: Act): void {
   vaultOptions(program.command('watch'))
     .description(msg`Watch clusters and report problems as they occur and resolve`.template)
-    .argument('<file...>', msg`Topology document`.template)
+    .addArgument(documentArgument('[file...]'))
     .option(
       '--on-change <command>',
       msg`Shell command to run on each change; receives JSON on standard input and a summary in RAFTYARD_SUMMARY`

@@ -1,0 +1,43 @@
+/** Options that every command accepts, so that a wrapper can pass the same ones to all. */
+import { Command } from 'commander';
+import { RaftyardError } from '../../../shared/errors.js';
+import { msg } from '../../../shared/text/index.js';
+import type { Io } from '../io.js';
+import { hasVaultPassphrase, type VaultOptions } from '../vault.js';
+import { integerOption, VERBOSE, vaultOptions, YES } from './options.js';
+
+/** A command's help lists only those that it declares, and therefore uses. */
+const COMMON = vaultOptions(new Command())
+  .option(...YES)
+  .option(...VERBOSE)
+  .options.map((option) => option.hideHelp());
+
+/** @throws RaftyardError usage */
+function passphraseSourceIn(env: Io['env']): VaultOptions {
+  const file = env['RAFTYARD_VAULT_PASSPHRASE_FILE'];
+  const fd = env['RAFTYARD_VAULT_PASSPHRASE_FD'];
+  const command = env['RAFTYARD_VAULT_PASSPHRASE_COMMAND'];
+  if ([file, fd, command].filter(Boolean).length > 1)
+    throw new RaftyardError(
+      'usage',
+      msg`set only one of RAFTYARD_VAULT_PASSPHRASE_FILE, RAFTYARD_VAULT_PASSPHRASE_FD and RAFTYARD_VAULT_PASSPHRASE_COMMAND`,
+    );
+  if (fd) return { vaultPassphraseFd: integerOption('RAFTYARD_VAULT_PASSPHRASE_FD', 0, 9999)(fd) };
+  if (file) return { vaultPassphraseFile: file };
+  return command ? { vaultPassphraseCommand: command } : {};
+}
+
+/** Adds the common options that a command lacks. Vault options that are not given come from the environment. */
+export function acceptCommonOptions(command: Command, env: Io['env']): void {
+  for (const option of COMMON)
+    if (!command.options.some(({ long }) => long === option.long)) command.addOption(option);
+  command.hook('preAction', () => {
+    const given = command.opts<VaultOptions>();
+    const vault = env['RAFTYARD_VAULT'];
+    const defaults: VaultOptions = {
+      ...(given.vault === undefined && vault ? { vault } : {}),
+      ...(hasVaultPassphrase(given) ? {} : passphraseSourceIn(env)),
+    };
+    for (const [key, value] of Object.entries(defaults)) command.setOptionValueWithSource(key, value, 'env');
+  });
+}
