@@ -17,6 +17,7 @@ const pastRun = z.object({
   image: text,
   what: z.array(text).max(10),
   titles: z.array(messageSchema).max(10).exactOptional(),
+  request: messageSchema.exactOptional(),
   mainStep: text.exactOptional(),
   agents: z.number().exactOptional(),
   end: z

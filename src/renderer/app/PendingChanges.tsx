@@ -2,9 +2,10 @@ import { Button, Popover } from '@mantine/core';
 import { PencilLine, SquareDot, SquareMinus, SquarePlus } from 'lucide-react';
 import { useDeferredValue, useEffect, useMemo } from 'react';
 import { msg, plural } from '../../shared/text/index.js';
+import { type PendingChange, pendingChanges } from '../../shared/topology/pending-changes.js';
 import { runCommand } from '../commands/commands.js';
 import { useSay } from '../i18n/index.js';
-import { deployedDigest, type PendingChange, pendingChanges } from '../lib/pending-changes.js';
+import { deployedDigest } from '../lib/pending-changes.js';
 import { useApplied } from '../stores/applied.js';
 import { useDocument } from '../stores/document.js';
 import { useRun } from '../stores/run.js';
@@ -20,10 +21,12 @@ const KINDS = {
   removed: { icon: SquareMinus, label: msg`Removed{#edit}` },
 };
 
-const EARLIER: PendingChange = { kind: 'changed', subject: msg`Edits from before the document was opened` };
+const EARLIER = { kind: 'changed', subject: msg`Edits from before the document was opened` } as const;
+
+type Listed = PendingChange | typeof EARLIER;
 
 /** Returns the edits to a running cluster's document that have not been applied. */
-export function usePendingChanges(): readonly PendingChange[] {
+export function usePendingChanges(): readonly Listed[] {
   const running = useVisit(({ state }) => state !== null);
   const { topology: applied, earlier } = useApplied();
   // Comparing a large document must not delay the edit itself.
@@ -43,7 +46,7 @@ function setOpened(opened: boolean): void {
 }
 
 /** Counts the pending changes, and lists them on a click. */
-export function PendingChanges({ changes }: { readonly changes: readonly PendingChange[] }) {
+export function PendingChanges({ changes }: { readonly changes: readonly Listed[] }) {
   const say = useSay();
   const busy = useRun((state) => state.phase !== 'idle');
   const opened = useUi(({ dialog }) => dialog?.kind === 'pending-changes');

@@ -40,7 +40,11 @@ export function agentsByRole(steps: readonly Step[]): Message {
   const servers = steps.filter(
     ({ action }) => action.kind === 'container-run' && action.container.command.includes('-server'),
   ).length;
-  const count = steps.length - servers;
+  return rolesIn(servers, steps.length - servers);
+}
+
+/** Returns `3 servers and 1 client`. */
+export function rolesIn(servers: number, count: number): Message {
   const clients = plural(count, msg`1 client`, msg`${count} clients`);
   if (servers === 0) return clients;
   return count === 0 ? serversIn(servers) : msg`${serversIn(servers)} and ${clients}`;
@@ -90,7 +94,7 @@ export function interruptionsOf(plan: Plan) {
 
 /**
  * Returns what a plan starts, what it interrupts, what cannot be undone, and how long it took last time.
- * @param lastMs duration of the last run of this kind; undefined if unknown
+ * @param lastMs duration of the last run with the same purpose; undefined if unknown
  */
 export function outlineOf(plan: Plan, lastMs?: number): readonly OutlineLine[] {
   const { steps, issues } = plan;
@@ -134,7 +138,7 @@ export function outlineOf(plan: Plan, lastMs?: number): readonly OutlineLine[] {
       : []),
     ...(lastMs === undefined
       ? []
-      : [{ text: msg`The last run took ${durationText(lastMs)}.`, lasting: false }]),
+      : [{ text: msg`Last time, this took ${durationText(lastMs)}.`, lasting: false }]),
   ];
 }
 

@@ -5,7 +5,7 @@ import { DIRECT_ACCESS, ON_AGENT, type Operation } from '../plan/operation.js';
 import { changesHost, traitsOf } from '../plan/step-kinds.js';
 import type { Plan, Step } from '../plan/types.js';
 import type { PastUpgrade } from '../plan/upgrade.js';
-import { english, type Message, msg } from '../text/message.js';
+import { english, isList, type Message, type MessageValue, msg } from '../text/message.js';
 import { reaches, versionNamed } from '../values/index.js';
 import type { Rehearsal } from './rehearsal.js';
 
@@ -17,6 +17,12 @@ export interface RecordedRun extends PastRun {
   readonly operation?: Operation;
   /** Kind of the step that describes the run best; absent if there is none, and in records of earlier versions. */
   readonly mainStep?: string;
+}
+
+/** A run with the title of its plan, which `--json` does not print. */
+export interface NamedRun extends RecordedRun {
+  /** Absent unless the run is done, and in records that an earlier version wrote or rewrote. */
+  readonly request?: Message;
 }
 
 export interface History {
@@ -96,23 +102,27 @@ export function lastUpgrade(runs: readonly RecordedRun[]): PastUpgrade | undefin
   return undefined;
 }
 
+/** Returns a message without the names in it. */
+const wordingOf = (value: MessageValue): string => {
+  if (typeof value !== 'object') return '';
+  return isList(value) ? value.map(wordingOf).join() : `${value.template}(${wordingOf(value.values)})`;
+};
+
 /**
- * Returns the duration in milliseconds of the last run with the same changes and number of agents; undefined if there is none.
+ * Returns the duration in milliseconds of the last run with the same kind of request, main step and number of agents; undefined if there
+ * is none.
  * @param runs latest first
  */
-export function lastDuration(runs: readonly RecordedRun[], plan: Plan): number | undefined {
+export function lastDuration(runs: readonly NamedRun[], plan: Plan, request?: Message): number | undefined {
   const agents = agentsIn(plan);
   const [main] = rankedSteps(plan.steps);
   if (main === undefined) return undefined;
   const like = runs.find(
     (run) =>
-      run.kind === plan.kind &&
       run.end?.result === 'done' &&
       run.agents === agents &&
-      // Records of earlier versions have only the title.
-      (run.mainStep === undefined
-        ? run.titles?.[0]?.template === main.title.template
-        : run.mainStep === main.action.kind),
+      run.mainStep === main.action.kind &&
+      wordingOf(run.request ?? '') === wordingOf(request ?? ''),
   );
   return like?.end === undefined ? undefined : Date.parse(like.end.at) - Date.parse(like.at);
 }
@@ -130,9 +140,9 @@ export function withRun(runs: readonly RecordedRun[], run: RecordedRun): readonl
   return all.filter((one) => kept.has(one));
 }
 
-/** Ranks copies of one record: a host may have missed the end, and an earlier version of Raftyard drops the operation when it rewrites one. */
-const completeness = ({ end, operation }: RecordedRun): number =>
-  (end === undefined ? 0 : 2) + (operation === undefined ? 0 : 1);
+/** Ranks copies of one record: a host may have missed the end, and an earlier version of Raftyard drops newer fields when it rewrites one. */
+const completeness = ({ end, operation, request }: NamedRun): number =>
+  (end === undefined ? 0 : 3) + (operation === undefined ? 0 : 1) + (request === undefined ? 0 : 1);
 
 /** Merges the runs recorded on the hosts and on this computer, without duplicates, latest first. */
 export function mergedRuns(lists: readonly (readonly RecordedRun[])[]): readonly RecordedRun[] {

@@ -115,13 +115,15 @@ it('estimates a plan’s duration from the last similar run, except for an empty
   const plan = planApply(topology, bareFacts(topology));
   const took = (at: string, more: Partial<PastRun>) =>
     runAt('2026-01-01T10:00:00Z', { image: topology.image, end: { ...end, at }, ...more });
-  const same = { agents: 3, titles: mainTitles(plan).titles };
-  const small = took('2026-01-01T10:00:30Z', { agents: 0, titles: [] });
+  const request = msg`Add ${'node4'}`;
+  const same = { agents: 3, mainStep: 'container-run', request: msg`Add ${'node5'}` };
+  const small = took('2026-01-01T10:00:30Z', { ...same, agents: 0 });
   const latest = took('2026-01-01T10:00:09Z', same);
   const older = took('2026-01-01T10:01:00Z', same);
-  expect(lastDuration([small, latest, older], plan)).toBe(9_000);
-  expect(lastDuration([small, older], plan)).toBe(60_000);
-  expect(lastDuration([small, latest, older], { ...plan, steps: [] })).toBeUndefined();
+  expect(lastDuration([small, latest, older], plan, request)).toBe(9_000);
+  expect(lastDuration([small, older], plan, request)).toBe(60_000);
+  expect(lastDuration([latest], plan, msg`Start ${'node4'}`)).toBeUndefined();
+  expect(lastDuration([small, latest, older], { ...plan, steps: [] }, request)).toBeUndefined();
 });
 
 describe('the journal', () => {

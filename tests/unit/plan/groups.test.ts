@@ -65,7 +65,7 @@ it('says first what is restarted, what cannot be undone, and how long it took la
   expect(output(outlineOf(next, 72_000))).toEqual([
     'Restarts 12 agents (node1 … node12).',
     'The Consul upgrade cannot be undone.',
-    'The last run took 1 min 12 s.',
+    'Last time, this took 1 min 12 s.',
   ]);
   expect(output(outlineOf(planDestroy(topology, now, {})))).toEqual([
     'First: Save a snapshot of dc1 on this computer.',

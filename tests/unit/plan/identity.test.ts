@@ -77,11 +77,12 @@ describe('rewording every message', () => {
       image: '',
       what: [],
       titles: [msg`An earlier title`],
+      request: msg`Reconfigure ${'node1'}`,
       agents: 3,
       end: { at: '2026-01-01T10:00:09Z', result: 'done', changed: 9 },
     } as const;
-    expect(lastDuration([{ ...run, mainStep: 'container-replace' }], plan)).toBe(9_000);
-    expect(lastDuration([{ ...run, mainStep: 'container-run' }], plan)).toBeUndefined();
+    expect(lastDuration([{ ...run, mainStep: 'container-replace' }], plan, run.request)).toBe(9_000);
+    expect(lastDuration([{ ...run, mainStep: 'container-run' }], plan, run.request)).toBeUndefined();
   });
 });
 

@@ -1,9 +1,10 @@
 /** The history's record of one run of a plan. */
 import { randomUUID } from 'node:crypto';
 import type { PlannedOperation } from '../../../shared/plan/operation.js';
+import type { PlanRequest } from '../../../shared/plan/request/types.js';
 import { changesHost } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import type { RecordedRun } from '../../../shared/run/history.js';
+import type { NamedRun, RecordedRun } from '../../../shared/run/history.js';
 import { agentsIn, doneTitles, rankedSteps } from '../../../shared/run/history.js';
 import type { ApplySummary } from '../types.js';
 import type { Journal } from './journal.js';
@@ -19,7 +20,7 @@ export class RunRecord {
   /** Undefined for a run without changes, which is not part of the history. */
   readonly #journal: Journal | undefined;
   readonly #done = new Set<string>();
-  #run: RecordedRun;
+  #run: NamedRun;
 
   constructor(
     plan: Plan,
@@ -61,9 +62,14 @@ export class RunRecord {
     if (firstAgent || this.#run.what.join() !== before.what.join()) this.#journal?.progress(this.#run);
   }
 
-  /** Records the result, and returns the final record. */
-  end({ result, changed }: ApplySummary): RecordedRun {
-    this.#run = { ...this.#run, end: { at: new Date().toISOString(), result, changed } };
+  /** Records the result, and returns the final record. Only a run that is done has achieved its request, and is named after it. */
+  end({ result, changed }: ApplySummary, request?: PlanRequest): NamedRun {
+    const achieved = result === 'done' && changed > 0 && request !== undefined;
+    this.#run = {
+      ...this.#run,
+      ...(achieved && { request: request.title }),
+      end: { at: new Date().toISOString(), result, changed },
+    };
     this.#journal?.run(this.#run);
     return this.#run;
   }

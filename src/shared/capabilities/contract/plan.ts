@@ -9,6 +9,7 @@ import type { Draft } from '../../plan/draft.js';
 import type { ReachableFacts } from '../../plan/facts.js';
 import type { CapabilityState } from '../../plan/host/steps.js';
 import type { NodeWork } from '../../plan/host/work.js';
+import type { Planned, Purpose } from '../../plan/request/types.js';
 import type { PlanSecrets } from '../../plan/security/secrets.js';
 import type { QueriedServer } from '../../plan/security/seen.js';
 import type { PlanIssue, RecordedState } from '../../plan/types.js';
@@ -85,6 +86,8 @@ export interface PlanPart {
   readonly prepareHost: ((host: PlannedHost, conditions: HostConditions) => HostChanges) | null;
   /** Adds its steps at its position in `APPLY`, including removal if the document turns it off. `tokens` is null without a leader. */
   readonly phase: (builder: PlanBuilder, draft: Draft, tokens: TokenSteps | null) => void;
+  /** Describes its steps for the plan's heading, if the name of its setting is not enough. */
+  readonly purposes: ((planned: Planned) => readonly Purpose[]) | null;
   /** Rotates and revokes the tokens that it issues to users. */
   readonly overlappingTokens: TokenPlanning | null;
   /** Adds the steps that need the agent of a leaving node to be still a member. */

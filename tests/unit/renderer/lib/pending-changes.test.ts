@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { pendingChanges } from '../../../../src/renderer/lib/pending-changes.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { readTopology } from '../../../../src/shared/topology/index.js';
+import { pendingChanges } from '../../../../src/shared/topology/pending-changes.js';
 
 const TEXT = readFileSync('assets/examples/three-servers.raftyard', 'utf8');
 

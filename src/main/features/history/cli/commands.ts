@@ -1,4 +1,4 @@
-import { endOf, operationOf, unreadNote } from '../../../../shared/run/history.js';
+import { endOf, type NamedRun, operationOf, unreadNote } from '../../../../shared/run/history.js';
 import { verdictOf } from '../../../../shared/run/rehearsal.js';
 import { changesIn, dateTimeText, msg, type Text } from '../../../../shared/text/index.js';
 import type { App } from '../../../cli/app.js';
@@ -12,10 +12,15 @@ export async function history(app: App, file: string): Promise<number> {
   const topology = await loadTopology(file);
   const { runs, unread, rehearsals } = await readHistory(await app.cluster(), topology, app.signal);
   const { say } = app.style;
-  if (app.json) app.result<'history'>({ runs, unread, rehearsals });
+  if (app.json)
+    app.result<'history'>({
+      runs: runs.map(({ request: _title, ...run }: NamedRun) => run),
+      unread,
+      rehearsals,
+    });
   else if (runs.length === 0) app.notify(msg`No history for ${topology.name}.`);
   else {
-    const rows = runs.map((run) => {
+    const rows = runs.map((run: NamedRun) => {
       const { at, who, plan, image, what, titles = what, end } = run;
       const changed: Text = end === undefined || plan === '' ? '' : changesIn(end.changed);
       return [
@@ -26,7 +31,7 @@ export async function history(app: App, file: string): Promise<number> {
         say(endOf(run)),
         say(changed),
         image,
-        titles.map(say).join('; '),
+        run.request ?? titles.map(say).join('; '),
       ].map((cell) => say(cell));
     });
     for (const row of table(rows)) app.out.line(row);

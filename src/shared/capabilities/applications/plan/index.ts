@@ -2,6 +2,7 @@
 
 import type { PlanPart } from '../../contract/plan.js';
 import { addApplications } from './phase.js';
+import { applicationPurposes } from './purposes.js';
 import { addEnvRemoval } from './removal.js';
 import { overlapTokens } from './rotation.js';
 import { addDeregistrations, addRequestedRotation, addRevocations } from './tokens.js';
@@ -16,6 +17,7 @@ export const applicationsPlan: PlanPart = {
   hostState: null,
   prepareHost: null,
   phase: addApplications,
+  purposes: applicationPurposes,
   overlappingTokens: {
     stillValid: overlapTokens,
     beforeWrites: (builder, draft, server) => {

@@ -23,6 +23,7 @@ export const containerApiPlan: PlanPart = {
     };
   },
   phase: finishContainerApi,
+  purposes: null,
   overlappingTokens: null,
   beforeNodeLeaves: null,
   beforeDestroy: null,

@@ -44,6 +44,7 @@ export const dnsPlan: PlanPart = {
       works.filter(({ node }) => !held.has(node.datacenter)),
     );
   },
+  purposes: null,
   overlappingTokens: null,
   beforeNodeLeaves: null,
   beforeDestroy: null,

@@ -17,6 +17,7 @@ export const registrarPlan: PlanPart = {
     // Without a leader, the registrars stay as they are.
     if (tokens !== null) addRegistrars(builder, draft, tokens.make);
   },
+  purposes: null,
   overlappingTokens: null,
   beforeNodeLeaves: (lane, facts, { keepData, needs }) => {
     // Its services are deregistered while the agent still answers: kept data would bring them back.

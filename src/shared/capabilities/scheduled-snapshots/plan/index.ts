@@ -25,6 +25,7 @@ export const scheduledSnapshotsPlan: PlanPart = {
     return { changes, addSteps: null, deferred: () => (changes ? { timer } : {}) };
   },
   phase: (builder, draft, tokens) => addTimers(builder, nodeWorkOf(draft), tokens),
+  purposes: null,
   overlappingTokens: null,
   beforeNodeLeaves: null,
   beforeDestroy: addRevocation,

@@ -1,0 +1,106 @@
+/**
+ * What an apply is for. Edits since the cluster's latest revision explain most steps. The others repair drift or continue an interrupted
+ * run, and are described by what they do.
+ */
+import { hooks } from '../../capabilities/contract/index.js';
+import { type Message, msg, namesOr } from '../../text/index.js';
+import { type PendingChange, pendingChanges } from '../../topology/pending-changes.js';
+import type { Topology } from '../../topology/types.js';
+import { PLAN_PARTS } from '../capabilities.js';
+import { groupsOf } from '../groups.js';
+import { changesHost, traitsOf } from '../step-kinds.js';
+import type { Step } from '../types.js';
+import { servicePurposes, settingText } from './edits.js';
+import { membershipOf } from './membership.js';
+import { aboutAgents, hostsNamed, nodesOf, ofKind } from './steps.js';
+import type { Planned, PlanRequest, Purpose } from './types.js';
+
+const SECURE_PARTS = { tls: 'TLS', gossip: msg`gossip encryption`, acl: msg`ACLs` } as const;
+
+/** Returns the changes of settings. An upgrade and new security also show in the steps. */
+function settingPurposes({ topology, applied, plan }: Planned, edits: readonly PendingChange[]): Purpose[] {
+  const texts = new Map<keyof Topology, Message>();
+  const version = ofKind(plan.steps, 'container-replace')[0]?.action.version;
+  if (version !== undefined && plan.issues.some(({ code }) => code === 'upgrade'))
+    texts.set('image', msg`Upgrade Consul to ${version}`);
+  const due = ofKind(plan.steps, 'secret-file').flatMap(({ action }) =>
+    Object.keys(action.due?.inForce ?? {}),
+  );
+  const parts = Object.entries(SECURE_PARTS).flatMap(([part, name]) => (due.includes(part) ? [name] : []));
+  if (parts.length > 0) texts.set('secure', msg`Enable ${namesOr(parts, msg`${parts}`)}`);
+  for (const { target, subject } of edits)
+    if (target.type === 'setting' && applied !== undefined && !texts.has(target.key))
+      texts.set(target.key, settingText(target.key, subject, applied, topology));
+  return [...texts.values()].map((text) => ({ text }));
+}
+
+const isRestart = ({ action }: Step): boolean =>
+  action.kind === 'container-replace' || action.kind === 'container-restart';
+
+const isRenewal = ({ action }: Step): boolean =>
+  action.kind === 'agent-reload' && action.certificate !== undefined;
+
+/** Describes steps that nothing explains. Minor ones are named only if the plan has no other purpose. */
+function repairs(steps: readonly Step[], alone: boolean): Purpose[] {
+  const titles = (some: readonly Step[]): Purpose[] =>
+    groupsOf(some).map(({ title }) => ({ text: typeof title === 'string' ? msg`${title}` : title }));
+  const main = steps.filter((step) => (traitsOf(step).historyRank ?? 5) <= 3);
+  if (main.length > 0 || !alone) return titles(main);
+  const rules = [...ofKind(steps, 'firewall-open'), ...ofKind(steps, 'firewall-close')];
+  const files = [...ofKind(steps, 'file'), ...ofKind(steps, 'secret-file'), ...ofKind(steps, 'file-remove')];
+  const named = new Set<Step>([...rules, ...files]);
+  return [
+    ...titles(steps.filter((step) => !named.has(step))),
+    ...(rules.length > 0 ? [{ text: msg`Update the firewall rules on ${hostsNamed(rules)}` }] : []),
+    ...(files.length > 0 ? [{ text: msg`Update Raftyard’s files on ${hostsNamed(files)}` }] : []),
+  ];
+}
+
+export function describeApply(
+  planned: Planned,
+): Pick<PlanRequest, 'nodes'> & { readonly purposes: readonly Purpose[] } {
+  const { topology, applied, plan } = planned;
+  const steps = plan.steps.filter(changesHost);
+  const touched = new Set(nodesOf(steps));
+  // A limit or an unreachable host leaves edits out.
+  const edits = (applied === undefined ? [] : pendingChanges(applied, topology)).filter(
+    ({ target }) => !('node' in target) || touched.has(target.node),
+  );
+  const { purposes: members, described, picture } = membershipOf(planned);
+  const settings = settingPurposes(planned, edits);
+  const ofCapabilities = hooks(PLAN_PARTS, 'purposes').flatMap((purposes) => purposes(planned));
+  const isEdited = ({ application }: Purpose): boolean =>
+    edits.some(({ target }) => target.type === 'application' && target.name === application?.name);
+
+  const edited = new Set(edits.flatMap(({ target }) => ('node' in target ? target.node : [])));
+  const explained = new Set(ofCapabilities.flatMap((purpose) => purpose.steps ?? []));
+  // Adding or removing an agent implies the other steps on its host. A setting can cause any step.
+  const covered = new Set(
+    [...ofKind(steps, 'container-run'), ...ofKind(steps, 'container-remove')].map(({ host }) => host),
+  );
+  const isImplied = ({ host, node = '', action: { kind } }: Step): boolean =>
+    settings.length > 0 ||
+    edited.has(node) ||
+    described.has(node) ||
+    (members.length > 0 &&
+      (covered.has(host) || ['leave', 'container-start', 'autopilot', 'acl-bootstrap'].includes(kind)));
+  const left = steps.filter((step) => !explained.has(step) && !isImplied(step));
+  const renewed = nodesOf(left.filter(isRenewal));
+  const reconfigured = [
+    ...edits.flatMap(({ kind, target }) =>
+      kind === 'changed' && target.type === 'node' && !described.has(target.node) ? target.node : [],
+    ),
+    ...nodesOf(renewed.length > 0 ? ofKind(left, 'container-replace') : left.filter(isRestart)),
+  ];
+  const main = [
+    ...members,
+    ...(settings.length > 0 ? ofCapabilities.filter(isEdited) : ofCapabilities),
+    ...servicePurposes(edits),
+    ...settings,
+    ...aboutAgents(reconfigured, (which) => msg`Reconfigure ${which}`),
+    ...aboutAgents(renewed, (which) => msg`Renew the certificates of ${which}`, 1),
+  ];
+  const others = left.filter((step) => !isRestart(step) && !isRenewal(step));
+  const alone = main.length === 0;
+  return { purposes: [...main, ...repairs(alone ? steps : others, alone)], ...picture };
+}

@@ -1,0 +1,40 @@
+/** Sentences for edits of settings and services. */
+import { groupBy } from '../../group-by.js';
+import { type Message, msg, type Text } from '../../text/index.js';
+import type { PendingChange } from '../../topology/pending-changes.js';
+import type { Topology } from '../../topology/types.js';
+import { aboutAgents } from './steps.js';
+import type { Purpose } from './types.js';
+
+/** Settings that turn a feature on and off. */
+const SWITCHES: Partial<Record<keyof Topology, readonly [on: Message, off: Message]>> = {
+  dns: [msg`Turn on DNS`, msg`Turn off DNS`],
+  registerContainers: [msg`Register containers as services`, msg`Stop registering containers`],
+  dailySnapshots: [msg`Turn on daily snapshots`, msg`Turn off daily snapshots`],
+  prometheus: [msg`Turn on metrics for Prometheus`, msg`Turn off metrics for Prometheus`],
+};
+
+export function settingText(key: keyof Topology, label: Message, before: Topology, after: Topology): Message {
+  if (key === 'workdir') return msg`Move the working directory to ${after.workdir}`;
+  const switched = Boolean(before[key]) === Boolean(after[key]) ? undefined : SWITCHES[key];
+  return switched?.[after[key] ? 0 : 1] ?? msg`Change the setting “${label}”`;
+}
+
+const SERVICE_EDITS: Readonly<Record<PendingChange['kind'], (service: Text, nodes: Text) => Message>> = {
+  added: (service, nodes) => msg`Add ${service} on ${nodes}`,
+  changed: (service, nodes) => msg`Update ${service} on ${nodes}`,
+  removed: (service, nodes) => msg`Remove ${service} from ${nodes}`,
+};
+
+/** Returns one purpose for the same edit of a service on all nodes. */
+export function servicePurposes(edits: readonly PendingChange[]): Purpose[] {
+  const services = edits.flatMap(({ kind, target }) =>
+    target.type === 'service' ? { ...target, kind } : [],
+  );
+  return [...groupBy(services, ({ kind, id }) => `${kind} ${id}`).values()].flatMap((same) =>
+    aboutAgents(
+      same.map(({ node }) => node),
+      (nodes) => SERVICE_EDITS[same[0].kind](msg`service ${same[0].id}`, nodes),
+    ),
+  );
+}
