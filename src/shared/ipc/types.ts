@@ -8,6 +8,7 @@ import type { LiveEvent, LiveState } from '../live/types.js';
 import type { Rotation } from '../plan/capability-data/applications.js';
 import type { HostCheck } from '../plan/checks/index.js';
 import type { PlannedOperation } from '../plan/operation.js';
+import type { PlanRequest } from '../plan/request/types.js';
 import type { Plan } from '../plan/types.js';
 import type { Rehearsal } from '../run/rehearsal.js';
 import type { Message, Text } from '../text/index.js';
@@ -135,6 +136,7 @@ export interface PlanOptionsInput {
 /** A plan as the renderer sees it. Main holds the plan itself; `cluster:apply` refers to it by `plan.id`. */
 export interface PlanView {
   readonly plan: Plan;
+  readonly request: PlanRequest;
   readonly operation: PlannedOperation;
   readonly checks: readonly HostCheck[];
   readonly changes: number;

@@ -271,7 +271,7 @@ export async function applyPlan(
             signal.aborted ? undefined : await currentLeader(servers, connectionOf),
           )),
         };
-        const run = record.end(ended);
+        const run = record.end(ended, options.request);
         // Do not write as root to a directory that another user could redirect.
         const changeable = plan.issues.flatMap(({ code, host }) =>
           code === 'workdir-changeable' && host !== undefined ? [host] : [],

@@ -16,7 +16,9 @@ export interface LockedRun extends ApplyOptions {
   /** Runs preflight with the given context, and plans. */
   readonly plan: (
     context: UseCaseContext,
-  ) => Promise<{ readonly plan: Plan; readonly baseline?: Baseline | undefined }>;
+  ) => Promise<
+    Pick<ApplyOptions, 'request'> & { readonly plan: Plan; readonly baseline?: Baseline | undefined }
+  >;
   /**
    * The plan that was shown and approved; planning under the lock must produce the same plan. Undefined if approval was given in advance:
    * the hosts are then inspected only once.
@@ -60,7 +62,7 @@ export async function applyUnderLock(
       ? allNodes(topology).map(({ host }) => host.name)
       : [...lockedHosts(agreed), ...serverHosts(topology)];
   try {
-    const { plan, baseline } = await make(locks.first(hosts));
+    const { plan, baseline, request } = await make(locks.first(hosts));
     locks.refuseHeld();
     context.signal?.throwIfAborted();
     if (agreed !== undefined && plan.id !== agreed.id)
@@ -68,7 +70,7 @@ export async function applyUnderLock(
         hint: msg`Plan again, review the plan, and apply it.`,
       });
     if (!(await begin(plan))) return null;
-    return await applyPlan(topology, plan, context, { ...options, locks, baseline });
+    return await applyPlan(topology, plan, context, { ...options, locks, baseline, request });
   } finally {
     await locks.release();
   }

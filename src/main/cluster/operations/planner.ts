@@ -37,6 +37,7 @@ import { withReadToken } from '../secrets/tokens.js';
 import { requireManagementToken } from '../sessions/management.js';
 import { datacenterOf } from '../sessions/query-agent.js';
 import type { UseCaseContext } from '../types.js';
+import { plannedRequest } from './request.js';
 import type { Caller, PlannedChange } from './types.js';
 
 /** Changes that create the secret store if there is none. */
@@ -115,7 +116,8 @@ export class Planner {
           );
     const changes = changeCount(plan);
     const applicable = blockingIssues(plan).length === 0;
-    const lastMs = lastDuration(runs, plan);
+    const request = plannedRequest({ topology, facts, plan, change, baseline });
+    const lastMs = lastDuration(runs, plan, request.title);
     const rehearsal = changes === 0 ? undefined : journal.rehearsals().find((one) => one.plan === plan.id);
     return {
       topology,
@@ -127,6 +129,7 @@ export class Planner {
         'options' in change && change.kind !== 'recover' ? change.options : {},
       ),
       plan,
+      request,
       changes,
       applicable,
       ...(lastMs === undefined ? {} : { lastMs }),

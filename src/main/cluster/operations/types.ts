@@ -2,6 +2,7 @@
 
 import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
+import type { PlanRequest } from '../../../shared/plan/request/types.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import type { Rehearsal } from '../../../shared/run/rehearsal.js';
 import type { Message } from '../../../shared/text/index.js';
@@ -35,6 +36,7 @@ export interface PlannedChange extends PreflightResult {
   readonly topology: Topology;
   readonly change: Change;
   readonly plan: Plan;
+  readonly request: PlanRequest;
   /** Number of steps that change a host. */
   readonly changes: number;
   /** Whether nothing blocks the plan. */

@@ -1,5 +1,5 @@
 import type { Operation } from '../../../shared/plan/operation.js';
-import { endOf, operationOf, type RecordedRun } from '../../../shared/run/history.js';
+import { endOf, type NamedRun, operationOf } from '../../../shared/run/history.js';
 import { changesIn, dateTimeText, durationText, msg } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { Dot } from '../../ui/parts.js';
@@ -33,17 +33,17 @@ const HISTORY_OPERATION_LABELS = {
 const TITLED: ReadonlySet<Operation> = new Set(['restore', 'start', 'stop', 'restart', 'leadership']);
 
 /** Shows what a run did, who started it, and its result. */
-export function RunRow({ past }: { readonly past: RecordedRun }) {
+export function RunRow({ past }: { readonly past: NamedRun }) {
   const say = useSay();
-  const { at, who, plan, image, what, titles = what, end } = past;
+  const { at, who, plan, image, what, titles = what, request, end } = past;
   const operation = operationOf(past);
-  const details = titles.map(say).join(' · ');
+  const details = (request === undefined ? titles : [request]).map(say).join(' · ');
   const facts = [
     say(endOf(past)),
     ...(end === undefined
       ? []
       : [
-          ...(plan === '' ? [] : [say(changesIn(end.changed))]),
+          ...(plan === '' || request !== undefined ? [] : [say(changesIn(end.changed))]),
           durationText(Date.parse(end.at) - Date.parse(at)),
         ]),
     who,
@@ -54,7 +54,7 @@ export function RunRow({ past }: { readonly past: RecordedRun }) {
       <When at={at} />
       <Dot tone={end === undefined ? 'warn' : TONES[end.result]} />
       <span className={styles.what}>
-        {TITLED.has(operation) && titles.length > 0 ? (
+        {request !== undefined || (TITLED.has(operation) && titles.length > 0) ? (
           <strong>{details}</strong>
         ) : (
           <>

@@ -2,10 +2,10 @@
 import { Box, FileKey, HardDrive, KeyRound, Layers, Server, SlidersHorizontal, Zap } from 'lucide-react';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { SectionName } from '../../../shared/topology/setting-kinds.js';
+import { NAMED_SETTINGS } from '../../../shared/topology/setting-labels.js';
 import { actionTitles, nodeActions } from '../../commands/nodes.js';
 import { openApplication, openKey, openService } from '../../commands/pages.js';
 import { showPlace } from '../../commands/remedies.js';
-import { NAMED_SETTINGS } from '../../lib/setting-labels.js';
 import { isByAddress } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';

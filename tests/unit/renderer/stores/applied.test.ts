@@ -12,6 +12,7 @@ import type { OpenedDocument } from '../../../../src/shared/ipc/index.js';
 import { outlineOf } from '../../../../src/shared/live/outline.js';
 import { planApply, planDestroy } from '../../../../src/shared/plan/index.js';
 import type { PlannedOperation } from '../../../../src/shared/plan/operation.js';
+import { requestOf } from '../../../../src/shared/plan/request/index.js';
 import type { ApplySummary } from '../../../../src/shared/run/types.js';
 import { readTopology, serialiseTopology, type Topology } from '../../../../src/shared/topology/index.js';
 import { healthy, liveStateOf } from '../../live/fixture.js';
@@ -30,7 +31,16 @@ function open(text: string, more: Partial<OpenedDocument> = {}) {
 
 function start(operation: PlannedOperation, of: Topology): void {
   const plan = (operation === 'destroy' ? planDestroy : planApply)(of, bareFacts(of), {});
-  const view = { plan, operation, checks: [], changes: 1, applicable: true, hostPresence: 'absent' } as const;
+  const request = requestOf({ topology, facts: {}, plan }, operation);
+  const view = {
+    plan,
+    request,
+    operation,
+    checks: [],
+    changes: 1,
+    applicable: true,
+    hostPresence: 'absent',
+  } as const;
   useRun.setState({ view, text: serialiseTopology(of), summary: null, phase: 'applying' });
 }
 

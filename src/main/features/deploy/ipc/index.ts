@@ -100,6 +100,7 @@ function changeOf({
 const viewOf = ({
   topology,
   plan,
+  request,
   checks,
   changes,
   applicable,
@@ -109,6 +110,7 @@ const viewOf = ({
   facts,
 }: PlannedChange): Omit<PlanView, 'operation'> => ({
   plan: abridged(plan),
+  request,
   checks,
   changes,
   applicable,

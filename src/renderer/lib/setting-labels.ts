@@ -1,1 +1,0 @@
-export { NAMED_SETTINGS } from '../../shared/topology/setting-labels.js';
