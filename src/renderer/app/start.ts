@@ -14,6 +14,7 @@ import { followApplied } from '../stores/applied.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { lastValidOf, savedDigest } from '../stores/file.js';
 import { followHostChecks } from '../stores/host-problems.js';
+import { hasKeyDrafts, useKeyDrafts } from '../stores/key-drafts.js';
 import { listenToLive } from '../stores/live.js';
 import { listenToQuestions } from '../stores/questions.js';
 import { discardOutOfSight, listenToRuns, unconfirmed, useRun } from '../stores/run.js';
@@ -117,6 +118,9 @@ function startAutosave(): void {
     clearTimeout(timer);
     timer = setTimeout(() => void write('text'), DELAY_MS);
   });
+  useKeyDrafts.subscribe((state, before) => {
+    if (state.drafts.length !== before.drafts.length) void write('state');
+  });
 }
 
 /** @param what `state` leaves out the text, which takes time to send if it is large */
@@ -130,7 +134,7 @@ async function write(what: 'state' | 'text'): Promise<void> {
     ...(dirty && what === 'state' ? {} : { text: dirty ? state.text : null }),
     ...(dirty && what === 'text' ? { digest: savedDigest(state), ...lastValidOf(state) } : {}),
     layout: state.layout,
-    dirty,
+    dirty: dirty || hasKeyDrafts(),
   });
 }
 

@@ -1,6 +1,6 @@
 /** Commands that open a page at a task or an item. None changes a cluster: each ends at a dialog or a selection. */
 import { useDatacenter } from '../stores/datacenter.js';
-import { type PageRequest, usePages } from '../stores/pages.js';
+import { type KvTask, usePages } from '../stores/pages.js';
 import { useRun } from '../stores/run.js';
 import { type Dialog, useUi, type View } from '../stores/ui.js';
 
@@ -37,7 +37,7 @@ export function openKey(key: string, datacenter = ''): void {
   open('kv');
 }
 
-export function startKvTask(request: Exclude<PageRequest, 'limit-hosts'>): void {
+export function startKvTask(request: KvTask): void {
   open('kv');
   usePages.setState({ request });
 }

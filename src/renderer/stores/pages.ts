@@ -12,8 +12,17 @@ declare module './ui.js' {
   }
 }
 
+export type KvTask =
+  | 'new-key'
+  | 'search-values'
+  | 'key-history'
+  | 'key-edits'
+  | 'compare-snapshot'
+  | 'compare-cluster'
+  | `${'import' | 'export' | 'copy' | 'move' | 'rename' | 'delete'}-keys`;
+
 /** Tasks that a command asks the page with their controls to begin. */
-export type PageRequest = 'new-key' | 'import-keys' | 'export-keys' | 'limit-hosts';
+type PageRequest = KvTask | 'limit-hosts';
 
 interface PagesStore {
   readonly request: PageRequest | null;

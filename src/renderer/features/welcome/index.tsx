@@ -1,11 +1,12 @@
 import { Button, Modal } from '@mantine/core';
 import { useState } from 'react';
-import { msg } from '../../../shared/text/index.js';
+import { msg, nameList } from '../../../shared/text/index.js';
 import { withNewId } from '../../../shared/topology/index.js';
 import { saveFile } from '../../commands/files.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { documentName, fileName, isDirty, useDocument } from '../../stores/document.js';
+import { useKeyDrafts } from '../../stores/key-drafts.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { RangeDialog } from './RangeDialog.js';
@@ -66,6 +67,8 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
   const file = useDocument(fileName);
   const missing = useDocument(({ disk }) => disk?.kind === 'missing');
   const running = useRun((state) => state.phase !== 'idle');
+  const keys = useKeyDrafts((state) => state.drafts).map(({ key }) => key);
+  const onlyKeys = keys.length > 0 && !running;
   const stay = (): void => {
     closeDialog();
     void call('app:close', 'stay');
@@ -83,7 +86,13 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
     <Modal
       opened
       onClose={stay}
-      title={<strong>{dirty ? say(msg`Save “${name}”?`) : say(msg`A run is in progress`)}</strong>}
+      title={
+        <strong>
+          {dirty
+            ? say(msg`Save “${name}”?`)
+            : say(onlyKeys ? msg`Discard the edited values?` : msg`A run is in progress`)}
+        </strong>
+      }
       size="md"
     >
       {dirty && (
@@ -95,6 +104,11 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
           )}
         </p>
       )}
+      {keys.length > 0 && (
+        <p className={styles.dialogText}>
+          {say(msg`Your edits of ${nameList(keys)} are not written to Consul, and will be lost.`)}
+        </p>
+      )}
       {running && (
         <p className={styles.dialogText}>
           {say(
@@ -104,7 +118,7 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
       )}
       <div className="dialog-buttons">
         <Button variant="subtle" color="red" className="first-button" onClick={go} data-testid="discard">
-          {dirty ? say(msg`Do not save`) : say(msg`Cancel the run and close`)}
+          {dirty ? say(msg`Do not save`) : say(onlyKeys ? msg`Discard` : msg`Cancel the run and close`)}
         </Button>
         <Button variant="default" onClick={stay}>
           {say(msg`Keep open`)}

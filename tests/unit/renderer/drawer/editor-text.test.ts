@@ -6,7 +6,7 @@ import {
   hasCrlf,
   markAt,
   toEditor,
-} from '../../../../src/renderer/features/topology/drawer/editor-text.js';
+} from '../../../../src/renderer/ui/editor/editor-text.js';
 
 describe('the text in the editor', () => {
   it('becomes any other text by one replacement', () => {

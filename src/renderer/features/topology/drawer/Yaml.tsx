@@ -12,14 +12,15 @@ import {
   keymap,
   lineNumbers,
 } from '@codemirror/view';
-import { useEffect, useMemo, useRef } from 'react';
+import { useEffect, useRef } from 'react';
 import { msg } from '../../../../shared/text/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { TYPING, useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
+import { changeBetween, fromEditor, hasCrlf, markAt, toEditor } from '../../../ui/editor/editor-text.js';
+import { colours, editorTheme } from '../../../ui/editor/editor-theme.js';
+import { usePhrases } from '../../../ui/editor/phrases.js';
 import { cssNonce } from '../../../ui/theme.js';
-import { changeBetween, fromEditor, hasCrlf, markAt, toEditor } from './editor-text.js';
-import { colours, editorTheme } from './editor-theme.js';
 
 /** Marks editor changes that come from the document, so that they are not written back. */
 const fromDocument = Annotation.define<boolean>();
@@ -147,34 +148,4 @@ function useTarget(editor: { readonly current: EditorView | null }): void {
     // Cleared, so that reopening the tab does not jump there again.
     useUi.setState({ yamlTarget: null });
   }, [editor, target]);
-}
-
-/** Returns the translations of the editor's built-in phrases, by their English text. */
-function usePhrases(): Record<string, string> {
-  const say = useSay();
-  return useMemo(
-    () => ({
-      Find: say(msg`Find`),
-      Replace: say(msg`Replace`),
-      next: say(msg`next`),
-      previous: say(msg`previous`),
-      all: say(msg`all`),
-      'match case': say(msg`match case`),
-      'by word': say(msg`by word`),
-      regexp: say(msg`regular expression`),
-      replace: say(msg`replace`),
-      'replace all': say(msg`replace all`),
-      close: say(msg`close`),
-      'current match': say(msg`current match`),
-      'on line': say(msg`on line`),
-      'replaced match on line $': say(msg`replaced match on line $`),
-      'replaced $ matches': say(msg`replaced $ matches`),
-      'Go to line': say(msg`Go to line`),
-      go: say(msg`go`),
-      Diagnostics: say(msg`Problems`),
-      'No diagnostics': say(msg`No problems`),
-      'Selection deleted': say(msg`Selection deleted`),
-    }),
-    [say],
-  );
 }

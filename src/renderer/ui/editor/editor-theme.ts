@@ -4,9 +4,12 @@ import { EditorView } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 
 export const colours = HighlightStyle.define([
-  { tag: [tags.propertyName, tags.definition(tags.propertyName)], color: 'var(--ry-accent)' },
+  {
+    tag: [tags.propertyName, tags.definition(tags.propertyName), tags.definition(tags.variableName)],
+    color: 'var(--ry-accent)',
+  },
   { tag: [tags.string, tags.content, tags.attributeValue], color: 'var(--ry-text)' },
-  { tag: [tags.number, tags.bool, tags.null, tags.keyword], color: 'var(--ry-flag)' },
+  { tag: [tags.number, tags.bool, tags.null, tags.keyword, tags.heading], color: 'var(--ry-flag)' },
   { tag: [tags.comment, tags.lineComment], color: 'var(--ry-muted)', fontStyle: 'italic' },
   { tag: [tags.punctuation, tags.separator, tags.squareBracket, tags.brace], color: 'var(--ry-muted)' },
   { tag: tags.invalid, color: 'var(--ry-bad)' },

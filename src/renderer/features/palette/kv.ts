@@ -1,0 +1,35 @@
+/** The actions of the key/value page. Those that need keys apply to the page's selection, open key or folder. */
+import { Zap } from 'lucide-react';
+import { type Message, msg } from '../../../shared/text/index.js';
+import { startKvTask } from '../../commands/pages.js';
+import type { KvTask } from '../../stores/pages.js';
+import type { Entry } from './search.js';
+
+const ACTIONS: readonly (readonly [task: KvTask, title: Message, synonyms: Message])[] = [
+  ['new-key', msg`New key…`, msg`KV-store key/value put create{#synonyms}`],
+  ['import-keys', msg`Import key/value pairs…`, msg`KV-store keys JSON file{#synonyms}`],
+  ['export-keys', msg`Export key/value pairs…`, msg`KV-store keys JSON file{#synonyms}`],
+  ['search-values', msg`Search in values`, msg`KV-store keys find grep text{#synonyms}`],
+  ['copy-keys', msg`Copy keys or a folder…`, msg`KV-store prefix tree{#synonyms}`],
+  ['move-keys', msg`Move keys or a folder…`, msg`KV-store prefix tree{#synonyms}`],
+  ['rename-keys', msg`Rename a key or folder…`, msg`KV-store prefix tree{#synonyms}`],
+  ['delete-keys', msg`Delete keys or a folder…`, msg`KV-store prefix tree{#synonyms}`],
+  ['key-history', msg`Earlier values of a key`, msg`KV-store history versions{#synonyms}`],
+  ['compare-snapshot', msg`Compare keys with a snapshot…`, msg`KV-store diff restore folder{#synonyms}`],
+  [
+    'compare-cluster',
+    msg`Compare keys with another cluster…`,
+    msg`KV-store diff sync copy folder{#synonyms}`,
+  ],
+  ['key-edits', msg`Undo changes to keys…`, msg`KV-store revert your edits{#synonyms}`],
+];
+
+export const kvActions = (unavailable: Message | undefined): readonly Entry[] =>
+  ACTIONS.map(([task, title, synonyms]) => ({
+    group: 'action',
+    icon: Zap,
+    title,
+    synonyms,
+    unavailable,
+    run: () => startKvTask(task),
+  }));
