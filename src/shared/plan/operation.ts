@@ -20,7 +20,7 @@ export const ON_AGENT = ['start', 'stop', 'restart', 'maintenance', 'deregister'
 /** Direct access to Consul: a temporary management token, and its command line with write access. */
 export const DIRECT_ACCESS = ['token', 'consul'] as const;
 
-export const OPERATIONS = [...PLANNED, 'restore', ...ON_AGENT, ...DIRECT_ACCESS] as const;
+export const OPERATIONS = [...PLANNED, 'restore', ...ON_AGENT, ...DIRECT_ACCESS, 'keys'] as const;
 
 export type PlannedOperation = (typeof PLANNED)[number];
 export type Operation = (typeof OPERATIONS)[number];

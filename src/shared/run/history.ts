@@ -51,7 +51,7 @@ export const unreadNote = ({ unread }: History): Message =>
 const MAX_RUNS = 30;
 /** Operations on single agents are counted separately, so that frequent maintenance does not push out the other runs. */
 const MAX_ON_AGENT = 15;
-/** The same for direct access, which scripts may use often. */
+/** The same for direct access and for changes to keys, which scripts may use often. */
 const MAX_DIRECT = 15;
 const MAX_TITLES = 3;
 
@@ -133,7 +133,8 @@ export function withRun(runs: readonly RecordedRun[], run: RecordedRun): readonl
   const onAgent = ({ operation }: RecordedRun): boolean => ON_AGENT.some((one) => one === operation);
   const direct = ({ operation }: RecordedRun): boolean => DIRECT_ACCESS.some((one) => one === operation);
   const kept = new Set([
-    ...all.filter((one) => !onAgent(one) && !direct(one)).slice(-MAX_RUNS),
+    ...all.filter((one) => !onAgent(one) && !direct(one) && one.operation !== 'keys').slice(-MAX_RUNS),
+    ...all.filter(({ operation }) => operation === 'keys').slice(-MAX_DIRECT),
     ...all.filter(direct).slice(-MAX_DIRECT),
     ...all.filter(onAgent).slice(-MAX_ON_AGENT),
   ]);

@@ -26,6 +26,7 @@ const HISTORY_OPERATION_LABELS = {
   token: msg`Management token`,
   consul: msg`Consul command`,
   deregister: msg`Instance removal`,
+  keys: msg`Key/value`,
   leadership: msg`Transfer leadership`,
 };
 

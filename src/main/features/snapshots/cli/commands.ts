@@ -44,7 +44,7 @@ const documentOf = async (file: string | undefined): Promise<Topology | undefine
   file === undefined ? undefined : await loadAnyTopology(file);
 
 /** Returns a bucket with the access key from the standard S3 environment variables. @throws RaftyardError usage */
-function accessTo({ io: { env } }: App, url: string): BucketAccess {
+export function accessTo({ io: { env } }: App, url: string): BucketAccess {
   const {
     AWS_ACCESS_KEY_ID: accessKeyId,
     AWS_SECRET_ACCESS_KEY: secretAccessKey,
