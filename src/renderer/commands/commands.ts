@@ -4,6 +4,7 @@ import { onLanguageChange, sayNow } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
 import { isByAddress } from '../stores/connection.js';
 import { isDirty, useDocument } from '../stores/document.js';
+import { hasKeyDrafts } from '../stores/key-drafts.js';
 import { canRunHere, isDestructive, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { closeDocument, openFile, saveFile, showRequested } from './files.js';
@@ -120,7 +121,7 @@ export function listenToMenu(): void {
       await call('app:close', 'close');
     };
     // Lab hosts count as a running task, but hold no data worth keeping.
-    if (isDirty(useDocument.getState()) || (running && !ui().lab))
+    if (isDirty(useDocument.getState()) || hasKeyDrafts() || (running && !ui().lab))
       ui().openDialog({ kind: 'unsaved', next: () => void close() });
     else void close();
   });

@@ -5,6 +5,7 @@ import type { OpenedDocument } from '../../shared/ipc/index.js';
 import { call } from '../lib/ipc.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { saveDocument } from '../stores/file.js';
+import { hasKeyDrafts } from '../stores/key-drafts.js';
 import { useLive } from '../stores/live.js';
 import { useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
@@ -53,7 +54,8 @@ async function findLastValid(): Promise<void> {
 
 /** Runs `next` immediately, or after the user has decided about unsaved changes. */
 export function guarded(next: () => void): void {
-  if (isDirty(useDocument.getState())) useUi.getState().openDialog({ kind: 'unsaved', next });
+  if (isDirty(useDocument.getState()) || hasKeyDrafts())
+    useUi.getState().openDialog({ kind: 'unsaved', next });
   else next();
 }
 
