@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { sectionsOf } from '../../../../src/renderer/features/plan/sections.js';
 import { groupsOf, planApply, planDestroy } from '../../../../src/shared/plan/index.js';
+import { sectionsOf } from '../../../../src/shared/plan/sections.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';
 import { newTopology } from '../../../../src/shared/topology/index.js';
 import { bareFacts, threeServers } from '../../plan/fixture.js';
