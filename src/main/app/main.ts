@@ -178,7 +178,9 @@ function start(keyring: Encryption | null, onFinder: ReturnType<typeof listenToF
     if (process.platform === 'darwin') process.env['PATH'] = await loginPath(process.env);
     const { setupOperations } = await import('./operations.js');
     const loaded = setupOperations({ folder, window, settings, questions, dialogs, language, learn });
-    loaded.cluster.secrets.locateDocuments(documentLocator(() => recent.files.map(({ path }) => path)));
+    loaded.cluster.secrets.locateDocuments(
+      documentLocator(() => [...recent.files.map(({ path }) => path), ...loaded.comparedDocuments]),
+    );
     // An unlocked vault may have the token that a watch lacks.
     loaded.cluster.secrets.onChange(() => clusterList.restart());
     loaded.live.setHidden(hidden);

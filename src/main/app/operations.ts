@@ -82,6 +82,7 @@ export function setupOperations({
   const live = new LiveSession(cluster, window);
   const logs = new LogStreams(cluster, window, live.watched);
   const consulUi = new ConsulUi({ window: () => window.current, cluster, outbox: window, language });
+  const comparedDocuments = new Set<string>();
   const handlers = {
     ...taskHandlers(tasks),
     ...hostHandlers(cluster, tasks, questions, dialogs),
@@ -107,7 +108,7 @@ export function setupOperations({
     ...lookupHandlers(cluster, tasks, live.watched),
     ...driftHandlers(cluster, live.watchedHosts),
     ...statusHandlers(cluster, live.watched),
-    ...keyHandlers(cluster, live.watched, dialogs, window),
+    ...keyHandlers(cluster, tasks, live.watched, dialogs, window, comparedDocuments),
     ...consulUiHandlers(consulUi),
     ...exportHandlers(dialogs),
     ...doctorHandlers(tasks),
@@ -120,5 +121,13 @@ export function setupOperations({
     logs.end();
     void live.end();
   };
-  return { cluster, tasks, live, handlers, endPage, watchUnattended: watchUnattended.bind(null, cluster) };
+  return {
+    cluster,
+    tasks,
+    live,
+    handlers,
+    comparedDocuments,
+    endPage,
+    watchUnattended: watchUnattended.bind(null, cluster),
+  };
 }

@@ -1,23 +1,37 @@
 /** The key/value store, and the sessions that lock its keys: https://developer.hashicorp.com/consul/api-docs/kv */
+import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
+import { RaftyardError } from '../../shared/errors.js';
 import type { KeyChange, KeyContent, KeySession, StoredKey } from '../../shared/live/index.js';
+import { addressable, childOf } from '../../shared/live/key-paths.js';
+import type { KeyGuard } from '../../shared/live/key-transactions.js';
 import { TRANSACTION_OPERATIONS } from '../../shared/live/keys.js';
+import { msg } from '../../shared/text/index.js';
 import type { HttpResponse } from '../host/types.js';
 import type { Requester } from './acl.js';
 import { datacenterQuery, type OtherDatacenter, routingQuery } from './other-datacenter.js';
 import { integers, keysAnswer } from './schemas.js';
 
+/** `onFiltered` is called if Consul reports that ACLs hide some of the keys. */
 export interface KvApi {
   /** Returns the keys below a prefix, up to the next `/`: folders end with `/`. @param deep all keys below it instead */
-  kvKeys(prefix: string, from?: OtherDatacenter, deep?: boolean): Promise<string[]>;
+  kvKeys(prefix: string, from?: OtherDatacenter, deep?: boolean, onFiltered?: () => void): Promise<string[]>;
   /** Returns the stored value; null if the key does not exist. */
   kvRead(key: string, from?: OtherDatacenter): Promise<StoredKey | null>;
   /** Returns those of the keys that exist, with their values. Reads no other key. */
   kvReadMany(keys: readonly string[], from?: OtherDatacenter): Promise<ReadonlyMap<string, StoredKey>>;
   /** Returns all keys below a prefix with their values. With `from`, they include every write that Consul has acknowledged. */
-  kvTree(prefix: string, from?: OtherDatacenter): Promise<ReadonlyMap<string, StoredKey>>;
-  /** Writes all changes atomically, from Consul 0.7 on. @returns false if a key no longer matches `before` */
-  kvCommit(changes: readonly Omit<KeyChange, 'overtaken'>[], from?: OtherDatacenter): Promise<boolean>;
+  kvTree(
+    prefix: string,
+    from?: OtherDatacenter,
+    onFiltered?: () => void,
+  ): Promise<ReadonlyMap<string, StoredKey>>;
+  /** Writes all changes atomically, from Consul 0.7 on. @returns false if a key no longer matches `before` or its guard */
+  kvCommit(
+    changes: readonly Omit<KeyChange, 'overtaken'>[],
+    from?: OtherDatacenter,
+    guards?: readonly KeyGuard[],
+  ): Promise<boolean>;
   sessions(from?: OtherDatacenter): Promise<Omit<KeySession, 'locks'>[]>;
 }
 
@@ -53,16 +67,51 @@ const withBareFlags = (json: string): string => json.replace(/([{,]\s*"flags": ?
 /** Consul's default limit for the request of a transaction, in which values are base64; a plain PUT takes as many raw bytes. */
 const TRANSACTION_BYTES = 512 * 1024;
 
+const SLICE_CHARACTERS = 256 * 1024;
+/** Bounds the memory that one response takes. */
+const MAX_ENTRIES = 500_000;
+
+/** Splits a JSON list of entries into shorter lists. The boundary cannot be within a string, where quotes are escaped. */
+function* slicesOf(json: string): Generator<string> {
+  const boundary = /,(?=\s*\{\s*"\w)/g;
+  for (let from = 0; ; from = boundary.lastIndex) {
+    boundary.lastIndex = from + SLICE_CHARACTERS;
+    const end = boundary.exec(json)?.index;
+    yield `${from === 0 ? '' : '['}${json.slice(from, end)}${end === undefined ? '' : ']'}`;
+    if (end === undefined) return;
+  }
+}
+
+/** How a transaction reports a key that has another index, or no longer exists. */
+const OVERTAKEN = /index is stale$|^failed index check|^failed to check index/;
+
 /** Returns the client's methods for keys. */
 export function kvMethods(
   { send, get, read, refuse }: Requester,
   putBytes: (path: string, bytes: Buffer) => Promise<HttpResponse>,
 ): KvApi {
   /** Only 404 means that there is none: denied access is an error. */
-  async function listed<T>(schema: z.ZodType<T[]>, path: string): Promise<T[]> {
+  async function fetched(path: string, onFiltered?: () => void): Promise<HttpResponse | null> {
     const response = await send('GET', path);
-    if (response.status === 404) return [];
-    return response.status === 200 ? read(schema, path, response) : refuse(path, response);
+    if (response.headers['x-consul-results-filtered-by-acls'] === 'true') onFiltered?.();
+    if (response.status === 404) return null;
+    return response.status === 200 ? response : refuse(path, response);
+  }
+  async function listed<T>(schema: z.ZodType<T[]>, path: string, onFiltered?: () => void): Promise<T[]> {
+    const response = await fetched(path, onFiltered);
+    return response === null ? [] : read(schema, path, response);
+  }
+  /** Throws the error of a transaction that was rolled back. Denied access has the status of a conflict, too. */
+  function refuseTransaction(path: string, response: HttpResponse, key: string, what: string): never {
+    const status = /^Permission denied/.test(what) ? 403 : response.status;
+    return refuse(path, { ...response, status, body: `${key}: ${what}` });
+  }
+  async function kvRead(key: string, from?: OtherDatacenter): Promise<StoredKey | null> {
+    if (addressable(key) === key)
+      return (await listed(entriesAnswer, `${keyPath(key)}?${routingQuery(from)}`))[0]?.[1] ?? null;
+    const found = await readTogether([key], from);
+    if (found === null) throw new RaftyardError('consul-api', msg`cannot read ${key}`);
+    return found[0]?.[1] ?? null;
   }
   /** Reads keys in one transaction; null if that does not account for each of them. */
   async function readTogether(
@@ -96,24 +145,51 @@ export function kvMethods(
         const together = some.length === 1 ? null : await readTogether(some, from).catch(() => null);
         for (const [key, stored] of together ?? []) found.set(key, stored);
         for (const key of together === null ? some : []) {
-          const [one] = await listed(entriesAnswer, `${keyPath(key)}?${routingQuery(from)}`);
-          if (one !== undefined) found.set(key, one[1]);
+          const one = await kvRead(key, from);
+          if (one !== null) found.set(key, one);
         }
       }
       return found;
     },
-    kvKeys: (prefix, from, deep = false) =>
-      listed(keysAnswer, `${keyPath(prefix)}?keys${deep ? '' : '&separator=%2F'}&${routingQuery(from)}`),
-    kvRead: async (key, from) =>
-      (await listed(entriesAnswer, `${keyPath(key)}?${routingQuery(from)}`))[0]?.[1] ?? null,
-    async kvTree(prefix, from) {
+    async kvKeys(prefix, from, deep = false, onFiltered = undefined) {
+      const above = addressable(prefix);
+      const depth = deep || above !== prefix ? '' : '&separator=%2F';
+      const keys = await listed(
+        keysAnswer,
+        `${keyPath(above)}?keys${depth}&${routingQuery(from)}`,
+        onFiltered,
+      );
+      if (above === prefix) return keys;
+      const below = keys.filter((key) => key.startsWith(prefix));
+      return deep ? below : [...new Set(below.map((key) => childOf(prefix, key)))];
+    },
+    kvRead,
+    async kvTree(prefix, from, onFiltered) {
       // In the default mode, a leader that has just been elected or deposed can answer with old data.
       const mode = from === undefined ? '' : '&consistent';
-      return new Map(await listed(entriesAnswer, `${keyPath(prefix)}?recurse&${routingQuery(from)}${mode}`));
+      const path = `${keyPath(addressable(prefix))}?recurse&${routingQuery(from)}${mode}`;
+      const response = await fetched(path, onFiltered);
+      const found = new Map<string, StoredKey>();
+      if (response === null) return found;
+      // Parsing 100,000 keys at once would stop the app for most of a second.
+      for (const body of slicesOf(response.body)) {
+        for (const [key, stored] of read(entriesAnswer, path, { ...response, body }))
+          if (key.startsWith(prefix)) found.set(key, stored);
+        if (found.size > MAX_ENTRIES)
+          throw new RaftyardError(
+            'consul-api',
+            msg`Consul's response to ${path} has more than ${MAX_ENTRIES} values`,
+          );
+        await setImmediate();
+      }
+      return found;
     },
-    async kvCommit(changes, from) {
+    async kvCommit(changes, from, guards = []) {
       const path = `/v1/txn${datacenterQuery(from)}`;
-      const operations = changes.map(({ key, before, after }) => ({
+      const checks = guards.map(({ key, modifyIndex }) => ({
+        KV: { Verb: 'check-index', Key: key, Index: modifyIndex },
+      }));
+      const writes = changes.map(({ key, before, after }) => ({
         KV: {
           Verb: after === null ? 'delete-cas' : 'cas',
           Key: key,
@@ -122,9 +198,10 @@ export function kvMethods(
           Flags: after?.flags,
         },
       }));
+      const operations = [...checks, ...writes];
       const body = withBareFlags(JSON.stringify(operations));
-      const [only, another] = changes;
-      if (only?.after != null && another === undefined && Buffer.byteLength(body) > TRANSACTION_BYTES) {
+      const [only] = changes;
+      if (only?.after != null && operations.length === 1 && Buffer.byteLength(body) > TRANSACTION_BYTES) {
         const query = new URLSearchParams({
           cas: String(only.before?.modifyIndex ?? 0),
           flags: only.after.flags,
@@ -135,9 +212,12 @@ export function kvMethods(
         return answer.status === 200 ? read(z.boolean(), single, answer) : refuse(single, answer);
       }
       const response = await send('PUT', path, body, { secret: true });
-      // Denied access is a conflict, too.
-      if (response.status === 409 && response.body.includes('index is stale')) return false;
-      return response.status === 200 || refuse(path, response);
+      if (response.status !== 409) return response.status === 200 || refuse(path, response);
+      const other = read(transactionAnswer, path, response).Errors?.find(({ What }) => !OVERTAKEN.test(What));
+      return (
+        other !== undefined &&
+        refuseTransaction(path, response, operations[other.OpIndex]?.KV.Key ?? '', other.What)
+      );
     },
     sessions: async (from) =>
       ((await get(sessionsAnswer, `/v1/session/list?${routingQuery(from)}`)) ?? []).map(

@@ -1,9 +1,38 @@
 /** Channels for the KV store. */
 import { z } from 'zod';
+import type {
+  FolderCounts,
+  KeyHistory,
+  KeyReview,
+  KeySearch,
+  UnfinishedKeys,
+} from '../live/key-operations.js';
 import type { KeyChange, KeyEdit, KeySession } from '../live/keys.js';
 import { ask } from './channel.js';
-import { name, path, prefix, task, value } from './fields.js';
+import { name, path, prefix, snapshot, task, value } from './fields.js';
 import type { KvListing, KvValue } from './types.js';
+
+const MAX_SELECTED = 100_000;
+const paths = z.array(prefix).max(MAX_SELECTED).readonly();
+const pairs = z
+  .array(z.strictObject({ from: prefix, to: prefix }))
+  .max(MAX_SELECTED)
+  .readonly();
+
+const source = z.discriminatedUnion('kind', [
+  /** `name` from `snapshots:list`; with `file`, from `snapshots:choose-file`. */
+  z.strictObject({ kind: z.literal('snapshot'), name: snapshot.name, file: snapshot.file }),
+  /** `document`: a file; absent: the open cluster. By default its first datacenter, and the same path. */
+  z.strictObject({
+    kind: z.literal('cluster'),
+    document: path.optional(),
+    datacenter: name.optional(),
+    path: prefix.optional(),
+  }),
+]);
+
+/** Number of changes in one response. */
+export const CHANGES_PAGE = 100;
 
 export const kvChannels = {
   'kv:list': ask(
@@ -14,6 +43,20 @@ export const kvChannels = {
       through: name.optional(),
     }),
   ).answers<KvListing>(),
+  /** Reads the names of all keys below the prefix, so it is slower than `kv:list`. */
+  'kv:counts': ask(
+    z.strictObject({ datacenter: name, prefix, through: name.optional() }),
+  ).answers<FolderCounts>(),
+  /** Searches names and values, in any case. Returns the first 1,000 matches. */
+  'kv:search': ask(z.strictObject({ task, datacenter: name, prefix, text: path })).answers<KeySearch>(),
+  /** Reads a key from the snapshots on this computer and on the hosts. */
+  'kv:history': ask(z.strictObject({ task, datacenter: name, key: path })).answers<KeyHistory>(),
+  /** Describes another cluster's document. Shows a file dialog if there is none; null if it is dismissed. */
+  'kv:other-cluster': ask(z.strictObject({ document: path.optional() })).answers<{
+    readonly document: string;
+    readonly name: string;
+    readonly datacenters: readonly string[];
+  } | null>(),
   'kv:value': ask(
     z.strictObject({
       datacenter: name,
@@ -25,19 +68,40 @@ export const kvChannels = {
   'kv:allow': ask(z.strictObject({ allow: z.boolean().optional() })).answers<number | null>(),
   /**
    * Returns the changes that a request would make. `text: null` deletes; an import shows a file dialog, and returns null if it is
-   * dismissed.
+   * dismissed. `changes` is the first page of `total`.
    */
   'kv:plan': ask(
     z.strictObject({
+      task: task.optional(),
       datacenter: name,
       request: z.discriminatedUnion('kind', [
         z.strictObject({ kind: z.literal('set'), key: path, text: value, seen: value }),
         z.strictObject({ kind: z.literal('undo'), edit: task }),
         z.strictObject({ kind: z.literal('import') }),
+        z.strictObject({ kind: z.literal('delete'), paths }),
+        z.strictObject({ kind: z.enum(['copy', 'move']), pairs }),
+        /** Makes a key or folder equal to the source's. `prune` also deletes the keys that the source lacks; `only` selects keys. */
+        z.strictObject({
+          kind: z.literal('sync'),
+          source,
+          path: prefix,
+          prune: z.boolean(),
+          only: paths.optional(),
+        }),
+        z.strictObject({ kind: z.literal('resume'), operation: task }),
       ]),
     }),
-  ).answers<{ readonly id: string; readonly changes: readonly KeyChange[] } | null>(),
-  'kv:write': ask(z.strictObject({ id: task })),
+  ).answers<(KeyReview & { readonly id: string; readonly total: number }) | null>(),
+  /** Returns a page of the changes of one of the latest plans. */
+  'kv:changes': ask(z.strictObject({ id: task, offset: z.number().int().min(0) })).answers<
+    readonly KeyChange[]
+  >(),
+  /** Canceling the task stops after the current transaction. Fails with `plan-outdated` if keys have changed. */
+  'kv:write': ask(z.strictObject({ id: task, task: task.optional() })),
+  /** Lists the operations that can be resumed. `discard` forgets one first, and changes no key. */
+  'kv:unfinished': ask(z.strictObject({ datacenter: name, discard: task.optional() })).answers<
+    readonly UnfinishedKeys[]
+  >(),
   'kv:edits': ask(z.strictObject({ datacenter: name })).answers<readonly KeyEdit[]>(),
   'kv:sessions': ask(z.strictObject({ datacenter: name, prefix })).answers<readonly KeySession[]>(),
   /** Asks for a file, and returns its path; null if dismissed. */

@@ -48,6 +48,12 @@ export interface KeySession {
   readonly locks: readonly string[];
 }
 
+export const sameContent = (a: KeyContent | null, b: KeyContent | null): boolean =>
+  a?.base64 === b?.base64 && a?.flags === b?.flags;
+
+export const changeKind = ({ before, after }: KeyChange): 'new' | 'changed' | 'deleted' =>
+  before === null ? 'new' : after === null ? 'deleted' : 'changed';
+
 /** Returns the requests that change a key, each with the previous content. */
 export const keyChanges = (
   requests: readonly KeyRequest[],
@@ -56,7 +62,7 @@ export const keyChanges = (
   requests.flatMap(({ key, after: wanted, seen }) => {
     const before = stored.get(key) ?? null;
     const after = wanted && { base64: wanted.base64, flags: wanted.flags ?? before?.flags ?? '0' };
-    if (before?.base64 === after?.base64 && before?.flags === after?.flags) return [];
+    if (sameContent(before, after)) return [];
     return { key, before, after, overtaken: seen !== undefined && seen !== (before?.base64 ?? null) };
   });
 
@@ -66,23 +72,6 @@ export const undoing = (changes: readonly KeyChange[]): KeyRequest[] =>
 
 /** The most operations that every version of Consul accepts in one transaction. */
 export const TRANSACTION_OPERATIONS = 64;
-
-/** Limits of a transaction, with room for its JSON. https://developer.hashicorp.com/consul/api-docs/txn */
-const MAX = { operations: TRANSACTION_OPERATIONS, bytes: 400_000 };
-
-/** Splits changes into as few transactions as Consul's limits allow. */
-export function inTransactions(changes: readonly KeyChange[]): KeyChange[][] {
-  const all: KeyChange[][] = [];
-  const sizeOf = (some: readonly KeyChange[]): number =>
-    some.reduce((sum, { key, after }) => sum + 3 * key.length + (after?.base64.length ?? 0), 0);
-  for (const change of changes) {
-    const last = all.at(-1);
-    if (last !== undefined && last.length < MAX.operations && sizeOf([...last, change]) <= MAX.bytes)
-      last.push(change);
-    else all.push([change]);
-  }
-  return all;
-}
 
 /** Returns a value as text; null if it is not UTF-8 or has non-printable characters. */
 export function textOfValue(base64: string): string | null {

@@ -43,6 +43,8 @@ const WHOLE: ReadonlySet<string> = new Set(['Register', 'ConnectCAConfig']);
 
 /** Limits memory use; no service record is this large. */
 const MAX_WHOLE = 1 << 20;
+/** 32 times Consul's default limit for a value. */
+const MAX_KEY = 16 << 20;
 
 /** Marks types that older servers may ignore. */
 const IGNORABLE = 0x80;
@@ -95,11 +97,21 @@ function smallSize(byte: number): readonly [Sized, number] | null {
   return byte < 0xa0 ? ['array', byte & 0x0f] : ['bytes', byte & 0x1f];
 }
 
-type Value = string | null | ReadonlyMap<Value, Value>;
+/** Consul writes texts and binary values alike, so both are bytes. */
+type Value = Uint8Array | bigint | null | ReadonlyMap<string | undefined, Value>;
 
-const UTF8 = new TextDecoder();
+const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
-/** Returns a complete MessagePack value: its texts and maps, and null for everything else. */
+const textOf = (value: Value | undefined): string | undefined =>
+  value instanceof Uint8Array ? UTF8.decode(value) : undefined;
+
+/** Returns an unsigned integer from its first byte and the others; null for any other value. */
+function unsigned(first: number, others: Uint8Array): bigint | null {
+  if (first < 0x80) return BigInt(first);
+  return first >= 0xcc && first <= 0xcf ? others.reduce((sum, byte) => sum * 256n + BigInt(byte), 0n) : null;
+}
+
+/** Returns a complete MessagePack value: its bytes, unsigned integers and maps, and null for everything else. */
 function decoded(bytes: Uint8Array): Value {
   let at = 0;
   const number = (length: number): number => {
@@ -112,26 +124,28 @@ function decoded(bytes: Uint8Array): Value {
     const sized = SIZED[byte];
     const found = sized === undefined ? smallSize(byte) : ([sized[0], number(sized[1])] as const);
     if (found === null) {
+      const from = at;
       at += FIXED[byte] ?? 0;
-      return null;
+      return unsigned(byte, bytes.subarray(from, at));
     }
     const [what, size] = found;
     if (what === 'map') {
-      const map = new Map<Value, Value>();
+      const map = new Map<string | undefined, Value>();
       for (let left = size; left > 0; left -= 1) {
-        const key = next();
+        const key = textOf(next());
         map.set(key, next());
       }
       return map;
     }
     if (what === 'array') for (let left = size; left > 0; left -= 1) next();
     else at += what === 'extension' ? size + 1 : size;
-    return what === 'bytes' ? UTF8.decode(bytes.subarray(at - size, at)) : null;
+    return what === 'bytes' ? bytes.subarray(at - size, at) : null;
   };
   return next();
 }
 
 const joined = (first: Uint8Array, second: Uint8Array): Uint8Array => {
+  if (first.length === 0) return second;
   const both = new Uint8Array(first.length + second.length);
   both.set(first);
   both.set(second, first.length);
@@ -140,6 +154,30 @@ const joined = (first: Uint8Array, second: Uint8Array): Uint8Array => {
 
 const inside = (value: Value | undefined, key: string): Value | undefined =>
   value instanceof Map ? value.get(key) : undefined;
+
+export interface ArchivedKey {
+  readonly key: string;
+  readonly value: Uint8Array;
+  /** Unsigned 64-bit integer, in decimal. */
+  readonly flags: string;
+  /** ID of the session that held its lock. */
+  readonly session?: string;
+}
+
+/** Returns the key of a KVS record; null if the record has an unknown form, or belongs to a namespace of Consul Enterprise. */
+function archivedKey(record: Value): ArchivedKey | null {
+  const text = (field: string): string | undefined => textOf(inside(record, field));
+  const [key, session, value, flags] = [
+    text('Key'),
+    text('Session'),
+    inside(record, 'Value'),
+    inside(record, 'Flags'),
+  ];
+  if (key === undefined || typeof flags !== 'bigint' || !(value === null || value instanceof Uint8Array))
+    return null;
+  if (['Namespace', 'Partition'].some((field) => (text(field) || 'default') !== 'default')) return null;
+  return { key, value: value ?? new Uint8Array(), flags: String(flags), ...(session ? { session } : {}) };
+}
 
 /** Counts records while the state is read in pieces of any size. */
 export class RecordCounter {
@@ -155,6 +193,9 @@ export class RecordCounter {
   #size: { readonly of: Sized; missing: number; value: number } | null = null;
   #readable = true;
 
+  /** @param onKey receives each key; they are complete only if {@link counts} is not null at the end */
+  constructor(readonly onKey?: (key: ArchivedKey) => void) {}
+
   add(bytes: Uint8Array): void {
     let from = 0;
     for (let at = 0; at < bytes.length && this.#readable; ) {
@@ -164,11 +205,13 @@ export class RecordCounter {
       if (this.#skip > 0) this.#skip -= step;
       else this.#read(bytes[at] ?? 0);
       at += step;
-      if (this.#complete && WHOLE.has(this.#type)) this.#learn(joined(this.#bytes, bytes.subarray(from, at)));
+      if (this.#complete && this.#whole) this.#learn(joined(this.#bytes, bytes.subarray(from, at)));
     }
-    if (this.#complete || !this.#readable || !WHOLE.has(this.#type)) return;
+    if (this.#complete || !this.#readable || !this.#whole) return;
     this.#bytes = joined(this.#bytes, bytes.subarray(from));
-    if (this.#bytes.length > MAX_WHOLE) this.#type = '';
+    // A key that was left out would look deleted.
+    if (this.#type === 'KVS') this.#readable = this.#bytes.length <= MAX_KEY;
+    else if (this.#bytes.length > MAX_WHOLE) this.#type = '';
   }
 
   /** Returns the number of records of each type; null if the state has an unknown form. */
@@ -191,10 +234,20 @@ export class RecordCounter {
     return this.#readable && this.#values === 0 && this.#skip === 0 && this.#size === null;
   }
 
+  get #whole(): boolean {
+    return WHOLE.has(this.#type) || (this.#type === 'KVS' && this.onKey !== undefined);
+  }
+
   #learn(whole: Uint8Array): void {
     const record = decoded(whole);
-    const service = inside(inside(record, 'Service'), 'Service');
-    const provider = inside(record, 'Provider');
+    if (this.#type === 'KVS') {
+      const key = archivedKey(record);
+      if (key === null) this.#readable = false;
+      else this.onKey?.(key);
+      return;
+    }
+    const service = textOf(inside(inside(record, 'Service'), 'Service'));
+    const provider = textOf(inside(record, 'Provider'));
     if (typeof service === 'string') this.#services.set(service, (this.#services.get(service) ?? 0) + 1);
     if (typeof provider === 'string') this.#caProvider = provider;
   }

@@ -2,6 +2,8 @@
 
 import type { KvListing, KvValue } from '../../../shared/ipc/types.js';
 import { textOfValue } from '../../../shared/live/index.js';
+import type { FolderCounts } from '../../../shared/live/key-operations.js';
+import { folderCounts } from '../../../shared/live/key-paths.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import {
   type AgentSelector,
@@ -43,6 +45,18 @@ export async function readKv(
     return { prefix, keys: keys.slice(0, MAX_KEYS), truncated: keys.length > MAX_KEYS, path };
   });
 }
+
+/** Counts the keys below a prefix and in each of its folders. @throws RaftyardError usage, consul-api, and connection errors */
+export const countKv = (
+  topology: Topology,
+  datacenter: string,
+  prefix: string,
+  context: HostContext,
+  through?: string,
+): Promise<FolderCounts> =>
+  queryAgent(topology, selector(datacenter, through), context, async (asked) =>
+    folderCounts(prefix, await asked.api.kvKeys(prefix, otherDatacenter(asked, datacenter), true)),
+  );
 
 /**
  * Returns a key's value, cut at 512 KiB (then `truncated`); null if the key does not exist.

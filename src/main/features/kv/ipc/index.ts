@@ -1,22 +1,35 @@
 /** Request handlers that read and change keys. The window confirms what was planned by its ID, and only while changes are allowed. */
 import { randomUUID } from 'node:crypto';
-import { readFile, stat } from 'node:fs/promises';
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { Request } from '../../../../shared/ipc/index.js';
+import { CHANGES_PAGE } from '../../../../shared/ipc/kv.js';
 import { type KeyChange, undoing } from '../../../../shared/live/index.js';
-import { msg, nameList } from '../../../../shared/text/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { ClusterOperations, UseCaseContext } from '../../../cluster/index.js';
+import { anyTopologyOf } from '../../../cluster/topology-of.js';
 import { Changes } from '../../../ipc/changes.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
+import type { Tasks } from '../../../ipc/tasks.js';
 import { writeFileAtomic } from '../../../store/atomic.js';
-import { fileError } from '../../../store/file-error.js';
+import { readTopologyFile } from '../../../store/topology-file.js';
+import { placeOf } from '../../snapshots/ipc/index.js';
 import { Keys } from '../changes.js';
-import { readKv, readKvValue } from '../read.js';
+import { keyHistory } from '../history.js';
+import type { KeySource } from '../operation.js';
+import { planEdit, planOperation, planRest, type TitledPlan } from '../plan.js';
+import { countKv, readKv, readKvValue } from '../read.js';
+import { reviewOf } from '../review.js';
+import { searchKeys } from '../search.js';
+import { datacentersOf, type SourceAccess } from '../sources.js';
+import { findUnfinished, forget, unfinished } from '../unfinished.js';
+import { confirmLosses, writePlan } from '../write.js';
 
 const MAX_EDITS = 100;
-const MAX_BYTES = 32 * 1024 * 1024;
+/** A comparison stays open behind the review of a part of it. */
+const MAX_PLANS = 4;
+const MAX_MATCHES = 1000;
 
 interface Planned {
   readonly id: string;
@@ -24,48 +37,73 @@ interface Planned {
   readonly changes: readonly KeyChange[];
 }
 
-async function readExport(path: string): Promise<Uint8Array> {
-  const failed = (error: unknown): never => {
-    throw fileError(msg`cannot read ${path}`, error);
-  };
-  if ((await stat(path).catch(failed)).size > MAX_BYTES)
-    throw new RaftyardError('usage', msg`${path} is larger than 32 MiB: use consul kv import`);
-  return await readFile(path).catch(failed);
-}
-
-/** @param watched returns the document of the live view */
+/**
+ * @param watched returns the document of the live view
+ * @param compared receives the files of other clusters' documents, so that their secrets files are found
+ */
 export function keyHandlers(
   cluster: ClusterOperations,
+  tasks: Tasks,
   watched: () => Topology,
   dialogs: Dialogs,
   outbox: Outbox,
+  compared: Set<string>,
 ) {
   const permission = new Changes(() => outbox.send('kv:forbidden', undefined));
   let allowedFor: string | undefined;
-  let held: Planned | undefined;
+  let held: readonly (Planned & { readonly plan: TitledPlan })[] = [];
   /** Latest first. Never on disk: values may be secrets. */
   let edits: readonly (Planned & { readonly at: string })[] = [];
-  const keysOf = (datacenter: string): Keys => new Keys(cluster, watched(), datacenter);
+  const keysOf = (datacenter: string, signal?: AbortSignal): Keys =>
+    new Keys(cluster, watched(), datacenter, signal);
   const editsOf = (datacenter: string) =>
     edits.filter(({ keys }) => keys.topology.id === watched().id && keys.datacenter === datacenter);
   const untilFor = ({ id }: Topology): number | null => (id === allowedFor ? permission.until : null);
-  const plan = async (
-    keys: Keys,
-    request: Request<'kv:plan'>['request'],
-  ): Promise<readonly KeyChange[] | null> => {
-    if (request.kind === 'undo')
-      return await keys.plan(
-        undoing(editsOf(keys.datacenter).find(({ id }) => id === request.edit)?.changes ?? []),
+  const heldPlan = (id: string) => {
+    const found = held.find((one) => one.id === id);
+    if (found === undefined) throw new RaftyardError('plan-outdated', msg`this plan is no longer available`);
+    return found;
+  };
+  const access: SourceAccess = {
+    async open(document) {
+      const topology = anyTopologyOf(await readTopologyFile(document));
+      compared.add(document);
+      return { cluster, topology };
+    },
+    bucket() {
+      throw new RaftyardError(
+        'usage',
+        msg`this operation reads from a bucket: resume it with raftyard kv resume`,
       );
-    if (request.kind === 'set')
-      return await keys.plan([
-        {
-          ...request,
-          after: request.text === null ? null : { base64: Buffer.from(request.text).toString('base64') },
-        },
-      ]);
-    const path = await dialogs.openKeys();
-    return path === null ? null : await keys.planImport(await readExport(path));
+    },
+  };
+  const planOf = async (keys: Keys, request: Request<'kv:plan'>['request']): Promise<TitledPlan | null> => {
+    switch (request.kind) {
+      case 'undo': {
+        const edit = editsOf(keys.datacenter).find(({ id }) => id === request.edit);
+        return { ...(await keys.plan(undoing(edit?.changes ?? []))), title: msg`Undo an edit` };
+      }
+      case 'set': {
+        const after = request.text === null ? null : { base64: Buffer.from(request.text).toString('base64') };
+        return await planEdit(keys, { ...request, after });
+      }
+      case 'import': {
+        const file = await dialogs.openKeys();
+        return file === null ? null : await planOperation(keys, { kind: 'import', file }, access);
+      }
+      case 'sync': {
+        const given = request.source;
+        const source: KeySource =
+          given.kind === 'cluster'
+            ? given
+            : { kind: 'snapshot', place: await placeOf(keys.topology, given.name, given.file) };
+        return await planOperation(keys, { ...request, source }, access);
+      }
+      case 'resume':
+        return await planRest(keys, await findUnfinished(keys, request.operation), access);
+      default:
+        return await planOperation(keys, request, access);
+    }
   };
   return {
     'kv:list': ({ datacenter, prefix, through, search }) => {
@@ -73,6 +111,25 @@ export function keyHandlers(
       const list = (context: UseCaseContext) =>
         readKv(topology, datacenter, prefix, context, through, search);
       return cluster.ask(topology, list, { unlock: false });
+    },
+    'kv:counts': ({ datacenter, prefix, through }) => {
+      const topology = watched();
+      const count = (context: UseCaseContext) => countKv(topology, datacenter, prefix, context, through);
+      return cluster.ask(topology, count, { unlock: false });
+    },
+    'kv:search': ({ task, datacenter, prefix, text }) =>
+      tasks.run(task, (signal) => searchKeys(keysOf(datacenter, signal), prefix, text, MAX_MATCHES)),
+    'kv:history': ({ task, datacenter, key }) => {
+      const note = tasks.note(task);
+      const onProgress = (done: number, total: number): void =>
+        note({ title: msg`Reading snapshot ${done + 1} of ${total}…`, progress: done / total });
+      return tasks.run(task, (signal) => keyHistory(keysOf(datacenter, signal), key, { onProgress }));
+    },
+    'kv:other-cluster': async ({ document: given }) => {
+      const document = given ?? (await dialogs.openTopology());
+      if (document === null) return null;
+      const { topology } = await access.open(document);
+      return { document, name: topology.name, datacenters: await datacentersOf(cluster, topology) };
     },
     'kv:value': ({ datacenter, key, through }) => {
       const topology = watched();
@@ -86,32 +143,50 @@ export function keyHandlers(
       } else if (allow === false) permission.forbid();
       return untilFor(watched());
     },
-    'kv:plan': async ({ datacenter, request }) => {
+    'kv:plan': ({ task = randomUUID(), datacenter, request }) =>
+      tasks.run(task, async (signal) => {
+        const keys = keysOf(datacenter, signal);
+        const plan = await planOf(keys, request);
+        if (plan === null) return null;
+        const { changes, ...review } = await reviewOf(plan);
+        const id = randomUUID();
+        held = [{ id, keys, changes, plan }, ...held].slice(0, MAX_PLANS);
+        return { id, ...review, total: changes.length, changes: changes.slice(0, CHANGES_PAGE) };
+      }),
+    'kv:changes': ({ id, offset }) => heldPlan(id).changes.slice(offset, offset + CHANGES_PAGE),
+    'kv:write': ({ id, task = randomUUID() }) =>
+      tasks.run(task, async (signal) => {
+        const {
+          plan,
+          keys: { topology, datacenter },
+          changes: all,
+        } = heldPlan(id);
+        if (untilFor(topology) === null)
+          throw new RaftyardError('usage', msg`keys are read-only: allow changes first`);
+        const keys = new Keys(cluster, topology, datacenter, signal);
+        await confirmLosses(keys, plan);
+        held = held.filter((one) => one.id !== id);
+        const note = tasks.note(task);
+        const changes: KeyChange[] = [];
+        try {
+          await writePlan(keys, plan, (some, done) => {
+            changes.push(...some);
+            note({
+              title: plan.title,
+              detail: msg`${done} of ${all.length} changes written`,
+              progress: done / all.length,
+            });
+          });
+        } finally {
+          if (changes.length > 0)
+            edits = [{ id, keys, changes, at: new Date().toISOString() }, ...edits].slice(0, MAX_EDITS);
+        }
+        return undefined;
+      }),
+    'kv:unfinished': async ({ datacenter, discard }) => {
       const keys = keysOf(datacenter);
-      const changes = await plan(keys, request);
-      if (changes === null) return null;
-      held = { id: randomUUID(), keys, changes };
-      return { id: held.id, changes };
-    },
-    'kv:write': async ({ id }) => {
-      const planned = held;
-      if (planned?.id !== id) throw new RaftyardError('plan-outdated', msg`this plan is no longer available`);
-      if (untilFor(planned.keys.topology) === null)
-        throw new RaftyardError('usage', msg`keys are read-only: allow changes first`);
-      const deleted = planned.changes.filter(({ after }) => after === null).map(({ key }) => key);
-      if (deleted.length > 0)
-        await cluster.confirmProduction(planned.keys.topology, [
-          msg`This deletes from the KV store: ${nameList(deleted)}`,
-        ]);
-      held = undefined;
-      const changes: KeyChange[] = [];
-      try {
-        await planned.keys.write(planned.changes, (some) => changes.push(...some));
-      } finally {
-        if (changes.length > 0)
-          edits = [{ ...planned, changes, at: new Date().toISOString() }, ...edits].slice(0, MAX_EDITS);
-      }
-      return undefined;
+      if (discard !== undefined) await forget(keys, (await findUnfinished(keys, discard)).operation);
+      return (await unfinished(keys)).map(({ id, at, title }) => ({ id, at, title }));
     },
     'kv:edits': ({ datacenter }) =>
       editsOf(datacenter).map(({ id, at, changes }) => ({

@@ -18,7 +18,19 @@ import { twinServices } from '../../range/ipc/index.js';
 import { drill } from '../../rehearsal/drill.js';
 import { isOnHost } from '../on-hosts.js';
 import * as snapshots from '../operations.js';
-import { listSnapshots, readSnapshot } from '../store/index.js';
+import { listCountedSnapshots, listSnapshots, readSnapshot } from '../store/index.js';
+
+/** Paths of the files that the user chose, by ID: the renderer cannot name any other file. */
+const chosen = new Map<string, string>();
+
+/** Locates a snapshot of the document's cluster: other clusters may have one of the same name. */
+export const placeOf = async ({ id }: Topology, name: string, file: string | undefined): Promise<string> => {
+  if (file === undefined && isOnHost(name)) return name;
+  const place =
+    file === undefined ? (await listSnapshots(id)).find((one) => one.name === name)?.path : chosen.get(file);
+  if (place === undefined) throw new RaftyardError('io', msg`there is no snapshot ${name}`);
+  return place;
+};
 
 export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialogs: Dialogs) {
   /** The renderer confirms the planned restore and never sends an archive itself. `place`: the archive's location. */
@@ -27,18 +39,6 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialo
     readonly place: string;
     readonly planned: PlannedRestore;
   } | null = null;
-  /** Paths of the files that the user chose, by ID: the renderer cannot name any other file. */
-  const chosen = new Map<string, string>();
-  /** Locates a snapshot of the document's cluster: other clusters may have one of the same name. */
-  const placeOf = async ({ id }: Topology, name: string, file: string | undefined): Promise<string> => {
-    if (file === undefined && isOnHost(name)) return name;
-    const place =
-      file === undefined
-        ? (await listSnapshots(id)).find((one) => one.name === name)?.path
-        : chosen.get(file);
-    if (place === undefined) throw new RaftyardError('io', msg`there is no snapshot ${name}`);
-    return place;
-  };
   const onSnapshot = <T>(
     { task, text, name, file }: Request<'snapshots:verify'>,
     work: (topology: Topology, place: string, signal: AbortSignal) => Promise<T>,
@@ -69,7 +69,7 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialo
     },
     'snapshots:list': async ({ cluster: id, text }) =>
       text === undefined
-        ? { snapshots: await listSnapshots(id), unread: [] }
+        ? { snapshots: await listCountedSnapshots(id), unread: [] }
         : await snapshots.find(cluster, anyTopologyOf(text)),
     'snapshots:download': ({ task, text, name, toFile, encrypt, bucket: access }) =>
       tasks.run(task, async (signal) => {

@@ -110,6 +110,8 @@ interface ReadOptions {
   readonly name?: string;
   /** Opens an encrypted archive. */
   readonly seal?: string | undefined;
+  /** Receives each key, before the checksums are verified. */
+  readonly onKey?: RecordCounter['onKey'];
 }
 
 /**
@@ -119,9 +121,9 @@ interface ReadOptions {
 export async function readSnapshot(
   path: string,
   signal?: AbortSignal,
-  { name = path, seal }: ReadOptions = {},
+  { name = path, seal, onKey }: ReadOptions = {},
 ): Promise<SnapshotContent> {
-  const counter = new RecordCounter();
+  const counter = new RecordCounter(onKey);
   const packed = () => (seal === undefined ? createReadStream(path) : decrypted(path, seal));
   try {
     const { meta, state } = verified(await entriesOf(path, packed, counter, signal));

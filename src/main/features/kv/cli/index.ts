@@ -1,0 +1,142 @@
+/** `raftyard kv`: what Consul's own command line cannot do with keys. */
+import { type Command, Option } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
+import { type Act, JSON_OPTION, kitOptions, vaultOptions, YES } from '../../../cli/program/options.js';
+import type { KvOptions } from './common.js';
+
+const PATH = msg`Key, or folder ending with /`.template;
+const PATHS = msg`Keys, or folders ending with /`.template;
+const SNAPSHOT = ['--snapshot <archive>', msg`Snapshot path, or its name in the list`.template] as const;
+const BUCKET = [
+  '--bucket <url>',
+  msg`S3-compatible storage for encrypted copies: https://SERVER/BUCKET`.template,
+] as const;
+const PRUNE = ['--prune', msg`Also delete the keys that the source does not have`.template] as const;
+const ONLY = ['--only <key...>', msg`Change only these keys of the folder`.template] as const;
+
+const otherVault = (command: Command): Command =>
+  command
+    .option('--from-vault <file>', msg`Vault of the other cluster (default: the same vault)`.template)
+    .option(
+      '--from-passphrase-file <file>',
+      msg`File containing the passphrase of the other cluster’s vault or secrets file`.template,
+    );
+
+const otherCluster = (command: Command): Command =>
+  otherVault(
+    command
+      .option('--from <file>', msg`Document of the other cluster (default: the same cluster)`.template)
+      .option('--from-datacenter <name>', msg`Datacenter to read from`.template)
+      .option('--from-path <path>', msg`Path to read from (default: the same path)`.template),
+  );
+
+export function addKvCommands(program: Command, act: Act): void {
+  const kv = program
+    .command('kv')
+    .description(msg`Search, move, compare and restore keys of the KV store`.template);
+  const reading = (name: string, document = documentArgument()): Command =>
+    vaultOptions(kv.command(name))
+      .addArgument(document)
+      .option('--datacenter <name>', msg`Datacenter of the keys (default: the first)`.template)
+      .option(...JSON_OPTION);
+  const writing = (name: string, document = documentArgument()): Command =>
+    reading(name, document)
+      .option(...YES)
+      .option('--dry-run', msg`Show the review and change nothing`.template)
+      .option('--anyway', msg`With --yes, also accept risks such as locked keys`.template)
+      .option('-v, --verbose', msg`Show every key, with the difference of its value`.template);
+  const reads = () => import('./read.js');
+  const writes = () => import('./write.js');
+  const folder = ['[folder]', msg`Folder (default: all keys)`.template] as const;
+
+  reading('list')
+    .description(msg`List a folder, with the number of keys in each subfolder`.template)
+    .argument(...folder)
+    .action((file: string, path: string | undefined, options: KvOptions) =>
+      act(options, async (app) => (await reads()).list(app, file, path, options)),
+    );
+  reading('search')
+    .description(msg`Search the names and values of keys`.template)
+    .argument('<text>', msg`Text to find, in any case`.template)
+    .argument(...folder)
+    .action((file: string, text: string, path: string | undefined, options: KvOptions) =>
+      act(options, async (app) => (await reads()).search(app, file, text, path, options)),
+    );
+  writing('put')
+    .description(msg`Validate a value, show its difference and write it`.template)
+    .argument('<key>', msg`Key to write`.template)
+    .argument('<input>', msg`File containing the value, or - for standard input`.template)
+    .action((file: string, key: string, input: string, options: KvOptions) =>
+      act(options, async (app) => (await writes()).put(app, file, key, input, options)),
+    );
+  for (const [kind, description] of [
+    ['copy', msg`Copy keys and folders`],
+    ['move', msg`Move or rename keys and folders`],
+  ] as const)
+    writing(kind)
+      .description(description.template)
+      .argument('<path...>', PATHS)
+      .addOption(new Option('--to <path>', msg`New name of one key or folder`.template).conflicts('into'))
+      .option(
+        '--into <folder>',
+        msg`Folder that receives the keys and folders under their own names`.template,
+      )
+      .action((file: string, paths: string[], options: KvOptions) =>
+        act(options, async (app) => (await writes()).copy(app, file, kind, paths, options)),
+      );
+  writing('delete')
+    .description(msg`Delete keys and folders`.template)
+    .argument('<path...>', PATHS)
+    .action((file: string, paths: string[], options: KvOptions) =>
+      act(options, async (app) => (await writes()).remove(app, file, paths, options)),
+    );
+  writing('import')
+    .description(msg`Review and import a file written by consul kv export`.template)
+    .argument('<input>', msg`Exported keys`.template)
+    .action((file: string, input: string, options: KvOptions) =>
+      act(options, async (app) => (await writes()).importKeys(app, file, input, options)),
+    );
+  kitOptions(reading('history'))
+    .description(msg`Show the values that a key has in the cluster’s snapshots`.template)
+    .argument('<key>', msg`Key to look for`.template)
+    .option(...BUCKET)
+    .action((file: string, key: string, options: KvOptions) =>
+      act(options, async (app) => (await reads()).history(app, file, key, options)),
+    );
+  otherCluster(kitOptions(reading('diff')))
+    .description(msg`Compare a key or folder with a snapshot or another cluster`.template)
+    .argument('<path>', PATH)
+    .addOption(new Option(...SNAPSHOT).conflicts(['from', 'fromDatacenter', 'fromPath']))
+    .option(...BUCKET)
+    .option('--detailed-exitcode', msg`Exit with code 2 if there are differences`.template)
+    .action((file: string, path: string, options: KvOptions) =>
+      act(options, async (app) => (await reads()).diff(app, file, path, options)),
+    );
+  const restore = kitOptions(writing('restore', documentArgument('<file>')))
+    .description(msg`Restore a key or folder from a snapshot, and nothing else`.template)
+    .requiredOption(...SNAPSHOT)
+    .option(...BUCKET);
+  const sync = otherCluster(writing('sync')).description(
+    msg`Copy the differences of a key or folder from another cluster`.template,
+  );
+  for (const command of [restore, sync])
+    command
+      .argument('<path>', PATH)
+      .option(...PRUNE)
+      .option(...ONLY)
+      .action((file: string, path: string, options: KvOptions) =>
+        act(options, async (app) => (await writes()).sync(app, file, path, options)),
+      );
+  otherVault(kitOptions(writing('resume')))
+    .description(msg`Review and finish an interrupted operation on keys`.template)
+    .argument('[id]', msg`Operation, if several are unfinished`.template)
+    .addOption(
+      new Option('--discard', msg`Forget the operation and leave the keys as they are`.template).conflicts(
+        'dryRun',
+      ),
+    )
+    .action((file: string, id: string | undefined, options: KvOptions) =>
+      act(options, async (app) => (await writes()).resume(app, file, id, options)),
+    );
+}

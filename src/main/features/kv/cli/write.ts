@@ -1,0 +1,188 @@
+/** `raftyard kv put|copy|move|delete|import|restore|sync|resume` */
+import { resolve } from 'node:path';
+import { RaftyardError } from '../../../../shared/errors.js';
+import { changeKind } from '../../../../shared/live/index.js';
+import type { KeyReview } from '../../../../shared/live/key-operations.js';
+import { lastPart } from '../../../../shared/live/key-paths.js';
+import { msg, plural, utcText } from '../../../../shared/text/index.js';
+import type { App } from '../../../cli/app.js';
+import { declined } from '../../../cli/execute.js';
+import { EXIT } from '../../../cli/exit.js';
+import { readBytes } from '../../../store/input-file.js';
+import type { Keys } from '../changes.js';
+import type { KeyOperation } from '../operation.js';
+import { planEdit, planOperation, planRest, refuseOddName, type TitledPlan } from '../plan.js';
+import { reviewOf, risksOf } from '../review.js';
+import { findUnfinished, forget, isUnfinished, unfinished } from '../unfinished.js';
+import { confirmLosses, writePlan } from '../write.js';
+import { folderFrom, type KvOptions, keyFrom, keysOf, pathFrom, sourceOf, withSources } from './common.js';
+import { changeLines } from './print.js';
+
+/** @throws RaftyardError usage, blocked, cancelled */
+async function confirm(
+  app: App,
+  keys: Keys,
+  plan: TitledPlan,
+  review: KeyReview,
+  { yes, anyway }: KvOptions,
+): Promise<void> {
+  app.requireConfirmable(yes, 'raftyard kv');
+  // An invalid value is a risk only where it is new: the other commands copy what is already stored.
+  const [risk] = plan.operation === undefined ? review.warnings : risksOf(plan);
+  if (yes === true && anyway !== true && risk !== undefined)
+    throw new RaftyardError('blocked', risk, {
+      hint: msg`Nothing was written. Use --anyway to accept this; --yes does not cover it.`,
+    });
+  if (yes !== true && !(await app.confirm(msg`Change these keys?`))) throw declined();
+  await confirmLosses(keys, plan);
+}
+
+async function write(app: App, keys: Keys, plan: TitledPlan, total: number): Promise<void> {
+  try {
+    await writePlan(keys, plan, (_some, done) =>
+      app.err.setLive([app.errStyle.say(msg`${done} of ${total} changes written`)]),
+    );
+  } finally {
+    app.err.setLive([]);
+    if (plan.operation !== undefined && isUnfinished(keys, plan.operation))
+      app.note(msg`The operation is unfinished. Continue it with raftyard kv resume.`);
+  }
+  if (!app.json)
+    app.out.line(
+      total === 0
+        ? msg`No changes.`
+        : plural(total, msg`The change was written.`, msg`${total} changes were written.`),
+    );
+}
+
+/** Shows a plan, asks for confirmation and writes it. The JSON contains no values. */
+async function carryOut(app: App, keys: Keys, plan: TitledPlan, options: KvOptions): Promise<number> {
+  const review = await reviewOf(plan);
+  const { title, counts, transactions, warnings, changes } = review;
+  const written = options.dryRun !== true;
+  const [screen, style] = app.json ? [app.err, app.errStyle] : [app.out, app.style];
+  if (!app.json || (written && options.yes !== true)) {
+    screen.line(style('bold', msg`${keys.topology.name} (${keys.datacenter}): ${title}`));
+    for (const line of changeLines(review, style, options.verbose === true)) screen.line(line);
+  }
+  for (const warning of warnings) app.note(warning);
+  if (written && changes.length > 0) await confirm(app, keys, plan, review, options);
+  if (written) await write(app, keys, plan, changes.length);
+  if (app.json)
+    app.event({
+      type: 'keys',
+      title,
+      written,
+      counts,
+      transactions,
+      warnings,
+      changes: changes.map((one) => ({ key: one.key, change: changeKind(one) })),
+    });
+  return EXIT.good;
+}
+
+async function operate(app: App, keys: Keys, operation: KeyOperation, options: KvOptions): Promise<number> {
+  const plan = await withSources(app, options, (access) => planOperation(keys, operation, access));
+  return await carryOut(app, keys, plan, options);
+}
+
+export async function put(
+  app: App,
+  file: string,
+  word: string,
+  input: string,
+  options: KvOptions,
+): Promise<number> {
+  const key = keyFrom(word);
+  refuseOddName(key);
+  const bytes = await readBytes(input, input === '-' ? app.io.raw.stdin() : undefined);
+  const keys = await keysOf(app, file, options);
+  const plan = await planEdit(keys, { key, after: { base64: bytes.toString('base64') } });
+  // A script's log should not receive the value unasked.
+  const verbose = options.verbose ?? (app.io.interactive && options.yes !== true);
+  return await carryOut(app, keys, plan, { ...options, verbose });
+}
+
+export async function copy(
+  app: App,
+  file: string,
+  kind: 'copy' | 'move',
+  words: readonly string[],
+  options: KvOptions,
+): Promise<number> {
+  const { to, into } = options;
+  if (into === undefined && (to === undefined || words.length > 1))
+    throw new RaftyardError('usage', msg`use --to with one path, or --into with one or more`);
+  const pairs = words
+    .map(pathFrom)
+    .map((from) => ({ from, to: to === undefined ? folderFrom(into) + lastPart(from) : pathFrom(to) }));
+  return await operate(app, await keysOf(app, file, options), { kind, pairs }, options);
+}
+
+export async function remove(
+  app: App,
+  file: string,
+  words: readonly string[],
+  options: KvOptions,
+): Promise<number> {
+  const paths = words.map(pathFrom);
+  return await operate(app, await keysOf(app, file, options), { kind: 'delete', paths }, options);
+}
+
+export async function importKeys(app: App, file: string, input: string, options: KvOptions): Promise<number> {
+  return await operate(
+    app,
+    await keysOf(app, file, options),
+    { kind: 'import', file: resolve(input) },
+    options,
+  );
+}
+
+export async function sync(app: App, file: string, word: string, options: KvOptions): Promise<number> {
+  const selection = {
+    path: pathFrom(word),
+    prune: options.prune === true,
+    only: options.only?.map(pathFrom),
+  };
+  const keys = await keysOf(app, file, options);
+  return await operate(
+    app,
+    keys,
+    { kind: 'sync', source: await sourceOf(keys, options), ...selection },
+    options,
+  );
+}
+
+export async function resume(
+  app: App,
+  file: string,
+  id: string | undefined,
+  options: KvOptions,
+): Promise<number> {
+  const keys = await keysOf(app, file, options);
+  const all = id === undefined ? await unfinished(keys) : [await findUnfinished(keys, id)];
+  if (all.length > 1) {
+    for (const one of all) app.err.line(`${one.id}  ${utcText(one.at)}  ${app.errStyle.say(one.title)}`);
+    throw new RaftyardError(
+      'usage',
+      msg`several operations are unfinished; name one of ${all.map((one) => one.id)}`,
+    );
+  }
+  const [found] = all;
+  if (found !== undefined && options.discard !== true)
+    return await carryOut(
+      app,
+      keys,
+      await withSources(app, options, (access) => planRest(keys, found, access)),
+      options,
+    );
+  if (found !== undefined) await forget(keys, found.operation);
+  if (app.json) app.event({ type: 'keys-not-resumed', discarded: found?.id ?? null });
+  else
+    app.out.line(
+      found === undefined
+        ? msg`This computer has no unfinished operation on the keys of ${keys.datacenter}.`
+        : msg`Discarded: ${found.title}`,
+    );
+  return EXIT.good;
+}

@@ -1,0 +1,262 @@
+/** Plans operations on many keys. Planning one again after an interruption yields the part that is left. */
+import { createHash } from 'node:crypto';
+import { basename } from 'node:path';
+import { RaftyardError } from '../../../shared/errors.js';
+import { type KeyRequest, keyChanges, type StoredKey, sameContent } from '../../../shared/live/index.js';
+import type { KeyPair } from '../../../shared/live/key-operations.js';
+import {
+  addressable,
+  isFolder,
+  lastPart,
+  likePair,
+  pathOf,
+  shownPath,
+} from '../../../shared/live/key-paths.js';
+import { moving, packed } from '../../../shared/live/key-transactions.js';
+import { type Message, type MessageValue, msg, nameList } from '../../../shared/text/index.js';
+import { importedKeys } from '../../consul/kv-import.js';
+import { readBytes } from '../../store/input-file.js';
+import { type KeyPlan, type KeyReading, type Keys, planFor, scopeOf } from './changes.js';
+import type { SourceKeys } from './history.js';
+import type { KeyOperation } from './operation.js';
+import { readSource, type SourceAccess } from './sources.js';
+import { forget, isUnfinished, type Unfinished } from './unfinished.js';
+
+export interface TitledPlan extends KeyPlan {
+  readonly title: Message;
+  /** Warnings that a confirmation given in advance does not cover. */
+  readonly risks?: readonly Message[];
+  /** Absent for an edit and an undo, whose values exist only in memory. */
+  readonly operation?: KeyOperation;
+  /** Digest of what is copied. */
+  readonly source?: string;
+}
+
+/** `missing`: the requested paths that have no key. */
+type Draft = TitledPlan & { readonly missing: readonly string[] };
+
+const MAX_IMPORT = 32 * 1024 * 1024;
+const MAX_NAMED = 3;
+const MAX_NAME = 200;
+
+const named = (paths: readonly string[]): MessageValue =>
+  paths.length > MAX_NAMED
+    ? msg`${paths.length} keys and folders`
+    : paths.map((path) => (path.length > MAX_NAME ? `${path.slice(0, MAX_NAME)}…` : shownPath(path)));
+
+const deleting = (key: string): KeyRequest => ({ key, after: null });
+const setting = (wanted: SourceKeys): KeyRequest[] => [...wanted].map(([key, after]) => ({ key, after }));
+
+function digestOf(wanted: SourceKeys): string {
+  const hash = createHash('sha256');
+  for (const [key, { base64, flags }] of wanted) hash.update(JSON.stringify([key, flags, base64]));
+  return hash.digest('hex');
+}
+
+function missingOf(paths: readonly string[], { stored }: KeyReading): string[] {
+  const all = new Set(paths);
+  const found = new Set([...stored.keys()].map((key) => pathOf(key, all)));
+  return paths.filter((path) => !found.has(pathOf(path, all)));
+}
+
+function lockWarnings(wanted: SourceKeys, { stored }: KeyReading): Message[] {
+  const locked = [...wanted].flatMap(([key, one]) =>
+    one.session === undefined || sameContent(one, stored.get(key) ?? null) ? [] : key,
+  );
+  return locked.length === 0
+    ? []
+    : [msg`Locks are not copied. These keys are locked in the source: ${nameList(locked)}`];
+}
+
+const rootRisks = (paths: readonly string[], { datacenter }: Keys): Message[] =>
+  paths.includes('') ? [msg`This deletes every key of ${datacenter}.`] : [];
+
+async function planDelete(keys: Keys, paths: readonly string[]): Promise<Draft> {
+  const reading = await keys.read(scopeOf(paths));
+  return {
+    ...planFor(reading, [...reading.stored.keys()].map(deleting)),
+    title: msg`Delete ${named(paths)}`,
+    whole: paths,
+    risks: rootRisks(paths, keys),
+    missing: missingOf(paths, reading),
+  };
+}
+
+/** Refuses a new name that only transactions can reach. @throws RaftyardError usage */
+export function refuseOddName(path: string): void {
+  if (addressable(path) === path) return;
+  throw new RaftyardError('usage', msg`applications could not read a key named ${JSON.stringify(path)}`, {
+    hint: msg`Use a name without a leading or double slash, a . or .. segment, or unprintable characters.`,
+  });
+}
+
+/** Returns the keys to copy, by their new names. @throws RaftyardError usage */
+function targetsOf(pairs: readonly KeyPair[], { stored }: KeyReading) {
+  const places = new Map(pairs.map(({ from, to }) => [from, to]));
+  const targets = new Map<string, StoredKey & { readonly origin: string }>();
+  for (const [origin, one] of stored) {
+    const from = pathOf(origin, places);
+    if (from === undefined) continue;
+    const key = `${places.get(from)}${origin.slice(from.length)}`;
+    // After an interruption, the copies could not be told from the originals.
+    if (pathOf(key, places) !== undefined)
+      throw new RaftyardError('usage', msg`the source and the target overlap at ${key}`);
+    if (key === '' && one.base64 !== '')
+      throw new RaftyardError('usage', msg`${origin} has a value, so its new name cannot be empty`);
+    if (targets.has(key))
+      throw new RaftyardError('usage', msg`several keys would be named ${shownPath(key)}`);
+    targets.set(key, { ...one, origin });
+  }
+  return targets;
+}
+
+async function planCopy(keys: Keys, given: readonly KeyPair[], move: boolean): Promise<Draft> {
+  const pairs = given.map(likePair);
+  const [whole, places] = [pairs.map(({ from }) => from), pairs.map(({ to }) => to)];
+  for (const { to } of given) refuseOddName(to);
+  const reading = await keys.read(scopeOf([...whole, ...places]));
+  const targets = targetsOf(pairs, reading);
+  // The empty key that stands for a folder has no counterpart at the root.
+  const marker = targets.get('');
+  targets.delete('');
+  const copy = {
+    ...planFor(reading, setting(targets)),
+    whole,
+    warnings: [...reading.warnings, ...lockWarnings(targets, reading)],
+    missing: missingOf(whole, reading),
+  };
+  const parents = [...new Set(places.map((to) => to.slice(0, to.length - lastPart(to).length)))];
+  const to = named(places.length === 1 ? places : parents);
+  if (!move) return { ...copy, title: msg`Copy ${named(whole)} to ${to}`, source: digestOf(targets) };
+  const moves = [...targets].flatMap(([key, { origin, ...after }]) => {
+    const [change] = keyChanges([{ key, after }], reading.stored);
+    return moving(origin, after, change ?? { key, modifyIndex: reading.stored.get(key)?.modifyIndex ?? 0 });
+  });
+  const rest = planFor(reading, marker === undefined ? [] : [deleting(marker.origin)]).transactions;
+  return { ...copy, title: msg`Move ${named(whole)} to ${to}`, transactions: packed([...moves, ...rest]) };
+}
+
+async function planSync(
+  keys: Keys,
+  { source, path, prune, only }: Extract<KeyOperation, { kind: 'sync' }>,
+  access: SourceAccess,
+): Promise<Draft> {
+  const other = await readSource(keys, path, source, access);
+  const reading = await keys.read(scopeOf([path]));
+  const selection = only && new Set(only);
+  const selected = (key: string): boolean => selection?.has(key) ?? true;
+  const wanted = new Map([...other.stored].filter(([key]) => selected(key)));
+  const extra = prune ? [...reading.stored.keys()].filter((key) => selected(key) && !wanted.has(key)) : [];
+  const absent = extra.length === 0 || (await other.lacks(extra));
+  const exists = (key: string): boolean => wanted.has(key) || reading.stored.has(key);
+  const empty = other.stored.size === 0 ? [msg`The source has no keys at this path.`] : [];
+  const deletes = absent && extra.length > 0;
+  return {
+    ...planFor(reading, [...setting(wanted), ...(absent ? extra.map(deleting) : [])]),
+    title: other.title,
+    whole: prune && only === undefined ? [path] : [],
+    source: digestOf(wanted),
+    warnings: [
+      ...other.warnings,
+      ...reading.warnings,
+      ...lockWarnings(wanted, reading),
+      ...(deletes ? [] : empty),
+      ...(absent
+        ? []
+        : [
+            msg`These keys are not compared or deleted, because the source may hide them: ${nameList(extra)}`,
+          ]),
+    ],
+    risks: deletes ? empty : [],
+    missing:
+      only?.filter((key) => !exists(key)) ??
+      (path === '' || wanted.size + reading.stored.size > 0 ? [] : [path]),
+  };
+}
+
+/** An import deletes nothing. */
+async function planImport(keys: Keys, file: string): Promise<Draft> {
+  const bytes = await readBytes(file);
+  if (bytes.length > MAX_IMPORT)
+    throw new RaftyardError('usage', msg`${file} is larger than 32 MiB: use consul kv import`);
+  const wanted = importedKeys(bytes);
+  return {
+    ...(await keys.plan(setting(wanted))),
+    title: msg`Import ${basename(file)}`,
+    source: digestOf(wanted),
+    missing: [],
+  };
+}
+
+function draft(keys: Keys, operation: KeyOperation, access: SourceAccess): Promise<Draft> {
+  if (operation.kind === 'delete') return planDelete(keys, operation.paths);
+  if (operation.kind === 'sync') return planSync(keys, operation, access);
+  if (operation.kind === 'import') return planImport(keys, operation.file);
+  return planCopy(keys, operation.pairs, operation.kind === 'move');
+}
+
+/** Consul lists a name that is not UTF-8 with replacement characters, under which no transaction finds it. @throws RaftyardError blocked */
+async function refuseMisnamed(keys: Keys, { transactions }: KeyPlan): Promise<void> {
+  const doubtful = transactions.flatMap(({ changes }) =>
+    changes.flatMap(({ key, before }) => (before !== null && key.includes('\ufffd') ? key : [])),
+  );
+  if (doubtful.length === 0) return;
+  const { stored } = await keys.read({ folders: [], keys: doubtful });
+  const misnamed = doubtful.filter((key) => !stored.has(key));
+  if (misnamed.length > 0)
+    throw new RaftyardError(
+      'blocked',
+      msg`keys whose names are not UTF-8 cannot be changed in a transaction: ${nameList(misnamed)}`,
+      {
+        hint: msg`Remove them with consul kv delete first.`,
+      },
+    );
+}
+
+/** Plans an operation; changes nothing. @throws RaftyardError usage, blocked, io; errors of {@link Keys} */
+export async function planOperation(
+  keys: Keys,
+  operation: KeyOperation,
+  access: SourceAccess,
+): Promise<TitledPlan> {
+  const { missing, ...plan } = await draft(keys, operation, access);
+  // An interrupted run of the same operation may have emptied some of its paths.
+  if (missing.length > 0 && !isUnfinished(keys, operation))
+    throw new RaftyardError('blocked', msg`no keys found at ${nameList(missing.map(shownPath))}`, {
+      hint: missing.every(isFolder) ? plan.warnings[0] : msg`The path of a folder ends with /.`,
+    });
+  await refuseMisnamed(keys, plan);
+  return { ...plan, operation };
+}
+
+/** Plans the rest of an interrupted operation, and marks what has changed since its review. Forgets one that has no rest. */
+export async function planRest(
+  keys: Keys,
+  { operation, index, source }: Unfinished,
+  access: SourceAccess,
+): Promise<TitledPlan> {
+  const plan = await planOperation(keys, operation, access);
+  // With a warning, the rest may only be hidden.
+  if (plan.transactions.length + plan.warnings.length === 0) await forget(keys, operation);
+  const transactions = plan.transactions.map((one) => ({
+    ...one,
+    changes: one.changes.map((change) => ({
+      ...change,
+      overtaken: (change.before?.modifyIndex ?? 0) > index,
+    })),
+  }));
+  const overtaken = transactions.flatMap(({ changes }) =>
+    changes.flatMap((one) => (one.overtaken ? one.key : [])),
+  );
+  const risks = [...(plan.risks ?? [])];
+  if (overtaken.length > 0)
+    risks.push(msg`These keys were added or changed after the operation began: ${nameList(overtaken)}`);
+  if (plan.source !== source) risks.push(msg`The source has changed since the operation began.`);
+  return { ...plan, transactions, risks };
+}
+
+/** Plans the change of one key. */
+export const planEdit = async (keys: Keys, request: KeyRequest): Promise<TitledPlan> => ({
+  ...(await keys.plan([request])),
+  title: request.after === null ? msg`Delete ${request.key}` : msg`Write ${request.key}`,
+});

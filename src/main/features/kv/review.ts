@@ -1,0 +1,67 @@
+/** Describes a plan for the user who confirms it. */
+import { setImmediate } from 'node:timers/promises';
+import { changeKind, type KeyChange, textOfValue } from '../../../shared/live/index.js';
+import type { KeyCounts, KeyReview } from '../../../shared/live/key-operations.js';
+import { type Message, msg, nameList } from '../../../shared/text/index.js';
+import type { TitledPlan } from './plan.js';
+
+const MAX_BROKEN = 5;
+/** Other requests are served after this many values were validated. */
+const SLICE = 200;
+const ORDER = { changed: 1, new: 2, deleted: 3 };
+
+export const changesOf = ({ transactions }: TitledPlan): KeyChange[] =>
+  transactions.flatMap(({ changes }) => changes);
+
+export function countsOf(plan: TitledPlan): KeyCounts {
+  const counts = { new: 0, changed: 0, deleted: 0, unchanged: plan.unchanged };
+  for (const change of changesOf(plan)) counts[changeKind(change)] += 1;
+  return counts;
+}
+
+/** Returns the warnings that a confirmation given in advance does not cover. */
+export function risksOf(plan: TitledPlan): readonly Message[] {
+  const locked = changesOf(plan).flatMap(({ key, before }) => (before?.session === undefined ? [] : key));
+  return [
+    ...(plan.risks ?? []),
+    ...(locked.length === 0
+      ? []
+      : [msg`Applications hold locks on these keys, and deleting a key ends its lock: ${nameList(locked)}`]),
+  ];
+}
+
+async function brokenValues(changes: readonly KeyChange[]): Promise<Message[]> {
+  // Loaded on demand, with its parsers.
+  const { brokenValue } = await import('../../../shared/features/kv/formats.js');
+  const found: Message[] = [];
+  for (const [index, { key, before, after }] of changes.entries()) {
+    if (index % SLICE === 0) await setImmediate();
+    const text = after && textOfValue(after.base64);
+    const warning = text === null ? null : brokenValue(key, text, before && textOfValue(before.base64));
+    if (warning === null) continue;
+    if (found.length === MAX_BROKEN) return [...found, msg`More values are invalid.`];
+    found.push(warning);
+  }
+  return found;
+}
+
+function sizeWarnings({ transactions: { length }, operation }: TitledPlan): Message[] {
+  if (length <= 1) return [];
+  return [
+    operation === undefined
+      ? msg`This is too large to be atomic: it takes ${length} transactions, and applications can see it half done.`
+      : msg`This is too large to be atomic: it takes ${length} transactions, and applications can see it half done. If it is interrupted, you can resume it.`,
+  ];
+}
+
+export async function reviewOf(plan: TitledPlan): Promise<KeyReview> {
+  const rank = (change: KeyChange): number => (change.overtaken ? 0 : ORDER[changeKind(change)]);
+  const changes = changesOf(plan).sort((a, b) => rank(a) - rank(b));
+  return {
+    title: plan.title,
+    counts: countsOf(plan),
+    transactions: plan.transactions.length,
+    warnings: [...risksOf(plan), ...plan.warnings, ...(await brokenValues(changes)), ...sizeWarnings(plan)],
+    changes,
+  };
+}

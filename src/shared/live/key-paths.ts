@@ -1,0 +1,44 @@
+/** Paths in the KV store. One that is empty or ends with `/` is a folder; any other is one key. Pure. */
+import type { FolderCounts, KeyPair } from './key-operations.js';
+
+export const isFolder = (path: string): boolean => path === '' || path.endsWith('/');
+
+export const shownPath = (path: string): string => path || '/';
+
+/** Returns the outermost of the paths that contains a key; undefined if none does. */
+export function pathOf(key: string, paths: { has(path: string): boolean }): string | undefined {
+  if (paths.has('')) return '';
+  for (let end = key.indexOf('/') + 1; end > 0; end = key.indexOf('/', end) + 1)
+    if (paths.has(key.slice(0, end))) return key.slice(0, end);
+  return paths.has(key) ? key : undefined;
+}
+
+/** Returns the last part of a path; that of a folder ends with `/`. */
+export const lastPart = (path: string): string => path.slice(path.slice(0, -1).lastIndexOf('/') + 1);
+
+/** Returns a pair of two folders, or of two keys. */
+export function likePair({ from, to }: KeyPair): KeyPair {
+  if (isFolder(from) === isFolder(to)) return { from, to };
+  return { from, to: isFolder(from) ? `${to}/` : to + lastPart(from) };
+}
+
+/** Returns the key or folder one level below a prefix that a key belongs to. */
+export const childOf = (prefix: string, key: string): string =>
+  key.slice(0, key.indexOf('/', prefix.length) + 1 || key.length);
+
+/** @param keys all keys below the prefix */
+export function folderCounts(prefix: string, keys: readonly string[]): FolderCounts {
+  const folders = new Map<string, number>();
+  for (const key of keys) {
+    const child = childOf(prefix, key);
+    if (child !== prefix && isFolder(child)) folders.set(child, (folders.get(child) ?? 0) + 1);
+  }
+  return { total: keys.length, folders: Object.fromEntries(folders) };
+}
+
+/**
+ * Returns the beginning of a path that Consul accepts in a URL. It redirects `//`, `.` and `..`, and rejects unprintable characters, but a
+ * transaction can create keys that have them.
+ */
+export const addressable = (path: string): string =>
+  path.slice(0, /(?<=^|\/)(?:\/|\.\.?(?:\/|$))|\p{C}|[^\S ]/u.exec(path)?.index);
