@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { measuredMs } from '../../shared/values/index.js';
 import { versionOf } from './fields.js';
 import { instanceOf, portsAnswer } from './service-instance.js';
+import { isTrialId } from './trial.js';
 
 /** Strings are skipped; numbers with a fraction or an exponent need no exact digits. */
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
@@ -193,7 +194,9 @@ export const check = z
     /** The check's description; in maintenance mode, the reason. */
     notes: c.Notes,
   }));
-export const checksAnswer = list(check);
+export const checksAnswer = list(check).transform((all) =>
+  all.filter(({ serviceId }) => !isTrialId(serviceId)),
+);
 export type HealthCheck = z.output<typeof checksAnswer>[number];
 
 export const keysAnswer = z.array(text);

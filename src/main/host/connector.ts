@@ -79,7 +79,10 @@ class Connector implements HostConnector {
   readonly #openssh: OpenSsh;
   #ended = false;
 
-  constructor(readonly options: ConnectorOptions) {
+  constructor(
+    readonly options: ConnectorOptions,
+    secrets?: Secrets,
+  ) {
     this.#configuration = new SshConfiguration(options.sshConfig);
     this.#files = {
       trustStore: options.trustStore ?? join(raftyardHome(), 'known_hosts'),
@@ -93,7 +96,7 @@ class Connector implements HostConnector {
       client: options.sshClient ?? 'builtin',
       hosts: () => options.hosts.map((host) => this.#configuration.route(host).host),
     });
-    this.#secrets = new Secrets(options.prompts, consents);
+    this.#secrets = secrets ?? new Secrets(options.prompts, consents);
     this.#openssh = new OpenSsh({
       files: this.#files,
       secrets: this.#secrets,
@@ -127,6 +130,10 @@ class Connector implements HostConnector {
         entry.linger.unref();
       },
     };
+  }
+
+  fresh(): HostConnector {
+    return new Connector(this.options, this.#secrets);
   }
 
   get registries(): RegistryPasswords {

@@ -128,6 +128,8 @@ export interface HostConnector {
   connect(host: Host, signal?: AbortSignal): Promise<HostLease>;
   /** Absent: no registry password is requested. */
   readonly registries?: RegistryPasswords;
+  /** Returns a connector with the same passwords that logs in again. The caller must close it. Absent: no connection is kept open. */
+  fresh?(): HostConnector;
   /** Closes every connection. */
   close(): Promise<void>;
 }

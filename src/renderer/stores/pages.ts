@@ -22,7 +22,7 @@ export type KvTask =
   | `${'import' | 'export' | 'copy' | 'move' | 'rename' | 'delete'}-keys`;
 
 /** Tasks that a command asks the page with their controls to begin. */
-type PageRequest = KvTask | 'limit-hosts';
+type PageRequest = KvTask | 'limit-hosts' | 'show-snippet';
 
 interface PagesStore {
   readonly request: PageRequest | null;

@@ -41,14 +41,25 @@ export class ClusterOperations {
     this.#planner = new Planner(caller, this.secrets);
   }
 
-  /** Runs the preflight on the hosts of a topology. @throws RaftyardError cancelled */
-  async preflight(topology: Topology, signal: AbortSignal): Promise<PreflightResult> {
+  /**
+   * Runs the preflight on the hosts of a topology.
+   * @param options.logInAgain an open connection outlives a stopped sshd or a revoked key, and would hide them
+   * @throws RaftyardError cancelled
+   */
+  async preflight(
+    topology: Topology,
+    signal: AbortSignal,
+    { logInAgain = false } = {},
+  ): Promise<PreflightResult> {
     // Without a token, a cluster with ACLs reveals little about its agents; the hosts provide the rest.
     const secrets = await this.secrets.forQueries(topology).catch(() => null);
     signal.throwIfAborted();
-    const facts = await this.connections.use(topology, signal, (context) =>
-      this.#planner.facts(topology, context, secrets),
-    );
+    const facts = await this.connections.use(topology, signal, (context) => {
+      const fresh = logInAgain ? context.connector.fresh?.() : undefined;
+      return this.#planner
+        .facts(topology, { ...context, connector: fresh ?? context.connector }, secrets)
+        .finally(() => void fresh?.close());
+    });
     return { facts, checks: checkHosts(topology, facts) };
   }
 

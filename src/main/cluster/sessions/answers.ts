@@ -88,5 +88,6 @@ export async function readServices(
       .slice(0, limit)
       .map((name) => queue.add(() => instancesOf(name))),
   ).finally(() => queue.clear());
-  return { instances: found.flatMap((entry) => entry ?? []), truncated: names.length > limit };
+  const instances = found.flatMap((entry) => entry ?? []).filter(({ id }) => !isTrialId(id));
+  return { instances, truncated: names.length > limit };
 }

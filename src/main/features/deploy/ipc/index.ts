@@ -53,7 +53,7 @@ export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: 
     });
   return {
     'cluster:preflight': ({ task, text }) =>
-      tasks.run(task, (signal) => cluster.preflight(topologyOf(text), signal)),
+      tasks.run(task, (signal) => cluster.preflight(topologyOf(text), signal, { logInAgain: true })),
     'cluster:plan': ({ task, text, options, saved }) =>
       options.adoption === undefined || options.installDocker === true
         ? plan(task, text, changeOf(options), options, saved)
