@@ -58,6 +58,25 @@ const PLAN = {
   '--without-leader': 'options.withoutLeader',
 };
 
+const KEY_REQUEST = because('part of the request of kv:plan');
+const KEYS = {
+  '--datacenter': 'datacenter',
+  '--dry-run': because('the app shows every change before it is written'),
+  '--anyway': because('the review shows the warnings'),
+  '--to': KEY_REQUEST,
+  '--into': KEY_REQUEST,
+  '--snapshot': KEY_REQUEST,
+  '--prune': KEY_REQUEST,
+  '--only': KEY_REQUEST,
+  '--bucket': 'snapshots:download',
+  '--from': 'kv:other-cluster',
+  '--from-datacenter': KEY_REQUEST,
+  '--from-path': KEY_REQUEST,
+  '--from-vault': IMPORT_KEYS,
+  '--from-passphrase-file': because('the app asks for the passphrase'),
+  '--discard': 'kv:unfinished',
+};
+
 const COMMANDS: Readonly<Record<string, Command>> = {
   init: because('writes a document and connects to nothing; New cluster in the app'),
   validate: because('the app validates the document on every edit'),
@@ -141,6 +160,18 @@ const COMMANDS: Readonly<Record<string, Command>> = {
       '--image-archive': 'cluster:choose-archive',
     },
   ],
+  'kv list': ['kv:counts', KEYS],
+  'kv search': ['kv:search', KEYS],
+  'kv history': ['kv:history', KEYS],
+  'kv put': ['kv:plan', KEYS],
+  'kv copy': ['kv:plan', KEYS],
+  'kv move': ['kv:plan', KEYS],
+  'kv delete': ['kv:plan', KEYS],
+  'kv import': ['kv:plan', KEYS],
+  'kv diff': ['kv:plan', KEYS],
+  'kv restore': ['kv:plan', KEYS],
+  'kv sync': ['kv:plan', KEYS],
+  'kv resume': ['kv:plan', KEYS],
   'min-quorum': ['cluster:plan'],
   'snapshot save': [
     'snapshots:save',

@@ -14,6 +14,7 @@ import { addHistoryCommand } from '../../features/history/cli/index.js';
 import { addImageCommands } from '../../features/images/cli/index.js';
 import { addImportCommand } from '../../features/import/cli/index.js';
 import { addInitCommand } from '../../features/init/cli/index.js';
+import { addKvCommands } from '../../features/kv/cli/index.js';
 import { addLabCommand } from '../../features/lab/cli/index.js';
 import { addLookupCommand } from '../../features/lookup/cli/index.js';
 import { addMaintenanceCommand } from '../../features/maintenance/cli/index.js';
@@ -71,6 +72,7 @@ const GROUPS: readonly (readonly [Message, ...((program: Command, act: Act) => v
   [
     msg`Maintenance commands`,
     addOperatorToolCommands,
+    addKvCommands,
     addMaintenanceCommand,
     addUpgradeCommand,
     addMinQuorumCommand,
