@@ -1,65 +1,29 @@
-/** State of checks, plans and runs, as reported by the main process. The plan itself stays in the main process. */
+/** Requests checks, plans and runs, one at a time. The plan itself stays in the main process. */
 
 import { create } from 'zustand';
-import { type ErrorEnvelope, RaftyardError, toEnvelope } from '../../shared/errors.js';
+import { RaftyardError, toEnvelope } from '../../shared/errors.js';
 import type { OpenedPlan, PlanOptionsInput, PlanView } from '../../shared/ipc/index.js';
-import type { HostCheck } from '../../shared/plan/checks/index.js';
-import type { Facts } from '../../shared/plan/facts.js';
 import type { ClusterWay, UpgradeTask } from '../../shared/plan/index.js';
-import type { PlannedOperation } from '../../shared/plan/operation.js';
-import type { PlanIssue, Step } from '../../shared/plan/types.js';
-import type { ApplySummary, ProgressEvent } from '../../shared/run/types.js';
-import { english, msg } from '../../shared/text/index.js';
-import { call, listen, newTask } from '../lib/ipc.js';
+import type { Step } from '../../shared/plan/types.js';
+import type { ApplySummary } from '../../shared/run/types.js';
+import { msg } from '../../shared/text/index.js';
+import { call, newTask } from '../lib/ipc.js';
 import { isDirty, useDocument } from './document.js';
 import { catchUpWithFile, checkFile, saveDocument } from './file.js';
 import { replaceDocument } from './replace-document.js';
-import { type StepRun, stepAfter } from './step-run.js';
+import { followProgress } from './run-progress.js';
+import {
+  canApply,
+  type DestroyOptions,
+  isDestructive,
+  type RunPhase,
+  type RunState,
+  unconfirmed,
+} from './run-state.js';
+import type { StepRun } from './step-run.js';
 import { useUi } from './ui.js';
 
-export type RunPhase = 'idle' | 'checking' | 'planning' | 'applying';
-
-export interface DestroyOptions {
-  readonly keepData: boolean;
-  /** false: save no snapshot first. */
-  readonly snapshot?: boolean;
-  /** Also if the document lacks changes from another computer. */
-  readonly overwrite?: boolean;
-}
-
-export interface RunState {
-  /** Runs after a plan is confirmed and before it is applied. If it throws, nothing is applied. */
-  readonly beforeApply?: () => Promise<void>;
-  readonly phase: RunPhase;
-  readonly task: string | null;
-  readonly cancelling: boolean;
-  /** Document text that the checks and the plan are based on; they are outdated once the text changes. */
-  readonly text: string | null;
-  readonly checks: readonly HostCheck[] | null;
-  readonly facts: Facts | null;
-  readonly view: PlanView | null;
-  readonly rehearsal?: PlanView['rehearsal'];
-  /** Path of the file that the plan was opened from. */
-  readonly savedIn: string | null;
-  /** Whether the main process refused the plan because the hosts have changed. */
-  readonly superseded: boolean;
-  /** Whether another program has changed the document's file since the checks and the plan began. */
-  readonly fileChanged: boolean;
-  /** Hosts are being selected for a limit that the displayed plan does not have yet. */
-  readonly limiting?: boolean;
-  readonly options: PlanOptionsInput;
-  /** Options of the last plan if it was for a destroy. */
-  readonly destroy: DestroyOptions | null;
-  /** Keys of the plan's confirmations that the user has given. */
-  readonly confirmed: readonly string[];
-  /** Steps of the current or last run, by step id. */
-  readonly steps: Readonly<Record<string, StepRun>>;
-  /** Task that runs these steps, or ran them last. */
-  readonly stepsOf: string | null;
-  readonly startedAt: number | null;
-  readonly summary: ApplySummary | null;
-  readonly error: ErrorEnvelope | null;
-}
+export * from './run-state.js';
 
 interface RunActions {
   check(): Promise<void>;
@@ -89,19 +53,6 @@ interface RunActions {
   cancel(): Promise<void>;
   reset(): void;
 }
-
-/** Operations whose plan is discarded when its page is left, and that always need an explicit click to run. */
-const DESTRUCTIVE: ReadonlySet<PlannedOperation> = new Set(['destroy', 'recovery', 'token-reset']);
-
-/** Returns whether a plan deploys a cluster of which nothing is on the hosts yet. */
-export const isFirstApply = ({
-  operation,
-  hostPresence,
-}: Pick<PlanView, 'operation' | 'hostPresence'>): boolean =>
-  operation === 'apply' && hostPresence === 'absent';
-
-/** Returns whether a plan destroys the cluster, overwrites its Raft state or revokes its tokens. */
-export const isDestructive = ({ operation }: PlanView): boolean => DESTRUCTIVE.has(operation);
 
 const notRun = {
   savedIn: null,
@@ -323,59 +274,7 @@ export function applyOptions(): PlanOptionsInput {
   return kept;
 }
 
-/** Each update copies the state of all steps, so the events of a larger plan are collected first. */
-const MAX_STEPS_UNBATCHED = 200;
-const BATCH_MS = 250;
-
-/** Updates the steps of the current run with progress events from the main process. */
-export function listenToRuns(): void {
-  let batch: { readonly task: string; readonly event: ProgressEvent; readonly at: number }[] = [];
-  const flush = (): void => {
-    const { steps: before, stepsOf } = useRun.getState();
-    const steps = { ...before };
-    // The response of a run can arrive before its last events, which still count.
-    const own = batch.filter(({ task }) => task === stepsOf);
-    batch = [];
-    for (const { event, at } of own) {
-      if (event.type !== 'step' && event.type !== 'output') continue;
-      const next = stepAfter(steps[event.step], event, at);
-      if (next !== null) steps[event.step] = next;
-    }
-    if (own.length > 0) useRun.setState({ steps });
-  };
-  listen('task:progress', ({ task, event }) => {
-    batch.push({ task, event, at: performance.now() });
-    if ((useRun.getState().view?.plan.steps.length ?? 0) <= MAX_STEPS_UNBATCHED) flush();
-    else if (batch.length === 1) setTimeout(flush, BATCH_MS);
-  });
-}
-
-/** Returns the key of an issue within a plan: severity, code and host. An adoption can ask several things with one code. */
-export const issueKey = (issue: PlanIssue): string =>
-  `${issue.severity}/${issue.code}/${issue.host ?? ''}${issue.code.startsWith('adoption') ? `/${english(issue.message)}` : ''}`;
-
-/** Returns the plan's confirmations that are not given yet. */
-export function unconfirmed(run: RunState): readonly PlanIssue[] {
-  const issues = run.view?.plan.issues ?? [];
-  const given = new Set(run.confirmed);
-  return issues.filter((issue) => issue.severity === 'confirm' && !given.has(issueKey(issue)));
-}
-
-/** Returns whether there is a plan that has changes, is not blocked and was not applied yet. */
-export const isPending = ({ view, summary, text }: RunState): boolean =>
-  summary === null && view?.applicable === true && (view.changes > 0 || (view.document ?? text) !== text);
-
-/** Returns whether the plan saves a snapshot first; null if it needs none. */
-export function snapshotChoice({ view, destroy, options }: RunState): boolean | null {
-  if (view === null || view.changes === 0) return null;
-  if ((destroy ?? options).snapshot === false) return false;
-  const saves = view.plan.steps.some(({ action: { kind } }) => kind === 'snapshot' || kind === 'data-backup');
-  return saves ? true : null;
-}
-
-/** Returns whether a pending plan still matches the document and the hosts, and nothing else is running. */
-export const canApply = (run: RunState, text: string): boolean =>
-  run.phase === 'idle' && isPending(run) && isCurrent(run, text) && !run.superseded && run.limiting !== true;
+export const listenToRuns = (): void => followProgress(useRun);
 
 /** Returns whether the plan can run now: it is on the screen, current, and has all its confirmations. */
 export function canRunHere(): boolean {
@@ -404,6 +303,3 @@ export function discardOutOfSight(): () => void {
     for (const stop of subscriptions) stop();
   };
 }
-
-/** Returns whether checks and plan match the current text, and its file. */
-export const isCurrent = (run: RunState, text: string): boolean => run.text === text && !run.fileChanged;
