@@ -1,7 +1,8 @@
-import { Button, Popover } from '@mantine/core';
-import { PencilLine, SquareDot, SquareMinus, SquarePlus } from 'lucide-react';
-import { useDeferredValue, useEffect, useMemo } from 'react';
-import { msg, plural } from '../../shared/text/index.js';
+import { ActionIcon, Button, Popover } from '@mantine/core';
+import { PencilLine, SquareDot, SquareMinus, SquarePlus, Undo2 } from 'lucide-react';
+import { useDeferredValue, useEffect, useMemo, useRef, useState } from 'react';
+import { toEnvelope } from '../../shared/errors.js';
+import { msg, plural, type Text } from '../../shared/text/index.js';
 import { type PendingChange, pendingChanges } from '../../shared/topology/pending-changes.js';
 import { runCommand } from '../commands/commands.js';
 import { useSay } from '../i18n/index.js';
@@ -45,12 +46,33 @@ function setOpened(opened: boolean): void {
   else if (dialog?.kind === 'pending-changes') closeDialog();
 }
 
+/** Takes back one change, as an edit that can be undone. Returns why that is not possible, or null. */
+async function discard(change: PendingChange): Promise<Text | null> {
+  const { topology } = useApplied.getState();
+  try {
+    const { discardChange } = await import('../lib/discard-change.js');
+    if (topology !== undefined && topology === useApplied.getState().topology)
+      useDocument.getState().edit((text) => discardChange(text, topology, change));
+    return null;
+  } catch (error) {
+    return toEnvelope(error).message;
+  }
+}
+
 /** Counts the pending changes, and lists them on a click. */
 export function PendingChanges({ changes }: { readonly changes: readonly Listed[] }) {
   const say = useSay();
   const busy = useRun((state) => state.phase !== 'idle');
   const opened = useUi(({ dialog }) => dialog?.kind === 'pending-changes');
   useEffect(() => () => setOpened(false), []);
+  const review = useRef<HTMLButtonElement>(null);
+  const [refusal, setRefusal] = useState<{ readonly of: typeof changes; readonly why: Text } | null>(null);
+  const takeBack = async (change: PendingChange): Promise<void> => {
+    const why = await discard(change);
+    // The button that has the focus disappears with its change.
+    if (why === null) review.current?.focus();
+    else setRefusal({ of: changes, why });
+  };
   const title = say(plural(changes.length, msg`1 pending change`, msg`${changes.length} pending changes`));
   return (
     <Popover opened={opened} onChange={setOpened} width={340} shadow="md" radius={10} trapFocus returnFocus>
@@ -70,13 +92,27 @@ export function PendingChanges({ changes }: { readonly changes: readonly Listed[
           {say(msg`These edits have not been applied to the cluster yet.`)}
         </p>
         <ul className={styles.changes} data-testid="pending-list">
-          {changes.slice(0, MAX_LISTED).map(({ kind, subject }, index) => {
+          {changes.slice(0, MAX_LISTED).map((change, index) => {
+            const { kind, subject } = change;
             const { icon: Icon, label } = KINDS[kind];
             return (
               <li key={index} data-kind={kind}>
                 <Icon size={15} aria-hidden />
                 <span>{say(subject)}</span>
                 <span className="muted">{say(label)}</span>
+                {'target' in change && (
+                  <ActionIcon
+                    variant="subtle"
+                    color="gray"
+                    size="sm"
+                    disabled={busy}
+                    title={say(msg`Discard this change`)}
+                    aria-label={say(msg`Discard: ${subject}`)}
+                    onClick={() => void takeBack(change)}
+                  >
+                    <Undo2 size={14} aria-hidden color="var(--ry-muted)" />
+                  </ActionIcon>
+                )}
               </li>
             );
           })}
@@ -84,7 +120,10 @@ export function PendingChanges({ changes }: { readonly changes: readonly Listed[
             <li className="muted">{say(msg`and ${changes.length - MAX_LISTED} more`)}</li>
           )}
         </ul>
+        {refusal?.of === changes && <p role="alert">{say(refusal.why)}</p>}
         <Button
+          ref={review}
+          data-autofocus
           fullWidth
           disabled={busy}
           onClick={() => {
