@@ -72,11 +72,11 @@ function unseenMoveIssues(builder: PlanBuilder, { nodes, facts, membership }: In
 function removalMessage(places: readonly string[], former: readonly string[], keepData: boolean): Message {
   if (former.length === 0)
     return keepData
-      ? msg`The document no longer has a node on ${places}: its containers and files are removed; data volumes are kept`
-      : msg`The document no longer has a node on ${places}: its containers, files and data are removed`;
+      ? msg`The document no longer has a node on ${places}: only Raftyard’s containers and files there are removed; data volumes are kept`
+      : msg`The document no longer has a node on ${places}: only Raftyard’s containers and files there are removed, with the agent’s data`;
   return keepData
-    ? msg`The document no longer has a node on ${places}: ${former} will leave the cluster, and the containers and files there are removed; data volumes are kept`
-    : msg`The document no longer has a node on ${places}: ${former} will leave the cluster, and the containers, files and data there are removed`;
+    ? msg`The document no longer has a node on ${places}: ${former} will leave the cluster, and only Raftyard’s containers and files there are removed; data volumes are kept`
+    : msg`The document no longer has a node on ${places}: ${former} will leave the cluster, and only Raftyard’s containers and files there are removed, with the agent’s data`;
 }
 
 /** Requests confirmation before removing anything from hosts, and lists what remains on unreachable hosts. */
