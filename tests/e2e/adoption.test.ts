@@ -82,7 +82,7 @@ more.it('imports a systemd agent, adopts it, and goes back', { timeout: 900_000 
   await application.put('kv/shop/adopted', 2);
   await main.healthy();
   await plan.make();
-  await page.getByText('0 changes: the hosts match the document.').waitFor();
+  await page.getByText('The hosts match the document.').waitFor();
 
   await (await main.search('Go back to the old agents')).first().click();
   await plan.issue('adoption-undo').waitFor(SLOW);

@@ -33,7 +33,7 @@ it('runs a plan only from its page', async ({ app, page, main, plan }) => {
   await plan.make();
   await plan.confirmAll();
   expect(await plan.applyButton.textContent()).toBe('Deploy shop');
-  expect(await page.getByTestId('plan-headline').textContent()).toBe('Deploy shop with 3 servers');
+  expect(await page.getByTestId('plan-headline').textContent()).toBe('Deploy shop: 3 servers');
   await main.show('Topology');
   await app.menu('apply');
   await page.getByTestId('review-plan').click();

@@ -1,7 +1,8 @@
 /** The action that runs the displayed plan, shared by its button, the menu and the shortcut. */
 import type { PlanView } from '../../shared/ipc/index.js';
+import { isNewCluster } from '../../shared/plan/request/notes.js';
 import { type Message, msg, plural } from '../../shared/text/index.js';
-import { canRunHere, isFirstApply, useRun } from '../stores/run.js';
+import { canRunHere, useRun } from '../stores/run.js';
 
 const actionLabels = (count: number, name: string) => ({
   apply: plural(count, msg`Apply 1 change`, msg`Apply ${count} changes`),
@@ -19,7 +20,9 @@ const actionLabels = (count: number, name: string) => ({
 /** Returns the name of the action: `Apply 3 changes`, `Destroy shop`. */
 export function actionLabel(view: PlanView): Message {
   const name = view.plan.clusterName;
-  return isFirstApply(view) ? msg`Deploy ${name}` : actionLabels(view.changes, name)[view.operation];
+  return isNewCluster(view.request)
+    ? msg`Deploy ${name}`
+    : actionLabels(view.request.count, name)[view.operation];
 }
 
 /** Runs the plan if its page is shown and nothing else is missing; does nothing otherwise. */

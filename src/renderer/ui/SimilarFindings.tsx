@@ -2,6 +2,7 @@ import { useState } from 'react';
 import { english, type FindingLike, moreSimilar, subjectOf } from '../../shared/text/index.js';
 import { useSay } from '../i18n/index.js';
 import styles from './parts.module.css';
+import { withCode } from './with-code.js';
 
 /** Shows the number of similar findings below a finding, and lists them on demand. */
 export function SimilarFindings({ others }: { readonly others: readonly FindingLike[] }) {
@@ -18,7 +19,7 @@ export function SimilarFindings({ others }: { readonly others: readonly FindingL
       {open &&
         others.map((one) => (
           <div key={`${subjectOf(one)}/${english(one.message)}`}>
-            <strong>{subjectOf(one)}</strong> {say(one.message)}
+            <strong>{subjectOf(one)}</strong> {withCode(say(one.message))}
           </div>
         ))}
     </details>

@@ -20,6 +20,7 @@ import { HintButtons } from './HintButtons.js';
 import { ERROR_TITLES } from './labels.js';
 import styles from './parts.module.css';
 import { useSentence } from './problem-text.js';
+import { withCode } from './with-code.js';
 
 /** Colour of a status dot. A dot always has a text next to it. */
 export type Tone = 'good' | 'warn' | 'bad' | 'muted' | 'accent';
@@ -99,8 +100,8 @@ export function ErrorNote({
           {say(ERROR_TITLES[error.code])}
           {hosts.length > 0 && ` · ${say(msg`${nameList(hosts)}`)}`}
         </strong>
-        <p>{say(error.message)}</p>
-        {error.hint !== undefined && <p className={styles.errorHint}>{say(error.hint)}</p>}
+        <p>{withCode(say(error.message))}</p>
+        {error.hint !== undefined && <p className={styles.errorHint}>{withCode(say(error.hint))}</p>}
         <HintButtons of={error} />
         {children}
       </div>

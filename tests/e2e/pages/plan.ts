@@ -9,7 +9,11 @@ export class PlanPage extends Screen {
     return this.page.getByTestId('apply-button');
   }
 
-  /** `0 changes · …` */
+  get heading(): Locator {
+    return this.page.getByTestId('plan-headline');
+  }
+
+  /** `1 change · restarts nothing` */
   get counts(): Locator {
     return this.page.getByTestId('plan-counts');
   }

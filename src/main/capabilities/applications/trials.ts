@@ -1,5 +1,4 @@
 /** Tests each grant of an application with real requests. Writes no keys, and removes everything that it creates. */
-import { randomUUID } from 'node:crypto';
 import {
   accessOf,
   consulPrefix,
@@ -13,11 +12,10 @@ import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { type Message, msg, suggest, type Text } from '../../../shared/text/index.js';
 import type { AclRule } from '../../../shared/topology/acl-rules.js';
 import type { Application } from '../../../shared/topology/applications.js';
+import { newTrialId } from '../../consul/trial.js';
 import type { HttpResponse } from '../../host/types.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import { type Probe, REACH_PATH } from './probe.js';
-
-const unique = (): string => `raftyard-check-${randomUUID()}`;
 
 /** @throws RaftyardError consul-api for another status */
 function expectStatus({ status, body }: HttpResponse, ...good: readonly number[]): void {
@@ -26,7 +24,7 @@ function expectStatus({ status, body }: HttpResponse, ...good: readonly number[]
 }
 
 const keyPath = (prefix: string): string =>
-  `/v1/kv/${`${prefix}${unique()}`.split('/').map(encodeURIComponent).join('/')}`;
+  `/v1/kv/${`${prefix}${newTrialId()}`.split('/').map(encodeURIComponent).join('/')}`;
 
 /** Consul checks write permission, then rejects the check-and-set: the key does not exist, so it is not at index 1. */
 const tryWrite = (probe: Probe, prefix: string): Promise<HttpResponse> =>
@@ -34,7 +32,7 @@ const tryWrite = (probe: Probe, prefix: string): Promise<HttpResponse> =>
 
 /** The instance is critical, so it gets no traffic; the agent removes it by itself if this is interrupted. */
 async function tryService(probe: Probe, name: string): Promise<void> {
-  const id = unique();
+  const id = newTrialId();
   const check = { TTL: '1m', Status: 'critical', DeregisterCriticalServiceAfter: '1m' };
   expectStatus(await probe('PUT', '/v1/agent/service/register', { ID: id, Name: name, Check: check }), 200);
   expectStatus(await probe('PUT', `/v1/agent/service/deregister/${id}`), 200);
@@ -58,7 +56,7 @@ async function tryCatalog(probe: Probe): Promise<void> {
 /** Asks Consul for its decision, as its web UI does: firing an event or changing Raft as a test would have effects. */
 async function tryRule(probe: Probe, { resource, name = '', policy, intentions }: AclRule): Promise<void> {
   const kind = resource.replace(/_prefix$/, '');
-  const Segment = kind === resource ? name : `${name}${unique()}`;
+  const Segment = kind === resource ? name : `${name}${newTrialId()}`;
   for (const [Resource, level] of [
     [kind, policy],
     ['intention', intentions],

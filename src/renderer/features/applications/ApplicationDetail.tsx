@@ -1,12 +1,13 @@
 import { Button } from '@mantine/core';
 import { Pencil, Trash2 } from 'lucide-react';
-import { useState } from 'react';
+import { useRef, useState } from 'react';
 import { snippetsOf } from '../../../shared/capabilities/applications/desired/presets.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Application } from '../../../shared/topology/applications.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
+import { usePageRequest } from '../../stores/pages.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import styles from './applications.module.css';
@@ -39,6 +40,8 @@ export function ApplicationDetail({
   const say = useSay();
   const { name } = application;
   const [preset, setPreset] = useState(() => presetOf(application));
+  const snippet = useRef<HTMLElement>(null);
+  usePageRequest('show-snippet', () => snippet.current?.scrollIntoView());
   const errors = errorsOf(
     useDocument((state) => state.shown.findings),
     index,
@@ -78,6 +81,7 @@ export function ApplicationDetail({
           <Environment topology={topology} application={application} />
           {topology.secure.acl && <Rotation application={name} overlap={overlap} />}
           <Part
+            ref={snippet}
             title={msg`How to start it`}
             actions={<PresetChoice size="xs" value={preset} onChoose={setPreset} />}
           >

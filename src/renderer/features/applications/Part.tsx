@@ -1,5 +1,5 @@
 import { Button } from '@mantine/core';
-import type { ReactNode } from 'react';
+import type { ReactNode, Ref } from 'react';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import type { Task } from '../../lib/tasks.js';
@@ -10,14 +10,15 @@ interface PartProps {
   readonly title: Message;
   /** Controls next to the title. */
   readonly actions?: ReactNode;
+  readonly ref?: Ref<HTMLElement>;
   readonly children: ReactNode;
 }
 
 /** Renders one card of an application's page. */
-export function Part({ title, actions, children }: PartProps) {
+export function Part({ title, actions, ref, children }: PartProps) {
   const say = useSay();
   return (
-    <section className={styles.part} aria-label={say(title)}>
+    <section ref={ref} className={styles.part} aria-label={say(title)}>
       <header>
         <h3>{say(title)}</h3>
         <div className={styles.actions}>{actions}</div>

@@ -10,6 +10,7 @@ import { fieldOfCheck } from '../../stores/host-problems.js';
 import { RemedyButtons } from '../../ui/HintButtons.js';
 import { CHECK_NAMES } from '../../ui/labels.js';
 import { SimilarFindings } from '../../ui/SimilarFindings.js';
+import { withCode } from '../../ui/with-code.js';
 import styles from './plan.module.css';
 
 const ORDER: readonly CheckSeverity[] = ['blocker', 'warning', 'note', 'ok'];
@@ -107,9 +108,10 @@ export function Checks({ checks, planned }: ChecksProps) {
                 <Icon size={16} aria-hidden className={styles.issueIcon} />
                 <div className={styles.issueBody}>
                   <p>
-                    <strong>{`${check.host} · ${say(CHECK_NAMES[check.check])}`}</strong> {say(check.message)}
+                    <strong>{`${check.host} · ${say(CHECK_NAMES[check.check])}`}</strong>{' '}
+                    {withCode(say(check.message))}
                   </p>
-                  {check.hint !== undefined && <p className="muted">{say(check.hint)}</p>}
+                  {check.hint !== undefined && <p className="muted">{withCode(say(check.hint))}</p>}
                   <SimilarFindings others={others} />
                   <RemedyButtons remedies={[...suggestedBy(check), ...editOf(check)]} />
                 </div>
@@ -143,7 +145,7 @@ function Cell({ name, checks }: { readonly name: CheckName; readonly checks: rea
   const words = checks.map((check) => say(check.message)).join('\n');
   return (
     <td>
-      <Tooltip label={<span className={styles.tip}>{words}</span>} multiline maw={360}>
+      <Tooltip label={<span className={styles.tip}>{withCode(words)}</span>} multiline maw={360}>
         <span
           className={styles.cell}
           data-severity={worst}

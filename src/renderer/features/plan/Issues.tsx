@@ -1,8 +1,10 @@
 import { Button, Checkbox, TextInput } from '@mantine/core';
 import { CircleAlert, Info, TriangleAlert } from 'lucide-react';
 import { useMemo, useState } from 'react';
+import type { PlanView } from '../../../shared/ipc/index.js';
 import { type Remedy, suggestedBy } from '../../../shared/live/index.js';
 import type { IssueCode } from '../../../shared/plan/issue-codes.js';
+import { issuesToShow } from '../../../shared/plan/request/notes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
 import { causeOf, english, groupSimilar, msg, nameList, subjectOf } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
@@ -14,8 +16,9 @@ import { RemedyButtons } from '../../ui/HintButtons.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import { useSentence } from '../../ui/problem-text.js';
 import { SimilarFindings } from '../../ui/SimilarFindings.js';
-import { ContinueWithout } from './Limit.js';
+import { withCode } from '../../ui/with-code.js';
 import styles from './plan.module.css';
+import { limitWithout } from './without-hosts.js';
 
 const ORDER: readonly PlanIssue['severity'][] = ['blocker', 'conflict', 'confirm', 'warning', 'note'];
 const MAX_NAMED = 30;
@@ -35,6 +38,9 @@ const ADOPTABLE: ReadonlySet<IssueCode> = new Set<IssueCode>([
 /** Issues that can be resolved with an image file from this computer. */
 const LOADABLE: ReadonlySet<IssueCode> = new Set<IssueCode>(['schema-1-image', 'image-unavailable']);
 
+/** Issues that can be avoided by leaving their host out. */
+const OUT_OF_REACH: ReadonlySet<IssueCode> = new Set<IssueCode>(['host-unreachable', 'docker-not-running']);
+
 /** Returns the actions that resolve an issue. */
 function remediesOf(issue: PlanIssue): readonly Remedy[] {
   // Its advice is for after the adoption.
@@ -50,16 +56,15 @@ function remediesOf(issue: PlanIssue): readonly Remedy[] {
 }
 
 /** Lists blocking issues, confirmations and notes, most severe first. */
-export function Issues({ issues }: { readonly issues: readonly PlanIssue[] }) {
+export function Issues({ view }: { readonly view: PlanView }) {
   const say = useSay();
   const groups = useMemo(() => {
-    // Every run takes the lock, and it needs no decision.
-    const shown = issues.filter(({ code }) => code !== 'lock');
+    const shown = issuesToShow(view.plan, view.request);
     return groupSimilar(
       shown.toSorted((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity)),
       causeOf,
     );
-  }, [issues]);
+  }, [view]);
   if (groups.length === 0) return null;
   return (
     <ul className={styles.issues} aria-label={say(msg`Plan notes`)}>
@@ -84,12 +89,6 @@ const SEVERITY_LABELS = {
   note: msg`Note`,
 };
 
-/** Renders the parts of a text that are between backticks as code. */
-const withCode = (text: string) =>
-  [...text.matchAll(/`([^`]+)`|[^`]+|`/g)].map(({ 0: plain, 1: code, index }) =>
-    code === undefined ? plain : <code key={index}>{code}</code>,
-  );
-
 function IssueRow({ issue, others }: IssueProps) {
   const say = useSay();
   const sentence = useSentence();
@@ -104,7 +103,7 @@ function IssueRow({ issue, others }: IssueProps) {
             {say(SEVERITY_LABELS[issue.severity])}
             {issue.host === undefined ? '' : ` · ${issue.host}`}
           </strong>{' '}
-          {sentence(issue.message)}
+          {withCode(sentence(issue.message))}
         </p>
         {hint !== undefined && <p className="muted">{withCode(say(hint))}</p>}
         <SimilarFindings others={others} />
@@ -120,11 +119,44 @@ function IssueRow({ issue, others }: IssueProps) {
 
 function IssueChoice({ issue, others }: IssueProps) {
   const say = useSay();
-  const { confirmed, confirm, plan, options, phase, summary } = useRun();
+  const { confirmed, confirm, plan, options, phase, summary, view } = useRun();
+  const topology = useDocument((state) => state.model.topology);
   const busy = phase !== 'idle';
+  const keys = [issue, ...others].map(issueKey);
+  const given = new Set(confirmed);
+  const isConfirmed = keys.every((key) => given.has(key));
+  const hosts = [issue, ...others].map(({ host = '' }) => host);
+  const limit =
+    OUT_OF_REACH.has(issue.code) && topology !== undefined && view !== null
+      ? limitWithout(hosts, topology, view, options)
+      : null;
+  if (limit !== null && !isConfirmed) {
+    const leaveOut = async (): Promise<void> => {
+      await plan({ ...options, limit });
+      const refused = useRun.getState().view?.plan.issues.some(({ code }) => code === 'limit-refused');
+      if (refused !== true || issue.severity !== 'confirm') return;
+      // The full plan skips an unreachable host too, and postpones what needs it.
+      await plan(options);
+      confirm(keys, true);
+    };
+    return (
+      <Button
+        mt={6}
+        size="compact-sm"
+        variant="default"
+        disabled={busy}
+        onClick={() => void leaveOut()}
+        data-testid="continue-without"
+      >
+        {say(msg`Continue without ${nameList(hosts)}`)}
+      </Button>
+    );
+  }
   if (issue.severity === 'confirm') {
-    const keys = [issue, ...others].map(issueKey);
-    const given = new Set(confirmed);
+    const label =
+      issue.code === 'host-unreachable'
+        ? msg`I have read this; continue without ${hosts}`
+        : msg`I have read this and confirm it`;
     return (
       <>
         {issue.code === 'node-leaves' && (
@@ -143,11 +175,11 @@ function IssueChoice({ issue, others }: IssueProps) {
           size="xs"
           label={
             others.length === 0
-              ? say(msg`I have read this and confirm it`)
+              ? say(label)
               : say(msg`I have read this and confirm it for all ${keys.length}`)
           }
           disabled={busy || summary !== null}
-          checked={keys.every((key) => given.has(key))}
+          checked={isConfirmed}
           onChange={(event) => confirm(keys, event.currentTarget.checked)}
         />
       </>
@@ -175,8 +207,6 @@ function IssueChoice({ issue, others }: IssueProps) {
       />
     );
   }
-  if (issue.code === 'docker-not-running')
-    return <ContinueWithout hosts={[issue, ...others].map(({ host = '' }) => host)} />;
   return LOADABLE.has(issue.code) ? <ImageAlternatives /> : null;
 }
 

@@ -1,6 +1,6 @@
 import { Button, MultiSelect } from '@mantine/core';
 import { useEffect, useMemo, useState } from 'react';
-import { msg, nameList } from '../../../shared/text/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
 import { usePageRequest } from '../../stores/pages.js';
@@ -15,32 +15,6 @@ function useClientHosts(): string[] {
         nodes.flatMap(({ role, host }) => (role === 'client' ? [host] : [])),
       ),
     [topology],
-  );
-}
-
-/** Offers to plan again without the hosts that block a plan. Renders nothing unless all of them are clients' hosts. */
-export function ContinueWithout({ hosts }: { readonly hosts: readonly string[] }) {
-  const say = useSay();
-  const clients = useClientHosts();
-  const { plan, options, phase, view } = useRun();
-  if (
-    view?.operation !== 'apply' ||
-    options.image !== undefined ||
-    !hosts.every((host) => clients.includes(host))
-  )
-    return null;
-  const limit = (options.limit ?? clients).filter((host) => !hosts.includes(host));
-  return (
-    <Button
-      mt={6}
-      size="compact-xs"
-      variant="default"
-      disabled={phase !== 'idle'}
-      onClick={() => void plan({ ...options, limit })}
-      data-testid="continue-without"
-    >
-      {say(msg`Continue without ${nameList(hosts)}`)}
-    </Button>
   );
 }
 

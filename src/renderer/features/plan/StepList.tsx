@@ -3,6 +3,13 @@ import { Ban, Check, ChevronRight, CircleDashed, Loader, Minus, X } from 'lucide
 import { memo, useMemo, useState } from 'react';
 import { useShallow } from 'zustand/react/shallow';
 import { groupsOf, hostsOf, MAX_CASES, type StepCase, type StepGroup } from '../../../shared/plan/index.js';
+import {
+  isHousekeeping,
+  isRisky,
+  PHASE_TITLES,
+  type Section,
+  sectionsOf,
+} from '../../../shared/plan/sections.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import type { StepState } from '../../../shared/run/types.js';
 import { durationText, hostsIn, moreSimilar, msg, nameList, stepsIn } from '../../../shared/text/index.js';
@@ -11,8 +18,8 @@ import { useNow } from '../../lib/now.js';
 import { useRun } from '../../stores/run.js';
 import type { StepRun } from '../../stores/step-run.js';
 import { ErrorNote } from '../../ui/parts.js';
+import { withCode } from '../../ui/with-code.js';
 import { HostFilter } from './HostFilter.js';
-import { isHousekeeping, isRisky, PHASE_TITLES, type Section, sectionsOf } from './sections.js';
 import { laneState, lanesOf, progressOf, runsOf, STEP_STATES } from './steps.js';
 import styles from './steps.module.css';
 
@@ -66,8 +73,9 @@ function Phase({
         <ChevronRight size={14} aria-hidden className={styles.chevron} data-open={open} />
         <span className={styles.phaseTitle}>{say(PHASE_TITLES[phase])}</span>
         <span className={styles.where}>
-          {say(stepsIn(shown.length))}
-          {state !== 'planned' && ` · ${say(STEP_STATES[state])}`}
+          {[...(open ? [] : [stepsIn(shown.length)]), ...(state === 'planned' ? [] : [STEP_STATES[state]])]
+            .map(say)
+            .join(' · ')}
         </span>
       </UnstyledButton>
       {open && (
@@ -154,7 +162,7 @@ function StepCard({ group }: { readonly group: StepGroup }) {
           className={styles.stepProgress}
         />
       )}
-      {message !== undefined && message !== '' && <p className={styles.message}>{say(message)}</p>}
+      {message !== undefined && message !== '' && <p className={styles.message}>{withCode(say(message))}</p>}
       {(risky || open ? notes.slice(0, MAX_DETAILS) : []).map((note) => (
         <p key={say(note)} className={risky ? styles.note : styles.message}>
           {say(note)}

@@ -1,26 +1,22 @@
 import { Button } from '@mantine/core';
 import { Ban, CircleCheck, TriangleAlert } from 'lucide-react';
-import { useMemo } from 'react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
 import type { PlanView } from '../../../shared/ipc/index.js';
-import { summaryOf } from '../../../shared/plan/summary.js';
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
 import type { ApplySummary } from '../../../shared/run/types.js';
-import { changesIn, durationText, msg, nameList } from '../../../shared/text/index.js';
+import { durationText, msg, nameList } from '../../../shared/text/index.js';
 import { planGoingBack } from '../../commands/commands.js';
 import { runDisplayedPlan } from '../../commands/plan-action.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
 import { canApply, isDestructive, useRun } from '../../stores/run.js';
-import { useUi } from '../../stores/ui.js';
 import { HintButtons } from '../../ui/HintButtons.js';
 import { ErrorNote } from '../../ui/parts.js';
+import { withCode } from '../../ui/with-code.js';
 import { ImageAlternatives } from './Issues.js';
-import { KeysAfterRun } from './KeysAfterRun.js';
+import { NextSteps } from './NextSteps.js';
 import styles from './plan.module.css';
 import { resultKey } from './steps.js';
-
-const MAX_PURPOSES = 5;
 
 const resultLabels = (name: string) => ({
   created: msg`The cluster is up`,
@@ -48,15 +44,28 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
   const causes = causesOf(plan.steps, summary.failed);
   const retry = useRun((run) => run.retry);
   const result = resultKey(view, summary);
-  const purposes = useMemo(() => summaryOf(plan, 'apply', false).purposes.slice(0, MAX_PURPOSES), [plan]);
   const limited = plan.issues.find(({ code }) => code === 'limited');
   const good = summary.result === 'done';
   const Icon = good ? CircleCheck : summary.result === 'cancelled' ? Ban : TriangleAlert;
+  const buttons = (
+    <>
+      {!good && (
+        <Button onClick={() => void retry()} data-testid="retry">
+          {isDestructive(view) ? say(msg`Plan again`) : say(msg`Retry the remaining steps`)}
+        </Button>
+      )}
+      {view.operation === 'adoption' && (
+        <Button variant={good ? 'subtle' : 'default'} onClick={planGoingBack} data-testid="go-back">
+          {say(msg`Go back to the old agents…`)}
+        </Button>
+      )}
+    </>
+  );
   return (
     <section className={styles.summary} data-result={summary.result} data-testid="summary" aria-live="polite">
       <Icon size={22} aria-hidden className={styles.summaryIcon} />
       <div className={styles.issueBody}>
-        <h2>{say(resultLabels(plan.clusterName)[result])}</h2>
+        <h3>{say(resultLabels(plan.clusterName)[result])}</h3>
         {Object.entries(summary.quorumMs ?? {}).map(([datacenter, ms]) => (
           <p key={datacenter} data-testid="time-to-quorum">
             {say(
@@ -64,9 +73,6 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
             )}
           </p>
         ))}
-        <p className="muted">
-          {[...(result === 'apply' ? purposes : []), changesIn(summary.changed)].map(say).join(' · ')}
-        </p>
         {result === 'created' && (
           <p>{say(msg`The Overview lists what is still to do, such as the first snapshot.`)}</p>
         )}
@@ -84,39 +90,23 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
         {causes.length > 0 && <p>{say(RETRY_HINT)}</p>}
         {summary.notes?.map((note) => (
           <div key={say(note)}>
-            <p>{say(note)}</p>
+            <p>{withCode(say(note))}</p>
             <HintButtons of={{ message: note }} except={['apply']} />
           </div>
         ))}
-        {!destroyed && <KeysAfterRun />}
         {!good &&
           hostStates(plan.steps, summary.hosts).map(({ hosts, text }) => (
             <p key={hosts[0]} className="muted">
               <strong>{say(msg`${nameList(hosts)}`)}</strong> {say(text)}
             </p>
           ))}
-        <div className={styles.buttons}>
-          {good && !destroyed && (
-            <>
-              <Button onClick={() => useUi.getState().show('overview')} data-testid="to-overview">
-                {say(msg`Go to Overview`)}
-              </Button>
-              <Button variant="default" onClick={() => useUi.getState().show('consul-ui')}>
-                {say(msg`Open the Consul UI`)}
-              </Button>
-            </>
-          )}
-          {!good && (
-            <Button onClick={() => void retry()} data-testid="retry">
-              {isDestructive(view) ? say(msg`Plan again`) : say(msg`Retry the remaining steps`)}
-            </Button>
-          )}
-          {view.operation === 'adoption' && (
-            <Button variant={good ? 'subtle' : 'default'} onClick={planGoingBack} data-testid="go-back">
-              {say(msg`Go back to the old agents…`)}
-            </Button>
-          )}
-        </div>
+        {destroyed ? (
+          <div className={styles.buttons}>{buttons}</div>
+        ) : (
+          <NextSteps request={view.request} done={good}>
+            {buttons}
+          </NextSteps>
+        )}
       </div>
     </section>
   );

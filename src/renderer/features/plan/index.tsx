@@ -1,52 +1,32 @@
 import { Button, Progress } from '@mantine/core';
 import { ListChecks } from 'lucide-react';
-import { type ReactNode, useEffect, useMemo, useRef, useState } from 'react';
+import { type ReactNode, useEffect, useMemo, useRef } from 'react';
 import type { PlanView } from '../../../shared/ipc/index.js';
-import {
-  blockingIssues,
-  changesOn,
-  isConverged,
-  nothingPlanned,
-  outlineOf,
-} from '../../../shared/plan/index.js';
-import { summaryOf } from '../../../shared/plan/summary.js';
+import { blockingIssues, isConverged, nothingPlanned, outlineOf } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import { tallyText } from '../../../shared/run/tally.js';
-import { durationText, msg, plural } from '../../../shared/text/index.js';
+import { msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
-import { askAdoption } from '../../commands/connection.js';
-import { actionLabel, runDisplayedPlan } from '../../commands/plan-action.js';
 import { useUpgrade } from '../../commands/upgrade.js';
 import { useSay } from '../../i18n/index.js';
-import { call } from '../../lib/ipc.js';
-import { useNow } from '../../lib/now.js';
 import { hasUnmanaged } from '../../stores/connection.js';
 import { isDirty, useDocument } from '../../stores/document.js';
-import {
-  canApply,
-  isCurrent,
-  isDestructive,
-  isFirstApply,
-  isPending,
-  type RunState,
-  unconfirmed,
-  useRun,
-} from '../../stores/run.js';
+import { canApply, isCurrent, isPending, useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { EmptyState } from '../../ui/parts.js';
-import { RehearsalReport, TwinDialog } from '../../ui/Twin.js';
+import { RehearsalReport } from '../../ui/Twin.js';
 import { NeedsAdoption } from '../../ui/Unavailable.js';
+import { BeforeAfter } from './BeforeAfter.js';
 import { Checks } from './Checks.js';
-import { MAX_BUTTONS } from './HostFilter.js';
 import { Issues } from './Issues.js';
 import { Limit } from './Limit.js';
-import { OpenPlanButton, PlanFileMenu } from './PlanFile.js';
+import { OpenPlanButton } from './PlanFile.js';
+import { PlanHead } from './PlanHead.js';
 import styles from './plan.module.css';
 import { SnapshotChoice } from './SnapshotChoice.js';
 import { StepList } from './StepList.js';
 import { RunError, Summary } from './Summary.js';
-import { lanesOf, progressOf, tallyOf } from './steps.js';
 import { UpgradeSection } from './Upgrade.js';
+import { isPlainApply } from './without-hosts.js';
 
 /** Check hosts → plan → apply on one page; earlier results stay visible during the next phase. */
 export function PlanPage() {
@@ -111,12 +91,15 @@ export function PlanPage() {
       {error !== null && <RunError error={error} />}
       {upgrade !== null && <UpgradeSection upgrade={upgrade} />}
       {phase !== 'idle' && phase !== 'applying' && <Inspecting />}
-      {summary !== null && view !== null && <Summary summary={summary} view={view} />}
       {view !== null && (
         <section aria-label={say(msg`Plan`)}>
-          {summary === null && <Headline view={view} />}
-          <PlanHead onDiscard={discard} />
-          {summary === null && <Outline view={view} />}
+          <PlanHead view={view} onDiscard={discard} />
+          {summary !== null && <Summary summary={summary} view={view} />}
+          {summary === null &&
+            phase !== 'applying' &&
+            view.applicable &&
+            view.request.nodes !== undefined && <BeforeAfter {...view.request.nodes} />}
+          {summary === null && view.applicable && <Outline view={view} />}
           {canApply(run, text) && <SavedFirst />}
           {canApply(run, text) && view.document !== undefined && view.changes === 0 && (
             <p className="muted">
@@ -124,15 +107,15 @@ export function PlanPage() {
             </p>
           )}
           {summary === null && phase !== 'applying' && <SnapshotChoice />}
-          {summary === null && phase !== 'applying' && isPlainApply(view, run) && <Limit />}
           {summary === null && run.rehearsal?.plan === view.plan.id && (
             <RehearsalReport report={run.rehearsal} />
           )}
-          {summary === null && <Issues issues={view.plan.issues} />}
+          {summary === null && <Issues view={view} />}
           {((view.changes === 0 && !isPending(run)) ||
             (summary === null && blockingIssues(view.plan).length > 0)) && (
             <WithoutChanges plan={view.plan} />
           )}
+          {summary === null && phase !== 'applying' && isPlainApply(view, run.options) && <Limit />}
           {view.plan.steps.length > 0 && <StepList key={view.plan.id} plan={view.plan} />}
         </section>
       )}
@@ -153,8 +136,7 @@ export function PlanPage() {
 function WithoutChanges({ plan }: { readonly plan: Plan }) {
   const say = useSay();
   const blockerCount = blockingIssues(plan).length;
-  if (isConverged(plan))
-    return <p className={styles.allGood}>{say(msg`0 changes: the hosts match the document.`)}</p>;
+  if (isConverged(plan)) return <p className={styles.allGood}>{say(msg`The hosts match the document.`)}</p>;
   return (
     <p className={styles.notGood} data-testid="plan-not-good">
       {blockerCount > 0
@@ -167,22 +149,6 @@ function WithoutChanges({ plan }: { readonly plan: Plan }) {
           )
         : say(nothingPlanned(plan))}
     </p>
-  );
-}
-
-/** Returns whether a plan only applies the document. A step of an upgrade or of a token rotation cannot be limited. */
-const isPlainApply = ({ operation }: PlanView, { options }: RunState): boolean =>
-  operation === 'apply' && options.image === undefined && options.rotation === undefined;
-
-/** States what a plan is for. */
-function Headline({ view }: { readonly view: PlanView }) {
-  const say = useSay();
-  const { headline } = useMemo(() => summaryOf(view.plan, view.operation, isFirstApply(view)), [view]);
-  if (headline === null) return null;
-  return (
-    <h2 className={styles.headline} data-testid="plan-headline">
-      {say(headline)}
-    </h2>
   );
 }
 
@@ -261,112 +227,6 @@ function Inspecting() {
       <Button variant="default" size="compact-sm" loading={cancelling} onClick={() => void cancel()}>
         {say(msg`Cancel`)}
       </Button>
-    </div>
-  );
-}
-
-function Rehearse({ plan }: { readonly plan: string }) {
-  const say = useSay();
-  const [open, setOpen] = useState(false);
-  return (
-    <>
-      <Button variant="default" onClick={() => setOpen(true)}>
-        {say(msg`Rehearse…`)}
-      </Button>
-      {open && (
-        <TwinDialog
-          kind="rehearsal"
-          onClose={() => setOpen(false)}
-          work={async (request) => {
-            const rehearsal = await call('cluster:rehearse', { ...request, plan });
-            useRun.setState({ rehearsal });
-            return <RehearsalReport report={rehearsal} />;
-          }}
-        />
-      )}
-    </>
-  );
-}
-
-const TITLES = {
-  apply: msg`Plan`,
-  destroy: msg`Destroy plan`,
-  recovery: msg`Recovery plan`,
-  upgrade: msg`Upgrade plan`,
-  images: msg`Image transfer plan`,
-  'key-rotation': msg`Key rotation plan`,
-  adoption: msg`Adoption plan`,
-  'adoption-undo': msg`Plan to go back`,
-  'docker-install': msg`Docker installation plan`,
-  'token-reset': msg`Token reset plan`,
-};
-
-function PlanHead({ onDiscard }: { onDiscard(): void }) {
-  const say = useSay();
-  const run = useRun();
-  const text = useDocument((state) => state.text);
-  const applying = run.phase === 'applying';
-  const now = useNow(applying);
-  const { view } = run;
-  const lanes = useMemo(() => (view === null ? [] : lanesOf(view.plan)), [view]);
-  const counts = useMemo(() => view && changesOn(view.plan), [view]);
-  if (view === null || counts === null) return null;
-  const tally =
-    applying && lanes.length > MAX_BUTTONS
-      ? tallyText(tallyOf(lanes, run.steps, now - (run.startedAt ?? now)))
-      : null;
-  const open = unconfirmed(run).length;
-  const waiting = !applying && run.summary === null;
-  return (
-    <div className={styles.planHead}>
-      <h2 className={styles.heading}>{say(TITLES[view.operation])}</h2>
-      <span className="muted" data-testid="plan-counts">
-        {say(tally ?? counts)}
-      </span>
-      <span className={styles.grow}>
-        {applying && (
-          <Progress
-            value={progressOf(view.plan.steps, run.steps) * 100}
-            size="sm"
-            aria-label={say(msg`Run progress`)}
-          />
-        )}
-      </span>
-      {applying && run.startedAt !== null && (
-        <span className="muted">{durationText(now - run.startedAt)}</span>
-      )}
-      {waiting && open > 0 && canApply(run, text) && (
-        <span className="muted">
-          {say(plural(open, msg`Confirm 1 warning below`, msg`Confirm ${open} warnings below`))}
-        </span>
-      )}
-      {waiting && view.operation === 'adoption' && (
-        <Button variant="default" disabled={run.phase !== 'idle'} onClick={askAdoption}>
-          {say(msg`Token and CA key…`)}
-        </Button>
-      )}
-      {!applying && <PlanFileMenu />}
-      {waiting && (
-        <Button
-          variant="default"
-          disabled={run.phase !== 'idle'}
-          onClick={onDiscard}
-          data-testid="discard-plan"
-        >
-          {say(msg`Discard`)}
-        </Button>
-      )}
-      {canApply(run, text) && view.rehearsable === true && <Rehearse plan={view.plan.id} />}
-      {waiting && isPending(run) && (
-        <Button
-          color={isDestructive(view) ? 'red' : 'raft'}
-          disabled={open > 0 || !canApply(run, text)}
-          onClick={() => void runDisplayedPlan()}
-          data-testid="apply-button"
-        >
-          {say(actionLabel(view))}
-        </Button>
-      )}
     </div>
   );
 }

@@ -6,6 +6,7 @@ import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { Dot, ErrorNote } from '../../ui/parts.js';
+import { withCode } from '../../ui/with-code.js';
 import styles from './settings.module.css';
 
 const STATES = {
@@ -30,7 +31,7 @@ export function ComputerCheck() {
         {results?.map(({ check: name, state, message, hint }) => (
           <p key={name}>
             <Dot tone={STATES[state][0]} size={7} /> {say(STATES[state][1])} {say(message)}
-            {hint !== undefined && <span className="muted"> · {say(hint)}</span>}
+            {hint !== undefined && <span className="muted"> · {withCode(say(hint))}</span>}
           </p>
         ))}
       </div>

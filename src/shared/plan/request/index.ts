@@ -58,10 +58,11 @@ function single({ steps }: Plan, title: Message, restarts?: Message): PlanReques
 function deployment({ topology, plan }: Planned): PlanRequest {
   const created = new Set(ofKind(plan.steps, 'container-run').map(({ node }) => node));
   const blocked = blockingIssues(plan).length > 0;
-  const after = everyNode(topology, 'added').filter(({ name }) => blocked || created.has(name));
+  const after = everyNode(topology).filter(({ name }) => blocked || created.has(name));
   const servers = after.filter(({ role }) => role === 'server').length;
   return {
     ...single(plan, msg`Deploy ${topology.name}: ${rolesIn(servers, after.length - servers)}`),
+    connected: (topology.applications ?? []).map(({ name }) => name),
     nodes: { before: [], after },
   };
 }

@@ -11,9 +11,7 @@ const placed = ({ datacenters }: Topology) =>
     nodes.map(({ name, role, host }) => ({ node: { name, datacenter, role }, host })),
   );
 
-/** Returns all nodes of a document, with the same change. */
-export const everyNode = (topology: Topology, change: 'added' | 'removed'): PlannedNode[] =>
-  placed(topology).map(({ node }) => ({ ...node, change }));
+export const everyNode = (topology: Topology): PlannedNode[] => placed(topology).map(({ node }) => node);
 
 export function membershipOf({ topology, plan: { steps, issues }, applied }: Planned) {
   const nodes = placed(topology);

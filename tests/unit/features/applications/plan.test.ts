@@ -14,6 +14,7 @@ import type {
 } from '../../../../src/shared/plan/capability-data/applications.js';
 import type { Facts, ReachableFacts, TokenFacts } from '../../../../src/shared/plan/facts.js';
 import { type PlanSecrets, planApply, planDestroy } from '../../../../src/shared/plan/index.js';
+import { requestOf } from '../../../../src/shared/plan/request/index.js';
 import { changesHost } from '../../../../src/shared/plan/step-kinds.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';
 import { english } from '../../../../src/shared/text/index.js';
@@ -318,4 +319,39 @@ describe('further rules', () => {
       { action: { instances: [{ id: 'web' }] } },
     ]);
   });
+});
+
+it.each<[string, Given, string[]]>([
+  ['Connect shop on docker02', { onHost: { files: [] } }, ['shop']],
+  ['Connect jobs', { applications: [shop, { ...shop, name: 'jobs', hosts: [] }] }, ['jobs']],
+  [
+    'Connect shop on docker03 instead of docker02',
+    { applications: [{ ...shop, hosts: ['docker03'] }] },
+    ['shop'],
+  ],
+  ['Disconnect shop on docker02', { applications: [{ ...shop, hosts: [] }] }, []],
+  ['Update the permissions of shop', { applications: [{ ...shop, services: ['shop', 'cart'] }] }, []],
+  ['Update the env file of shop on docker02', { onHost: { files: [{ ...file, mode: 0o644 }] } }, []],
+  [
+    'Remove the application shop',
+    { applications: [], registrations: { instances: [instance], unread: [] } },
+    [],
+  ],
+  [
+    'Rotate the token of shop',
+    { secrets: { ...known, rotation: { application: 'shop', step: 'begin' } } },
+    ['shop'],
+  ],
+  [
+    'Revoke the previous token of shop',
+    { found: twoTokens, secrets: { ...inOverlap, rotation: { application: 'shop', step: 'finish' } } },
+    [],
+  ],
+])('calls a plan “%s”', (title, given, connected) => {
+  const edited = { ...empty, applications: given.applications ?? [shop] };
+  const request = requestOf(
+    { topology: edited, facts: factsOf(given), plan: planned(given), applied: topology },
+    'apply',
+  );
+  expect([english(request.title), request.count, request.connected]).toEqual([title, 1, connected]);
 });

@@ -5,6 +5,7 @@ import { msg } from '../../../../shared/text/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { releaseNotes, releaseSentences } from '../../../ui/releases.js';
+import { withCode } from '../../../ui/with-code.js';
 import { useDraft, write } from './edit.js';
 import { asText } from './fields.js';
 import {
@@ -172,7 +173,7 @@ function RegistryLine({
   return (
     <div className={styles.description} role="status" data-testid="registry-line">
       <span>{say(msg`Showing Raftyard’s built-in list: ${message}.`)}</span>
-      {hint !== undefined && <span>{say(hint)}</span>}
+      {hint !== undefined && <span>{withCode(say(hint))}</span>}
       <button type="button" className={styles.link} onClick={() => onAsk(true)} data-testid="registry-again">
         {say(again)}
       </button>

@@ -6,6 +6,7 @@ import type { DocumentPath } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
+import { withCode } from '../../../ui/with-code.js';
 import { checkFailure, useChecksAt } from './FailedChecks.js';
 import { fieldKey, findingsFor, otherFindings } from './fields.js';
 import { GLOSSARY } from './glossary.js';
@@ -136,7 +137,7 @@ export function useNotes(
           {checks.map((check) => (
             <span key={check.check} data-testid="failed-check">
               {say(checkFailure(check))}
-              {check.hint !== undefined && <span className={styles.note}>{say(check.hint)}</span>}
+              {check.hint !== undefined && <span className={styles.note}>{withCode(say(check.hint))}</span>}
             </span>
           ))}
         </>

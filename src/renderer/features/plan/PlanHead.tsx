@@ -1,0 +1,111 @@
+import { Button, Progress } from '@mantine/core';
+import { useMemo, useState } from 'react';
+import type { PlanView } from '../../../shared/ipc/index.js';
+import { tallyText } from '../../../shared/run/tally.js';
+import { durationText, msg, plural } from '../../../shared/text/index.js';
+import { askAdoption } from '../../commands/connection.js';
+import { actionLabel, runDisplayedPlan } from '../../commands/plan-action.js';
+import { useSay } from '../../i18n/index.js';
+import { call } from '../../lib/ipc.js';
+import { useNow } from '../../lib/now.js';
+import { useDocument } from '../../stores/document.js';
+import { canApply, isDestructive, isPending, unconfirmed, useRun } from '../../stores/run.js';
+import { RehearsalReport, TwinDialog } from '../../ui/Twin.js';
+import { MAX_BUTTONS } from './HostFilter.js';
+import styles from './head.module.css';
+import { PlanFileMenu } from './PlanFile.js';
+import { lanesOf, progressOf, tallyOf } from './steps.js';
+
+function Rehearse({ plan }: { readonly plan: string }) {
+  const say = useSay();
+  const [open, setOpen] = useState(false);
+  return (
+    <>
+      <Button variant="default" onClick={() => setOpen(true)}>
+        {say(msg`Rehearse…`)}
+      </Button>
+      {open && (
+        <TwinDialog
+          kind="rehearsal"
+          onClose={() => setOpen(false)}
+          work={async (request) => {
+            const rehearsal = await call('cluster:rehearse', { ...request, plan });
+            useRun.setState({ rehearsal });
+            return <RehearsalReport report={rehearsal} />;
+          }}
+        />
+      )}
+    </>
+  );
+}
+
+/** Shows what a plan is for and its count, with its buttons or its progress. */
+export function PlanHead({ view, onDiscard }: { readonly view: PlanView; onDiscard(): void }) {
+  const say = useSay();
+  const run = useRun();
+  const text = useDocument((state) => state.text);
+  const applying = run.phase === 'applying';
+  const now = useNow(applying);
+  const lanes = useMemo(() => lanesOf(view.plan), [view]);
+  const tally =
+    applying && lanes.length > MAX_BUTTONS
+      ? tallyText(tallyOf(lanes, run.steps, now - (run.startedAt ?? now)))
+      : null;
+  const open = unconfirmed(run).length;
+  const waiting = !applying && run.summary === null;
+  return (
+    <div className={styles.head}>
+      <div className={styles.request}>
+        <h2 data-testid="plan-headline">{say(view.request.title)}</h2>
+        <span className="muted" data-testid="plan-counts">
+          {say(tally ?? view.request.scope)}
+        </span>
+        {open > 0 && canApply(run, text) && (
+          <div className={styles.waiting}>
+            {say(plural(open, msg`Confirm 1 warning below`, msg`Confirm ${open} warnings below`))}
+          </div>
+        )}
+      </div>
+      <div className={styles.actions}>
+        {waiting && view.operation === 'adoption' && (
+          <Button variant="default" disabled={run.phase !== 'idle'} onClick={askAdoption}>
+            {say(msg`Token and CA key…`)}
+          </Button>
+        )}
+        {!applying && <PlanFileMenu />}
+        {waiting && (
+          <Button
+            variant="default"
+            disabled={run.phase !== 'idle'}
+            onClick={onDiscard}
+            data-testid="discard-plan"
+          >
+            {say(msg`Discard`)}
+          </Button>
+        )}
+        {canApply(run, text) && view.rehearsable === true && <Rehearse plan={view.plan.id} />}
+        {waiting && isPending(run) && (
+          <Button
+            color={isDestructive(view) ? 'red' : 'raft'}
+            disabled={open > 0 || !canApply(run, text)}
+            onClick={() => void runDisplayedPlan()}
+            data-testid="apply-button"
+          >
+            {say(actionLabel(view))}
+          </Button>
+        )}
+      </div>
+      {applying && (
+        <div className={styles.progress}>
+          <Progress
+            flex={1}
+            value={progressOf(view.plan.steps, run.steps) * 100}
+            size="sm"
+            aria-label={say(msg`Run progress`)}
+          />
+          <span className="muted">{durationText(Math.max(0, now - (run.startedAt ?? now)))}</span>
+        </div>
+      )}
+    </div>
+  );
+}
