@@ -78,7 +78,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     await keys.type(part('passphrase-again'), `${PASSPHRASE}\n`);
     expect(await plan.ended()).toBe('done');
     await keys.isIn(main.view('Plan'));
-    await keys.activate(part('to-overview'), 'Shift+Tab');
+    await keys.activate(part('to-overview'));
     await keys.isIn(main.view('Overview'));
     await main.healthy();
     await visitDialog(overview.button('Upgrade…'));

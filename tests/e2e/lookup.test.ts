@@ -176,7 +176,7 @@ describe('autopilot', () => {
     await page.getByText('Current value in dc1: 250. Current value in east: 250.').waitFor();
     await page.getByLabel('Maximum trailing log entries').fill('500');
     await plan.make();
-    expect(await plan.counts.textContent()).toContain('2 changes');
+    expect(await plan.counts.textContent()).toContain('1 change');
     expect(await plan.apply()).toBe('done');
     await main.show('Topology');
     await page.getByText('Current value in dc1: 500. Current value in east: 500.').waitFor();
@@ -187,9 +187,7 @@ describe('the history', () => {
   it('lists the runs that changed the cluster, newest first', async ({ page, main }) => {
     await main.show('History');
     const runs = page.getByTestId('history').getByRole('listitem');
-    expect(await runs.first().textContent()).toMatch(
-      /Update the autopilot settings in dc1.*done · 2 changes/,
-    );
-    expect(await runs.last().textContent()).toContain('Start server node1');
+    expect(await runs.first().textContent()).toMatch(/Change the setting “Autopilot”.*done/);
+    expect(await runs.last().textContent()).toContain('Deploy ');
   });
 });

@@ -249,7 +249,7 @@ describe('the lifecycle of a cluster in the app', () => {
     expect(await go.isDisabled()).toBe(true);
     await dialog.getByLabel(/Type “/).fill((await rangeDocument()).name);
     await go.click();
-    await page.getByRole('heading', { name: 'Destroy plan' }).waitFor({ timeout: 60_000 });
+    await plan.heading.filter({ hasText: /^Destroy / }).waitFor({ timeout: 60_000 });
     expect(await plan.apply()).toBe('done');
     const topology = await rangeDocument();
     // containerd's own folder appears with its first container.

@@ -18,6 +18,7 @@ import type {
   RaftConfiguration,
   ServiceInstance,
 } from '../../consul/client.js';
+import { isTrialId } from '../../consul/trial.js';
 
 const MAX_OUTPUT = 400;
 

@@ -8,6 +8,7 @@ import { useSay } from '../../i18n/index.js';
 import { loginOf, testFacts } from '../../lib/login.js';
 import { AdvertiseOffer } from '../../ui/AdvertiseOffer.js';
 import { ERROR_TITLES } from '../../ui/labels.js';
+import { withCode } from '../../ui/with-code.js';
 import type { EnteredHost } from './form.js';
 import styles from './hosts.module.css';
 import { fieldsToCheck, type LoginField } from './login-form.js';
@@ -129,7 +130,7 @@ function Reason({ test: { result }, focusOf }: ReasonProps) {
   return (
     <div className={styles.reason}>
       <p>{say(message)}</p>
-      {hint !== undefined && <p>{say(hint)}</p>}
+      {hint !== undefined && <p>{withCode(say(hint))}</p>}
       <div className={styles.remedies}>
         {fieldsToCheck(code).map((field) => {
           const focus = focusOf(field);
