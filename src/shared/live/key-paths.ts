@@ -40,5 +40,7 @@ export function folderCounts(prefix: string, keys: readonly string[]): FolderCou
  * Returns the beginning of a path that Consul accepts in a URL. It redirects `//`, `.` and `..`, and rejects unprintable characters, but a
  * transaction can create keys that have them.
  */
-export const addressable = (path: string): string =>
-  path.slice(0, /(?<=^|\/)(?:\/|\.\.?(?:\/|$))|\p{C}|[^\S ]/u.exec(path)?.index);
+export function addressable(path: string): string {
+  const printable = path.slice(0, /\p{C}|[^\S ]/u.exec(path)?.index);
+  return printable.slice(0, /(?<=^|\/)\.{0,2}\/|(?<=^|\/)\.\.?$/.exec(printable)?.index);
+}

@@ -218,16 +218,20 @@ export class Keys {
 
   async #ask<T>(question: (api: ConsulApi) => Promise<T>): Promise<T> {
     const { cluster, topology, signal } = this;
-    // Without a token, every folder would look empty.
     const secrets = await cluster.secrets.forQueries(topology);
-    if (secrets === null || secrets?.names.length === 0)
-      throw new RaftyardError('secrets-needed', msg`this computer has no ACL token for ${topology.name}`, {
-        hint: msg`Restore the recovery kit of the cluster first${suggest('restore-kit')}.`,
-      });
-    return await cluster.ask(
-      topology,
-      (context) => queryAgent(topology, this.#place, context, ({ api }) => question(api)),
-      { signal },
-    );
+    const tokenless =
+      (secrets === null || secrets?.names.length === 0) &&
+      topology.hosts.every(({ token }) => token === undefined);
+    const asked = async ({ api }: { readonly api: ConsulApi }): Promise<T> => {
+      // Without a token, every folder would look empty. The document's ACLs may not be applied yet.
+      if (tokenless && (await permissionsOf(api))?.includes('key:read') !== true)
+        throw new RaftyardError('secrets-needed', msg`this computer has no ACL token for ${topology.name}`, {
+          hint: msg`Restore the recovery kit of the cluster first${suggest('restore-kit')}.`,
+        });
+      return await question(api);
+    };
+    return await cluster.ask(topology, (context) => queryAgent(topology, this.#place, context, asked), {
+      signal,
+    });
   }
 }

@@ -44,6 +44,7 @@ const named = (paths: readonly string[]): MessageValue =>
     ? msg`${paths.length} keys and folders`
     : paths.map((path) => (path.length > MAX_NAME ? `${path.slice(0, MAX_NAME)}…` : shownPath(path)));
 
+const parentOf = (path: string): string => path.slice(0, path.length - lastPart(path).length);
 const deleting = (key: string): KeyRequest => ({ key, after: null });
 const setting = (wanted: SourceKeys): KeyRequest[] => [...wanted].map(([key, after]) => ({ key, after }));
 
@@ -125,7 +126,7 @@ async function planCopy(keys: Keys, given: readonly KeyPair[], move: boolean): P
     warnings: [...reading.warnings, ...lockWarnings(targets, reading)],
     missing: missingOf(whole, reading),
   };
-  const parents = [...new Set(places.map((to) => to.slice(0, to.length - lastPart(to).length)))];
+  const parents = [...new Set(places.map(parentOf))];
   const to = named(places.length === 1 ? places : parents);
   if (!move) return { ...copy, title: msg`Copy ${named(whole)} to ${to}`, source: digestOf(targets) };
   const moves = [...targets].flatMap(([key, { origin, ...after }]) => {
@@ -133,7 +134,10 @@ async function planCopy(keys: Keys, given: readonly KeyPair[], move: boolean): P
     return moving(origin, after, change ?? { key, modifyIndex: reading.stored.get(key)?.modifyIndex ?? 0 });
   });
   const rest = planFor(reading, marker === undefined ? [] : [deleting(marker.origin)]).transactions;
-  return { ...copy, title: msg`Move ${named(whole)} to ${to}`, transactions: packed([...moves, ...rest]) };
+  const renames =
+    pairs.length === 1 && pairs.every((one) => one.to !== '' && parentOf(one.from) === parentOf(one.to));
+  const title = renames ? msg`Rename ${named(whole)} to ${to}` : msg`Move ${named(whole)} to ${to}`;
+  return { ...copy, title, transactions: packed([...moves, ...rest]) };
 }
 
 async function planSync(

@@ -27,7 +27,6 @@ import { findUnfinished, forget, unfinished } from '../unfinished.js';
 import { confirmLosses, writePlan } from '../write.js';
 
 const MAX_EDITS = 100;
-/** A comparison stays open behind the review of a part of it. */
 const MAX_PLANS = 4;
 const MAX_MATCHES = 1000;
 
@@ -36,6 +35,10 @@ interface Planned {
   readonly keys: Keys;
   readonly changes: readonly KeyChange[];
 }
+
+/** The latest comparison is kept, because it stays open behind the reviews of its parts. */
+const isComparison = ({ plan: { operation } }: { readonly plan: TitledPlan }): boolean =>
+  operation?.kind === 'sync' && operation.prune && operation.only === undefined;
 
 /**
  * @param watched returns the document of the live view
@@ -150,7 +153,10 @@ export function keyHandlers(
         if (plan === null) return null;
         const { changes, ...review } = await reviewOf(plan);
         const id = randomUUID();
-        held = [{ id, keys, changes, plan }, ...held].slice(0, MAX_PLANS);
+        const comparison = held.find(isComparison);
+        held = [{ id, keys, changes, plan }, ...held].filter(
+          (one, at) => at < MAX_PLANS || one === comparison,
+        );
         return { id, ...review, total: changes.length, changes: changes.slice(0, CHANGES_PAGE) };
       }),
     'kv:changes': ({ id, offset }) => heldPlan(id).changes.slice(offset, offset + CHANGES_PAGE),
