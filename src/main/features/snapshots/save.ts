@@ -16,6 +16,7 @@ import { nodeLocations } from '../../cluster/sessions/servers.js';
 import { readLineageId } from '../../cluster/state-file.js';
 import { requireReported } from '../../consul/self.js';
 import type { HostContext } from '../../host/with-host.js';
+import { allInOrder } from '../../lib/concurrent.js';
 import { keepSnapshot, newSnapshotPath, type SnapshotKeys } from './store/index.js';
 
 export interface SnapshotRequest {
@@ -102,14 +103,15 @@ export async function saveSnapshot(
     context,
     secrets,
     async ({ api, place, asked }) => {
-      if (!stale && (await api.leader(place)) === '')
+      const [leader, lineage] = await allInOrder([
+        stale ? undefined : api.leader(place),
+        // A login without root can still save a snapshot.
+        readLineageId(asked.connection, statePath(topology.workdir)).catch(() => undefined),
+      ]);
+      if (leader === '')
         throw new RaftyardError('consul-api', msg`the servers of ${datacenter} have no leader`, {
           hint: msg`Without a leader, you can save the state of a single server as a stale snapshot${suggest('snapshot-stale')}.`,
         });
-      // A login without root can still save a snapshot.
-      const lineage = await readLineageId(asked.connection, statePath(topology.workdir)).catch(
-        () => undefined,
-      );
       const record = {
         cluster: { id: topology.id, name: topology.name },
         ...(lineage === undefined ? {} : { lineage }),
