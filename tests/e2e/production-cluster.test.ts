@@ -7,6 +7,7 @@ import { afterEarlierTests } from '../integration/steps.js';
 import { rangeDocument, rootScript } from '../integration/support.js';
 import { notifications } from './desktop.js';
 import { appOnRange } from './fixture.js';
+import { KeysPage } from './pages/keys.js';
 
 const LONG = { timeout: 120_000, interval: 500 };
 let desktop: Awaited<ReturnType<typeof notifications>>;
@@ -54,29 +55,29 @@ it('deploys only after the cluster name is typed', async ({ page, plan, main }) 
 });
 
 it('edits a key, detects a concurrent write, and reverts the edit', async ({ page, main }) => {
-  const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
+  const keys = new KeysPage({ page });
   await kv('put -flags=18446744073709551615 app/web/colour red');
   await main.show('Key/value');
   await page.getByRole('searchbox').fill('COL');
-  await click('app/web/colour');
+  await keys.row('app/web/colour').click();
   const unasked =
     await page.evaluate(`raftyard.invoke('kv:plan', { datacenter: 'dc1', request: { kind: 'set', key: 'x', text: '', seen: null } })
     .then(({ value: { id } }) => raftyard.invoke('kv:write', { id }))`);
   expect(unasked).toMatchObject({ error: { code: 'usage' } });
-  await click('Allow changes');
-  await click('Edit…');
+  await keys.click('Allow changes');
   await page.getByRole('textbox', { name: 'Value' }).fill('蓝');
-  await click('Review change');
+  await keys.click('Review change');
   await page.getByText('-red').waitFor();
   await kv('put -flags=18446744073709551615 app/web/colour green');
-  await click('Write 1 change');
-  await click('Compare again');
+  await keys.click('Write the value');
+  await keys.click('Compare again');
   await page.getByText('has changed since you last viewed it').waitFor();
   expect(await kv('get app/web/colour')).toBe('green');
-  await click('Write 1 change');
-  await page.getByTestId('kv-value').getByText('蓝').waitFor();
+  await keys.confirm('Write the value');
+  expect(await kv('get app/web/colour')).toBe('蓝');
   expect(await kv('get -detailed app/web/colour')).toContain('18446744073709551615');
-  for (const name of ['Your edits', 'Undo…', 'Write 1 change']) await click(name);
+  await keys.click('More', 'Your edits', 'Undo…');
+  await keys.confirm('Revert 1 key');
   await page.getByTestId('kv-value').getByText('green').waitFor();
 });
 
@@ -85,7 +86,7 @@ it('imports keys, exports them in Consul’s format, and shows who holds a lock'
   page,
   file,
 }) => {
-  const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
+  const keys = new KeysPage({ page });
   const path = join(file.folder, 'keys.json');
   writeFileSync(
     path,
@@ -95,12 +96,15 @@ it('imports keys, exports them in Consul’s format, and shows who holds a lock'
   );
   await app.answerOpenDialog(path);
   await app.answerSaveDialog(path);
-  for (const name of ['Import…', 'Write 150 changes', 'Export folder…']) await click(name);
+  await keys.click('More', 'Import…');
+  expect(await keys.counts()).toEqual(['150 new', '0 changed', '0 unchanged']);
+  await keys.confirm('Import 150 keys');
+  await keys.click('More', 'Export folder…');
   await page.getByText('Exported to').waitFor();
   expect(readFileSync(path, 'utf8').trim()).toBe(await kv('export'));
   expect(await kv('get -base64 many/149')).toBe('/wA=');
-  for (const name of ['Your edits', 'Undo…', 'Write 150 changes'])
-    await page.getByRole('button', { name }).first().click();
+  await keys.click('More', 'Your edits');
+  for (const name of ['Undo…', 'Revert 150 keys']) await page.getByRole('button', { name }).first().click();
   await page.getByTestId('production-name').fill('shop');
   await page.keyboard.press('Enter');
   await expect.poll(() => kv('get -keys'), LONG).toBe('app/');
@@ -108,9 +112,32 @@ it('imports keys, exports them in Consul’s format, and shows who holds a lock'
     await on('docker02', `curl -s -X PUT -d '{"Name":"cron"}' http://127.0.0.1:8500/v1/session/create`),
   );
   await kv(`put -acquire -session=${ID} app/lock mine`);
-  await click('Sessions and locks');
+  await keys.click('More', 'Sessions and locks');
   await page.getByRole('row', { name: /cron node2 .* app\/lock/ }).waitFor();
   await page.keyboard.press('Escape');
+});
+
+it('deletes a selected key and folder, and nothing that the review did not show', async ({ page }) => {
+  const keys = new KeysPage({ page });
+  const confirm = async (button: string): Promise<void> => {
+    await keys.click(button);
+    await page.getByTestId('production-name').fill('shop');
+    await page.keyboard.press('Enter');
+  };
+  const names = ['old/', 'old/a', 'old/db/1', 'old/db/2', 'old/db2'];
+  await kv(`import '${JSON.stringify(names.map((key) => ({ key, value: '' })))}'`);
+  await keys.open('old/');
+  await keys.row('db/').getByText('2', { exact: true }).waitFor();
+  await keys.row('a').press('Shift+ArrowDown');
+  await page.keyboard.press('Delete');
+  expect(await keys.counts()).toEqual(['3 deleted']);
+  await kv('put old/db/3 added');
+  await confirm('Delete 3 keys');
+  await keys.dialog.getByRole('alert').getByText('old/db/3').waitFor();
+  await keys.click('Compare again');
+  await confirm('Delete 4 keys');
+  await page.getByText('Deleted 4 keys.').waitFor();
+  expect((await kv('get -keys old/')).split('\n')).toEqual(['old/', 'old/db2']);
 });
 
 it('shows charts of servers and members', async ({ page, main }) => {

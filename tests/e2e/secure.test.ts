@@ -130,10 +130,10 @@ describe('a cluster that is secured by one switch', () => {
 
   it('accepts a key written from the key browser', async ({ page, main }) => {
     await main.show('Key/value');
-    for (const name of ['Allow changes', 'from-the-page', 'Edit…'])
-      await page.getByRole('button', { name }).click();
+    for (const name of ['Allow changes', 'from-the-page']) await page.getByRole('button', { name }).click();
     await page.getByRole('textbox', { name: 'Value' }).fill('with a token');
-    for (const name of ['Review change', 'Write 1 change']) await page.getByRole('button', { name }).click();
+    for (const name of ['Review change', 'Write the value']) await page.getByRole('button', { name }).click();
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
     await page.getByTestId('kv-value').getByText('with a token').waitFor();
   });
 

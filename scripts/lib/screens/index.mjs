@@ -8,6 +8,7 @@ import { installElectronPackages } from '../electron-packages.mjs';
 import { heading } from '../run.mjs';
 import { five, healthy } from './five.mjs';
 import { removeHosts, startHosts } from './hosts.mjs';
+import { keys } from './keys.mjs';
 import { adopt, empty, lab, large, one, unreachable } from './stories.mjs';
 import { AppWindow } from './window.mjs';
 
@@ -17,6 +18,7 @@ export const STORIES = {
   five: { hosts: 5, play: five },
   healthy: { hosts: 3, play: healthy },
   adopt: { hosts: 3, play: adopt },
+  keys: { hosts: 1, play: keys },
   lab: { hosts: 0, play: lab },
   large: { hosts: 4, play: large },
   unreachable: { hosts: 0, play: unreachable },

@@ -17,7 +17,9 @@ function unseenFocus(): string | null {
       const { outlineStyle, opacity } = getComputedStyle(one);
       return outlineStyle !== 'none' && opacity !== '0' && one.getBoundingClientRect().width > 1;
     });
-  const hasCaret = element.matches('textarea, input:not([type="checkbox"], [type="radio"])');
+  const hasCaret = element.matches(
+    'textarea, [contenteditable="true"], input:not([type="checkbox"], [type="radio"])',
+  );
   const inWindow = (hasCaret ? [element] : outlined).some((one) => {
     const { top, bottom, left, right } = one.getBoundingClientRect();
     return bottom > 0 && right > 0 && top < window.innerHeight && left < window.innerWidth;

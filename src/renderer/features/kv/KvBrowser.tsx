@@ -1,236 +1,202 @@
-import { Anchor, Breadcrumbs, Button, Group, Loader, TextInput } from '@mantine/core';
+import { Button, Loader, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
-import { Copy, Folder, KeyRound } from 'lucide-react';
-import { type ReactNode, useEffect, useState } from 'react';
-import { cleaned } from '../../../shared/clean.js';
-import type { KvValue } from '../../../shared/ipc/index.js';
+import { SearchIcon } from 'lucide-react';
+import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
+import { isFolder } from '../../../shared/live/key-paths.js';
 import { msg } from '../../../shared/text/index.js';
-import { copyText, notify, notifyError } from '../../commands/notify.js';
+import { notify, notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
 import { POLL_MS, useRead } from '../../lib/queries.js';
 import { useUnavailable } from '../../stores/connection.js';
+import { dropDraft, useKeyDrafts } from '../../stores/key-drafts.js';
 import { usePageRequest, usePages } from '../../stores/pages.js';
 import { PathLine } from '../../ui/DatacenterBar.js';
-import { PageBar } from '../../ui/PageBar.js';
 import page from '../../ui/page.module.css';
-import { AllowChanges, EmptyState, ErrorNote } from '../../ui/parts.js';
-import { type KeyDialog, KeyDialogs } from './KeyDialogs.js';
+import { AllowChanges, ErrorNote } from '../../ui/parts.js';
+import { FolderView, SelectionView } from './FolderView.js';
+import { KeyDialogs } from './KeyDialogs.js';
+import { KeyList } from './KeyList.js';
+import { Drafts, ListHead } from './KeySide.js';
+import { KvBar } from './KvBar.js';
 import styles from './kv.module.css';
-import { crumbs, lastPart, pretty } from './kv-paths.js';
+import { outermost, parentOf } from './kv-paths.js';
+import { type From, useListing } from './reads.js';
+import { dialogFor, type KeyChangeRequest, type KeyDialog, type PathAction } from './requests.js';
 
-const SMALL = { size: 'compact-sm', variant: 'default' } as const;
+// The list does not wait for the editor's code.
+const KeyView = lazy(() => import('./KeyView.js'));
+
+const TYPING_MS = 300;
 
 interface KvBrowserProps {
-  readonly datacenter: string;
-  /** Node whose agent is queried; null: a server of the datacenter. */
-  readonly through: string | null;
+  readonly from: From;
   /** Selects the datacenter. */
   readonly chooser: ReactNode;
 }
 
-/** Browses Consul's key/value store as folders. Read-only until the user allows changes. */
-export function KvBrowser({ datacenter, through, chooser }: KvBrowserProps) {
+/** Browses Consul's key/value store as folders. Nothing is written until the user allows changes and confirms a review. */
+export function KvBrowser({ from, chooser }: KvBrowserProps) {
   const say = useSay();
-  const { prefix, key } = usePages((state) => state.kv);
+  const { datacenter } = from;
+  const place = usePages((state) => state.kv);
+  const { prefix, key } = place;
+  const field = useRef<HTMLInputElement>(null);
   const [typed, setTyped] = useState('');
-  const [search] = useDebouncedValue(typed, 250);
+  const [inValues, setInValues] = useState(false);
+  const [settled] = useDebouncedValue(typed, TYPING_MS);
+  const search = typed === '' ? '' : settled;
   const [dialog, setDialog] = useState<KeyDialog | null>(null);
   const [until, setUntil] = useState<number | null>(null);
   useEffect(() => {
     call('kv:allow', {}).then(setUntil, notifyError);
     return listen('kv:forbidden', () => setUntil(null));
   }, []);
-  // Polling pauses while a dialog is open. Closing it changes the query key, which reads again at once.
-  const paused = dialog !== null;
-  const from = { datacenter, ...(through === null ? {} : { through }) };
-  const { data, error, previous } = useRead(
-    ['kv', from, prefix, search, key, paused],
-    async () => ({
-      listing: await call('kv:list', { ...from, prefix, search }),
-      value: key === null ? null : await call('kv:value', { ...from, key }),
-    }),
-    { enabled: !paused, pollMs: POLL_MS, keepPrevious: true },
-  );
-  const loading = !paused && (previous || (data === undefined && error === null));
-  const listing = data?.listing ?? null;
-  const value = loading ? null : (data?.value ?? null);
   const allow = (on: boolean): Promise<void> => call('kv:allow', { allow: on }).then(setUntil);
   const limited = useUnavailable('keys') !== undefined;
-  const locked = until === null;
-  const save = async (): Promise<void> => {
-    const path = await call('kv:export', { datacenter, prefix });
-    if (path !== null) notify(say(msg`Exported to ${path}`));
+  const paused = dialog !== null;
+  const { listing, counts, error, loading } = useListing(
+    from,
+    { prefix, search, inValues: inValues && search !== '' },
+    paused,
+  );
+  const value = useRead(['kv', 'value', from, key], () => call('kv:value', { ...from, key: key ?? '' }), {
+    enabled: key !== null,
+    ...(paused ? {} : { pollMs: POLL_MS }),
+  });
+  const edited = useKeyDrafts(({ drafts }) =>
+    drafts.some((one) => one.datacenter === datacenter && one.key === key),
+  );
+  const shownKey = edited || value.data !== null ? key : null;
+
+  // A selection holds only rows of the list, and ends when the user opens or searches for something else.
+  const [picked, setPicked] = useState({ place, search, paths: new Set<string>() });
+  const chosen =
+    picked.place === place && picked.search === search && !loading
+      ? (listing?.rows ?? []).map((row) => row.key).filter((path) => picked.paths.has(path))
+      : [];
+  const onSelect = (paths: readonly string[]): void => setPicked({ place, search, paths: new Set(paths) });
+  const onOpen = (path: string): void => {
+    if (isFolder(path)) setTyped('');
+    const folder = search !== '' && path.startsWith(prefix) ? prefix : parentOf(path);
+    usePages.setState({ kv: isFolder(path) ? { prefix: path, key: null } : { prefix: folder, key: path } });
   };
-  usePageRequest('new-key', () => setDialog({ kind: 'edit', value: null }));
-  usePageRequest('import-keys', () => setDialog({ kind: 'import' }));
-  usePageRequest('export-keys', () => void save().catch(notifyError));
-  const go = (next: string): void => usePages.setState({ kv: { prefix: next, key: null } });
-  const select = (next: string): void => usePages.setState({ kv: { prefix, key: next } });
+  // A shortcut of the menu also works under a dialog, which it must not replace.
+  const open = (next: KeyDialog): void => setDialog((current) => current ?? next);
+  const onAction = (action: PathAction, paths: readonly string[]): void =>
+    open(dialogFor(action, outermost(paths)));
+  const act = (action: PathAction) => (): void => {
+    const paths = chosen.length > 0 ? chosen : [shownKey ?? (search === '' ? prefix : '')];
+    if (paths[0] === '') notify(say(msg`Select a key or folder first.`));
+    else onAction(action === 'rename' && paths.length > 1 ? 'move' : action, paths);
+  };
+  usePageRequest('copy-keys', act('copy'));
+  usePageRequest('move-keys', act('move'));
+  usePageRequest('rename-keys', act('rename'));
+  usePageRequest('delete-keys', act('delete'));
+  usePageRequest('key-history', () =>
+    key === null ? notify(say(msg`Open a key first.`)) : open({ kind: 'history', key }),
+  );
+  usePageRequest('search-values', () => {
+    setInValues(true);
+    field.current?.focus();
+  });
+  const written = (request: KeyChangeRequest): void => {
+    setDialog(null);
+    onSelect([]);
+    if (request.kind === 'set') dropDraft(datacenter, request.key);
+    if (request.kind === 'delete' && request.paths.includes(prefix)) onOpen(parentOf(prefix));
+    const moved =
+      request.kind === 'move' && request.pairs.find((pair) => pair.from === prefix || pair.from === key);
+    if (moved) onOpen(moved.to);
+  };
+  const list = { counts, selected: new Set(chosen), onSelect, onOpen };
+  const waiting = <Loader size="sm" m="auto" />;
   return (
     <>
-      <PageBar
-        title={msg`Key/value`}
-        actions={<AllowChanges until={until} onAllow={allow} testId="kv-changes" />}
-      >
-        {chooser}
-      </PageBar>
-      <div className={styles.tools}>
-        <Button {...SMALL} disabled={locked} onClick={() => setDialog({ kind: 'edit', value: null })}>
-          {say(msg`New key…`)}
-        </Button>
-        <Button {...SMALL} disabled={locked} onClick={() => setDialog({ kind: 'import' })}>
-          {say(msg`Import…`)}
-        </Button>
-        <Button {...SMALL} onClick={() => void save().catch(notifyError)}>
-          {say(msg`Export folder…`)}
-        </Button>
-        <Button {...SMALL} ml="auto" onClick={() => setDialog({ kind: 'edits' })}>
-          {say(msg`Your edits`)}
-        </Button>
-        <Button {...SMALL} onClick={() => setDialog({ kind: 'sessions' })}>
-          {say(msg`Sessions and locks`)}
-        </Button>
-      </div>
-      {listing !== null && <PathLine path={listing.path} />}
+      <KvBar
+        datacenter={datacenter}
+        prefix={prefix}
+        chooser={chooser}
+        open={open}
+        lock={<AllowChanges until={until} onAllow={allow} testId="kv-changes" />}
+      />
       {dialog !== null && (
         <KeyDialogs
           dialog={dialog}
           datacenter={datacenter}
           prefix={prefix}
           onClose={() => setDialog(null)}
-          lock={locked ? <AllowChanges until={until} onAllow={allow} testId="kv-changes-again" /> : null}
+          onWritten={written}
+          lock={
+            until === null ? <AllowChanges until={until} onAllow={allow} testId="kv-changes-again" /> : null
+          }
         />
       )}
       <div className={page.split}>
         <div className={page.side}>
-          <div className={page.filters}>
+          <div className={styles.search}>
             <TextInput
+              ref={field}
               type="search"
               size="xs"
+              flex={1}
+              maxLength={1000}
+              leftSection={loading ? <Loader size={13} /> : <SearchIcon size={13} />}
               aria-label={say(msg`Search in this folder`)}
-              placeholder={say(msg`Search in this folder`)}
+              placeholder={say(inValues ? msg`Search names and values` : msg`Search names`)}
               value={typed}
               onChange={(event) => setTyped(event.currentTarget.value)}
             />
-            <Breadcrumbs separator="/" separatorMargin={4} className={styles.crumbs}>
-              <Anchor component="button" type="button" onClick={() => go('')}>
-                {say(msg`All keys`)}
-              </Anchor>
-              {crumbs(prefix).map((crumb) => (
-                <Anchor key={crumb.prefix} component="button" type="button" onClick={() => go(crumb.prefix)}>
-                  {crumb.name}
-                </Anchor>
-              ))}
-            </Breadcrumbs>
+            <Button
+              size="xs"
+              px={10}
+              variant={inValues ? 'filled' : 'default'}
+              aria-pressed={inValues}
+              onClick={() => setInValues(!inValues)}
+              data-testid="kv-in-values"
+            >
+              {say(msg`In values`)}
+            </Button>
           </div>
+          <ListHead {...list} prefix={prefix} listing={loading ? undefined : listing} />
           {error !== null &&
             (limited ? <p className={styles.note}>{say(error.message)}</p> : <ErrorNote error={error} />)}
-          <ul className={page.list} aria-label={say(msg`Keys`)} aria-busy={loading}>
-            {listing?.keys.map((entry) => {
-              const folder = entry.endsWith('/');
-              const Icon = folder ? Folder : KeyRound;
-              return (
-                <li key={entry}>
-                  <button
-                    type="button"
-                    className="list-button"
-                    aria-current={entry === key ? 'true' : undefined}
-                    onClick={() => (folder ? go(entry) : select(entry))}
-                  >
-                    <Icon size={14} aria-hidden className="muted" />
-                    <span className={`${page.rowName} mono`}>
-                      {cleaned(search === '' ? lastPart(entry) : entry.slice(prefix.length))}
-                    </span>
-                  </button>
-                </li>
-              );
-            })}
-            {listing?.truncated === true && (
-              <li className={styles.note}>{say(msg`There are more keys than can be shown.`)}</li>
-            )}
-            {loading && listing === null && <Loader size="sm" m="md" />}
-          </ul>
+          {listing !== undefined && (
+            <KeyList {...list} listing={listing} loading={loading} current={key} onAction={onAction} />
+          )}
+          {listing?.notes.map((note) => (
+            <p key={say(note)} className={styles.note}>
+              {say(note)}
+            </p>
+          ))}
+          <Drafts datacenter={datacenter} />
         </div>
-        {key === null || (value === null && !loading && error === null) ? (
-          <EmptyState
-            icon={<KeyRound size={26} />}
-            title={
-              listing?.keys.length === 0
-                ? say(limited ? msg`No keys are visible` : msg`No keys here`)
-                : say(msg`Choose a key`)
-            }
-            text={
-              listing?.keys.length === 0
-                ? say(
-                    search === ''
-                      ? limited
-                        ? msg`Only the keys that the token can read are listed.`
-                        : msg`This KV store folder is empty.`
-                      : msg`No key in this folder matches the search.`,
-                  )
-                : say(msg`Its value is shown here.`)
-            }
-          />
-        ) : (
-          <KvValueView name={key} value={value} locked={locked} open={setDialog} />
-        )}
+        <div className={styles.pane}>
+          {value.error !== null && error === null && <ErrorNote error={value.error} />}
+          {chosen.length > 0 ? (
+            <SelectionView paths={chosen} />
+          ) : shownKey === null ? (
+            listing?.prefix === prefix && <FolderView listing={listing} />
+          ) : value.data === undefined && !edited ? (
+            value.error === null && waiting
+          ) : (
+            <Suspense fallback={waiting}>
+              <KeyView
+                key={shownKey}
+                datacenter={datacenter}
+                name={shownKey}
+                value={value.data}
+                line={listing?.rows.find((row) => row.key === key)?.line ?? null}
+                open={open}
+              />
+            </Suspense>
+          )}
+        </div>
+      </div>
+      <div className={styles.route}>
+        <PathLine path={listing?.path ?? []} />
       </div>
     </>
-  );
-}
-
-interface ValueProps {
-  readonly name: string;
-  readonly value: KvValue | null;
-  readonly locked: boolean;
-  open(dialog: KeyDialog): void;
-}
-
-function KvValueView({ name, value, locked, open }: ValueProps) {
-  const say = useSay();
-  const shown = value === null ? null : (value.text ?? value.base64);
-  return (
-    <section className={page.detail} aria-label={name}>
-      <h2 className="mono">{name}</h2>
-      {value === null || shown === null ? (
-        <p className="muted">{say(msg`Reading…`)}</p>
-      ) : (
-        <>
-          <p className="muted">
-            {say(msg`${value.bytes} bytes · index ${value.modifyIndex} · flags ${value.flags}`)}
-            {value.text === null && ` ${say(msg`· not text, shown in base64`)}`}
-            {value.truncated && ` ${say(msg`· truncated`)}`}
-            {value.session !== undefined && ` · ${say(msg`locked by session ${value.session}`)}`}
-          </p>
-          <Group gap={8}>
-            <Button
-              {...SMALL}
-              leftSection={<Copy size={13} />}
-              onClick={() => copyText(shown, say(msg`Copied the value.`))}
-            >
-              {say(msg`Copy`)}
-            </Button>
-            <Button
-              {...SMALL}
-              disabled={locked || value.text === null || value.truncated}
-              onClick={() => open({ kind: 'edit', value })}
-            >
-              {say(msg`Edit…`)}
-            </Button>
-            <Button
-              {...SMALL}
-              disabled={locked}
-              onClick={() => open({ kind: 'set', key: name, text: null, seen: value.base64 })}
-            >
-              {say(msg`Delete…`)}
-            </Button>
-          </Group>
-          <pre className={styles.value} data-testid="kv-value">
-            {value.text === null ? value.base64 : pretty(value.text)}
-          </pre>
-        </>
-      )}
-    </section>
   );
 }

@@ -13,12 +13,13 @@ export function KvView() {
   if (liveState === null || absent) return <NotWatching />;
   const { datacenters } = liveState;
   const place = datacenter === '' ? (datacenters[0]?.name ?? '') : datacenter;
+  const through = datacenters.length > 1 ? agentOf(liveState, agent)?.node : undefined;
   return (
     <div className="view">
       <Stale />
       <KvBrowser
-        datacenter={place}
-        through={datacenters.length > 1 ? (agentOf(liveState, agent)?.node ?? null) : null}
+        key={place}
+        from={{ datacenter: place, ...(through === undefined ? {} : { through }) }}
         chooser={<DatacenterBar liveState={liveState} all={false} asks={false} />}
       />
     </div>

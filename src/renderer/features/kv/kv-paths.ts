@@ -1,4 +1,7 @@
-/** Displays keys as folders, and their values. */
+/** Displays paths, and reads those that a user types. Pure. */
+import { maskControls } from '../../../shared/clean.js';
+import type { KeyPair } from '../../../shared/live/key-operations.js';
+import { lastPart, likePair, pathOf } from '../../../shared/live/key-paths.js';
 
 interface Crumb {
   readonly name: string;
@@ -14,19 +17,32 @@ export function crumbs(prefix: string): Crumb[] {
   }));
 }
 
-/** Returns the last part of a key, as shown in its folder: `a/b/c` → c, `a/b/` → b/. */
-export function lastPart(key: string): string {
-  const folder = key.endsWith('/');
-  const name = (folder ? key.slice(0, -1) : key).split('/').at(-1) ?? '';
-  return folder ? `${name}/` : name;
+export const parentOf = (path: string): string => path.slice(0, path.length - lastPart(path).length);
+
+/** Returns the folder that a user typed: `/a/b` → `a/b/`. */
+export const asFolder = (typed: string): string => typed.replace(/\/*$/, '/').replace(/^\/+/, '');
+
+/** Returns whether every part of a new name can be written in a URL. */
+export const isUsableName = (name: string): boolean =>
+  name.split('/').every((part) => !/^\.{0,2}$/.test(part));
+
+/** Marks control characters, so that two different keys do not look alike. */
+export const shownName = (path: string): string => maskControls(path, '\ufffd');
+
+/** Returns the paths that are not inside another of them. */
+export function outermost(paths: readonly string[]): string[] {
+  const all = new Set(paths);
+  return paths.filter((path) => pathOf(path, all) === path);
 }
 
-/** Returns JSON text indented; other text unchanged. */
-export function pretty(text: string): string {
-  if (!/^\s*[[{]/.test(text)) return text;
-  try {
-    return JSON.stringify(JSON.parse(text), null, 2);
-  } catch {
-    return text;
-  }
+/**
+ * Returns where paths go. For one path, `typed` is its new path, or the folder for a key. Several go into that folder, and keep their
+ * names below `prefix`.
+ */
+export function destinations(paths: readonly string[], prefix: string, typed: string): KeyPair[] {
+  return paths.map((from) =>
+    paths.length > 1
+      ? { from, to: asFolder(typed) + from.slice(prefix.length) }
+      : likePair({ from, to: typed.replace(/^\/+/, '') }),
+  );
 }

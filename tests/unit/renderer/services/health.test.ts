@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { crumbs, lastPart, pretty } from '../../../../src/renderer/features/kv/kv-paths.js';
 import {
   filterServices,
   nodesByHealth,
@@ -85,22 +84,5 @@ describe('nodes', () => {
       ['', 'passing'],
       ['db', 'critical'],
     ]);
-  });
-});
-
-describe('keys', () => {
-  it('are split into folders', () => {
-    expect(crumbs('')).toEqual([]);
-    expect(crumbs('a/b/')).toEqual([
-      { name: 'a', prefix: 'a/' },
-      { name: 'b', prefix: 'a/b/' },
-    ]);
-    expect([lastPart('a/b/c'), lastPart('a/b/'), lastPart('x')]).toEqual(['c', 'b/', 'x']);
-  });
-
-  it('show JSON indented and other values unchanged', () => {
-    expect(pretty('{"a":1}')).toBe('{\n  "a": 1\n}');
-    expect(pretty('{broken')).toBe('{broken');
-    expect(pretty('plain')).toBe('plain');
   });
 });

@@ -1,0 +1,68 @@
+/** Lists the user's edits, and Consul's sessions with their locks. */
+import { Button, Loader, Table } from '@mantine/core';
+import { cleaned } from '../../../shared/clean.js';
+import { msg } from '../../../shared/text/index.js';
+import { useSay, useTime } from '../../i18n/index.js';
+import { call } from '../../lib/ipc.js';
+import { POLL_MS, useRead } from '../../lib/queries.js';
+import { useUnavailable } from '../../stores/connection.js';
+import { ErrorNote } from '../../ui/parts.js';
+import type { FormProps, Place } from './requests.js';
+
+export function Edits({ datacenter, onRequest }: FormProps) {
+  const say = useSay();
+  const time = useTime();
+  const { data: edits = [] } = useRead(['kv-edits', datacenter], () => call('kv:edits', { datacenter }));
+  return (
+    <>
+      <p className="muted">
+        {say(
+          msg`Changes made here can be undone until you quit Raftyard. Values are not stored on this computer.`,
+        )}
+      </p>
+      <Table
+        data={{
+          body: edits.map(({ id, at, key, count }) => [
+            time(at),
+            count === 1 ? cleaned(key) : say(msg`${count} keys: ${cleaned(key)}…`),
+            <Button
+              key={id}
+              size="compact-xs"
+              variant="default"
+              onClick={() => onRequest({ kind: 'undo', edit: id })}
+            >
+              {say(msg`Undo…`)}
+            </Button>,
+          ]),
+        }}
+      />
+    </>
+  );
+}
+
+export function Sessions({ datacenter, prefix }: Place) {
+  const say = useSay();
+  const limited = useUnavailable('sessions') !== undefined;
+  const { data: answer, error } = useRead(
+    ['kv-sessions', datacenter, prefix],
+    () => call('kv:sessions', { datacenter, prefix }),
+    { pollMs: POLL_MS },
+  );
+  if (error !== null) return <ErrorNote error={error} />;
+  if (answer === undefined) return <Loader size="sm" />;
+  if (answer.length === 0)
+    return limited ? null : (
+      <p className="muted">{say(msg`There are no sessions, so no keys are locked.`)}</p>
+    );
+  return (
+    <Table
+      fz="xs"
+      data={{
+        head: [say(msg`Name`), say(msg`Node`), 'TTL', say(msg`Locks under /${prefix}`), 'ID'],
+        body: cleaned(answer).map(({ id, name, node, ttl, locks }) =>
+          [name, node, ttl, locks.join(', '), id].map((cell) => cell || '–'),
+        ),
+      }}
+    />
+  );
+}

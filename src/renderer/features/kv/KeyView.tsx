@@ -1,0 +1,169 @@
+import { ActionIcon, Button, Menu } from '@mantine/core';
+import { useDebouncedValue } from '@mantine/hooks';
+import { CircleAlert, CircleCheck, ClipboardCopy, Ellipsis, History } from 'lucide-react';
+import { useEffect, useMemo } from 'react';
+import { FORMAT_NAMES, formatOf, valueProblem } from '../../../shared/features/kv/formats.js';
+import { indentedJson } from '../../../shared/features/kv/json-text.js';
+import type { KvValue } from '../../../shared/ipc/index.js';
+import { lastPart } from '../../../shared/live/key-paths.js';
+import { msg } from '../../../shared/text/index.js';
+import { registerCommand } from '../../commands/commands.js';
+import { copyText } from '../../commands/notify.js';
+import { useSay } from '../../i18n/index.js';
+import { dropDraft, keepDraft, useKeyDrafts } from '../../stores/key-drafts.js';
+import { PATH_ACTIONS } from './FolderView.js';
+import styles from './kv.module.css';
+import { parentOf, shownName } from './kv-paths.js';
+import { dialogFor, type KeyDialog } from './requests.js';
+import { ValueEditor } from './ValueEditor.js';
+import { decoded, encoded, encodingOf } from './value-text.js';
+
+const CHECK_MS = 250;
+const SMALL = { size: 'compact-sm', variant: 'default' } as const;
+
+interface KeyViewProps {
+  readonly datacenter: string;
+  readonly name: string;
+  /** null: the key does not exist; undefined: it has not been read. In both cases, it has a draft. */
+  readonly value: KvValue | null | undefined;
+  /** The line that a search found. */
+  readonly line: number | null;
+  open(dialog: KeyDialog): void;
+}
+
+/** Shows a key in the editor. Typing makes a draft, which only its review writes. */
+export default function KeyView({ datacenter, name: key, value, line, open }: KeyViewProps) {
+  const say = useSay();
+  const draft = useKeyDrafts(({ drafts }) =>
+    drafts.find((one) => one.datacenter === datacenter && one.key === key),
+  );
+  const base = draft === undefined ? (value ?? null) : draft.base;
+  const before = base?.text ?? '';
+  const readOnly = base !== null && (base.text === null || base.truncated);
+  const text = draft?.text ?? base?.text ?? base?.base64 ?? '';
+  const encoding = useMemo(() => encodingOf(before), [before]);
+  const [checked] = useDebouncedValue(text, CHECK_MS);
+  const { format, problem, compact } = useMemo(() => {
+    const format = readOnly ? 'text' : formatOf(key, checked, before);
+    const problem = valueProblem(format, checked);
+    return {
+      format,
+      problem,
+      compact: format === 'json' && problem === null && indentedJson(checked) !== checked,
+    };
+  }, [key, checked, before, readOnly]);
+  const edit = (next: string): void => keepDraft({ datacenter, key, base, text: next });
+  const review = (): void =>
+    open({ kind: 'review', request: { kind: 'set', key, text, seen: base?.base64 ?? null } });
+  useEffect(() => (draft === undefined ? undefined : registerCommand('save', review)));
+  return (
+    <section className={styles.key} aria-label={key}>
+      <header>
+        <div>
+          <h2>
+            <span className="muted">{shownName(parentOf(key))}</span>
+            {shownName(lastPart(key))}
+          </h2>
+          <p className="muted">
+            {base === null
+              ? say(msg`New key`)
+              : say(msg`${base.bytes} bytes · index ${base.modifyIndex} · flags ${base.flags}`)}
+            {encoding.crlf && ' · CRLF'}
+            {encoding.bom && ' · BOM'}
+            {base?.text === null && ` ${say(msg`· not text, shown in base64`)}`}
+            {base?.truncated && ` ${say(msg`· truncated`)}`}
+            {value?.session !== undefined && ` · ${say(msg`locked by session ${value.session}`)}`}
+          </p>
+        </div>
+        <Button
+          {...SMALL}
+          leftSection={<History size={14} />}
+          onClick={() => open({ kind: 'history', key })}
+          data-testid="kv-history"
+        >
+          {say(msg`History`)}
+        </Button>
+        <Menu position="bottom-end">
+          <Menu.Target>
+            <ActionIcon variant="default" size={26} aria-label={say(msg`Actions for this key`)}>
+              <Ellipsis size={15} />
+            </ActionIcon>
+          </Menu.Target>
+          <Menu.Dropdown>
+            <Menu.Item
+              leftSection={<ClipboardCopy size={14} />}
+              onClick={() => copyText(text, say(msg`Copied the value.`))}
+            >
+              {say(msg`Copy the value`)}
+            </Menu.Item>
+            <Menu.Divider />
+            {PATH_ACTIONS.map(({ action, label, Icon }) => (
+              <Menu.Item
+                key={action}
+                leftSection={<Icon size={14} />}
+                disabled={value === null}
+                onClick={() => open(dialogFor(action, [key]))}
+              >
+                {say(label)}
+              </Menu.Item>
+            ))}
+          </Menu.Dropdown>
+        </Menu>
+      </header>
+      {value !== undefined && value?.base64 !== base?.base64 && value?.text !== text && (
+        <p className={styles.caution} role="status">
+          {say(
+            value === null
+              ? msg`This key was deleted after you began to edit it. Writing creates it again.`
+              : msg`This key changed after you began to edit it. The review shows what you would overwrite.`,
+          )}
+        </p>
+      )}
+      <ValueEditor
+        text={decoded(text, encoding)}
+        version={base?.modifyIndex ?? 0}
+        format={format}
+        problem={problem}
+        readOnly={readOnly}
+        takesFocus={base === null}
+        line={line}
+        onChange={(next) => edit(encoded(next, encoding))}
+      />
+      <footer>
+        <p className={styles.verdict} role="status" data-broken={problem !== null} data-testid="kv-format">
+          {format !== 'text' &&
+            (problem === null ? (
+              <CircleCheck size={14} aria-hidden />
+            ) : (
+              <CircleAlert size={14} aria-hidden />
+            ))}
+          {format === 'text'
+            ? say(readOnly ? msg`This value cannot be edited here.` : msg`Plain text`)
+            : problem === null
+              ? say(msg`Valid ${FORMAT_NAMES[format]}`)
+              : say(msg`Not valid ${FORMAT_NAMES[format]}, line ${problem.line}: ${problem.reason}`)}
+        </p>
+        {compact && (
+          <Button
+            {...SMALL}
+            variant="subtle"
+            disabled={checked !== text}
+            onClick={() => edit(indentedJson(text))}
+          >
+            {say(msg`Indent`)}
+          </Button>
+        )}
+        {draft !== undefined && (
+          <>
+            <Button {...SMALL} onClick={() => dropDraft(datacenter, key)}>
+              {say(msg`Discard`)}
+            </Button>
+            <Button size="compact-sm" onClick={review} data-testid="kv-review">
+              {say(msg`Review change`)}
+            </Button>
+          </>
+        )}
+      </footer>
+    </section>
+  );
+}

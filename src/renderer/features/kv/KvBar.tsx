@@ -1,0 +1,113 @@
+/** The page's toolbar, and the notices of unfinished operations below it. */
+import { Button, Menu } from '@mantine/core';
+import { ChevronDown, Plus, TriangleAlert } from 'lucide-react';
+import type { ReactNode } from 'react';
+import { dateTimeText, type Message, msg } from '../../../shared/text/index.js';
+import { notify, notifyError } from '../../commands/notify.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
+import { call } from '../../lib/ipc.js';
+import { usePageRequest } from '../../stores/pages.js';
+import { PageBar } from '../../ui/PageBar.js';
+import page from '../../ui/page.module.css';
+import { ErrorNote } from '../../ui/parts.js';
+import { useUnfinished } from './reads.js';
+import type { KeyDialog, Place } from './requests.js';
+
+const SMALL = { size: 'compact-sm', variant: 'default' } as const;
+
+interface KvBarProps extends Place {
+  readonly chooser: ReactNode;
+  readonly lock: ReactNode;
+  open(dialog: KeyDialog): void;
+}
+
+function Dropdown({
+  label,
+  items,
+}: {
+  readonly label: Message;
+  readonly items: readonly (readonly [Message, () => void])[];
+}) {
+  const say = useSay();
+  return (
+    <Menu position="bottom-start">
+      <Menu.Target>
+        <Button {...SMALL} rightSection={<ChevronDown size={13} />}>
+          {say(label)}
+        </Button>
+      </Menu.Target>
+      <Menu.Dropdown>
+        {items.map(([title, run]) => (
+          <Menu.Item key={say(title)} onClick={run}>
+            {say(title)}
+          </Menu.Item>
+        ))}
+      </Menu.Dropdown>
+    </Menu>
+  );
+}
+
+export function KvBar({ datacenter, prefix, chooser, lock, open }: KvBarProps) {
+  const say = useSay();
+  const language = useLanguage();
+  const unfinished = useUnfinished(datacenter);
+  const importKeys = (): void => open({ kind: 'review', request: { kind: 'import' } });
+  const exportKeys = (): void =>
+    void call('kv:export', { datacenter, prefix }).then(
+      (path) => path !== null && notify(say(msg`Exported to ${path}`)),
+      notifyError,
+    );
+  usePageRequest('new-key', () => open({ kind: 'new' }));
+  usePageRequest('import-keys', importKeys);
+  usePageRequest('export-keys', exportKeys);
+  usePageRequest('compare-snapshot', () => open({ kind: 'snapshot' }));
+  usePageRequest('compare-cluster', () => open({ kind: 'cluster' }));
+  usePageRequest('key-edits', () => open({ kind: 'edits' }));
+  return (
+    <>
+      <PageBar title={msg`Key/value`} actions={lock}>
+        {chooser}
+        <Button {...SMALL} leftSection={<Plus size={14} />} onClick={() => open({ kind: 'new' })}>
+          {say(msg`New key…`)}
+        </Button>
+        <Dropdown
+          label={msg`Compare`}
+          items={[
+            [msg`With a snapshot…`, () => open({ kind: 'snapshot' })],
+            [msg`With another cluster…`, () => open({ kind: 'cluster' })],
+          ]}
+        />
+        <Dropdown
+          label={msg`More`}
+          items={[
+            [msg`Import…`, importKeys],
+            [msg`Export folder…`, exportKeys],
+            [msg`Your edits`, () => open({ kind: 'edits' })],
+            [msg`Sessions and locks`, () => open({ kind: 'sessions' })],
+          ]}
+        />
+      </PageBar>
+      {unfinished.error !== null && <ErrorNote error={unfinished.error} />}
+      {unfinished.data?.map(({ id, at, title }) => (
+        <p key={id} className={page.outage} role="status" data-testid="kv-unfinished">
+          <TriangleAlert size={16} aria-hidden />
+          <span>{say(msg`Not finished: ${title} (${dateTimeText(at, language)})`)}</span>
+          <Button
+            {...SMALL}
+            onClick={() =>
+              void call('kv:unfinished', { datacenter, discard: id }).then(unfinished.again, notifyError)
+            }
+          >
+            {say(msg`Leave as it is`)}
+          </Button>
+          <Button
+            size="compact-sm"
+            onClick={() => open({ kind: 'review', request: { kind: 'resume', operation: id } })}
+          >
+            {say(msg`Resume…`)}
+          </Button>
+        </p>
+      ))}
+    </>
+  );
+}

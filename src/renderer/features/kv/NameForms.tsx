@@ -1,0 +1,135 @@
+/** Forms that ask for a name: of a new key, or of the place that keys go to. */
+import { Button, TextInput } from '@mantine/core';
+import { type ReactNode, useState } from 'react';
+import { isFolder, lastPart } from '../../../shared/live/key-paths.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import { openKey } from '../../commands/pages.js';
+import { useSay } from '../../i18n/index.js';
+import { call } from '../../lib/ipc.js';
+import { useTask } from '../../lib/tasks.js';
+import { keepDraft, useKeyDrafts } from '../../stores/key-drafts.js';
+import { ErrorNote } from '../../ui/parts.js';
+import { destinations, isUsableName, parentOf, shownName } from './kv-paths.js';
+import type { FormProps, Relocation } from './requests.js';
+import styles from './review.module.css';
+
+const UNUSABLE = msg`No part of a name can be empty, “.” or “..”.`;
+const PREVIEWED = 3;
+
+interface NameFormProps {
+  readonly label: Message;
+  readonly button: Message;
+  readonly value: string;
+  readonly problem: Message | null;
+  readonly ready: boolean;
+  readonly children: ReactNode;
+  onChange(value: string): void;
+  onSubmit(): void;
+  onClose(): void;
+}
+
+function NameForm({ label, button, value, problem, ready, children, ...on }: NameFormProps) {
+  const say = useSay();
+  return (
+    <form
+      onSubmit={(event) => {
+        event.preventDefault();
+        on.onSubmit();
+      }}
+    >
+      <TextInput
+        data-autofocus
+        styles={{ input: { fontFamily: 'var(--ry-mono)' } }}
+        spellCheck={false}
+        maxLength={2000}
+        label={say(label)}
+        error={problem && say(problem)}
+        value={value}
+        onChange={(event) => on.onChange(event.currentTarget.value)}
+      />
+      {children}
+      <div className="dialog-buttons">
+        <Button variant="default" onClick={on.onClose}>
+          {say(msg`Cancel`)}
+        </Button>
+        <Button type="submit" disabled={!ready || problem !== null}>
+          {say(button)}
+        </Button>
+      </div>
+    </form>
+  );
+}
+
+export function NewKey({ datacenter, prefix, onClose }: FormProps) {
+  const say = useSay();
+  const [key, setKey] = useState(prefix);
+  const [taken, setTaken] = useState<string>();
+  const { run, running, error } = useTask('kv-new');
+  const begin = async (): Promise<void> => {
+    if ((await call('kv:value', { datacenter, key })) !== null) return setTaken(key);
+    if (!useKeyDrafts.getState().drafts.some((one) => one.datacenter === datacenter && one.key === key))
+      keepDraft({ datacenter, key, text: '', base: null });
+    onClose();
+    openKey(key, datacenter);
+  };
+  return (
+    <NameForm
+      label={msg`Name`}
+      button={msg`Continue`}
+      value={key}
+      problem={
+        key === taken ? msg`This key already exists.` : isFolder(key) || isUsableName(key) ? null : UNUSABLE
+      }
+      ready={!isFolder(key) && !running}
+      onChange={setKey}
+      onSubmit={() => void run(begin)}
+      onClose={onClose}
+    >
+      <p className="muted">
+        {say(
+          msg`A slash makes a folder. An ending such as .json, .yaml, .toml or .properties sets the format.`,
+        )}
+      </p>
+      {error !== null && <ErrorNote error={error} />}
+    </NameForm>
+  );
+}
+
+export function Relocate({
+  kind,
+  paths,
+  prefix,
+  onRequest,
+  onClose,
+}: FormProps & { readonly kind: Relocation; readonly paths: readonly string[] }) {
+  const say = useSay();
+  const [first = ''] = paths;
+  const several = paths.length > 1;
+  const renames = kind === 'rename';
+  const [typed, setTyped] = useState(renames ? lastPart(first).replace(/\/$/, '') : several ? prefix : first);
+  const pairs = destinations(paths, prefix, renames ? parentOf(first) + typed : typed);
+  const usable = /^\/?$/.test(typed) || isUsableName(typed.replace(renames ? /\/$/ : /^\/|\/$/g, ''));
+  return (
+    <NameForm
+      label={renames ? msg`New name` : several ? msg`Destination folder` : msg`New path`}
+      button={msg`Review change`}
+      value={typed}
+      problem={usable ? null : UNUSABLE}
+      ready={pairs.some(({ from, to }) => from !== to) && !(renames && /^\/?$/.test(typed))}
+      onChange={setTyped}
+      onSubmit={() => onRequest({ kind: kind === 'copy' ? 'copy' : 'move', pairs })}
+      onClose={onClose}
+    >
+      <ul className={styles.pairs}>
+        {pairs.slice(0, PREVIEWED).map(({ from, to }) => (
+          <li key={from} className="mono">
+            <span className="muted">{shownName(from)} →</span> {shownName(to) || '/'}
+          </li>
+        ))}
+        {pairs.length > PREVIEWED && (
+          <li className="muted">{say(msg`${pairs.length - PREVIEWED} more like this`)}</li>
+        )}
+      </ul>
+    </NameForm>
+  );
+}

@@ -1,0 +1,150 @@
+/** Measures the key/value page on a real Consul with 100,000 keys, beside plain requests for the same data. */
+import { randomUUID } from 'node:crypto';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { loadavg } from 'node:os';
+import { join } from 'node:path';
+import { root, Stop } from '../../../scripts/lib/run.mjs';
+import { withCluster } from './cluster.mjs';
+import { electron, painted } from './electron.mjs';
+import { atMost, median, section, within } from './report.mjs';
+
+const KEYS = 100_000;
+const FOLDERS = 100;
+const TRANSACTION = 64;
+const WRITERS = 8;
+/** In the value of every 200th key. */
+const NEEDLE = 'db-7.service';
+
+async function fill(hosts) {
+  const operations = Array.from({ length: KEYS }, (_, index) => ({
+    KV: {
+      Verb: 'set',
+      Key: `service-${index % FOLDERS}/setting-${index}`,
+      Value: btoa(JSON.stringify({ id: index, host: `db-${index % 200}.service.consul`, pool: 20 })),
+    },
+  }));
+  const write = async () => {
+    while (operations.length > 0) {
+      const body = JSON.stringify(operations.splice(-TRANSACTION));
+      const response = await fetch(hosts.url(0, 'txn'), { method: 'PUT', body });
+      const text = await response.text();
+      if (!response.ok) throw new Stop(`Consul refused the keys: ${text}`);
+    }
+  };
+  await Promise.all(Array.from({ length: WRITERS }, write));
+}
+
+/** Returns the times to read all names, to read and search all values, and of that the part that blocks. */
+async function plainRequests(hosts) {
+  const began = performance.now();
+  const { length } = await (await fetch(hosts.url(0, 'kv/?keys'))).json();
+  if (length !== KEYS) throw new Stop(`Consul has ${length} keys.`);
+  const listed = performance.now();
+  const text = await (await fetch(hosts.url(0, 'kv/?recurse'))).text();
+  const read = performance.now();
+  const matches = JSON.parse(text).filter(({ Value }) =>
+    Buffer.from(Value, 'base64').toString().toLowerCase().includes(NEEDLE),
+  ).length;
+  const ended = performance.now();
+  return { names: listed - began, values: ended - listed, parsing: ended - read, matches };
+}
+
+/** Runs in the page. Opens the key/value page for the first time, and searches all values. */
+async function browse(needle) {
+  const part = (id, inside = '') => document.querySelector(`[data-testid="${id}"] ${inside}`);
+  const until = async (isShown) => {
+    do await new Promise(requestAnimationFrame);
+    while (!isShown());
+    await new Promise((done) => setTimeout(done));
+    return performance.now();
+  };
+  const clicked = performance.now();
+  [...document.querySelectorAll('nav button')].find((one) => one.textContent === 'Key/value').click();
+  const tree = (await until(() => part('kv-list', 'li'))) - clicked;
+  const counts = (await until(() => part('kv-count'))) - clicked;
+  part('kv-in-values').click();
+  document.querySelector('main input[type="search"]').focus();
+  let searching = true;
+  const longestWait = async (turn) => {
+    let longest = 0;
+    while (searching) {
+      const began = performance.now();
+      await turn();
+      longest = Math.max(longest, performance.now() - began);
+    }
+    return longest;
+  };
+  const tick = () => new Promise((done) => setTimeout(done, 4));
+  // Input reaches the page through the main process, so a pause of either blocks the window.
+  const waits = [tick, () => tick().then(() => window.raftyard.invoke('kv:allow', {}))].map(longestWait);
+  const typed = performance.now();
+  document.execCommand('insertText', false, needle);
+  const search = (await until(() => part('kv-list', 'mark'))) - typed;
+  searching = false;
+  const [page, blocked] = await Promise.all(waits);
+  return { tree, counts, search, page, blocked, found: Number(part('kv-list', 'li').ariaSetSize) };
+}
+
+/** The part `keys` of the bench. */
+export async function keysPart(hosts, text, rounds) {
+  const { version, withApp } = await electron();
+  const document = join(hosts.folder, 'keys.raftyard');
+  const { origin } = new URL(hosts.url(0, ''));
+  writeFileSync(
+    document,
+    `raftyard: 1\nid: ${randomUUID()}\nname: keys\nconnection:\n  address: ${origin}\n`,
+  );
+  const runs = [];
+  const consul = await withCluster(hosts, text, async () => {
+    await fill(hosts);
+    for (let round = 1; round <= rounds; round++) {
+      console.log(`Round ${round}`);
+      const plain = await plainRequests(hosts);
+      const app = await withApp(
+        [root, document],
+        mkdtempSync(join(hosts.folder, 'home-')),
+        async ({ inPage }) => {
+          await inPage(painted, '[data-testid="connect"]');
+          await inPage(() => window.document.querySelector('[data-testid="connect"]').click());
+          await inPage(painted, '[data-testid="overview-health"]');
+          return await inPage(browse, NEEDLE);
+        },
+      );
+      if (app.found !== plain.matches)
+        throw new Stop(`The search found ${app.found} of ${plain.matches} keys.`);
+      runs.push({ ...plain, ...app });
+    }
+    return await hosts.consulVersion();
+  });
+  const of = (what) => median(runs.map((run) => run[what]));
+  const rows = {
+    tree: 'from the click until the folders are painted',
+    counts: 'until their counts are painted',
+    names: 'baseline: reading all names',
+    search: 'from typing until the matching values are painted, with a pause for more typing',
+    values: 'baseline: reading and searching all values',
+    page: 'longest pause of the page during the search',
+    blocked: 'longest pause of the page or the main process',
+    parsing: 'baseline: parsing and searching all values in one piece',
+  };
+  const body = `Consul ${consul} has ${KEYS.toLocaleString('en')} small JSON values in ${FOLDERS} folders. The app (Electron ${version}) connects by address, through an SSH
+tunnel to a practice host, and is started anew for each of ${rounds} rounds. The baselines are plain requests from Node through the same tunnel.
+Load average at the end: ${loadavg()[0].toFixed(1)}.
+
+| Median | ms |
+|---|---|
+${Object.entries(rows)
+  .map(([what, title]) => `| ${title} | ${Math.round(of(what))} |`)
+  .join('\n')}`;
+  return section(
+    'keys',
+    '100,000 keys',
+    [
+      within('until the folders are painted', of('tree'), 1000, 'ms'),
+      atMost('until the folders are painted ÷ reading all names', of('tree'), of('names'), 2),
+      atMost('search ÷ reading and searching all values', of('search'), of('values'), 3),
+      atMost('longest pause ÷ searching in one piece', of('blocked'), of('parsing'), 0.5),
+    ],
+    body,
+  );
+}

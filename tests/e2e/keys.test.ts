@@ -1,0 +1,213 @@
+/** The key/value page, on two Consul agents that are opened by address. */
+import { randomUUID } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import type { Page } from 'playwright';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { type Listening, listen } from '../by-address.js';
+import { machinesOf, removeAgents, START_MS } from '../foreign/hosts.js';
+import { startUnderSystemd } from '../foreign/systemd.js';
+import { afterEarlierTests, more } from '../integration/steps.js';
+import { CONSUL, range } from '../integration/support.js';
+import { until } from '../until.js';
+import { RunningApp } from './app.js';
+import { findings } from './axe.js';
+import { BackupsPage } from './pages/backups.js';
+import { KeysPage } from './pages/keys.js';
+import { MainPage } from './pages/main.js';
+
+more.describe('the key/value page', () => {
+  const machines = machinesOf(range).slice(0, 2);
+  const proxies: Listening[] = [];
+  let app: RunningApp;
+  let page: Page;
+  let main: MainPage;
+  let keys: KeysPage;
+
+  const address = (cluster: number): string => `http://127.0.0.1:${proxies[cluster]?.port}`;
+  const put = (key: string, body: string, cluster = 0) =>
+    fetch(`${address(cluster)}/v1/kv/${key}`, { method: 'PUT', body });
+  /** Returns the values below a prefix, by the rest of their names. */
+  async function stored(prefix: string): Promise<Record<string, string>> {
+    const response = await fetch(`${address(0)}/v1/kv/${prefix}?recurse`);
+    const entries: { Key: string; Value: string | null }[] =
+      response.status === 404 ? [] : await response.json();
+    return Object.fromEntries(
+      entries.map(({ Key, Value }) => [
+        Key.slice(prefix.length),
+        Buffer.from(Value ?? '', 'base64').toString(),
+      ]),
+    );
+  }
+  async function offerFile(name: string, text: string): Promise<void> {
+    writeFileSync(join(app.home, name), text);
+    await app.answerOpenDialog(join(app.home, name));
+  }
+  const offerDocument = (name: string, cluster: number) =>
+    offerFile(
+      `${name}.raftyard`,
+      `raftyard: 1\nid: ${randomUUID()}\nname: ${name}\nconnection:\n  address: ${address(cluster)}\n`,
+    );
+
+  beforeAll(async () => {
+    await removeAgents(machines);
+    for (const [index, machine] of machines.entries()) {
+      await startUnderSystemd({ image: CONSUL, servers: [machine] });
+      const proxy = createServer({ noDelay: true }, (socket) => {
+        machine
+          .dial(8500)
+          .then((agent) => pipeline(socket, agent, socket))
+          .catch(() => socket.destroy());
+      });
+      proxies.push(await listen(proxy));
+      await until(
+        'there is a leader',
+        START_MS,
+        async () => (await fetch(`${address(index)}/v1/catalog/nodes`)).ok,
+      );
+    }
+    app = await RunningApp.launch({ stranger: true });
+    [page, main, keys] = [app.page, new MainPage(app), new KeysPage(app)];
+    await offerDocument('shop', 0);
+    await page.getByTestId('welcome-open').click();
+    await main.show('Key/value');
+    await main.view('Key/value').getByTestId('connect').click();
+  });
+  beforeEach(afterEarlierTests);
+  afterAll(async () => {
+    await app?.close();
+    for (const proxy of proxies) proxy.close();
+    await removeAgents(machines);
+  });
+
+  it('creates the first key, and warns of its broken value', async () => {
+    await keys.click('Create a key…');
+    await keys.dialog.getByLabel('Name').fill('app/a.json');
+    await page.keyboard.press('Enter');
+    await keys.editor.and(page.locator(':focus')).waitFor();
+    await page.keyboard.type('{"a":1,');
+    await page.getByText('Not valid JSON, line 1').waitFor();
+    expect(await findings(page)).toEqual([]);
+    await app.menu('save');
+    await keys.dialog.getByText('app/a.json is not valid JSON').waitFor();
+    expect(await page.getByTestId('kv-write').isDisabled()).toBe(true);
+    await keys.click('Allow changes');
+    await keys.confirm('Write anyway');
+    expect(await stored('app/')).toEqual({ 'a.json': '{"a":1,' });
+  });
+
+  it('keeps unwritten edits, and writes only what was typed', async () => {
+    await put('text/crlf', '\ufeffid: 18446744073709551615\r\nb: 1');
+    await put('text/mixed', 'a\r\nb\nc\rd');
+    for (const name of ['crlf', 'mixed']) {
+      await keys.open('text/', name);
+      await keys.editor.press('Control+End');
+      await page.keyboard.type('\nz: 2');
+    }
+    await main.show('Overview');
+    await app.menu('close-document');
+    await keys.dialog.getByText('are not written to Consul').waitFor();
+    await keys.confirm('Keep open');
+    await app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());
+    await keys.confirm('Keep open');
+    await main.show('Key/value');
+    for (const name of ['text/crlf', 'text/mixed']) {
+      await keys.click(name, 'Review change');
+      await keys.confirm('Write the value');
+    }
+    expect(await stored('text/')).toEqual({
+      crlf: '\ufeffid: 18446744073709551615\r\nb: 1\r\nz: 2',
+      mixed: 'a\r\nb\nc\rd\nz: 2',
+    });
+  });
+
+  it('finds a value, and copies the results', async () => {
+    await keys.open();
+    await page.getByRole('searchbox').fill('Z: 2');
+    await keys.click('Search in values');
+    await keys.row('text/crlf').getByText('3: z: 2').waitFor();
+    await keys.row('text/crlf').press('Control+a');
+    expect(await findings(page)).toEqual([]);
+    await keys.click('Copy to…');
+    await keys.dialog.getByLabel('Destination folder').fill('copy');
+    await keys.click('Review change');
+    await keys.confirm('Copy 2 keys');
+    expect(await stored('copy/text/')).toEqual(await stored('text/'));
+  });
+
+  it('renames a folder with the keyboard', async () => {
+    await keys.open();
+    await keys.row('copy/').press('ArrowRight');
+    await keys.row('text/').and(page.locator(':focus')).waitFor();
+    await page.keyboard.press('F2');
+    await keys.dialog.getByLabel('New name').fill('old');
+    await page.keyboard.press('Enter');
+    await keys.confirm('Rename 2 keys');
+    expect(Object.keys(await stored('copy/'))).toEqual(['old/crlf', 'old/mixed']);
+  });
+
+  it('restores an earlier value, and chosen keys, from a snapshot', async () => {
+    for (const name of 'abc') await put(`db/${name}`, 'old');
+    await main.show('Backups');
+    await new BackupsPage(app).backUp();
+    await new BackupsPage(app).rows.first().waitFor();
+    for (const name of 'abcd') await put(`db/${name}`, 'new');
+    await main.show('Key/value');
+    await keys.open('db/', 'a');
+    await page.getByTestId('kv-history').click();
+    await keys.click('Restore this value…');
+    await keys.confirm('Restore 1 key');
+    await keys.click('Compare', 'With a snapshot…');
+    expect(await keys.counts()).toEqual([
+      '0 only in the snapshot',
+      '2 different',
+      '1 added since',
+      '1 equal',
+    ]);
+    expect(await findings(page)).toEqual([]);
+    await keys.dialog.getByLabel('Select all').check();
+    await keys.dialog.getByLabel('Select db/c').uncheck();
+    await keys.click('Restore selected…');
+    await keys.confirm('Restore 1 key and delete 1 key');
+    expect(await stored('db/')).toEqual({ a: 'old', b: 'old', c: 'new' });
+  });
+
+  it('copies a difference from another cluster', async () => {
+    for (const name of 'ae') await put(`db/${name}`, 'staged', 1);
+    await offerDocument('staging', 1);
+    await keys.click('Compare', 'With another cluster…', 'Choose a file…');
+    expect(await keys.counts()).toEqual(['1 only in staging', '1 different', '2 only here', '0 equal']);
+    await keys.dialog.getByLabel('Select db/e').check();
+    await keys.click('Copy selected here…');
+    await keys.confirm('Copy 1 key');
+    expect(await stored('db/')).toEqual({ a: 'old', b: 'old', c: 'new', e: 'staged' });
+  });
+
+  it('stops a large move, and resumes it', async () => {
+    const entries = Array.from({ length: 10_000 }, (_, index) => ({
+      key: `big/${index}`,
+      flags: 0,
+      value: 'eA==',
+    }));
+    await offerFile('keys.json', JSON.stringify(entries));
+    await keys.click('More', 'Import…');
+    await keys.confirm('Import 10,000 keys');
+    await keys.open('big/');
+    await keys.click('Move…');
+    await keys.dialog.getByLabel('New path').fill('moved/big');
+    await keys.click('Review change');
+    await keys.dialog.getByText('too large to be atomic').waitFor();
+    await keys.click('Move 10,000 keys');
+    await keys.dialog.getByText('changes written').waitFor();
+    await keys.click('Stop');
+    await keys.dialog.getByText('Stopped').waitFor();
+    await keys.confirm('Close');
+    await keys.click('Resume…');
+    await keys.confirm('Finish the operation');
+    expect(await stored('big/')).toEqual({});
+    expect(Object.keys(await stored('moved/big/'))).toHaveLength(10_000);
+    expect(await page.getByTestId('kv-unfinished').count()).toBe(0);
+  });
+});

@@ -1,0 +1,44 @@
+import type { Locator } from 'playwright';
+import { Screen } from './screen.js';
+
+/** The key/value page. */
+export class KeysPage extends Screen {
+  get editor(): Locator {
+    return this.page.getByRole('textbox', { name: 'Value' });
+  }
+
+  get dialog(): Locator {
+    return this.page.getByRole('dialog');
+  }
+
+  /** A key or folder in the list, by its name below the open folder. */
+  row(name: string): Locator {
+    return this.page.getByTestId('kv-list').getByTitle(name, { exact: true });
+  }
+
+  async open(...names: string[]): Promise<void> {
+    await this.click('All keys');
+    for (const name of names) await this.row(name).click();
+  }
+
+  /** Clicks buttons or menu items in turn. Of two with the same name, that of the dialog. */
+  async click(...names: string[]): Promise<void> {
+    for (const name of names) {
+      const named = { name, exact: true };
+      await this.page.getByRole('button', named).or(this.page.getByRole('menuitem', named)).last().click();
+    }
+  }
+
+  /** Confirms a review, and waits until it is written. */
+  async confirm(button: string): Promise<void> {
+    await this.click(button);
+    await this.dialog.waitFor({ state: 'detached' });
+  }
+
+  /** Returns the counts at the top of a review or comparison, such as `2 new`. */
+  async counts(): Promise<string[]> {
+    const counts = this.page.getByTestId('kv-counts').getByRole('listitem');
+    await counts.first().waitFor();
+    return await counts.allTextContents();
+  }
+}
