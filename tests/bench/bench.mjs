@@ -183,6 +183,12 @@ const PARTS = {
     (await import('./lib/nodes.mjs')).nodesPart(folder, rounds),
   address: async (_hostsOf, folder, rounds) =>
     (await import('./lib/address.mjs')).addressPart(folder, rounds),
+  keys: async (hostsOf, _folder, rounds, rangeTopology) =>
+    (await import('./lib/keys.mjs')).keysPart(
+      await hostsOf(1),
+      rangeTopology(RANGE, { firewall: 'leave', servers: 1 }),
+      rounds,
+    ),
   async rolling(hostsOf, folder, rounds, rangeTopology) {
     const { CLIENTS, measureRolling, rollingSection } = await import('./lib/rolling.mjs');
     const hosts = await hostsOf(3 + CLIENTS);

@@ -102,17 +102,17 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
 
   it('gets a key', async () => {
     await keys.show('Key/value');
-    await visitDialog(button('Sessions and locks'));
-    await keys.activate(part('kv-changes'), 'Shift+Tab');
-    await keys.activate(button('New key…'));
+    await visitDialog(button('New key…'));
+    await keys.activate(part('kv-changes'));
+    await keys.activate(button('New key…'), 'Shift+Tab');
     await keys.isOn(page.getByRole('textbox', { name: 'Name' }));
     await page.keyboard.type('currency');
+    await page.keyboard.press('Enter');
     await keys.type(page.getByRole('textbox', { name: 'Value' }), 'EUR');
     await keys.activate(button('Review change'));
-    await keys.activate(button('Write 1 change'));
+    await keys.activate(button('Write the value'));
     await dialog().waitFor({ state: 'detached' });
-    await keys.isOn(button('New key…'));
-    await keys.activate(button('currency'));
+    await keys.activate(button('currency'), 'Shift+Tab');
     await part('kv-value').getByText('EUR').waitFor();
   });
 

@@ -43,8 +43,7 @@ export async function one(ui, shoot, [host]) {
   await shoot('no-changes');
   await ui.menu('view-topology');
   await shoot('live');
-  await ui.menu('view-services');
-  await ui.tab('kv');
+  await ui.menu('view-kv');
   await ui.page.locator('[aria-busy="false"]').waitFor({ state: 'attached' });
   await shoot('no-keys');
   await host.machine.kill();
