@@ -29,6 +29,7 @@ export async function healthy(ui, shoot, hosts) {
   await ui.apply();
   await ui.part('summary').waitFor();
   await ui.menu('view-topology');
+  await ui.part('tab-problems').click();
   await ui.page.getByRole('button', { name: /^(Hide panel|隐藏面板)$/ }).click();
   await showNode(ui);
   await shoot('live', () => ui.showInspector());
@@ -54,7 +55,7 @@ async function connect(ui, topology) {
   await ui.part('connect').click();
   await ui
     .part('health')
-    .getByText(/leader.* node/)
+    .getByText(/(leader|领导者).*node/)
     .waitFor();
 }
 
@@ -176,7 +177,10 @@ async function keep(ui, shoot, topology) {
   await shoot('last-known');
   await ui.menu('close-document');
   await ui.page.getByRole('switch').click();
-  await ui.part('known-cluster').getByText('Leader').waitFor();
+  await ui
+    .part('known-cluster')
+    .getByText(/Leader|领导者/)
+    .waitFor();
   await ui.page.getByRole('alert').waitFor({ state: 'detached' });
   await shoot('watched');
   await ui.page.getByRole('switch').click();
@@ -198,7 +202,7 @@ async function fail(ui, shoot, hosts, topology) {
   for (const node of ['node2', 'node3'])
     await ui
       .part(`node-status-${node}`)
-      .filter({ hasText: /failed|故障/ })
+      .filter({ hasText: /Failed|故障/ })
       .waitFor();
   await shoot('quorum-lost');
   await ui.menu('view-overview');

@@ -12,7 +12,7 @@ export const VIEW_GROUPS = [
 ] as const;
 export const VIEWS = VIEW_GROUPS.flat();
 export type View = (typeof VIEWS)[number];
-export type DrawerTab = 'problems' | 'events' | 'history' | 'yaml';
+export type DrawerTab = 'problems' | 'events' | 'yaml';
 
 /** Items selected on the canvas. Nodes and datacenters are identified by their index in the document. */
 export type Selected =

@@ -37,7 +37,12 @@ const UNITS = [
 export function ago(at: string, now: number, language: Language): string {
   const passed = Math.max(0, now - Date.parse(at));
   const [unit, ms] = UNITS.find(([, length]) => passed >= length) ?? ['minute', 60_000];
-  return new Intl.RelativeTimeFormat(language, { numeric: 'auto' }).format(-Math.floor(passed / ms), unit);
+  const text = new Intl.RelativeTimeFormat(language, { numeric: 'auto' }).format(
+    -Math.floor(passed / ms),
+    unit,
+  );
+  // The catalog has a space between numbers and Chinese characters.
+  return text.replace(/(\d)(\p{Script=Han})/u, '$1 $2');
 }
 
 /** Formats a duration: `340 ms`, `2.1 s`, `1 min 12 s`. */
