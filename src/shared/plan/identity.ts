@@ -34,14 +34,23 @@ function issueKeys(issues: PlanContent['issues']): string[] {
 /** Returns the steps' actions with the released wording of their scripts, and with its digests in the hosts' records. */
 function releasedActions(steps: PlanContent['steps']): Step['action'][] {
   const digests = new Map<string, string>();
+  // Many hosts get the same scripts.
+  const texts = new Map<string, string>();
+  const released = (content: string): string => {
+    const digest = sha256Hex(content);
+    const known = texts.get(digest);
+    if (known !== undefined) return known;
+    const text = releasedText(content);
+    texts.set(digest, text);
+    if (text !== content) digests.set(digest, sha256Hex(text));
+    return text;
+  };
   const reworded = steps.map(({ action }): Step['action'] => {
     if (action.kind === 'snapshot-timer' && typeof action.revoke === 'string')
       return { ...action, revoke: releasedText(action.revoke) };
     if ((action.kind !== 'file' && action.kind !== 'host-resolver') || typeof action.content !== 'string')
       return action;
-    const content = releasedText(action.content);
-    if (content !== action.content) digests.set(sha256Hex(action.content), sha256Hex(content));
-    return { ...action, content };
+    return { ...action, content: released(action.content) };
   });
   const recorded = <File extends { readonly sha256: string }>(file: File): File => ({
     ...file,

@@ -64,7 +64,10 @@ export function withAcceptedScripts(node: DesiredNode, facts: Facts): DesiredNod
   if (found?.reachable !== true) return node;
   const accepted = (files: readonly DesiredFile[]): DesiredFile[] =>
     files.map((file) => {
-      const content = acceptedText(file.content, digestAt(found, file.path));
+      const digest = digestAt(found, file.path);
+      // A start script is composed when its content is first read.
+      if (digest === undefined) return file;
+      const content = acceptedText(file.content, digest);
       // Other parts of the node refer to these objects.
       return content === file.content ? file : { ...file, content };
     });
