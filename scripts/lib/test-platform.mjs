@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 const LINUX = [
   'cli/apply',
   'cluster/data-backup',
+  'cluster/file-batches',
   'cluster/holders',
   'cluster/host-snapshots',
   'cluster/recover',

@@ -160,7 +160,7 @@ export async function writeState(
     lastPlan: run.plan,
   };
   const kept = { lineage, revision, changedBy, replacedFiles: replacedFiles(before, state.files), history };
-  await write(connection, path, { ...state, ...kept }, run, { signal });
+  await write(connection, path, { ...state, ...kept }, run, { parents: true, signal });
 }
 
 /** How long the end of a run waits for a host to answer. */

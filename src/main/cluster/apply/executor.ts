@@ -12,6 +12,7 @@ import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '..
 import { CAPABILITY_HANDLERS } from '../capabilities.js';
 import type { Handler, StepContext, StepHandlers } from './context.js';
 import { recordFailure } from './failed-checks.js';
+import type { FileBatches } from './file-batches.js';
 import { waitUntilSafeToStop } from './gate.js';
 import type { StepResult } from './scheduler.js';
 import { bootstrapAcl, giveAgentToken, makeTokens, removeTokens } from './steps/acl.js';
@@ -124,7 +125,9 @@ const HANDLERS: StepHandlers = {
 };
 
 /** Runs one step on its host. @throws RaftyardError with the host's name */
-export async function executeStep(context: StepContext): Promise<StepResult> {
+export async function executeStep(context: StepContext, batches?: FileBatches): Promise<StepResult> {
+  const batched = await batches?.run(context);
+  if (batched !== undefined) return batched;
   const { action, node, turn } = context.step;
   // Do not write files that the container reads at its next start until it can be stopped safely.
   if (turn === 'begins' && node !== undefined) await waitUntilSafeToStop(context, node);

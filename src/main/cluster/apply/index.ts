@@ -23,8 +23,9 @@ import { nodeLocations } from '../sessions/servers.js';
 import { amendState } from '../state-file.js';
 import type { ApplyOptions, ApplySummary, ProgressEvent, UseCaseContext } from '../types.js';
 import { ArchiveSource } from './archive-source.js';
-import { type ApplyClock, abortAfterGrace } from './context.js';
+import { type ApplyClock, abortAfterGrace, type StepContext } from './context.js';
 import { executeStep } from './executor.js';
+import { FileBatches } from './file-batches.js';
 import { Journal } from './journal.js';
 import { currentLeader, leadersAfter } from './leaders.js';
 import { HostLocks } from './run-locks.js';
@@ -128,6 +129,14 @@ export function lockedHosts(plan: Plan): string[] {
   return changing.length === 0 ? [] : [...new Set([...changing, ...recording])];
 }
 
+/** Returns the names of the hosts whose state file a run has removed. */
+const hostsWithoutState = ({ workdir }: Topology, outcomes: readonly StepOutcome[]): ReadonlySet<string> =>
+  new Set(
+    outcomes.flatMap(({ step: { host, action }, state }) =>
+      state === 'done' && action.kind === 'file-remove' && action.path === statePath(workdir) ? [host] : [],
+    ),
+  );
+
 /** How long to wait at the end of a run for the files stored next to snapshots to be written. */
 const BESIDE_MS = 15_000;
 
@@ -225,6 +234,7 @@ export async function applyPlan(
       withApplyToken(context, options.secrets),
       async (connectionOf) => {
         await recorder?.begin(recording, connectionOf);
+        const batches = new FileBatches(steps);
         const outcomes = await runSteps(refused.size === 0 ? steps : dropMissing(steps), {
           signal,
           atOnce: hostsAtOnce(topology),
@@ -235,9 +245,10 @@ export async function applyPlan(
             if (event.type === 'step' && event.state === 'done') record.completed(event.step);
             emit(event);
           },
+          resultOf: (step) => batches.resultOf(step),
           run: async (step) => {
             await recorder?.beforeStep(step);
-            return await executeStep({
+            const stepContext: StepContext = {
               connection: await connectionOf(step.host),
               connectionOf,
               step,
@@ -262,7 +273,8 @@ export async function applyPlan(
               output: (text) => emit({ type: 'output', step: step.id, host: step.host, text }),
               apply: clock,
               nodes,
-            });
+            };
+            return await executeStep(stepContext, batches);
           },
         });
         const ended = {
@@ -280,10 +292,12 @@ export async function applyPlan(
         const left = new Set([...refused.keys(), ...changeable, ...clock.away.keys()]);
         const failed = outcomes.flatMap(({ step, state }) => (NOT_UP.has(state) ? [step.host] : []));
         await recorder?.end(new Set([...left, ...failed]), failed.length === 0 && !signal.aborted);
+        const cleared = plan.kind === 'destroy' ? hostsWithoutState(topology, outcomes) : undefined;
         // The history must not fail a run.
         const queue = new PQueue({ concurrency: hostsAtOnce(topology) });
         await Promise.allSettled([
           ...[...new Set([...reached, ...recording])].map((host) => {
+            if (cleared?.has(host) === true) return undefined;
             const own = reached.includes(host) ? run : undefined;
             return queue.add(() =>
               recorder !== undefined && plan.kind === 'apply'

@@ -21,6 +21,8 @@ export interface SchedulerOptions {
   readonly signal: AbortSignal;
   readonly emit: (event: ProgressEvent) => void;
   readonly run: (step: Step) => Promise<StepResult>;
+  /** Returns the result of a step that was done along with an earlier one. It is reported in its turn, even after an abort. */
+  readonly resultOf?: (step: Step) => StepResult | undefined;
   /** Maximum number of steps that run at the same time; default: no limit. */
   readonly atOnce?: number;
 }
@@ -93,8 +95,10 @@ export async function runSteps(steps: readonly Step[], options: SchedulerOptions
   };
 
   const release = (entry: Entry): void => {
-    if (entry.awaited > 0 || entry.state !== 'waiting' || signal.aborted) return;
-    if (WAITING.has(entry.step.action.kind)) void start(entry, 0);
+    if (entry.awaited > 0 || entry.state !== 'waiting') return;
+    const isDone = options.resultOf?.(entry.step) !== undefined;
+    if (signal.aborted && !isDone) return;
+    if (isDone || WAITING.has(entry.step.action.kind)) void start(entry, 0);
     else ready.push(entry);
   };
 
@@ -126,7 +130,7 @@ export async function runSteps(steps: readonly Step[], options: SchedulerOptions
     entry.state = 'running';
     emit(entry);
     try {
-      entry.state = await options.run(entry.step);
+      entry.state = await (options.resultOf?.(entry.step) ?? options.run(entry.step));
     } catch (error) {
       entry.error = asError(error, entry.step.host);
       entry.state = entry.error.code === 'cancelled' || signal.aborted ? 'cancelled' : 'failed';

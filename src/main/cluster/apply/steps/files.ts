@@ -1,4 +1,3 @@
-import { dirname } from 'node:path/posix';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { HostConnection } from '../../../host/types.js';
@@ -53,7 +52,6 @@ export async function writeRecord(
   { statePath, state }: Action<'record'>,
   { connection, run, cutOff }: StepContext,
 ): Promise<StepResult> {
-  await createDirectories(connection, dirname(statePath));
   await writeState(connection, statePath, state, run, cutOff);
   return 'done';
 }

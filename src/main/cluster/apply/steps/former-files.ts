@@ -4,7 +4,7 @@
  */
 import { reloadDuePath, settingsPath } from '../../../../shared/desired/agent-config/settings.js';
 import { traitsOf } from '../../../../shared/plan/step-kinds.js';
-import type { StepAction } from '../../../../shared/plan/types.js';
+import type { Step, StepAction } from '../../../../shared/plan/types.js';
 import type { FormerFile, StepContext } from '../context.js';
 import { inspectOrNull } from './containers.js';
 import { runAsRoot } from './files.js';
@@ -21,9 +21,9 @@ function pathOf(action: StepAction): string | undefined {
 export const servicesKey = ({ step }: StepContext): string => `services of ${step.node ?? ''}`;
 
 /** Records that the running agent needs a reload, so that the next plan reloads it if this run is interrupted. */
-async function noteReloadDue({ connection, nodes, step, topology, cutOff, run }: StepContext): Promise<void> {
+async function noteReloadDue({ connection, nodes, step, topology, cutOff }: StepContext): Promise<void> {
   const name = nodes.get(step.node ?? '')?.container;
-  if (name === undefined || run.kind === 'destroy') return;
+  if (name === undefined) return;
   const state = (await inspectOrNull(await connection.docker(), name))?.State;
   if (state?.Running === true)
     await connection.writeFile(reloadDuePath(topology.workdir), state.StartedAt, 0o644, {
@@ -32,15 +32,23 @@ async function noteReloadDue({ connection, nodes, step, topology, cutOff, run }:
     });
 }
 
-/** Saves a file before a step of an agent's restart overwrites or removes it, and a file that the agent is to reload. */
+/** Returns whether a step changes a file of an agent's restart, or a file that the agent is to reload. */
+export function needsBackup({ action, node, turn }: Step, { topology, run }: StepContext): boolean {
+  const path = pathOf(action);
+  if (path === undefined || node === undefined) return false;
+  if (turn !== undefined) return true;
+  return (
+    (path.endsWith('/services.json') || path === settingsPath(topology.workdir)) && run.kind !== 'destroy'
+  );
+}
+
+/** Saves a file before a step overwrites or removes it, if it {@link needsBackup}. */
 export async function backUpFile(context: StepContext): Promise<void> {
   const { step, apply, connection } = context;
   // An agent that starts reads the new services file.
   if (traitsOf(step).changes === 'container') apply.former.delete(servicesKey(context));
   const path = pathOf(step.action);
-  if (path === undefined || step.node === undefined) return;
-  const reloaded = path.endsWith('/services.json') || path === settingsPath(context.topology.workdir);
-  if (step.turn === undefined && !reloaded) return;
+  if (path === undefined || step.node === undefined || !needsBackup(step, context)) return;
   if (step.turn === undefined) await noteReloadDue(context);
   const key = step.turn === undefined ? servicesKey(context) : step.node;
   const files = apply.former.get(key) ?? new Map<string, FormerFile>();

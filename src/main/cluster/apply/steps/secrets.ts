@@ -58,6 +58,10 @@ export function secretsOf(context: StepContext): ClusterSecrets {
   });
 }
 
+/** Arguments: the directory that only root can open, and the file's own, which is the same or inside it. */
+export const CREATE_SECRET_DIRECTORIES =
+  'install -d -m 700 "$1" || exit; [ "$1" = "$2" ] || install -d -m 755 "$2"';
+
 /** Writes a file with secrets into a directory that only root can open. @throws RaftyardError io, secrets-needed */
 export async function writeSecretFile(
   action: Action<'secret-file'>,
@@ -66,16 +70,16 @@ export async function writeSecretFile(
   const { connection, cutOff } = context;
   const content = secretsOf(context).render(action.template);
   // Create the protected directory before anything is written into it.
-  await runAsRoot(connection, ['install', '-d', '-m', '700', action.root]);
-  const directory = dirname(action.path);
-  if (directory !== action.root) await runAsRoot(connection, ['install', '-d', '-m', '755', directory]);
+  await runAsRoot(connection, [
+    'sh',
+    '-c',
+    CREATE_SECRET_DIRECTORIES,
+    'sh',
+    action.root,
+    dirname(action.path),
+  ]);
   const noted = await noteRestartDue(action, context);
   await connection.writeFile(action.path, content, action.mode, { signal: cutOff });
-  const written = await connection.readFile(action.path);
-  if (written === null || written.toString('utf8') !== content)
-    throw new RaftyardError('io', msg`${action.path} differs from what was written`, {
-      host: connection.host.name,
-    });
   // The container was restarted meanwhile, with the old or the new file: record that start too.
   if (noted !== null && (await noteOf(action, context)) !== noted) await noteRestartDue(action, context);
   return 'done';

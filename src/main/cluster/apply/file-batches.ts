@@ -1,0 +1,136 @@
+/** Runs a host's consecutive file steps in one command, in the plan's order, instead of one or more commands for each. */
+
+import { dirname } from 'node:path/posix';
+import type { Step, StepKind } from '../../../shared/plan/types.js';
+import { commandLine } from '../../../shared/shell/quote.js';
+import { WRITE_FILE } from '../../host/ssh/connection.js';
+import { sha256 } from '../sha256.js';
+import type { StepContext } from './context.js';
+import type { StepResult } from './scheduler.js';
+import { CREATE_DIRECTORIES } from './steps/files.js';
+import { needsBackup } from './steps/former-files.js';
+import { CREATE_SECRET_DIRECTORIES, secretsOf } from './steps/secrets.js';
+
+const KINDS: ReadonlySet<StepKind> = new Set<StepKind>(['directory', 'file', 'secret-file', 'file-remove']);
+const STEP_MS = 30_000;
+
+/**
+ * Each step prints its result, and the first failure ends the script. `put` takes the content in base64, its digest, and the arguments of
+ * {@link WRITE_FILE}. Functions and `echo` are part of the shell, so no process has a secret among its arguments.
+ */
+const FUNCTIONS = `set -e
+write_file() { ${WRITE_FILE}
+}
+directories() ( ${CREATE_DIRECTORIES} )
+secret_directories() { ${CREATE_SECRET_DIRECTORIES}; }
+put() {
+  content=$1 digest=$2; shift 2
+  found=$(echo "$content" | base64 -d | (write_file "$@"))
+  [ "\${found%% *}" = "$digest" ]
+  echo done
+}
+remove() { rm -f -- "$1"; echo done; }
+remove_unchanged() {
+  [ -e "$1" ] || { echo skipped; return; }
+  found=$(sha256sum < "$1")
+  if [ "\${found%% *}" = "$2" ]; then remove "$1"; else echo skipped; fi
+}
+remove_empty() { if rmdir -- "$1"; then echo done; else echo skipped; fi; }`;
+
+function put(path: string, content: string, mode: number, parent: string): string {
+  const data = Buffer.from(content);
+  const args = [path, mode.toString(8), String(data.length), parent];
+  return commandLine(['put', data.toString('base64'), sha256(data), ...args]);
+}
+
+/** Returns the lines of the script for one step. */
+function linesOf({ action }: Step, previous: Step | undefined, context: StepContext): string[] {
+  switch (action.kind) {
+    case 'directory':
+      return [commandLine(['directories', action.path]), 'echo done'];
+    case 'file':
+      return [put(action.path, action.content, action.mode, dirname(action.path))];
+    case 'secret-file': {
+      const directory = dirname(action.path);
+      const exists = previous?.action.kind === 'secret-file' && dirname(previous.action.path) === directory;
+      return [
+        ...(exists ? [] : [commandLine(['secret_directories', action.root, directory])]),
+        put(action.path, secretsOf(context).render(action.template), action.mode, ''),
+      ];
+    }
+    case 'file-remove': {
+      const { path, directory, sha256: digest } = action;
+      if (directory) return [commandLine(['remove_empty', path])];
+      return [commandLine(digest === undefined ? ['remove', path] : ['remove_unchanged', path, digest])];
+    }
+    default:
+      return ['exit'];
+  }
+}
+
+/** Returns the script for a batch. A step whose content is unavailable ends it, like one that fails. */
+function scriptOf(batch: readonly Step[], context: StepContext): string {
+  const lines = batch.flatMap((step, index) => {
+    try {
+      return linesOf(step, batch[index - 1], context);
+    } catch {
+      return ['exit'];
+    }
+  });
+  // The shell reads a group to its end first, so a script that was cut off does nothing.
+  return `{\n${FUNCTIONS}\n${lines.join('\n')}\n}\n`;
+}
+
+/** Returns whether a step only changes its file: it has no gate, backup or restart record. */
+const isPlain = (step: Step, context: StepContext): boolean =>
+  KINDS.has(step.action.kind) &&
+  step.turn === undefined &&
+  !needsBackup(step, context) &&
+  (step.action.kind !== 'secret-file' || step.action.due === undefined);
+
+/** The batches of one run. */
+export class FileBatches {
+  /** The file step that waits for nothing but a step of its host, by the ID of that step. */
+  readonly #next = new Map<string, Step>();
+  readonly #results = new Map<string, StepResult>();
+
+  constructor(steps: readonly Step[]) {
+    const hosts = new Map(steps.map(({ id, host }) => [id, host]));
+    for (const step of steps) {
+      const { needs, startAfter = [], action, host } = step;
+      const [only = ''] = needs;
+      if (KINDS.has(action.kind) && needs.length + startAfter.length === 1 && hosts.get(only) === host)
+        this.#next.set(only, step);
+    }
+  }
+
+  /** Returns the result of a step that a batch has completed; else undefined. */
+  resultOf({ id }: Step): StepResult | undefined {
+    return this.#results.get(id);
+  }
+
+  /**
+   * Runs a step together with the file steps that follow it.
+   * @returns undefined if the step cannot be batched or has failed; its own handler then runs it, and reports the cause
+   * @throws errors of the connection
+   */
+  async run(context: StepContext): Promise<StepResult | undefined> {
+    const batch: Step[] = [];
+    let next: Step | undefined = context.step;
+    for (; next !== undefined && isPlain(next, context); next = this.#next.get(next.id)) batch.push(next);
+    if (batch.length === 0) return undefined;
+    const { stdout } = await context.connection.exec(['sh', '-s'], {
+      root: true,
+      stdin: scriptOf(batch, context),
+      signal: context.cutOff,
+      timeoutMs: batch.length * STEP_MS,
+    });
+    const results = stdout.split('\n');
+    for (const [index, { id }] of batch.entries()) {
+      const result = results[index];
+      if (result !== 'done' && result !== 'skipped') break;
+      this.#results.set(id, result);
+    }
+    return this.resultOf(context.step);
+  }
+}
