@@ -11,7 +11,7 @@ export interface Cancellable {
 }
 
 export interface Polling extends Cancellable {
-  /** Milliseconds between the end of one poll and the next. */
+  /** Milliseconds between the end of one poll and the next; a short pause grows during a long wait. */
   readonly everyMs: number;
   /** Milliseconds after which polling stops. */
   readonly withinMs: number;
@@ -49,6 +49,9 @@ export async function inTime<T>(ms: number, work: Promise<T>): Promise<T | undef
   }
 }
 
+/** A pause may be this share of the time waited so far, up to a limit: frequent polls slow down a host that is already slow. */
+const BACKOFF = { share: 0.05, maxMs: 250 };
+
 /**
  * Polls until the answer is good or time runs out. Polls at least once, so a condition that is already met never times out or is cancelled.
  * @param ask is not interrupted; its errors end the wait
@@ -61,13 +64,14 @@ export async function pollUntil<Answer>(
   ask: () => Promise<Answer>,
   isGood: (answer: Answer) => boolean = (answer) => answer === null,
 ): Promise<Answer> {
-  const deadline = performance.now() + withinMs;
+  const began = performance.now();
   for (;;) {
     const answer = await ask();
     if (isGood(answer)) return answer;
     stopIfAborted(cancellable);
-    if (performance.now() > deadline) return answer;
-    await pause(everyMs, cancellable);
+    const waited = performance.now() - began;
+    if (waited > withinMs) return answer;
+    await pause(Math.max(everyMs, Math.min(waited * BACKOFF.share, BACKOFF.maxMs)), cancellable);
   }
 }
 

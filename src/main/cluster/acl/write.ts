@@ -10,6 +10,7 @@ import {
 } from '../../../shared/desired/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
+import { forEachAtOnce } from '../../lib/concurrent.js';
 import { accessorOf } from '../secrets/tokens.js';
 import { grantMissing, type Permissions, withPermissionsOf } from './additions.js';
 import { ANONYMOUS } from './inventory.js';
@@ -21,10 +22,13 @@ export interface WantedToken extends Permissions {
   readonly description: string;
 }
 
+/** Number of independent writes that are sent together. Each needs a verified connection. */
+export const WRITES_AT_ONCE = 4;
+
 /** Creates or updates policies. */
 export async function putPolicies(api: ConsulApi, policies: readonly AclPolicy[]): Promise<void> {
   const ids = await api.aclPolicies();
-  for (const policy of policies) await api.aclPutPolicy(policy, ids[policy.name]);
+  await forEachAtOnce(policies, WRITES_AT_ONCE, (policy) => api.aclPutPolicy(policy, ids[policy.name]));
 }
 
 /** Adds the DNS policy to the anonymous token, unless the cluster keeps the anonymous access that it was adopted with. */

@@ -19,6 +19,7 @@ import type {
   ServiceInstance,
 } from '../../consul/client.js';
 import { isTrialId } from '../../consul/trial.js';
+import { allInOrder } from '../../lib/concurrent.js';
 
 const MAX_OUTPUT = 400;
 
@@ -43,15 +44,18 @@ export const toMember = ({ name, address, status, server, version, tags }: Membe
 });
 
 /** Returns the version of an agent and all agents of its datacenter, as they are recorded with snapshots. */
-export const agentsOf = async (api: ConsulApi): Promise<Pick<SnapshotRecord, 'consul' | 'nodes'>> => ({
-  consul: (await api.self()).version,
-  nodes: (await api.members()).map(({ name, address, server, tags }) => ({
-    name,
-    id: tags['id'] ?? '',
-    address,
-    server,
-  })),
-});
+export async function agentsOf(api: ConsulApi): Promise<Pick<SnapshotRecord, 'consul' | 'nodes'>> {
+  const [{ version }, members] = await allInOrder([api.self(), api.members()]);
+  return {
+    consul: version,
+    nodes: members.map(({ name, address, server, tags }) => ({
+      name,
+      id: tags['id'] ?? '',
+      address,
+      server,
+    })),
+  };
+}
 
 /** Converts the Raft configuration; null if this Consul does not provide it. */
 export const toRaft = (raftConfig: RaftConfiguration | null): ObservedRaft | null =>

@@ -14,6 +14,7 @@ import { Absent } from '../../consul/refusals.js';
 import { AWAITS_ENTRY } from '../../consul/snapshot.js';
 import type { HostConnection } from '../../host/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
+import { allInOrder } from '../../lib/concurrent.js';
 
 const FORBIDDEN = 403;
 
@@ -36,8 +37,10 @@ async function probe(
   if (stale) await api.snapshot({ stale, ...(through === undefined ? {} : { from: server }) });
   else {
     const { address, port } = apiEndpoint(connection.host);
-    (await connection.forward(address ?? '127.0.0.1', port)).destroy();
-    if (secrets !== undefined) await api.self();
+    await allInOrder([
+      connection.forward(address ?? '127.0.0.1', port).then((channel) => channel.destroy()),
+      secrets === undefined ? undefined : api.self(),
+    ]);
   }
 }
 

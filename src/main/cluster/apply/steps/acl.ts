@@ -2,6 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { imageFamily } from '../../../../shared/consul/index.js';
+import { currentOverlappingToken } from '../../../../shared/desired/acl.js';
 import {
   agentToken,
   formerToken,
@@ -15,11 +16,13 @@ import {
 import { keptTokensOf } from '../../../../shared/desired/kept-security.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { isTemporary } from '../../../../shared/features/operator-tools/token.js';
+import { groupBy } from '../../../../shared/group-by.js';
 import { msg, suggest } from '../../../../shared/text/index.js';
 import { keptSettingsOf } from '../../../../shared/topology/kept-security.js';
 import { addressOf } from '../../../../shared/values/index.js';
 import type { ConsulApi } from '../../../consul/client.js';
 import { runInContainer } from '../../../consul/exec-http.js';
+import { allInOrder, forEachAtOnce } from '../../../lib/concurrent.js';
 import { listTokens } from '../../acl/inventory.js';
 import {
   allowAnonymousDns,
@@ -27,6 +30,7 @@ import {
   putToken,
   scrapeToken,
   skippingAbsentTokens,
+  WRITES_AT_ONCE,
 } from '../../acl/write.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { accessorOf } from '../../secrets/tokens.js';
@@ -219,24 +223,35 @@ async function renewInStore(
   await secrets.renewTokens(renew.filter((name) => !inUse.has(name)));
 }
 
+/** Writes a step's tokens. An owner's previous and current tokens keep their order. */
+async function putTokens(
+  { tokens, renew = [], keepFormer = [], reset }: Action<'acl-tokens'>,
+  api: ConsulApi,
+  secrets: ClusterSecrets,
+): Promise<void> {
+  // A token in use is absent while it is replaced, and an interruption must not leave several of them so.
+  const replaces = reset === true || renew.length > 0 || keepFormer.length > 0;
+  const byOwner = groupBy(tokens, ({ secret }) => currentOverlappingToken(secret) ?? secret);
+  await forEachAtOnce(byOwner.values(), replaces ? 1 : WRITES_AT_ONCE, async (own) => {
+    for (const { secret: name, ...token } of own) {
+      const wanted = { ...token, name, secret: secrets.value(name) };
+      await putToken(api, secrets.clusterId, wanted, {
+        keepFormer: keepFormer.includes(name),
+        formerSecret: secrets.token(formerToken(name)),
+        dropAdditions: reset === true,
+      });
+    }
+  });
+}
+
 /** Writes policies and tokens, and grants the anonymous token the DNS policy. New secrets are stored before Consul gets them. */
 export async function makeTokens(action: Action<'acl-tokens'>, context: StepContext): Promise<StepResult> {
   const secrets = secretsOf(context);
   const api = serverWith(context, action.container, MANAGEMENT_TOKEN);
-  const { keepFormer = [] } = action;
   await renewInStore(action, api, context);
   await retryUntilReady(context, async () => {
-    await putPolicies(api, action.policies);
-    await allowAnonymousDns(api, secrets.topology);
-    const listing = await skippingAbsentTokens(api);
-    for (const { secret: name, ...token } of action.tokens) {
-      const wanted = { ...token, name, secret: secrets.value(name) };
-      await putToken(listing, secrets.clusterId, wanted, {
-        keepFormer: keepFormer.includes(name),
-        formerSecret: secrets.token(formerToken(name)),
-        dropAdditions: action.reset === true,
-      });
-    }
+    const [, listing] = await allInOrder([putPolicies(api, action.policies), skippingAbsentTokens(api)]);
+    await allInOrder([allowAnonymousDns(api, secrets.topology), putTokens(action, listing, secrets)]);
     if (action.reset === true) await resetOthers(action, api, secrets);
   });
   await secrets.setTokensAhead(false);

@@ -5,6 +5,7 @@ import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import { dockerError, dockerStatus } from '../../../host/docker/errors.js';
+import { allInOrder } from '../../../lib/concurrent.js';
 import { whyExited } from '../../sessions/last-log-lines.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
 import { isAgentHealthy, rollingRestart, waitForAgentHealthy } from '../gate.js';
@@ -115,14 +116,31 @@ async function dockerGroup({ connection }: StepContext): Promise<string> {
   });
 }
 
-/** Creates a container and starts it. @throws RaftyardError docker-failed if it does not keep running */
-export async function createAndStart(context: StepContext, desired: DesiredContainer): Promise<void> {
+/** Returns the options for the desired container on the step's host. */
+async function optionsOnHost(
+  context: StepContext,
+  desired: DesiredContainer,
+): Promise<Docker.ContainerCreateOptions> {
   const docker = await context.connection.docker();
-  clockStart(context);
   const group = desired.dockerUser === undefined ? undefined : await dockerGroup(context);
   const engine: { readonly LoggingDriver?: string } =
     desired.logOptions === undefined ? {} : await docker.info();
-  const container = await docker.createContainer(createOptions(desired, group, engine.LoggingDriver));
+  return createOptions(desired, group, engine.LoggingDriver);
+}
+
+/**
+ * Creates a container and starts it.
+ * @param known its options, if they have been looked up
+ * @throws RaftyardError docker-failed if it does not keep running
+ */
+export async function createAndStart(
+  context: StepContext,
+  desired: DesiredContainer,
+  known?: Docker.ContainerCreateOptions,
+): Promise<void> {
+  const docker = await context.connection.docker();
+  clockStart(context);
+  const container = await docker.createContainer(known ?? (await optionsOnHost(context, desired)));
   await container.start();
   await assertRunning(context, container, desired.name);
 }
@@ -135,7 +153,10 @@ export async function runContainer(
   const { container: desired } = action;
   try {
     const docker = await context.connection.docker();
-    const existing = await inspectOrNull(docker, desired.name);
+    const [existing, options] = await allInOrder([
+      inspectOrNull(docker, desired.name),
+      optionsOnHost(context, desired),
+    ]);
     if (existing !== null) {
       // Left by an apply that was killed between create and start: the same configuration digest means the same container.
       if (existing.Config.Labels[CONFIG_LABEL] !== desired.labels[CONFIG_LABEL])
@@ -152,7 +173,7 @@ export async function runContainer(
       await docker.getContainer(existing.Id).start();
       return 'done';
     }
-    await createAndStart(context, desired);
+    await createAndStart(context, desired, options);
     return 'done';
   } catch (error) {
     throw dockerError(context.connection.host.name, msg`cannot start ${desired.name}`, error);
@@ -237,8 +258,7 @@ export async function removeContainer(
     if (successor !== undefined)
       await succeeded(context, action.name, docker.getContainer(successor), successor);
     const container = docker.getContainer(id);
-    const was = await container.inspect();
-    await ensureStopped(container);
+    const [was] = await allInOrder([container.inspect(), ensureStopped(container)]);
     // v: also remove anonymous volumes; named ones have a separate step.
     await container.remove({ v: true });
     await removeAnonymous(docker, was);

@@ -20,6 +20,8 @@ const CONNECT_MS = 3000;
 const PROBE_MS = 60_000;
 /** How long to wait for an agent to listen. */
 const START_MS = 60_000;
+/** Agents that were started together listen at about the same time, so the first probes wait briefly for the host's own. */
+const OWN_AGENT = { everyMs: 150, withinMs: 2000 };
 /** Enough for the few seconds of a test, even at the debug level. */
 const LOG_LINES = 400;
 
@@ -116,7 +118,7 @@ async function waitUntilListening(context: StepContext, host: string, address: s
   if (node === undefined || peer === null) return;
   await pollInStep(
     context,
-    { everyMs: PAUSE_MS, withinMs: START_MS },
+    { ...OWN_AGENT, withinMs: START_MS },
     async () => context.apply.absent.has(node.name) || (await tcpOpen(peer, address, 8301)),
     (listens) => listens,
   );
@@ -146,6 +148,10 @@ async function dropsNewFlows(
   return log.includes(local) && !log.includes(remote);
 }
 
+/** Returns the silent probes of the peers that answer over TCP. */
+const onlyOverUdp = (silent: readonly Probe[]): readonly Probe[] =>
+  silent.filter(({ host }) => !silent.some((other) => other.host === host && other.protocol === 'tcp'));
+
 /** Returns where a host can reach its own agent, which listens on all addresses or only on this one. */
 const gossipPortsOf = (address: string): string[] => ['127.0.0.1', address].map((own) => `udp/${own}/8301`);
 
@@ -159,12 +165,10 @@ async function withoutWorkingGossip(
   key: string | undefined,
 ): Promise<readonly Probe[]> {
   const { connection } = context;
-  const relays = silent
-    .filter(({ host }) => !silent.some((other) => other.host === host && other.protocol === 'tcp'))
-    .map((probe) => {
-      const packet = octal(sealed(indirectPing(probe.address, probe.port), key));
-      return { probe, ports: gossipPortsOf(connection.host.advertise).map((own) => `${own}=${packet}`) };
-    });
+  const relays = onlyOverUdp(silent).map((probe) => {
+    const packet = octal(sealed(indirectPing(probe.address, probe.port), key));
+    return { probe, ports: gossipPortsOf(connection.host.advertise).map((own) => `${own}=${packet}`) };
+  });
   if (relays.length === 0) return silent;
   const answered = await send(
     connection,
@@ -182,13 +186,20 @@ async function withoutWorkingGossip(
   return silent.filter((probe) => !working.includes(probe));
 }
 
+const isNotListening = (error: unknown): boolean =>
+  error instanceof RaftyardError && error.code === 'connection-lost';
+
 /** Returns the stored gossip key; undefined without encryption, and null if the key is unknown, so that UDP cannot be tested. */
 async function storedKey(context: StepContext): Promise<string | undefined | null> {
   const { secrets } = context;
   const key = secrets?.has(GOSSIP_KEY) === true ? secrets.value(GOSSIP_KEY) : undefined;
-  const self = await agentOf(context)
-    .self()
-    .catch(() => null);
+  const api = agentOf(context);
+  const self = await pollInStep(
+    context,
+    OWN_AGENT,
+    () => api.self().catch((error: unknown) => (isNotListening(error) ? undefined : null)),
+    (answer) => answer !== undefined,
+  );
   return (self?.gossip?.encrypted ?? key !== undefined) ? (key ?? null) : undefined;
 }
 
@@ -232,7 +243,14 @@ export async function checkNetwork(
   const probe = (some: readonly Probe[]) => silentOf(connection, some, sealed(ping(), key));
   let silent = await probe(probes);
   if (silent.length === 0) return 'done';
-  if (key !== undefined) key = (await keysOn(context, here))[0] ?? key;
+  let ownKeys: readonly string[] | undefined;
+  const useOwnKey = async (): Promise<void> => {
+    if (key === undefined) return;
+    ownKeys ??= await keysOn(context, here);
+    key = ownKeys[0] ?? key;
+  };
+  // Reading the keyring is slow, and needless for peers that are only still starting.
+  if (onlyOverUdp(silent).length > 0) await useOwnKey();
   const peers = new Map(silent.map(({ host, address }) => [host, address]));
   await Promise.all([...peers].map(([host, address]) => waitUntilListening(context, host, address)));
   // Attempts are slow on a busy host, so both the time and their number must be exceeded.
@@ -243,6 +261,7 @@ export async function checkNetwork(
     { everyMs: PAUSE_MS, withinMs: ATTEMPTS * PROBE_MS },
     async () => {
       silent = await probe(silent);
+      if (silent.length > 0) await useOwnKey();
       // It takes several seconds, so not at every attempt.
       if (made % 2 === 0) silent = await withoutWorkingGossip(context, silent, key);
       return silent.length;

@@ -1,6 +1,7 @@
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { addressOf } from '../../../../shared/values/index.js';
+import { allInOrder } from '../../../lib/concurrent.js';
 import { causesOf } from '../../sessions/last-log-lines.js';
 import {
   agreedLeader,
@@ -52,11 +53,10 @@ async function missingPeers(
   // only after a leader with ACLs enabled has created it.
   const { api } = views.find(({ node }) => node.address === addressOf(leader)) ?? views[0] ?? {};
   if (api === undefined) return [msg`no server responds`];
-  const voters = await voterAddresses(api);
+  const [voters, members] = await allInOrder([voterAddresses(api), api.members()]);
   const missingVoters = views
     .filter((view) => !voters.addresses.includes(view.node.address))
     .map((view) => msg`${view.node.name} is not a voter yet`);
-  const members = await api.members();
   // Without a token, Consul with ACLs enabled returns no members, not even itself. A quorum step after the token steps verifies them.
   const missingMembers = (members.length === 0 ? [] : action.members)
     .filter((name) => !members.some((member) => member.name === name && member.status === 'alive'))
@@ -124,13 +124,14 @@ export async function waitForQuorum(action: Action<'quorum'>, context: StepConte
       const name = servers.find((node) => node.address === addressOf(leader))?.name ?? leader;
       if (!context.apply.quorum.has(action.datacenter))
         context.apply.quorum.set(action.datacenter, { at, leader: name });
-      reason = await missingPeers(views, leader, action).catch((error: unknown) => [
-        toEnvelope(error).message,
+      const repair = (): Promise<void> => rejoinStuckMembers(views, action.members, context);
+      const isDue = at - asked >= ASK_MEMBERS_MS;
+      if (isDue) asked = at;
+      [reason] = await Promise.all([
+        missingPeers(views, leader, action).catch((error: unknown) => [toEnvelope(error).message]),
+        isDue ? repair() : undefined,
       ]);
-      if (reason.length === 0 || at - asked >= ASK_MEMBERS_MS) {
-        asked = at;
-        await rejoinStuckMembers(views, action.members, context);
-      }
+      if (reason.length === 0 && !isDue) await repair();
       if (reason.length === 0) return null;
     }
     const agreed = views.filter((view) => view.leader !== '').length;
