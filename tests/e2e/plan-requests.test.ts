@@ -33,7 +33,7 @@ it('leads from a new application to its snippet', async ({ page, main, plan }) =
   await page.getByRole('checkbox', { name: 'docker02' }).check();
   await page.getByTestId('plan-application').click();
   await plan.applyButton.waitFor(LONG);
-  expect(await plan.heading.textContent()).toMatch(/^Connect orders on docker02/);
+  expect(await plan.heading.textContent()).toBe('Connect orders on docker02');
   expect(await plan.applyButton.textContent()).toBe('Apply 1 change');
   await main.button('1 pending change').waitFor();
   expect(await plan.issue('version-support').count()).toBe(0);

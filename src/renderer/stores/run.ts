@@ -138,8 +138,8 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       await during('checking', async (task, text) => {
         if (get().fileChanged) set({ view: null, summary: null, fileChanged: false });
         const { checks, facts } = await call('cluster:preflight', { task, text });
-        // A plan for an earlier text would look current.
-        const gone = text === get().text ? {} : { view: null, summary: null };
+        // A plan for an earlier text would look current, and “up to date” could contradict the new checks.
+        const gone = text === get().text && get().view?.changes !== 0 ? {} : { view: null, summary: null };
         set({ checks, facts, text, ...gone });
       });
     },

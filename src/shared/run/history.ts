@@ -113,7 +113,7 @@ const wordingOf = (value: MessageValue): string => {
  * is none.
  * @param runs latest first
  */
-export function lastDuration(runs: readonly NamedRun[], plan: Plan, request?: Message): number | undefined {
+export function lastDuration(runs: readonly NamedRun[], plan: Plan, request: Message): number | undefined {
   const agents = agentsIn(plan);
   const [main] = rankedSteps(plan.steps);
   if (main === undefined) return undefined;
@@ -122,7 +122,7 @@ export function lastDuration(runs: readonly NamedRun[], plan: Plan, request?: Me
       run.end?.result === 'done' &&
       run.agents === agents &&
       run.mainStep === main.action.kind &&
-      wordingOf(run.request ?? '') === wordingOf(request ?? ''),
+      wordingOf(run.request ?? '') === wordingOf(request),
   );
   return like?.end === undefined ? undefined : Date.parse(like.end.at) - Date.parse(like.at);
 }

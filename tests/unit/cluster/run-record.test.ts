@@ -8,8 +8,15 @@ import { nodeLocations } from '../../../src/main/cluster/sessions/servers.js';
 import type { UseCaseContext } from '../../../src/main/cluster/types.js';
 import { recordedRestore } from '../../../src/main/features/snapshots/restore-record.js';
 import { planApply } from '../../../src/shared/plan/index.js';
+import { requestOf } from '../../../src/shared/plan/request/index.js';
 import type { Step } from '../../../src/shared/plan/types.js';
-import { mergedRuns, operationOf, type RecordedRun, withRun } from '../../../src/shared/run/history.js';
+import {
+  mergedRuns,
+  type NamedRun,
+  operationOf,
+  type RecordedRun,
+  withRun,
+} from '../../../src/shared/run/history.js';
 import type { PlannedRestore, Restored, SavedSnapshot } from '../../../src/shared/snapshots/index.js';
 import { english, msg } from '../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../temporary.js';
@@ -27,6 +34,20 @@ const released = {
   image: 'consul',
   what: [],
 } as const;
+
+it.each([
+  ['done', `Deploy ${topology.name}: 3 servers`],
+  ['partial', ''],
+] as const)('names a run after its request only if it is done: %s', (result, title) => {
+  const journal = new Journal(temporaryFolder('raftyard-journal-'), topology.id);
+  new RunRecord(plan, { who: 'ann', image: topology.image, operation: 'apply' }, journal).end(
+    { result, changed: 1, skipped: 0, failed: [], hosts: {} },
+    requestOf({ topology, facts: bareFacts(topology), plan }, 'apply'),
+  );
+  expect(mergedRuns([journal.runs()]).map(({ request = msg`` }: NamedRun) => english(request))).toEqual([
+    title,
+  ]);
+});
 
 it('lists only completed steps, also for a run that is killed', () => {
   const journal = new Journal(temporaryFolder('raftyard-journal-'), topology.id);

@@ -1,12 +1,14 @@
 import { Button } from '@mantine/core';
 import type { ReactNode } from 'react';
+import type { PlanView } from '../../../shared/ipc/index.js';
 import { isNewCluster } from '../../../shared/plan/request/notes.js';
-import type { PlanRequest } from '../../../shared/plan/request/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
+import { isSecured } from '../../../shared/topology/index.js';
 import { saveKit } from '../../commands/keys.js';
 import { openApplication } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
 import { useSecretsState } from '../../lib/secrets-state.js';
+import { useDocument, validTopology } from '../../stores/document.js';
 import { usePages } from '../../stores/pages.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
@@ -39,7 +41,7 @@ const exportKit = (id: string, why: Message): NextStep => ({
 });
 
 interface NextStepsProps {
-  readonly request: PlanRequest;
+  readonly view: PlanView;
   /** A run that is not done may still have changed keys. */
   readonly done: boolean;
   /** More buttons. */
@@ -47,18 +49,22 @@ interface NextStepsProps {
 }
 
 /** Says what is left to do after a run. The first task has the main button. */
-export function NextSteps({ request, done, children }: NextStepsProps) {
+export function NextSteps({ view: { request, plan }, done, children }: NextStepsProps) {
   const say = useSay();
   const { show } = useUi.getState();
   const { kit, file } = useSecretsState() ?? {};
   const startedAt = useRun((run) => run.startedAt);
   const changedMs = Date.now() - Date.parse(file?.changedAt ?? '');
   const changed = startedAt !== null && changedMs <= performance.now() - startedAt;
+  const topology = useDocument(validTopology);
+  const hasNewKeys =
+    (isNewCluster(request) && topology !== undefined && isSecured(topology)) ||
+    plan.issues.some(({ code }) => code === 'kits-outdated');
   const steps = [
-    ...(done && isNewCluster(request) && kit?.state === 'missing' && file === null
-      ? [exportKit('kit-missing', msg`Only this computer has the keys to manage the cluster.`)]
-      : []),
     ...(done ? request.connected.slice(0, MAX_APPLICATIONS).map(startApplication) : []),
+    ...(done && hasNewKeys && kit?.state === 'missing' && file === null
+      ? [exportKit('kit-missing', msg`The cluster’s new keys are not in a recovery kit yet.`)]
+      : []),
     ...(kit?.state === 'outdated'
       ? [exportKit('kit-outdated', msg`The recovery kit is outdated: ${kit.reasons}.`)]
       : []),

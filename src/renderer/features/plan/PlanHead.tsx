@@ -61,9 +61,9 @@ export function PlanHead({ view, onDiscard }: { readonly view: PlanView; onDisca
           {say(tally ?? view.request.scope)}
         </span>
         {open > 0 && canApply(run, text) && (
-          <div className={styles.waiting}>
+          <span className={styles.waiting}>
             {say(plural(open, msg`Confirm 1 warning below`, msg`Confirm ${open} warnings below`))}
-          </div>
+          </span>
         )}
       </div>
       <div className={styles.actions}>

@@ -103,7 +103,7 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
         {destroyed ? (
           <div className={styles.buttons}>{buttons}</div>
         ) : (
-          <NextSteps request={view.request} done={good}>
+          <NextSteps view={view} done={good}>
             {buttons}
           </NextSteps>
         )}

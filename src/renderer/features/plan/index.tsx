@@ -152,15 +152,23 @@ function WithoutChanges({ plan }: { readonly plan: Plan }) {
   );
 }
 
-/** Summarises what a plan interrupts and what cannot be undone. */
+const MAX_MORE = 10;
+
+/** Lists what the heading has no room for, what the plan interrupts, and what cannot be undone. */
 function Outline({ view }: { readonly view: PlanView }) {
   const say = useSay();
-  const lines = useMemo(() => outlineOf(view.plan, view.lastMs), [view]);
+  const lines = useMemo(
+    () => [
+      ...view.request.more.slice(0, MAX_MORE).map((text) => ({ text: msg`${text}.`, lasting: false })),
+      ...outlineOf(view.plan, view.lastMs),
+    ],
+    [view],
+  );
   if (lines.length === 0) return null;
   return (
     <ul className={styles.outline} data-testid="plan-outline">
-      {lines.map(({ text, lasting }) => (
-        <li key={say(text)} data-lasting={lasting}>
+      {lines.map(({ text, lasting }, index) => (
+        <li key={index} data-lasting={lasting}>
           {say(text)}
         </li>
       ))}

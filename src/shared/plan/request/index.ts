@@ -48,10 +48,10 @@ function operationTitle(
 /** Returns the request of a plan that has one purpose, or changes nothing. */
 function single({ steps }: Plan, title: Message, restarts?: Message): PlanRequest {
   const { size } = new Set(steps.filter(changesHost).map(({ host }) => host));
-  if (size === 0) return { title, purposes: [], count: 0, scope: changesIn(0), connected: [] };
+  if (size === 0) return { title, more: [], count: 0, scope: changesIn(0), connected: [] };
   const hosts = msg`Changes ${hostsIn(size)}`;
   const scope = restarts === undefined ? hosts : msg`${hosts} · ${restarts}`;
-  return { title, purposes: [title], count: 1, scope, connected: [] };
+  return { title, more: [], count: 1, scope, connected: [] };
 }
 
 /** A blocked deployment is described as it was requested, and a limited one as it runs. */
@@ -97,7 +97,7 @@ export function requestOf(planned: Planned, operation: PlannedOperation): PlanRe
     title: [...texts.slice(0, MAX_IN_TITLE), ...(more > 0 ? [msg`and ${more} more`] : [])].reduce(
       (all, next) => msg`${all} · ${next}`,
     ),
-    purposes: texts,
+    more: texts.slice(MAX_IN_TITLE),
     count,
     scope: msg`${changesIn(count)} · ${restartsOf(plan)}`,
     connected: purposes.flatMap(({ application }) =>

@@ -7,8 +7,8 @@ import type { Plan, Step } from '../types.js';
 export interface PlanRequest {
   /** One sentence: `Connect orders on docker04`. Names the first few purposes. */
   readonly title: Message;
-  /** Everything that the plan is for, most important first; empty if it changes nothing. */
-  readonly purposes: readonly Message[];
+  /** The purposes that the title only counts. */
+  readonly more: readonly Message[];
   /** How many nodes, services, applications and settings change. A first deployment, or an operation such as a destroy, counts as one. */
   readonly count: number;
   /** The line below the title: `1 change · restarts nothing`. */

@@ -34,6 +34,7 @@ beforeEach(() => {
     return {
       plan: { id: '1', issues: [issue('one'), issue('two')], steps: [] },
       changes: 0,
+      request: { count: 1 },
       applicable: true,
       ...(options?.installDocker
         ? { operation: 'docker-install' }

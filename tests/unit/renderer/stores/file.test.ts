@@ -62,6 +62,7 @@ beforeEach(() => {
         operation,
         checks: [],
         changes: 1,
+        request: { count: 1 },
         applicable: true,
       };
     },

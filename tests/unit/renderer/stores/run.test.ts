@@ -54,6 +54,7 @@ beforeEach(() => {
         operation: operationOf(request.options),
         checks: [],
         changes: 1,
+        request: { count: 1 },
         applicable: true,
         hostPresence: 'present',
       },
