@@ -1,7 +1,6 @@
 import { Button } from '@mantine/core';
 import { Search } from 'lucide-react';
 import { clusterPresence } from '../../shared/live/index.js';
-import { changeCount, isConverged } from '../../shared/plan/index.js';
 import { msg, plural } from '../../shared/text/index.js';
 import { runCommand } from '../commands/commands.js';
 import { askAdoption } from '../commands/connection.js';
@@ -11,7 +10,7 @@ import { useApp } from '../stores/app.js';
 import { hasUnmanaged, useByAddress } from '../stores/connection.js';
 import { documentLabel, documentName, fileName, isDirty, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
-import { canApply, isCurrent, useRun } from '../stores/run.js';
+import { canApply, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { useVisit } from '../stores/visit.js';
 import { useHealth } from '../ui/health.js';
@@ -74,12 +73,6 @@ function Actions({ edited }: { readonly edited: boolean }) {
   const text = useDocument((state) => state.text);
   const valid = useDocument((state) => state.model.topology !== undefined);
   const onPlanPage = useUi((state) => state.view === 'plan');
-  const current = isCurrent(run, text);
-  const planned = current && !run.superseded && run.view?.operation === 'apply' && run.summary === null;
-  const plan = planned ? run.view?.plan : undefined;
-  // "0 changes" implies that the cluster is up to date, which is unknown if the plan is blocked or reached no host.
-  const changes =
-    plan !== undefined && (changeCount(plan) > 0 || isConverged(plan)) ? changeCount(plan) : null;
   const busy = run.phase !== 'idle';
   const ready = canApply(run, text);
   const running = useVisit(({ state }) => state !== null);
@@ -125,9 +118,7 @@ function Actions({ edited }: { readonly edited: boolean }) {
           onClick={() => runCommand('plan')}
           data-testid="make-plan"
         >
-          {changes === null
-            ? say(msg`Plan{#verb}`)
-            : say(plural(changes, msg`Plan · 1 change`, msg`Plan · ${changes} changes`))}
+          {say(msg`Plan{#verb}`)}
         </Button>
       )}
       {ready && !onPlanPage && (

@@ -80,7 +80,7 @@ describe('the timeline', () => {
 describe('milestones of a run', () => {
   const step = (id: string, kind: string) => ({ id, action: { kind } });
   const view = {
-    changes: 4,
+    request: { count: 4 },
     plan: {
       kind: 'apply',
       steps: [step('f', 'firewall-open'), step('c1', 'container-run'), step('c2', 'container-run')],

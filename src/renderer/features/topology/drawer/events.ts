@@ -80,7 +80,7 @@ export function milestonesBetween(before: Seen, after: Seen): Omit<Milestone, 'a
     found.push(
       after.view?.plan.kind === 'destroy'
         ? { key: 'destroy-started', tone: 'accent', values: {} }
-        : { key: 'apply-started', tone: 'accent', values: { count: after.view?.changes ?? 0 } },
+        : { key: 'apply-started', tone: 'accent', values: { count: after.view?.request.count ?? 0 } },
     );
   if (after.steps !== before.steps)
     for (const [key, kinds] of [
