@@ -217,6 +217,9 @@ function sshAnswers(port: number): Promise<boolean> {
   });
 }
 
+/** Waits for the boot on the host first: frequent requests through the engine would slow it down. */
+const UNITS_ACTIVE = 'timeout 3 systemctl is-system-running --wait >/dev/null 2>&1; systemctl is-active "$@"';
+
 /** Waits for systemd units, and for sshd to respond. @param timeoutMs for all together @throws RaftyardError timeout */
 export async function waitForHost(
   docker: Docker,
@@ -230,7 +233,7 @@ export async function waitForHost(
     { everyMs: 200, withinMs: timeoutMs, signal },
     async (): Promise<Text | null> => {
       try {
-        const up = await execInHost(container, ['systemctl', 'is-active', ...units]);
+        const up = await execInHost(container, ['sh', '-c', UNITS_ACTIVE, 'sh', ...units]);
         if (up.code === 0 && (await sshAnswers(host.sshPort))) return null;
         return `${units.join(', ')}: ${up.stdout.trim().replaceAll('\n', ', ')}`;
       } catch (error) {
@@ -268,7 +271,8 @@ for user in root op nodocker; do
   chown "$user:$user" "$home/.ssh/authorized_keys"
   chmod 0600 "$home/.ssh/authorized_keys"
 done
-printf 'pw:%s\\n' "$password" | chpasswd
+# The password is random, so it needs no hash that slows down every sudo.
+printf 'pw:%s\\n' "$password" | chpasswd -c SHA512
 cat >/etc/raftyard-resolv.conf
 [ ! -s /etc/raftyard-resolv.conf ] || cat /etc/raftyard-resolv.conf >/etc/resolv.conf
 : >${SETUP_MARK}
