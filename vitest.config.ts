@@ -39,7 +39,7 @@ export default defineConfig({
           name: 'unit',
           include: ['tests/unit/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts'],
-          setupFiles: ['tests/unit/generated.ts', 'tests/unit/languages.ts'],
+          setupFiles: ['tests/unit/generated.ts', 'tests/unit/languages.ts', 'tests/unit/quick-vaults.ts'],
           isolate: false,
           // By default Vitest leaves one core idle, and these tests spend a quarter of their time waiting for timers and programs.
           maxWorkers: availableParallelism() + 1,

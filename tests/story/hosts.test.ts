@@ -2,7 +2,9 @@
  * A cluster's lifecycle on real hosts through the command line: deploy, kill and resume, secure while running, destroy; then run its
  * exported scripts, import and adopt.
  */
+
 import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { FULLY_SECURED } from '../../src/shared/topology/index.js';
 import { afterEarlierSteps } from '../integration/steps.js';
@@ -73,6 +75,7 @@ describe('the lifecycle of a cluster on hosts', () => {
   it('secures the running cluster and keeps its data', async () => {
     life.write({ secure: FULLY_SECURED });
     await life.apply();
+    expect(JSON.parse(readFileSync(life.vault, 'utf8')).kdf).toMatchObject({ N: 2 ** 17, r: 8 });
     const [asked = ''] = await life.everywhere('curl -s http://127.0.0.1:8500/v1/kv/story; true');
     expect(asked).not.toContain('kept');
     await life.valueKept();

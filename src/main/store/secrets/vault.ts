@@ -2,6 +2,7 @@
  * Passphrase-protected file of secrets: scrypt (memory-hard, RFC 7914) derives the key, AES-256-GCM encrypts and authenticates, both from
  * OpenSSL through Node. The names of secrets are encrypted as well.
  */
+
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
@@ -12,9 +13,8 @@ import { fileError } from '../file-error.js';
 import { withLock } from '../file-lock.js';
 import { damaged } from '../json-file.js';
 import type { Changes, SecretStore } from './types.js';
+import { COST } from './vault-cost.js';
 
-/** 128 MB of memory and about half a second per guess. */
-const COST = { N: 2 ** 17, r: 8, p: 1 } as const;
 /** Upper limits for parameters read from a file: a manipulated file must not exhaust memory. */
 const MAX = { N: 2 ** 20, r: 16, p: 4 } as const;
 const KEY_BYTES = 32;
