@@ -7,6 +7,7 @@
  *   --shard I/N          runs one of N shares of each part's files; lint belongs to the first
  *   --consul FILE…       uses another Consul, given as a binary or a `docker save` archive
  *
+ * Lint and unit tests run while the practice hosts start and the stories run, which mostly wait.
  * The first failed part ends the run. The last line is `N passed, N failed`; exits with 1 on any failure.
  */
 import { existsSync } from 'node:fs';
@@ -16,7 +17,7 @@ import { has, main, npm, root, Stop } from './lib/run.mjs';
 import { needsOf, selectRun, vitestOptions } from './lib/test-parts.mjs';
 import { temporaryDirectoryEnv, unsupportedUnitTests } from './lib/test-platform.mjs';
 import { TestReport } from './lib/test-report.mjs';
-import { setUpTests } from './lib/test-setup.mjs';
+import { downloadElectron, setUpTests, together } from './lib/test-setup.mjs';
 
 const rangeName = process.env.RAFTYARD_TEST_RANGE ?? 'test';
 
@@ -53,9 +54,35 @@ async function runPart(report, part, run) {
   const { args, env } = vitestOptions(part, run);
   return await report.vitest(part.project, {
     args,
+    // On a terminal, two runs would draw their live summaries over each other.
+    live: part.suite !== 'quick' || run.parts.length === 1,
     env: { ...env, ...temporaryDirectoryEnv(process.platform) },
     unsupported: part.project === 'unit' ? unsupportedUnitTests(process.platform, has) : [],
   });
+}
+
+async function runParts(report, run, needs) {
+  let failed = false;
+  const inOrder = async (parts) => {
+    try {
+      for (const part of parts) if (!failed) await report.part(part.title, () => runPart(report, part, run));
+    } catch (error) {
+      failed = true;
+      throw error;
+    }
+  };
+  const quick = run.parts.filter(({ suite }) => suite === 'quick');
+  const local = quick.filter(({ lanes }) => lanes === undefined);
+  const stories = async () => {
+    if (needs.hosts || needs.window)
+      await report.part('Practice hosts and Electron', async () => {
+        await together(needs.hosts && rangeUp(run.consul), needs.window && downloadElectron());
+        return true;
+      });
+    await inOrder(quick.filter((part) => !local.includes(part)));
+  };
+  await together(inOrder(local), stories());
+  await inOrder(run.parts.filter((part) => !quick.includes(part)));
 }
 
 await main(async () => {
@@ -68,10 +95,10 @@ await main(async () => {
   return await report.run(run.name, async () => {
     try {
       await report.part('Setup', async () => {
-        await setUpTests(needs, () => rangeUp(run.consul));
+        await setUpTests(needs);
         return true;
       });
-      for (const part of run.parts) await report.part(part.title, () => runPart(report, part, run));
+      await runParts(report, run, needs);
     } finally {
       if (needs.hosts) await report.part('Removing the practice hosts', rangesDown);
     }

@@ -12,6 +12,7 @@ const FIRST_LINES = 4;
 const LAST_LINES = 16;
 
 const SLOWEST_FILES = 10;
+const PLAIN_REPORTER = fileURLToPath(new URL('./test-plain.mjs', import.meta.url));
 const DURATIONS_REPORTER = fileURLToPath(new URL('./test-durations.mjs', import.meta.url));
 
 /** Ends a run early; the failed part has already printed the reason. */
@@ -63,17 +64,19 @@ export class TestReport {
   /**
    * Runs tests with Vitest and adds their counts; a run without a readable report is one failure.
    * @param {string} project of vitest.config.ts
-   * @param {{ args?: string[], env?: Record<string, string>, unsupported?: { file: string, needs: string }[] }} [options] unsupported:
-   * files to leave out, which the summary lists
+   * @param {{ args?: string[], env?: Record<string, string>, unsupported?: { file: string, needs: string }[], live?: boolean }} [options]
+   * unsupported: files to leave out, which the summary lists; live: whether Vitest may redraw lines
    * @returns {Promise<boolean>} whether none failed
    */
-  async vitest(project, { args = [], env = {}, unsupported = [] } = {}) {
+  async vitest(project, { args = [], env = {}, unsupported = [], live = true } = {}) {
     const folder = mkdtempSync(join(tmpdir(), 'raftyard-test-'));
     const output = join(folder, 'report.json');
     const durations = join(folder, 'durations.json');
     const argv = [
       ...['node_modules/vitest/vitest.mjs', 'run', '--project', project, ...args],
-      ...['default', 'json', DURATIONS_REPORTER].map((reporter) => `--reporter=${reporter}`),
+      ...[live ? 'default' : PLAIN_REPORTER, 'json', DURATIONS_REPORTER].map(
+        (reporter) => `--reporter=${reporter}`,
+      ),
       `--outputFile.json=${output}`,
       `--outputFile.durations=${durations}`,
       ...unsupported.map(({ file }) => `--exclude=${file}`),

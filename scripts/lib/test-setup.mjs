@@ -7,7 +7,7 @@ import { alone, checkNode, dependencies, isDebian, setUp, systemPackages } from 
 import { OPTIONAL_PROGRAMS } from './test-platform.mjs';
 
 /** Like Promise.all, but waits for all work to settle before it rejects. */
-async function together(...work) {
+export async function together(...work) {
   const results = await Promise.allSettled(work);
   const failed = results.find(({ status }) => status === 'rejected');
   if (failed !== undefined) throw failed.reason;
@@ -24,7 +24,7 @@ async function installSystemPackages({ hosts, window, programs }) {
   if (window) await installElectronPackages({ display });
 }
 
-async function downloadElectron() {
+export async function downloadElectron() {
   try {
     await electronRuntime();
   } catch (error) {
@@ -35,13 +35,10 @@ async function downloadElectron() {
 }
 
 /**
- * Installs npm packages and builds in parallel with the system packages; then starts the practice range in parallel with the Electron
- * download. Steps that the run does not need are skipped.
+ * Installs npm packages and builds, in parallel with the system packages. Steps that the run does not need are skipped.
  * @param {ReturnType<typeof import('./test-parts.mjs').needsOf>} needs
- * @param {() => Promise<void>} range starts the practice range; called once dist is built
  */
-export async function setUpTests(needs, range) {
+export async function setUpTests(needs) {
   checkNode();
   await together(needs.build ? setUp() : alone(dependencies), installSystemPackages(needs));
-  await together(needs.hosts && range(), needs.window && downloadElectron());
 }
