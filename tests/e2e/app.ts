@@ -47,6 +47,8 @@ async function start(home: string, { args = [], env: more }: LaunchOptions): Pro
   const child = electron.process();
   try {
     const page = await electron.firstWindow();
+    // Without a GPU, a spinner costs more processor time than the work that it stands for.
+    await page.emulateMedia({ reducedMotion: 'reduce' });
     await page.locator('main').first().waitFor({ timeout: 30_000 });
     return { electron, page, child };
   } catch (error) {

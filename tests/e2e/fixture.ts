@@ -100,6 +100,8 @@ export function appOn(begin: () => AppSetup | Promise<AppSetup>, scope: 'file' |
 export type Preparation = Partial<Omit<AppSetup, 'text'>> & {
   readonly change?: (text: string) => string;
   readonly user?: 'root' | 'op' | 'nodocker' | 'pw';
+  /** Three by default; fewer for tests that are not about quorum. */
+  readonly servers?: number;
 };
 
 /** Like `appOn`, with clean hosts of the practice range. */
@@ -109,8 +111,8 @@ export function appOnRange(
 ) {
   return appOn(async () => {
     await wipe();
-    const { change = (text) => text, user = 'root', ...options } = await prepare();
-    return { ...options, text: change(rangeTopology(range.name, { user })) };
+    const { change = (text) => text, user = 'root', servers = 3, ...options } = await prepare();
+    return { ...options, text: change(rangeTopology(range.name, { user, servers })) };
   }, scope);
 }
 

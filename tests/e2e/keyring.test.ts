@@ -16,7 +16,7 @@ let session: Readonly<Record<string, string>>;
 const it = appOnRange(async () => {
   const ring = await keyring();
   session = ring.env;
-  return { home, env: ring.env, end: ring.close };
+  return { home, servers: 1, env: ring.env, end: ring.close };
 });
 beforeEach(afterEarlierTests);
 

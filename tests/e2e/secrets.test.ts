@@ -15,7 +15,7 @@ const KIT_PASSPHRASE = 'a kit for the tests';
 const TEAM_PASSPHRASE = 'a secrets file for the tests';
 
 const home = temporaryFolder('raftyard-e2e-secrets-');
-const it = appOnRange(() => ({ home }));
+const it = appOnRange(() => ({ home, servers: 1 }));
 beforeEach(afterEarlierTests);
 
 /** The keys that the first host's agent has. */

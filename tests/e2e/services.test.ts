@@ -5,7 +5,7 @@ import { afterEarlierTests } from '../integration/steps.js';
 import { rangeDocument, rootScript } from '../integration/support.js';
 import { appOnRange } from './fixture.js';
 
-const it = appOnRange();
+const it = appOnRange(() => ({ servers: 1 }));
 beforeEach(afterEarlierTests);
 
 const sectionOf = (page: Page): Locator => page.getByTestId('services-section');
