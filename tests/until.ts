@@ -10,7 +10,7 @@ export async function until(what: string, ms: number, condition: () => Promise<b
       last = error;
     }
     // Hosts and tests share the cores, so expensive conditions are polled less often.
-    const pause = Math.min(Math.max(Date.now() - asked, 100), 1000);
+    const pause = Math.min(Math.max(3 * (Date.now() - asked), 100), 1500);
     await new Promise((resolve) => setTimeout(resolve, pause));
   }
   throw new Error(`not within ${ms} ms: ${what}${last === undefined ? '' : ` (${String(last)})`}`);

@@ -12,7 +12,7 @@ import { createQuickVault } from '../quick-vault.js';
 import { temporaryFolder } from '../temporary.js';
 import { ALL } from './secured.js';
 import { afterEarlierSteps, more } from './steps.js';
-import { bareHosts, CONSUL, raftyard, rangeDocument, rootScript, until } from './support.js';
+import { bareHosts, CONSUL, raftyard, rangeDocument, rootScript, serverAndClient, until } from './support.js';
 
 const [SERVER, CLIENT] = ['docker01', 'docker02'];
 const ENV = '/opt/consul/applications/shop.env';
@@ -91,18 +91,7 @@ describe('applications', { timeout: 400_000 }, () => {
   beforeEach(afterEarlierSteps);
   beforeAll(async () => {
     const three = await rangeDocument({ ...ALL, id: randomUUID(), name: 'apps', api: 'containers' });
-    topology = {
-      ...three,
-      hosts: three.hosts.slice(0, 2),
-      datacenters: three.datacenters.map(({ name, nodes }) => ({
-        name,
-        nodes: nodes
-          .slice(0, 2)
-          .map((node, index) =>
-            index === 0 ? node : { ...node, role: 'client' as const, bootstrap: false },
-          ),
-      })),
-    };
+    topology = serverAndClient(three);
     writeFileSync(passphrase, 'a passphrase for this test', { mode: 0o600 });
     createQuickVault(vault, 'a passphrase for this test');
     await bareHosts(topology);

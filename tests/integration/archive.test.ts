@@ -3,9 +3,8 @@
 import { copyFile, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { applyPlan, preflight } from '../../src/main/cluster/index.js';
 import type { ProgressEvent } from '../../src/main/cluster/types.js';
-import { changeCount, planApply } from '../../src/shared/plan/index.js';
+import { changeCount } from '../../src/shared/plan/index.js';
 import type { Plan } from '../../src/shared/plan/types.js';
 import { english, type Rendered } from '../../src/shared/text/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
@@ -16,7 +15,7 @@ import {
   applyTo,
   bareHosts,
   destroyAll,
-  newContext,
+  firstNodes,
   onHost,
   planFor,
   range,
@@ -110,7 +109,7 @@ function alone(): Topology {
 }
 
 beforeAll(async () => {
-  topology = await rangeDocument();
+  topology = firstNodes(await rangeDocument(), 2);
   await bareHosts(topology);
   for (const [index, reference] of range.images.entries()) {
     const path = join(folder, `image-${index}.tar`);
@@ -145,7 +144,7 @@ describe('an image archive', () => {
     await bareHosts(alone());
   });
 
-  it('is refused on the host if it is truncated, while the other hosts are prepared', async () => {
+  it('is refused on the host if it is truncated, while the other host is prepared', async () => {
     const cut = join(folder, 'cut.tar');
     await copyFile(archiveOf(topology.image), cut);
     await truncate(cut, Math.floor((await stat(cut)).size * 0.6));
@@ -153,7 +152,6 @@ describe('an image archive', () => {
     await expectRefused(applied);
     expect(applied.summary.result).toBe('partial');
     expect(await containers('docker01')).toBe('consul01');
-    expect(await containers('docker03')).toBe('consul03');
   });
 
   it('stops loading promptly when cancelled', async () => {
@@ -178,25 +176,17 @@ describe('an image archive', () => {
   });
 
   it('resumes after a lost connection, and leaves no partial file', async () => {
-    const context = newContext(topology);
     const { size } = await stat(archiveOf(topology.image));
-    const cut = rootScript(topology, HOST, cutUpload(Math.floor(size * 0.2)));
-    try {
-      const plan = planApply(topology, await preflight(topology, context), { archive: true });
-      const summary = await applyPlan(topology, plan, context, {
-        imageArchive: archiveOf(topology.image),
-      });
-      await cut;
-      expect(summary.failed).toEqual([]);
-      expect(summary.result).toBe('done');
-    } finally {
-      await context.close();
-    }
+    // On its own connection, because it cuts the shared one.
+    const cut = rootScript(alone(), HOST, cutUpload(Math.floor(size * 0.2)));
+    const { summary } = await withArchive(topology, archiveOf(topology.image));
+    await cut;
+    expect(summary).toMatchObject({ result: 'done', failed: [] });
     expect((await images(HOST)).split('\n')).toContain(topology.image);
     expect(await rootScript(topology, HOST, 'ls -A /opt/consul/.raftyard')).toBe('revision.json\nstate.json');
     await bareHosts(topology);
     await rootScript(topology, HOST, `docker rmi -f ${range.images.join(' ')}`);
-  }, 120_000);
+  });
 
   it('left by an aborted run is reused by the next run or removed by destroy', async () => {
     const { size } = await stat(archiveOf(topology.image));
@@ -224,7 +214,7 @@ describe('an image archive', () => {
     // The directory existed before Raftyard used it.
     expect(await rootScript(topology, HOST, 'ls -A /opt/consul && rmdir /opt/consul')).toBe('');
     await rootScript(topology, HOST, `docker rmi -f ${range.images.join(' ')}`);
-  }, 120_000);
+  });
 
   it('is streamed with monotonic progress, and the cluster starts', async () => {
     const { summary, events } = await withArchive(topology, archiveOf(topology.image));

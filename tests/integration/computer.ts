@@ -1,9 +1,11 @@
 /** An operator's computer: a home directory and a copy of the document, used through the command line. */
+
 import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { createQuickVault } from '../quick-vault.js';
 import { temporaryFolder } from '../temporary.js';
 
 export interface Output {
@@ -21,6 +23,7 @@ export class Computer {
 
   constructor() {
     writeFileSync(this.passphrase, 'a passphrase for this test', { mode: 0o600 });
+    createQuickVault(join(this.home, 'vault.json'), 'a passphrase for this test');
   }
 
   get document(): string {

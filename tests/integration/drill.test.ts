@@ -17,7 +17,15 @@ import { givenConsul } from './given.js';
 import { putKey } from './keys.js';
 import { ALL, asking, secretsFor } from './secured.js';
 import { more } from './steps.js';
-import { applyTo, bareHosts, range, rangeDocument, rootScript, sharedContext } from './support.js';
+import {
+  applyTo,
+  bareHosts,
+  firstNodes,
+  range,
+  rangeDocument,
+  rootScript,
+  sharedContext,
+} from './support.js';
 
 const services: TwinServices = {
   cluster: async (caller) => new ClusterOperations(caller),
@@ -41,7 +49,7 @@ const inTwin = (host: string, ...argv: readonly string[]): string =>
 
 describe('a twin', () => {
   it('is isolated from the network in both directions, and is removed completely', async () => {
-    const cluster = await rangeDocument();
+    const cluster = firstNodes(await rangeDocument(), 2);
     const [outside = ''] = range.hosts.map(({ address }) => address);
     const request = {
       ...quiet,
@@ -72,6 +80,7 @@ describe('a snapshot of a secured cluster', () => {
     const servers = more.MORE ? 3 : 1;
     const topology = {
       ...three,
+      hosts: three.hosts.slice(0, servers),
       datacenters: three.datacenters.map(({ name, nodes }) => ({ name, nodes: nodes.slice(0, servers) })),
     };
     await bareHosts(topology);

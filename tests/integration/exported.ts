@@ -8,17 +8,7 @@ import type { Topology } from '../../src/shared/topology/types.js';
 import { afterEachFile } from '../after-file.js';
 import { temporaryFolder } from '../temporary.js';
 import { containersOf } from './inspect.js';
-import {
-  applyTo,
-  bareHosts,
-  CONSUL,
-  onHost,
-  RESTART_DOCKER,
-  rangeDocument,
-  rootScript,
-  statusOf,
-  until,
-} from './support.js';
+import { applyTo, bareHosts, CONSUL, onHost, rangeDocument, statusOf, until } from './support.js';
 
 /** Contains special characters for Jinja, Compose and the shell, in an option that 0.5.2 also supports. */
 export const HOSTILE = `-pid-file=/tmp/{{ 7 * 7 }} $HOME $$ it's.pid`;
@@ -90,23 +80,9 @@ export async function document(change: Partial<Topology>, user: 'root' | 'op' = 
 export const healthy = (topology: Topology): Promise<void> =>
   until('a healthy cluster', 90_000, async () => (await statusOf(topology)).healthy);
 
-/**
- * A Docker started before firewalld does not notice its start, which flushes Docker's rules. A host is not clean until they are restored.
- */
-async function dockerSettled(topology: Topology): Promise<void> {
-  const rules = 'iptables -t nat -S DOCKER && iptables -S DOCKER-USER && docker version';
-  await Promise.all(
-    topology.hosts.map(async ({ name }) => {
-      await rootScript(topology, name, `{ ${rules}; } >/dev/null 2>&1 || { ${RESTART_DOCKER}; }`);
-      await until(`Docker on ${name}`, 60_000, async () => (await rootScript(topology, name, rules)) !== '');
-    }),
-  );
-}
-
 export async function sameAsApply(topology: Topology): Promise<void> {
   const exported = await containersOf(topology);
   await bareHosts(topology);
-  await dockerSettled(topology);
   const { summary } = await applyTo(topology);
   expect(summary.failed).toEqual([]);
   expect(exported).toEqual(await containersOf(topology));
@@ -122,6 +98,5 @@ afterEachFile(async () => {
 export async function using(topology: Topology): Promise<Topology> {
   used = topology;
   await bareHosts(topology);
-  await dockerSettled(topology);
   return topology;
 }

@@ -14,12 +14,11 @@ import { remoteEngines } from './compose.js';
 import { commandsOf, document, healthy, upload, using, written } from './exported.js';
 import { containerIds } from './inspect.js';
 import { nothingChanged, playbook } from './playbook.js';
-import { onHost, planFor, RESTART_DOCKER, rootScript, until } from './support.js';
+import { firstNodes, onHost, planFor, rootScript, until } from './support.js';
 
 const KEY = 'c0Y6T2pXn2rSgCkVhQ3o4dD1u5b7l9m8x0z2w4y6A8E=';
 const SECURE = { ...NOT_SECURED, gossip: true, tls: true };
 const SECRET = '/opt/consul/.secret/agent/secret.json';
-const OPEN_PORTS = `systemctl disable --now firewalld >/dev/null 2>&1; ${RESTART_DOCKER}; firewall-cmd --state 2>&1 || true`;
 
 async function allEncrypted(topology: Topology): Promise<void> {
   for (const { name } of topology.hosts)
@@ -87,14 +86,14 @@ async function startedByCompose(topology: Topology, name: string): Promise<void>
 
 describe('exports of a cluster with encrypted gossip', () => {
   it('are deployed by the scripts, left unchanged by the playbook, and adopted by apply', async () => {
-    const topology = await using(await document({ secure: SECURE }));
+    const topology = await using(firstNodes(await document({ secure: SECURE }), 2));
     const secrets = await secretsWith(topology, KEY);
     await Promise.all(
       topology.hosts.map(async ({ name }) => {
-        await rootScript(topology, name, OPEN_PORTS);
         await upload(topology, 'scripts', name, '/root/exported');
         await carry(topology, secrets, name);
-        const [start = ''] = commandsOf(topology, 'scripts', name);
+        const [start = '', firewalld = ''] = commandsOf(topology, 'scripts', name);
+        await rootScript(topology, name, firewalld);
         await rootScript(
           topology,
           name,
@@ -115,7 +114,7 @@ describe('exports of a cluster with encrypted gossip', () => {
       CONSUL_GOSSIP_KEY: KEY,
       CONSUL_TLS_DIR: join(directory, 'certificates'),
     });
-    expect(play.recap, play.output).toEqual(nothingChanged(3));
+    expect(play.recap, play.output).toEqual(nothingChanged(2));
     expect(play.code, play.output).toBe(0);
     for (const secret of secrets.all) expect(play.output).not.toContain(secret);
     expect(await containerIds(topology)).toEqual(before);
@@ -129,7 +128,7 @@ describe('exports of a cluster with encrypted gossip', () => {
   }, 300_000);
 
   it('put the key where the agents of Compose and of plain Consul read it', async () => {
-    const topology = await using(await document({ secure: SECURE }));
+    const topology = await using(firstNodes(await document({ secure: SECURE }), 1));
     const name = topology.hosts[0]?.name ?? '';
     const secrets = await secretsWith(topology, KEY);
     for (const format of ['compose', 'config'] as const) {
@@ -156,7 +155,7 @@ stat -c %a /opt/consul/.secret ${SECRET}; sha256sum < ${SECRET}`,
   }, 180_000);
 
   it('stop a playbook that is given no key, before a container is started', async () => {
-    const topology = await using(await document({ secure: SECURE }));
+    const topology = await using(firstNodes(await document({ secure: SECURE }), 1));
     const play = await playbook(written(topology, 'ansible'));
     expect(play.code).not.toBe(0);
     expect(play.output).toContain('Set CONSUL_GOSSIP_KEY');

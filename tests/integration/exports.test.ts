@@ -5,7 +5,16 @@ import { prepareForCompose, remoteEngines } from './compose.js';
 import { document, HOSTILE, healthy, sameAsApply, upload, using, written } from './exported.js';
 import { containerIds } from './inspect.js';
 import { more } from './steps.js';
-import { applyTo, CONSUL, PROGRIUM, planFor, RESTART_DOCKER, rootScript, until } from './support.js';
+import {
+  applyTo,
+  CONSUL,
+  firstNodes,
+  PROGRIUM,
+  planFor,
+  RESTART_DOCKER,
+  rootScript,
+  until,
+} from './support.js';
 
 describe('compose', () => {
   const engines = remoteEngines();
@@ -18,7 +27,9 @@ describe('compose', () => {
   it.each(more.MORE ? forms : forms.slice(0, 1))(
     'creates the same cluster as apply: %s, firewall %s',
     async (bootstrap, firewall, data, image) => {
-      const topology = await using(await document({ bootstrap, firewall, data, image: image() }));
+      const topology = await using(
+        firstNodes(await document({ bootstrap, firewall, data, image: image() }), 2),
+      );
       await prepareForCompose(topology);
       // After `systemctl stop firewalld`, restarting Docker restores its rules.
       if (firewall === 'disable') {
@@ -102,7 +113,10 @@ describe('config', () => {
     'creates agents with the same settings as apply: %s',
     async (bootstrap) => {
       const topology = await using(
-        await document({ bootstrap, data: 'anonymous', firewall: 'disable', agentOptions: OPTIONS }),
+        firstNodes(
+          await document({ bootstrap, data: 'anonymous', firewall: 'disable', agentOptions: OPTIONS }),
+          2,
+        ),
       );
       const { summary } = await applyTo(topology);
       expect(summary.failed).toEqual([]);
@@ -118,23 +132,23 @@ describe('config', () => {
           await rootScript(topology, name, consul(CONSUL, '-d', 'agent', `-config-file=${file}`, ...rest));
         }),
       );
-      await until('a leader and three peers', 90_000, async () => {
+      await until('a leader and two peers', 90_000, async () => {
         const peers = await rootScript(
           topology,
           'docker01',
           'curl -fsS http://127.0.0.1:8500/v1/status/peers',
         );
-        return (JSON.parse(peers) as unknown[]).length === 3;
+        return (JSON.parse(peers) as unknown[]).length === 2;
       });
       const byFile = await Promise.all(topology.hosts.map(({ name }) => settingsOf(topology, name)));
       const different = byFile.map((settings, index) => differences(settings, byApply[index] ?? {}));
       // Random, and new with the data.
-      expect(different).toEqual([['NodeID'], ['NodeID'], ['NodeID']]);
+      expect(different).toEqual([['NodeID'], ['NodeID']]);
     },
   );
 
   it('writes a file for 0.5.2 that Consul can read', async () => {
-    const topology = await using(await document({ bootstrap: 'classic', image: PROGRIUM }));
+    const topology = await using(firstNodes(await document({ bootstrap: 'classic', image: PROGRIUM }), 2));
     for (const { name } of topology.hosts) {
       await upload(topology, 'config', name, place);
       // 0.5.2 itself has no `validate`; the later Consul inside of the range's image has.

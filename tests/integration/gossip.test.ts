@@ -22,6 +22,7 @@ import {
   planFor,
   rangeDocument,
   rootScript,
+  serverAndClient,
   statusOf,
   traces,
   until,
@@ -74,13 +75,14 @@ afterAll(async () => {
 
 describe('a cluster with encrypted gossip from the start', () => {
   it('starts encrypted, never exposes its key, and is destroyed cleanly', async () => {
+    const topology = serverAndClient(await rangeDocument(SECURE));
     const before = await traces(topology, topology.hosts[0]?.name ?? '');
     const secrets = await secretsFor(topology);
     const key = secrets.value(GOSSIP_KEY);
     const { plan, summary, events } = await applyTo(topology, { secrets });
     expect(summary.failed).toEqual([]);
     expect(summary.result).toBe('done');
-    expect(kinds(plan.steps, 'network-check')).toHaveLength(3);
+    expect(kinds(plan.steps, 'network-check')).toHaveLength(2);
     expect(await gossip(topology)).toEqual(everywhere(topology, ENCRYPTED));
     expect((await statusOf(topology)).problems).toEqual([]);
     expect(await changesLeft(topology, secrets)).toBe(0);

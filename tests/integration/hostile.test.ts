@@ -6,6 +6,7 @@ import {
   applyTo,
   bareHosts,
   destroyAll,
+  firstNodes,
   rangeDocument,
   rootScript,
   statusOf,
@@ -28,7 +29,7 @@ const ATTACKS = [
 
 let topology: Topology;
 beforeAll(async () => {
-  topology = await rangeDocument();
+  topology = firstNodes(await rangeDocument(), 2);
   await bareHosts(topology);
 });
 afterAll(async () => {

@@ -10,7 +10,7 @@ import { range } from './support.js';
 
 /** Gives new names in the migration, another computer for the restore, and lost servers that return after their replacement. */
 const SEED = 9;
-const SEQUENCE = 'migrate,restore-wiped,recover';
+const SEQUENCE = 'migrate,restore-wiped,recover,replace-host';
 
 const name = `${range.name}-life`;
 afterAll(() => rangeDown(name));

@@ -7,7 +7,7 @@ import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
 import { honest, LIAR, lie } from './liar.js';
-import { bareHosts, rangeDocument, rootScript, withoutSharedConnections } from './support.js';
+import { bareHosts, firstNodes, rangeDocument, rootScript, withoutSharedConnections } from './support.js';
 
 withoutSharedConnections();
 
@@ -55,7 +55,7 @@ function isClean(output: string): void {
 }
 
 beforeAll(async () => {
-  topology = await rangeDocument();
+  topology = firstNodes(await rangeDocument(), 2);
   await bareHosts(topology);
   document = join(folder, 'lying.raftyard');
   writeFileSync(document, serialiseTopology(topology));

@@ -59,12 +59,17 @@ export async function unpacked(...names: string[]): Promise<string> {
   return join(folder, 'usr/bin');
 }
 
+/** Hosts that install the same packages at the same time share one download. */
+const downloads = new Map<string, Promise<string[]>>();
+
 /**
  * Installs packages on a host non-interactively. Dependencies are not resolved: list those needed at run time, and omit those for manual
  * pages.
  */
 export async function install(topology: Topology, host: string, ...names: string[]): Promise<void> {
-  const files = await fetched(names);
+  const download = downloads.get(names.join()) ?? fetched(names);
+  downloads.set(names.join(), download);
+  const files = await download.finally(() => downloads.delete(names.join()));
   await onHost(topology, host, async (connection) => {
     const paths = files.map((_, index) => `/run/${index}.deb`);
     for (const [index, file] of files.entries())

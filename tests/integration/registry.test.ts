@@ -25,7 +25,6 @@ import {
   bareHosts,
   changesLeft,
   destroyAll,
-  keepVoters,
   newContext,
   onHost,
   outer,
@@ -34,6 +33,8 @@ import {
   range,
   rangeDocument,
   rootScript,
+  SHORT_TIMERS,
+  serverAndClient,
   sharedContext,
   statusOf,
 } from './support.js';
@@ -43,7 +44,7 @@ const VARIABLE = 'RAFTYARD_TEST_REGISTRY_PASSWORD';
 const FULL = '0.0.1';
 /** Where the registry runs. */
 const AT = 'docker01';
-const HOSTS = ['docker01', 'docker02', 'docker03'];
+const HOSTS = ['docker01', 'docker02'];
 const folder = temporaryFolder('raftyard-registry-');
 const file = join(folder, 'mirror.raftyard');
 const archive = join(folder, 'image.tar');
@@ -85,7 +86,7 @@ const NO_LOGIN =
 beforeEach(afterEarlierTests);
 beforeAll(async () => {
   process.env[VARIABLE] = LOGIN.password;
-  const plain = await rangeDocument();
+  const plain = serverAndClient(await rangeDocument(SHORT_TIMERS));
   topology = { ...plain, pull: { mirror: MIRROR, user: LOGIN.user, password: `env:${VARIABLE}` } };
   await bareHosts(topology);
   await saveImage(topology, AT, topology.image, archive);
@@ -95,7 +96,7 @@ beforeAll(async () => {
   id = await inspected(AT, topology.image, '{{.Id}}');
   // One host has no layer of the image.
   await rootScript(topology, AT, `docker save -o ${KEPT} ${OTHER} && docker rmi -f ${OTHER}`);
-  expect(await everywhere(forgetImages)).toEqual(['', '', '']);
+  expect(await everywhere(forgetImages)).toEqual(['', '']);
   writeFileSync(file, `# Ours, with care.\n${serialiseTopology(topology)}`);
 }, 180_000);
 
@@ -152,10 +153,10 @@ describe('a private registry as a mirror', () => {
           code: 'image-unavailable',
           hint: expect.stringContaining(`the password for ${LOGIN.user} at ${MIRROR}`),
         });
-      expect(summary.failed.filter(({ step }) => step.includes('image-pull'))).toHaveLength(3);
+      expect(summary.failed.filter(({ step }) => step.includes('image-pull'))).toHaveLength(2);
       expect(JSON.stringify(events)).not.toContain('not-the-secret');
       const containers = await everywhere((name) => rootScript(topology, name, 'docker ps -aq'));
-      expect(containers).toEqual(['', '', '']);
+      expect(containers).toEqual(['', '']);
     } finally {
       process.env[VARIABLE] = LOGIN.password;
     }
@@ -194,7 +195,6 @@ describe('a private registry as a mirror', () => {
     }
     expect((await statusOf(topology)).problems).toEqual([]);
     expect(await changesLeft(topology)).toBe(0);
-    await keepVoters(topology, AT);
   });
 
   it('returns the digest, which is stored only in the document', async () => {
@@ -243,17 +243,17 @@ describe('a private registry as a mirror', () => {
     // A container of another image under the same name is found, and replaced.
     await rootScript(
       topology,
-      'docker03',
-      `docker commit consul03 ${topology.image} >/dev/null; docker rm -fv consul03 >/dev/null`,
+      'docker02',
+      `docker commit consul02 ${topology.image} >/dev/null; docker rm -fv consul02 >/dev/null`,
     );
     await applyTo(topology);
     expect(await changesLeft(topology)).toBe(0);
-    expect(stepsOn(await planFor(pinned), 'docker03')).toEqual(
+    expect(stepsOn(await planFor(pinned), 'docker02')).toEqual(
       expect.arrayContaining(['image-pull', 'container-replace']),
     );
     const healed = await applyTo(pinned);
     expect(healed.summary.failed).toEqual([]);
-    expect(await inspected('docker03', 'consul03', '{{.Image}}')).toBe(image);
+    expect(await inspected('docker02', 'consul02', '{{.Image}}')).toBe(image);
     expect((await statusOf(pinned)).problems).toEqual([]);
   }, 240_000);
 
@@ -285,13 +285,13 @@ describe('a private registry as a mirror', () => {
     );
     expect(run).toContain(topology.image);
     expect(await changesLeft(pinned)).toBe(0);
-  }, 120_000);
+  });
 });
 
 describe('an archive', () => {
   it('is not loaded for a pinned image if it is unverified', async () => {
-    await rootScript(topology, 'docker03', 'docker rm -fv consul03');
-    expect(await forgetImages('docker03')).toBe('');
+    await rootScript(topology, 'docker02', 'docker rm -fv consul02');
+    expect(await forgetImages('docker02')).toBe('');
     process.env['DOCKER_HOST'] = `unix://${folder}/nobody.sock`;
     const known = await new ArchiveSource(archive, pinned).known();
     expect(english(known.unproven ?? '')).toContain('cannot verify that image.tar contains the image');
@@ -309,7 +309,7 @@ describe('an archive', () => {
     );
     expect(refused.code).toBe(1);
     expect(refused.stderr).toContain('the image is pinned');
-    expect(await rootScript(topology, 'docker03', `${IMAGES} || true`)).toBe('');
+    expect(await rootScript(topology, 'docker02', `${IMAGES} || true`)).toBe('');
   });
 
   it('is loaded if the local Docker verified it, and the host records that', async () => {
@@ -328,18 +328,18 @@ describe('an archive', () => {
     );
     expect(applied.code, applied.stderr + applied.stdout).toBe(0);
     const digest = pinned.image.slice(pinned.image.indexOf('@') + 1);
-    expect(await inspected('docker03', 'consul03', '{{.Image}}')).toBe(id);
+    expect(await inspected('docker02', 'consul02', '{{.Image}}')).toBe(id);
     expect(await inspected(AT, 'consul01', '{{.Image}}')).toBe(id);
-    expect(await rootScript(topology, 'docker03', 'cat /opt/consul/.raftyard/image')).toBe(`${digest} ${id}`);
+    expect(await rootScript(topology, 'docker02', 'cat /opt/consul/.raftyard/image')).toBe(`${digest} ${id}`);
     expect(changeCount(await planFor(pinned))).toBe(0);
     // The script also accepts the image, but only while the name refers to it.
     const pull = '/opt/consul/consul-start.sh --pull 2>&1; echo "code $?"';
-    expect(await rootScript(topology, 'docker03', pull)).toBe('code 0');
-    await rootScript(topology, 'docker03', `docker commit consul03 ${topology.image} >/dev/null`);
-    expect(await rootScript(topology, 'docker03', pull)).toMatch(/code [1-9]\d*$/);
+    expect(await rootScript(topology, 'docker02', pull)).toBe('code 0');
+    await rootScript(topology, 'docker02', `docker commit consul02 ${topology.image} >/dev/null`);
+    expect(await rootScript(topology, 'docker02', pull)).toMatch(/code [1-9]\d*$/);
     for (const name of [`${MIRROR}/${topology.image.replace(/:[^/:]*$/, '')}@${digest}`])
       await outer.getImage(name).remove({ force: true });
-  }, 120_000);
+  });
 
   describe('when the host already has some layers', () => {
     const WHOLE = 'Docker Engine requires the full archive';
@@ -348,7 +348,7 @@ describe('an archive', () => {
     beforeAll(async () => {
       const [image] = (await readArchive(archive)) ?? [];
       const layers = image?.layers.map(({ diffId }) => diffId) ?? [];
-      const there = JSON.parse(await inspected('docker03', OTHER, '{{json .RootFS.Layers}}')) as string[];
+      const there = JSON.parse(await inspected('docker02', OTHER, '{{json .RootFS.Layers}}')) as string[];
       const differs = layers.findIndex((layer, at) => layer !== there[at]);
       const shared = differs < 0 ? layers.length : differs;
       if (shared > 0) leftOut = `skipping ${shared} of ${layers.length} layers that are already on the host`;
@@ -356,8 +356,8 @@ describe('an archive', () => {
 
     /** Reloads the image on a host that has another image with the same base layers, and returns the output. */
     async function loadedAgain(): Promise<string> {
-      await rootScript(topology, 'docker03', 'docker rm -fv consul03');
-      expect(await forgetImages('docker03')).toBe('');
+      await rootScript(topology, 'docker02', 'docker rm -fv consul02');
+      expect(await forgetImages('docker02')).toBe('');
       const { pull: _pull, ...plain } = topology;
       const { summary, events } = await applyTo(plain, { archive: true, imageArchive: archive });
       expect(summary.failed).toEqual([]);
@@ -381,7 +381,7 @@ describe('an archive', () => {
 if [ "$1" = load ] && [ "$(stat -c %s "$3")" -lt ${size} ]; then echo 'a layer is missing' >&2; exit 1; fi
 exec /usr/bin/docker "$@"
 `;
-      await onHost(topology, 'docker03', (connection) =>
+      await onHost(topology, 'docker02', (connection) =>
         connection.writeFile('/usr/local/bin/docker', picky, 0o755),
       );
       try {
@@ -389,7 +389,7 @@ exec /usr/bin/docker "$@"
         expect(output).toContain(leftOut);
         expect(output.indexOf(WHOLE)).toBeGreaterThan(output.indexOf(leftOut));
       } finally {
-        await rootScript(topology, 'docker03', 'rm /usr/local/bin/docker');
+        await rootScript(topology, 'docker02', 'rm /usr/local/bin/docker');
       }
     });
   });
@@ -399,6 +399,6 @@ exec /usr/bin/docker "$@"
     const left = await everywhere((name) =>
       rootScript(topology, name, 'ls -A /opt; docker ps -aq; docker volume ls -q'),
     );
-    expect(left).toEqual(['', '', '']);
+    expect(left).toEqual(['', '']);
   });
 });

@@ -1,7 +1,9 @@
 /** The exported start scripts, run manually on clean hosts, produce the same result as apply. */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { exportScripts } from '../../src/shared/export/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { containerOf } from './inspect.js';
 import { more } from './steps.js';
 import {
   applyTo,
@@ -14,37 +16,6 @@ import {
   statusOf,
   until,
 } from './support.js';
-
-const INSPECT = `docker inspect "$(docker ps -q --filter label=raftyard.cluster)"`;
-
-interface Inspected {
-  Config: { Image: string; Cmd: string[]; Env: string[]; Hostname: string; Labels: Record<string, string> };
-  HostConfig: { NetworkMode: string; RestartPolicy: unknown; Binds: string[] | null };
-  Mounts: { Type: string; Name?: string; Source: string; Destination: string; RW: boolean }[];
-  Name: string;
-}
-
-async function containerOf(topology: Topology, host: string): Promise<unknown> {
-  const [info] = JSON.parse(await rootScript(topology, host, INSPECT)) as Inspected[];
-  if (info === undefined) throw new Error(`no container on ${host}`);
-  const anonymous = /^[0-9a-f]{64}$/;
-  return {
-    name: info.Name,
-    image: info.Config.Image,
-    command: info.Config.Cmd,
-    env: info.Config.Env,
-    hostname: info.Config.Hostname,
-    labels: info.Config.Labels,
-    network: info.HostConfig.NetworkMode,
-    restart: info.HostConfig.RestartPolicy,
-    mounts: info.Mounts.map((mount) => ({
-      type: mount.Type,
-      source: anonymous.test(mount.Name ?? '') ? 'anonymous' : mount.Source,
-      target: mount.Destination,
-      writable: mount.RW,
-    })).sort((a, b) => a.target.localeCompare(b.target)),
-  };
-}
 
 const OPEN_PORTS = `systemctl disable --now firewalld >/dev/null 2>&1; ${RESTART_DOCKER}; firewall-cmd --state 2>&1 || true`;
 

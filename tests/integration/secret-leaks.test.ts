@@ -2,6 +2,7 @@
  * Plants known secrets in every input, runs every command, and searches all output and files for them and for the generated secrets: on
  * this computer, on the hosts, and in both process lists.
  */
+
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import { clusterPrefix } from '../../src/main/cluster/secrets/index.js';
 import { Vault } from '../../src/main/store/secrets/vault.js';
 import { FULLY_SECURED, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { createQuickVault } from '../quick-vault.js';
 import { temporaryFolder } from '../temporary.js';
 import { afterEarlierSteps } from './steps.js';
 import {
@@ -157,6 +159,7 @@ beforeAll(async () => {
   const three = await rangeDocument();
   await bareHosts(three);
   asRoot = firstNodes(three, 2);
+  createQuickVault(join(written, 'raftyard', 'vault.json'), PLANTED.vault);
   const identity = join(kept, 'id_planted');
   execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', PLANTED.key, '-C', 'planted', '-f', identity]);
   const authorized = readFileSync(`${identity}.pub`, 'utf8').trim();

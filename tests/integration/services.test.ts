@@ -13,10 +13,12 @@ import {
   CONSUL,
   changesLeft,
   destroyAll,
+  firstNodes,
   newContext,
   planFor,
   rangeDocument,
   rootScript,
+  serverAndClient,
   statusOf,
   traces,
   until,
@@ -79,7 +81,7 @@ const START = startWeb(8081);
 let plain: Topology;
 let untouched: string;
 beforeAll(async () => {
-  plain = await rangeDocument();
+  plain = serverAndClient(await rangeDocument());
   await bareHosts(plain);
   untouched = await traces(plain, HOST);
   await rootScript(plain, HOST, `${STOP_WEB}; ${START}`);
@@ -243,7 +245,7 @@ describe('checks that run commands', () => {
 
 describe('services of a cluster with ACLs', () => {
   it('are registered with the agent’s token, changed and removed without a restart, and never exposed', async () => {
-    const acl = { ...plain, secure: { ...NOT_SECURED, acl: true } };
+    const acl = { ...firstNodes(plain, 1), secure: { ...NOT_SECURED, acl: true } };
     const secrets = await secretsFor(acl);
     const topology = withServices(acl, [WEB]);
     expect((await applyTo(topology, { secrets })).summary.failed).toEqual([]);

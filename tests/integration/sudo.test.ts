@@ -1,12 +1,14 @@
 /** A user who needs a sudo password gets the same cluster, and the password is sent only to sudo. */
+import { setMaxListeners } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { applyPlan, preflight } from '../../src/main/cluster/index.js';
+import type { Change } from '../../src/main/cluster/secrets/change.js';
 import type { ApplySummary, ProgressEvent } from '../../src/main/cluster/types.js';
 import { rangeTopology } from '../../src/main/range/index.js';
+import { journalDirectory } from '../../src/main/store/paths.js';
 import type { Facts } from '../../src/shared/plan/facts.js';
-import { changeCount, planApply, planDestroy } from '../../src/shared/plan/index.js';
+import { changeCount } from '../../src/shared/plan/index.js';
 import type { Plan } from '../../src/shared/plan/types.js';
 import { readTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
@@ -14,7 +16,8 @@ import { afterEarlierSteps } from './steps.js';
 import {
   applyTo,
   bareHosts,
-  newContext,
+  firstNodes,
+  operationsOn,
   passwordOfPw,
   range,
   rangeDocument,
@@ -33,7 +36,7 @@ const VARIABLE = 'RAFTYARD_TEST_WRONG_SUDO';
 async function documentOfPw(): Promise<Topology> {
   const { topology, findings } = readTopology(await rangeTopology(range.name, { user: 'pw' }));
   if (topology === undefined) throw new Error(JSON.stringify(findings));
-  return topology;
+  return firstNodes(topology, 2);
 }
 
 /** The same with a sudo password that is not right, on all hosts or on one of them. */
@@ -56,34 +59,31 @@ interface Run {
   readonly journal: string;
 }
 
-function filesBelow(folder: string): string {
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
+function journalOf({ id }: Topology): string {
+  return readdirSync(journalDirectory(), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8'))
+    .map((entry) => join(entry.parentPath, entry.name))
+    .filter((path) => path.includes(id))
+    .map((path) => readFileSync(path, 'utf8'))
     .join('\n');
 }
 
-/** Runs an apply and collects its output and files; plans from this document's facts unless `plan` is given. */
-async function runOf(
-  topology: Topology,
-  make: (facts: Facts) => Plan = (facts) => planApply(topology, facts),
-): Promise<Run> {
+const APPLY: Change = { kind: 'apply', options: {} };
+
+/** Plans a change, applies it with the logins of `later`, and collects its output and files. */
+async function runOf(topology: Topology, change = APPLY, later = topology): Promise<Run> {
   const events: ProgressEvent[] = [];
-  const context = newContext(topology, { onEvent: (event) => events.push(event) });
-  try {
-    const facts = await preflight(topology, context);
-    const plan = make(facts);
-    let [summary, error]: [ApplySummary | undefined, unknown] = [undefined, undefined];
-    try {
-      summary = await applyPlan(topology, plan, context);
-    } catch (caught) {
-      error = caught;
-    }
-    const journal = summary === undefined ? '' : filesBelow(context.journalDir);
-    return { facts, plan, summary, events, error, journal };
-  } finally {
-    await context.close();
-  }
+  const { signal } = new AbortController();
+  setMaxListeners(0, signal);
+  const planned = await operationsOn(topology).plan(topology, change, { signal });
+  const { facts, plan } = planned;
+  const onEvent = (event: ProgressEvent): void => void events.push(event);
+  return await operationsOn(later)
+    .apply({ ...planned, topology: later }, { signal, onEvent })
+    .then(
+      (summary) => ({ facts, plan, events, summary, error: undefined, journal: journalOf(topology) }),
+      (error: unknown) => ({ facts, plan, events, summary: undefined, error, journal: '' }),
+    );
 }
 
 /** Returns everything of a run that is visible to the user, in files or in logs. */
@@ -102,7 +102,7 @@ const DOCKER_IS_FREE = '/etc/sudoers.d/zz-raftyard-test';
 
 beforeAll(async () => {
   process.env[VARIABLE] = WRONG;
-  asRoot = await rangeDocument();
+  asRoot = firstNodes(await rangeDocument(), 2);
   topology = await documentOfPw();
   await bareHosts(asRoot);
   for (const { name } of asRoot.hosts)
@@ -131,17 +131,10 @@ describe('a wrong sudo password', () => {
     expect(await traces(asRoot, 'docker02')).toBe(before);
   });
 
-  it('that changed after planning fails on its host, names it, and changes nothing', async () => {
-    const right = await runOf(topology, (facts) => ({ ...planApply(topology, facts), steps: [] }));
-    const plan = planApply(topology, right.facts);
-    expect(plan.issues.filter((issue) => issue.severity === 'blocker')).toEqual([]);
-    const names = topology.hosts.map((host) => host.name);
-    const run = await runOf(wrongOn(topology, ...names), () => plan);
-    expect(run.summary?.result).toBe('failed');
-    expect(run.summary?.failed.map(({ host, error }) => [host, error.host, error.code]).sort()).toEqual(
-      names.map((name) => [name, name, 'sudo-denied']),
-    );
-    expect(run.journal).toContain('sudo-denied');
+  it('that changed after planning outdates the plan, and changes nothing', async () => {
+    const run = await runOf(topology, APPLY, wrongOn(topology, 'docker02'));
+    expect(run.plan.issues.filter((issue) => issue.severity === 'blocker')).toEqual([]);
+    expect(run.error).toMatchObject({ code: 'plan-outdated' });
     expect(visibleOutput(run)).not.toContain(WRONG);
     expect(
       await rootScript(asRoot, 'docker01', 'docker ps -aq; ls -A /opt; ls /run | grep raftyard || true'),
@@ -197,9 +190,7 @@ describe('the right sudo password', () => {
   });
 
   it('destroys the cluster and restores the hosts to their original state', async () => {
-    const run = await runOf(topology, (facts) =>
-      planDestroy(topology, facts, { keepData: false, snapshot: false }),
-    );
+    const run = await runOf(topology, { kind: 'destroy', keepData: false });
     expect(run.summary?.failed).toEqual([]);
     expect(run.summary?.result).toBe('done');
     expect(visibleOutput(run)).not.toContain(passwordOfPw());

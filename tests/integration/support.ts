@@ -170,6 +170,18 @@ export const firstNodes = (topology: Topology, count: number): Topology => ({
   datacenters: topology.datacenters.map((one) => ({ ...one, nodes: one.nodes.slice(0, count) })),
 });
 
+/** Returns a document with one server and one client, for tests that need a second host but no quorum. */
+export function serverAndClient(topology: Topology): Topology {
+  const two = firstNodes(topology, 2);
+  const datacenters = two.datacenters.map((one) => ({
+    ...one,
+    nodes: one.nodes.map((node, index) =>
+      index === 0 ? node : { ...node, role: 'client' as const, bootstrap: false },
+    ),
+  }));
+  return { ...two, datacenters };
+}
+
 /** For tests in which servers join or leave: by default, Consul waits 10 s before it promotes one, and 5 s before one exits. */
 export const SHORT_TIMERS = {
   autopilot: { serverStabilizationTime: '1s' },
@@ -199,7 +211,7 @@ export async function planFor(
 }
 
 /** Returns the product's operations, on the shared connections. */
-function operationsOn(topology: Topology, secrets?: ClusterSecrets): ClusterOperations {
+export function operationsOn(topology: Topology, secrets?: ClusterSecrets): ClusterOperations {
   const { connector } = sharedContext(topology);
   const keyring = secrets === undefined ? null : sourceOf(secrets).store;
   const vault = join(sharedHome, 'vault.json');

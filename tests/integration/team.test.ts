@@ -1,4 +1,5 @@
 /** Two operators with separate homes, who share only a git repository and a passphrase. */
+
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,10 +11,11 @@ import { Vault } from '../../src/main/store/secrets/vault.js';
 import { presetApplication } from '../../src/shared/capabilities/applications/desired/presets.js';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { createQuickVault } from '../quick-vault.js';
 import { temporaryFolder } from '../temporary.js';
 import { ALL, secretsFor } from './secured.js';
 import { afterEarlierSteps, more } from './steps.js';
-import { bareHosts, raftyard, rangeDocument } from './support.js';
+import { bareHosts, firstNodes, raftyard, rangeDocument, serverAndClient } from './support.js';
 
 const PASSPHRASE = 'a passphrase for the team';
 
@@ -64,19 +66,8 @@ describe('two operators', { timeout: 400_000 }, () => {
   beforeEach(afterEarlierSteps);
   beforeAll(async () => {
     const three = await rangeDocument({ ...ALL, id: randomUUID(), name: 'team', api: 'containers' });
-    const first = (count: number): Topology => ({
-      ...three,
-      hosts: three.hosts.slice(0, count),
-      datacenters: three.datacenters.map(({ name, nodes }) => ({
-        name,
-        nodes: nodes
-          .slice(0, count)
-          .map((node, index) =>
-            index === 0 ? node : { ...node, role: 'client' as const, bootstrap: false },
-          ),
-      })),
-    });
-    [alone, withClient] = [first(1), first(2)];
+    [alone, withClient] = [firstNodes(three, 1), serverAndClient(three)];
+    createQuickVault(join(ann.home, 'vault.json'), PASSPHRASE);
     writeFileSync(passphrase, PASSPHRASE, { mode: 0o600 });
     for (const name of ['ann', 'bob']) execFileSync('git', ['init', '-q', '-b', 'main', join(folder, name)]);
     await bareHosts(withClient);

@@ -19,6 +19,7 @@ import {
   range,
   rangeDocument,
   rootScript,
+  serverAndClient,
   statusOf,
   until,
   withoutSharedConnections,
@@ -34,31 +35,25 @@ const everywhere = (text: string): Promise<string[]> =>
 function documentOf(user: 'pw' | 'op'): Topology {
   const { topology } = readTopology(rangeTopology(range.name, { user }));
   if (topology === undefined) throw new Error('no topology');
-  return topology;
+  return serverAndClient(topology);
 }
 
 /** Uses a Chinese locale and the fish shell. */
 let fishy = '';
-/** Has a sudo that wants a terminal; so has the third. */
+/** Has a sudo that wants a terminal. */
 let strict = '';
 const FISH = ['fish', 'fish-common', 'libpcre2-32-0'];
 
 beforeAll(async () => {
-  asRoot = await rangeDocument();
+  asRoot = serverAndClient(await rangeDocument());
   await bareHosts(asRoot);
   [fishy = '', strict = ''] = asRoot.hosts.map(({ name }) => name);
   await everywhere(`useradd -m -s /bin/bash -G docker dock
     cp -r /root/.ssh ~dock/; chown -R dock ~dock/.ssh`);
-  await Promise.all(
-    asRoot.hosts
-      .filter(({ name }) => name !== fishy)
-      .map(({ name }) =>
-        rootScript(
-          asRoot,
-          name,
-          'echo "Defaults requiretty" > /etc/sudoers.d/zz-tty; chmod 440 /etc/sudoers.d/zz-tty',
-        ),
-      ),
+  await rootScript(
+    asRoot,
+    strict,
+    'echo "Defaults requiretty" > /etc/sudoers.d/zz-tty; chmod 440 /etc/sudoers.d/zz-tty',
   );
   await install(asRoot, fishy, 'libc-l10n', 'locales', ...FISH);
   await rootScript(
@@ -150,16 +145,16 @@ describe('a cluster on these hosts', () => {
     try {
       await rootScript(
         asRoot,
-        'docker03',
+        strict,
         `mkdir ${lock}; echo '{"who":"ann@desk","since":"noon"}' > ${lock}/holder`,
       );
-      await expect(containerOperation(mine, 'node3', 'stop', context)).rejects.toThrow(
+      await expect(containerOperation(mine, 'node2', 'stop', context)).rejects.toThrow(
         'ann@desk has been changing this host since noon',
       );
-      await rootScript(asRoot, 'docker03', `rm -r ${lock}`);
-      await containerOperation(mine, 'node3', 'stop', context);
+      await rootScript(asRoot, strict, `rm -r ${lock}`);
+      await containerOperation(mine, 'node2', 'stop', context);
       await until('it is seen', 30_000, async () => (await statusOf(mine)).problems.length > 0);
-      await containerOperation(mine, 'node3', 'start', context);
+      await containerOperation(mine, 'node2', 'start', context);
       await until('it is back', 60_000, async () => (await statusOf(mine)).problems.length === 0);
     } finally {
       await context.close();
@@ -168,6 +163,6 @@ describe('a cluster on these hosts', () => {
 
   it('is removed by the user with a sudo password', async () => {
     expect((await destroyAll(documentOf('pw'))).failed).toEqual([]);
-    expect(await everywhere('docker ps -aq; docker volume ls -q; ls -A /opt')).toEqual(['', '', '']);
+    expect(await everywhere('docker ps -aq; docker volume ls -q; ls -A /opt')).toEqual(['', '']);
   });
 });

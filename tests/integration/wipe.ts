@@ -30,22 +30,18 @@ rm -rf /opt/consul /var/lib/raftyard-adoption-* /run/raftyard-*.lock /etc/system
 systemctl is-active -q firewalld || systemctl enable --now firewalld >/dev/null 2>&1
 systemctl is-enabled -q firewalld || systemctl enable firewalld >/dev/null 2>&1
 # An engine that was started while firewalld was off does not put its own rules back when firewalld starts.
-iptables -t nat -S DOCKER >/dev/null 2>&1 || { ${RESTART_DOCKER}; }
+{ iptables -t nat -S DOCKER && iptables -S DOCKER-USER; } >/dev/null 2>&1 || { ${RESTART_DOCKER}; }
 ${ZONE_RULES}
-# The strings of an answer as arguments: busctl escapes them as double quotes of a shell do.
-strings() { printf '%s\\n' "$1" | sed 's/^[^"]*//; s/[$\`]/\\\\&/g'; }
-bare=$(printf 'as 0\\nas 0\\naas 0\\na(ss) 0')
-if [ "$(zone_rules)" != "$bare" ]; then
-  eval "set -- $(strings "$(bus '' .zone getRichRules s public)")"
-  for rule; do bus '' .zone removeRichRule ss public "$rule" >/dev/null; done
-  eval "set -- $(strings "$(bus "$kept" .config.zone getRichRules)")"
-  for rule; do bus "$kept" .config.zone removeRichRule s "$rule"; done
-fi
-# Ports, and rules that cannot be removed one by one, are rare: firewalld begins anew.
-if [ "$(zone_rules)" != "$bare" ]; then
-  rm -f /etc/firewalld/zones/public.xml /etc/firewalld/zones/public.xml.old
-  systemctl restart firewalld
-  ${RESTART_DOCKER}
+is_bare() { [ "$(zone_rules)" = "$(printf 'as 0\\nas 0\\naas 0\\na(ss) 0')" ]; }
+if ! is_bare; then
+  bus '' .zone setZoneSettings2 'sa{sv}' public 2 rules_str as 0 ports 'a(ss)' 0
+  bus "$kept" .config.zone update2 'a{sv}' 2 rules_str as 0 ports 'a(ss)' 0
+  # If firewalld cannot remove a rule, it starts again without its zone file.
+  if ! is_bare; then
+    rm -f /etc/firewalld/zones/public.xml /etc/firewalld/zones/public.xml.old
+    systemctl restart firewalld
+    ${RESTART_DOCKER}
+  fi
 fi
 firewalld_state
 `;

@@ -1,6 +1,7 @@
 /** Sequential small writes during a cluster change; every acknowledged write must survive. */
 
 import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { authorised, type TokenSource } from '../../src/main/consul/authorised.js';
 import { consulApi } from '../../src/main/consul/client.js';
 import type { Topology } from '../../src/shared/topology/types.js';
@@ -8,7 +9,7 @@ import { putKey } from './keys.js';
 import { newContext, onHost } from './support.js';
 
 const EACH_PUT_MS = 3000;
-const PAUSE_MS = 30;
+const PAUSE_MS = 100;
 
 /**
  * With raft_multiplier 2, a follower waits two to four seconds for a leader, and a second election round takes as long. Doubled for a busy
@@ -52,13 +53,14 @@ export async function writingWhile(
         } catch {
           // This server is being replaced, or there is no leader at this moment: another one may take it.
           turn += 1;
+          if (turn % leases.length === 0) await sleep(PAUSE_MS);
         }
       }
       if (!going) break;
       gap();
       last = performance.now();
       acknowledged.push(key);
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+      await sleep(PAUSE_MS);
     }
     gap();
   };
