@@ -61,9 +61,15 @@ interface Down {
   /** `stopped`: starting its container is enough, as far as its log shows. */
   readonly state: 'stopped' | 'cut-off' | 'other';
   readonly cause: LiveProblem;
+  /** Its container and its data volume were deleted. */
+  readonly wiped?: boolean;
 }
 
-function downAgents(liveState: LiveState, problems: readonly LiveProblem[], { hostOf }: Edits): Down[] {
+function downAgents(
+  liveState: LiveState,
+  problems: readonly LiveProblem[],
+  { hostOf, wasEdited }: Edits,
+): Down[] {
   const byHost = new Map(
     problems.flatMap((one) => (HOST_DOWN.has(one.code) ? [[one.host, one] as const] : [])),
   );
@@ -72,16 +78,20 @@ function downAgents(liveState: LiveState, problems: readonly LiveProblem[], { ho
       AGENT_DOWN.has(one.code) ? [[`${one.datacenter}/${one.node}`, one] as const] : [],
     ),
   );
+  const leaderless = new Set(problems.flatMap((one) => (LEADERLESS.has(one.code) ? [one.datacenter] : [])));
   return liveState.datacenters.flatMap(({ name: datacenter, nodes }) =>
     nodes.flatMap((node): Down[] => {
       const [own, ofHost] = [byNode.get(`${datacenter}/${node.name}`), byHost.get(hostOf.get(node.name))];
       // The agent of a host that this computer cannot reach may be fine.
-      const isSilent = own !== undefined || node.status !== 'alive' || node.reachable === false;
+      const inDoubt = ofHost?.code !== 'host-unreachable' || leaderless.has(datacenter);
+      const isSilent = own !== undefined || node.status !== 'alive' || (node.reachable === false && inDoubt);
       if (ofHost !== undefined)
         return isSilent ? [{ datacenter, node, state: 'cut-off', cause: ofHost }] : [];
       if (own === undefined) return [];
       const canStart = isStopped(node) && own.hint === undefined;
-      return [{ datacenter, node, state: canStart ? 'stopped' : 'other', cause: own }];
+      // A node that was moved in the document has its data on its previous host.
+      const wiped = node.noVolume === true && !wasEdited(node.name);
+      return [{ datacenter, node, state: canStart ? 'stopped' : 'other', cause: own, wiped }];
     }),
   );
 }
@@ -101,6 +111,15 @@ function describe(down: readonly Down[]): Message {
     down.map(({ node }) => node.name),
     msg`${count} agents`,
   );
+  const wiped = down.flatMap((one) => (one.wiped ? [one.node.name] : []));
+  if (wiped.length === count)
+    return plural(
+      count,
+      msg`${names} is down, and its data is gone`,
+      msg`${names} are down, and their data is gone`,
+    );
+  if (wiped.length > 0)
+    return msg`${names} are down, and the data of ${namesOr(wiped, msg`${wiped.length} agents`)} is gone`;
   return all('stopped')
     ? plural(count, msg`${names} is stopped`, msg`${names} are stopped`)
     : plural(count, msg`${names} is down`, msg`${names} are down`);
@@ -218,11 +237,11 @@ function outageOf(
 
 /** Explains agents that are down for the same reason, while their datacenter has a leader or they are clients. */
 function failureOf(down: readonly [Down, ...Down[]], left: Unexplained): Diagnosis {
-  const [{ cause, state, datacenter }] = down;
+  const [{ cause, state, datacenter, wiped }] = down;
   const weakened = down.some(({ node }) => node.role === 'server')
     ? left.take(undefined, (one) => one.datacenter === datacenter && WEAKENED.has(one.code))
     : [];
-  const what = state === 'stopped' || down.length > 1 ? describe(down) : cause.message;
+  const what = state === 'stopped' || wiped || down.length > 1 ? describe(down) : cause.message;
   return {
     ...diagnosisOf(cause, [...left.takeFor(down), ...weakened]),
     summary: weakened.some(({ code }) => code === 'quorum-at-risk')
@@ -306,6 +325,8 @@ export function diagnose(liveState: LiveState, edits: Edits): ClusterDiagnosis {
         ...similar,
         ...[first, ...similar].flatMap((one) => consequences.get(one) ?? []),
       ]),
+      // No agent of these hosts is down, so only Raftyard is affected.
+      ...(first.code === 'host-unreachable' && outages.length === 0 ? { severity: 'warning' as const } : {}),
       ...(similar.length === 0 ? {} : { summary: msg`${first.message} (${similar.length} more like this)` }),
     })),
     ...applicationFailures(rest.filter(({ code }) => code === 'check-critical')),

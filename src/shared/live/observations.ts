@@ -121,6 +121,8 @@ export interface ObservedHost {
   /** Why the connection fails; null if it works or was not tried yet. */
   readonly problem: Text | null;
   readonly dockerProblem: Text | null;
+  /** How to start Docker, if the host has confirmed that it is down. */
+  readonly dockerHint?: Text | undefined;
 }
 
 export interface ObservedCluster {
@@ -128,6 +130,8 @@ export interface ObservedCluster {
   readonly datacenters: readonly ObservedDatacenter[];
   /** By node name; absent: unknown. */
   readonly containers: Readonly<Record<string, ContainerState | null>>;
+  /** By node name: whether a server without a container also lacks its data volume. */
+  readonly noVolume?: Readonly<Record<string, boolean>>;
   /** Why agents fail to start or join, by node name, as diagnosed from their logs. */
   readonly causes?: Readonly<Record<string, Pick<LiveProblem, 'message' | 'hint'> | undefined>>;
   /** Problems found by separate checks of hosts and agents. */

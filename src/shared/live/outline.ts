@@ -49,20 +49,41 @@ export interface Outline {
   readonly services: readonly ReturnType<typeof serviceOutline>[];
 }
 
-function stateOf(node: LiveNode, datacenter: LiveDatacenter): NodeState {
+/** Returns the state of a node, as every page of the window shows it. */
+export function nodeState(
+  node: LiveNode,
+  datacenter: Pick<LiveDatacenter, 'leader' | 'staleSince'>,
+): NodeState {
   const { status, container, reachable, role, leader, voter, maintenance } = node;
   if (isStopped(node)) return 'stopped';
   if (status === 'failed') return 'failed';
   if (status === 'left' || status === 'leaving') return 'left';
   if (status !== 'alive' && container === 'missing') return 'not-deployed';
   if (status === 'missing') return 'not-joined';
-  if (status === 'unreachable' || reachable === false) return 'unreachable';
+  // If only this computer cannot reach the host, the other servers know better.
+  const vouchedFor = container === null && datacenter.leader !== null && datacenter.staleSince === null;
+  if (status === 'unreachable' || (reachable === false && !vouchedFor)) return 'unreachable';
   // The member list is outdated while no server responds.
   if (status === 'none' || datacenter.staleSince !== null) return 'unknown';
   if (maintenance !== undefined) return 'maintenance';
   if (role === 'client' || datacenter.leader === null) return 'alive';
   return leader ? 'leader' : voter === false ? 'non-voter' : 'follower';
 }
+
+/** Returns every node of the document with its state. */
+export const nodeOutlines = (datacenters: readonly LiveDatacenter[]): NodeOutline[] =>
+  datacenters.flatMap((datacenter) =>
+    datacenter.nodes
+      .filter(({ inTopology }) => inTopology)
+      .map((node) => ({
+        name: node.name,
+        datacenter: datacenter.name,
+        role: node.role,
+        address: node.address,
+        version: node.version,
+        state: nodeState(node, datacenter),
+      })),
+  );
 
 const RUNNING: ReadonlySet<NodeState> = new Set(['leader', 'follower', 'alive']);
 
@@ -117,18 +138,6 @@ export function outlineOf(liveState: LiveState, degraded: boolean): Outline | nu
   // A token may see none of the nodes at an address.
   if (liveState.connection ? datacenters.length === 0 : members.every(({ status }) => status === 'none'))
     return null;
-  const nodes = datacenters.flatMap((datacenter) =>
-    datacenter.nodes
-      .filter(({ inTopology }) => inTopology)
-      .map((node) => ({
-        name: node.name,
-        datacenter: datacenter.name,
-        role: node.role,
-        address: node.address,
-        version: node.version,
-        state: stateOf(node, datacenter),
-      })),
-  );
   // A datacenter that is not deployed yet has no leader or quorum to lose.
   const deployed = datacenters.filter((datacenter) => !isUndeployed(datacenter));
   const quorums = deployed.flatMap(quorumIn).sort((a, b) => a.alive - a.needed - (b.alive - b.needed));
@@ -145,7 +154,7 @@ export function outlineOf(liveState: LiveState, degraded: boolean): Outline | nu
       a.localeCompare(b, 'en', { numeric: true }),
     ),
     certificate: certificateOf(members),
-    nodes: chosenNodes(nodes),
+    nodes: chosenNodes(nodeOutlines(datacenters)),
     // The catalog always has the service `consul`.
     serviceCount: liveState.services.length === 0 ? null : services.length,
     services: services.sort((a, b) => Math.sign(b.failing) - Math.sign(a.failing)).slice(0, MAX_SERVICES),

@@ -367,9 +367,11 @@ export function problemsOf(
           msg`Each datacenter continues to run on its own. Check 8302 (TCP and UDP) and 8300/tcp between their servers.`,
         ),
       ),
-    ...seen.hosts.flatMap(({ name: host, problem: why, dockerProblem }): LiveProblem[] => {
+    ...seen.hosts.flatMap(({ name: host, problem: why, dockerProblem, dockerHint }): LiveProblem[] => {
       const place = { datacenter: nodes.find((node) => node.host === host)?.datacenter ?? '', host };
       if (why !== null) return [problem('host-unreachable', place, msg`${host} is unreachable: ${why}`)];
+      if (dockerProblem !== null && dockerHint !== undefined)
+        return [problem('docker-unavailable', place, msg`${host}: ${dockerProblem}`, msg`${dockerHint}`)];
       return dockerProblem === null
         ? []
         : [problem('docker-unavailable', place, msg`Docker on ${host} does not respond: ${dockerProblem}`)];

@@ -52,6 +52,7 @@ interface DatacenterContext {
   readonly rivals: readonly string[];
   readonly checks: ReadonlyMap<string, readonly ObservedCheck[]>;
   readonly containers: ObservedCluster['containers'];
+  readonly noVolume: ObservedCluster['noVolume'];
 }
 
 function voterOf(name: string, place: string, role: string, raft: ObservedRaft | null): boolean | null {
@@ -100,6 +101,9 @@ function toNode(
     version: member?.version ?? '',
     container: planned === null ? null : (context.containers[name] ?? null),
     inTopology: planned !== null,
+    ...(context.containers[name] === 'missing' && context.noVolume?.[name]
+      ? { noVolume: true as const }
+      : {}),
     reachable: answering,
     ...checksOfNode(context.checks.get(name) ?? []),
     ...(view?.stats == null || answering !== true ? {} : { raft: view.stats }),
@@ -189,6 +193,7 @@ function toDatacenter(
     leader,
     checks: groupBy(seen.checks, (check) => check.node),
     containers: cluster.containers,
+    noVolume: cluster.noVolume,
   };
   const others = (members ?? []).filter((member) => !planned.has(member.name));
   const all = [

@@ -45,6 +45,8 @@ export interface LiveNode {
   readonly version: string;
   /** null if Docker on its host cannot be queried. */
   readonly container: ContainerState | null;
+  /** Present while watching, if the host of a server has neither its container nor its data volume. */
+  readonly noVolume?: true;
   /** false: a member that is not in the document. */
   readonly inTopology: boolean;
   /** Whether the agent's API answers us; null for nodes that are not queried. */

@@ -124,6 +124,26 @@ describe('an outage', () => {
   });
 });
 
+describe('servers without their volumes', () => {
+  const summary = (noVolume: Record<string, boolean>, edited = false) =>
+    causes(liveStateOf({ ...without(Object.keys(noVolume), 'missing'), noVolume }), {
+      ...edits,
+      wasEdited: () => edited,
+    })[0]?.summary;
+
+  it('are said to have lost their data', () => {
+    expect(summary({ node2: true, node3: true })).toBe(
+      'dc1 has lost quorum: node2 and node3 are down, and their data is gone',
+    );
+    expect(summary({ node2: false, node3: true })).toContain('are down, and the data of node3 is gone');
+    expect(summary({ node3: true })).toContain('node3 is down, and its data is gone');
+  });
+
+  it('may only have been moved in the document', () => {
+    expect(summary({ node2: true, node3: true }, true)).toBe('dc1 has lost quorum: node2 and node3 are down');
+  });
+});
+
 describe('an agent that is down', () => {
   it('explains the lower failure tolerance, its checks and autopilot', () => {
     const found = [problem('autopilot-unhealthy', { datacenter: 'dc1' }, msg`unhealthy`)];

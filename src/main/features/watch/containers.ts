@@ -40,7 +40,21 @@ export interface ContainerHooks {
     states: Readonly<Record<string, ContainerState | null>>,
     causes?: Readonly<Record<string, LogCause | undefined>>,
   ): void;
-  problem(host: string, problem: Text | null): void;
+  /** @param hint how to start Docker, if the host has confirmed that it is down */
+  problem(host: string, problem: Text | null, hint?: Text): void;
+  /** Receives, for each server without a container, whether its named data volume is missing too. */
+  readonly noVolume?: ((nodes: Readonly<Record<string, boolean>>) => void) | undefined;
+}
+
+async function lacksVolume(link: HostLink, cluster: string, signal: AbortSignal): Promise<boolean> {
+  // Not by the node's name, which may have changed since the volume was created.
+  const filters = { label: [`${CLUSTER_LABEL}=${cluster}`, NODE_LABEL] };
+  return await link
+    .docker(TIMEOUT_MS, signal, (docker, abortSignal) => docker.listVolumes({ filters, abortSignal }))
+    .then(
+      ({ Volumes }) => (Volumes ?? []).length === 0,
+      () => false,
+    );
 }
 
 /** Polls the state of the containers of a host's nodes. */
@@ -82,6 +96,9 @@ export function containerPoller(
         const found = containerOf(listed, cluster, node);
         return [node.name, found === undefined ? 'missing' : containerState(found.State)];
       });
+      for (const node of nodes)
+        if (node.role === 'server' && containerOf(listed, cluster, node) === undefined)
+          hooks.noVolume?.({ [node.name]: await lacksVolume(link, cluster, signal) });
       hooks.problem(host, null);
       hooks.states(host, Object.fromEntries(states), causes);
       return POLL_MS;
@@ -89,7 +106,8 @@ export function containerPoller(
     {
       longestBackoffMs: LONGEST_BACKOFF_MS,
       onFailure: (error) => {
-        hooks.problem(host, toEnvelope(error).message);
+        const { code, message, hint } = toEnvelope(error);
+        hooks.problem(host, message, code === 'docker-not-running' ? hint : undefined);
         const unknown = <T>(value: T) => Object.fromEntries(nodes.map((node) => [node.name, value]));
         // Drop the exit causes: the container may have restarted meanwhile.
         hooks.states(host, unknown(null), unknown(undefined));

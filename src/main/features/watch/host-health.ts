@@ -1,12 +1,13 @@
 /** Polls hosts and autopilot for early warnings. */
 import { RaftyardError } from '../../../shared/errors.js';
 import { keyOf } from '../../../shared/live/alerts.js';
-import type { LiveProblem, ObservedCluster } from '../../../shared/live/index.js';
+import { type LiveProblem, mergedMembers, type ObservedCluster } from '../../../shared/live/index.js';
+import { oncePerVersion } from '../../../shared/live/version-warnings.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { WithSecrets } from '../../cluster/sessions/identities.js';
 import { usabilityAndSplitProblems } from '../../cluster/sessions/server-sets.js';
-import { hostAndAgentProblems, readHostHealth } from '../../cluster/sessions/warnings.js';
+import { hostAndAgentProblems, readHostHealth, versionProblems } from '../../cluster/sessions/warnings.js';
 import { listSnapshots } from '../snapshots/store/index.js';
 import type { HostLink } from './link.js';
 import { Poller } from './poller.js';
@@ -25,6 +26,15 @@ export interface HostHealthHooks extends WithSecrets {
   /** Returns the server that each datacenter is read from. */
   readers(): readonly { readonly name: string; readonly server: WatchedServer }[];
   update(found: readonly LiveProblem[]): void;
+}
+
+/** Takes the warnings about versions from the current members: those of the last poll are missing after an apply, and outlast an upgrade. */
+export function withVersionWarnings(image: string, seen: ObservedCluster): ObservedCluster {
+  const current = seen.datacenters.flatMap((one) =>
+    versionProblems(image, one.name, mergedMembers(one) ?? []),
+  );
+  const others = (seen.found ?? []).filter(({ code }) => code !== 'version-unsupported');
+  return { ...seen, found: [...others, ...oncePerVersion(current)] };
 }
 
 /** Polls every host once a minute with one script, and one server of each datacenter. */

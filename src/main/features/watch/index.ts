@@ -10,7 +10,7 @@ import {
   reuse,
   updateDatacenter,
 } from '../../../shared/live/index.js';
-import { msg, type Text } from '../../../shared/text/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { WithSecrets } from '../../cluster/sessions/identities.js';
@@ -19,7 +19,7 @@ import type { HostConnector } from '../../host/types.js';
 import { AddressWatch } from '../connect/live.js';
 import { containerPoller } from './containers.js';
 import { DatacenterWatch } from './datacenter.js';
-import { hostHealthPoller } from './host-health.js';
+import { hostHealthPoller, withVersionWarnings } from './host-health.js';
 import { HostLink } from './link.js';
 import { metricsPoller, sampledNodes } from './metrics.js';
 import type { Poller } from './poller.js';
@@ -63,7 +63,11 @@ class Watch implements ClusterWatch {
     const places = allNodes(topology);
     const planned = plannedCluster(topology);
     this.#seen = emptyObservation(planned, Date.now());
-    this.#publisher = new StatePublisher(planned, () => this.#seen, handlers);
+    this.#publisher = new StatePublisher(
+      planned,
+      () => withVersionWarnings(topology.image, this.#seen),
+      handlers,
+    );
     // Also hosts without a node: a former server may run there.
     for (const host of topology.hosts)
       this.#links.set(
@@ -98,7 +102,12 @@ class Watch implements ClusterWatch {
             topology.id,
             places.filter((place) => place.host.name === name).map((place) => place.node),
             {
-              problem: (host, dockerProblem) => this.#host(host, { dockerProblem }),
+              problem: (host, dockerProblem, dockerHint) => this.#host(host, { dockerProblem, dockerHint }),
+              noVolume:
+                topology.data !== 'anonymous'
+                  ? (nodes) =>
+                      this.#replace({ ...this.#seen, noVolume: { ...this.#seen.noVolume, ...nodes } })
+                  : undefined,
               states: (_host, states, causes) => this.#containerStates(states, causes),
             },
           ),
@@ -185,7 +194,7 @@ class Watch implements ClusterWatch {
     return found;
   }
 
-  #host(name: string, change: { readonly problem?: Text | null; readonly dockerProblem?: Text | null }) {
+  #host(name: string, change: Partial<ObservedCluster['hosts'][number]>) {
     this.#replace({
       ...this.#seen,
       hosts: this.#seen.hosts.map((host) => (host.name === name ? { ...host, ...change } : host)),
