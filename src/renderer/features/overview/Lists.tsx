@@ -1,7 +1,8 @@
 /** The lists of the Overview: nodes, services and events. */
+
 import { Crown } from 'lucide-react';
-import type { NodeOutline, Outline } from '../../../shared/live/outline.js';
-import { type Message, msg, nameList, plural } from '../../../shared/text/index.js';
+import type { Outline } from '../../../shared/live/outline.js';
+import { msg, nameList, plural } from '../../../shared/text/index.js';
 import { addService, openService } from '../../commands/pages.js';
 import { showPlace } from '../../commands/remedies.js';
 import { useSay, useTime } from '../../i18n/index.js';
@@ -12,27 +13,14 @@ import { useUi } from '../../stores/ui.js';
 import { EventText, eventLine } from '../../ui/events.js';
 import { NodeActions } from '../../ui/NodeActions.js';
 import { useLeaderless } from '../../ui/NoLeader.js';
-import { Dot, type Tone } from '../../ui/parts.js';
+import { STATE_WORDS } from '../../ui/node-states.js';
+import { Dot } from '../../ui/parts.js';
 import { Action, Card } from './Card.js';
+import type { Offered } from './offered.js';
 import styles from './overview.module.css';
 
 const MAX_EVENTS = 6;
 const ROW_ACTIONS = ['start', 'restart', 'stop', 'logs'] as const;
-
-const STATES: Readonly<Record<NodeOutline['state'], readonly [Tone, Message]>> = {
-  leader: ['good', msg`Leader`],
-  follower: ['good', msg`Follower`],
-  'non-voter': ['warn', msg`Non-voter`],
-  alive: ['good', msg`Running{#node}`],
-  maintenance: ['warn', msg`In maintenance`],
-  stopped: ['bad', msg`Stopped{#node}`],
-  failed: ['bad', msg`Failed{#node}`],
-  left: ['muted', msg`Left the cluster`],
-  unreachable: ['bad', msg`Unreachable`],
-  'not-joined': ['warn', msg`Not joined`],
-  'not-deployed': ['muted', msg`Not deployed`],
-  unknown: ['muted', msg`Unknown`],
-};
 
 interface ListProps {
   readonly state: Outline;
@@ -40,7 +28,7 @@ interface ListProps {
   readonly current: boolean;
 }
 
-export function Nodes({ state, current }: ListProps) {
+export function Nodes({ state, current, offered }: ListProps & { readonly offered: Offered }) {
   const say = useSay();
   const total = state.servers + state.clients;
   const several = state.datacenters > 1;
@@ -63,7 +51,7 @@ export function Nodes({ state, current }: ListProps) {
         </thead>
         <tbody>
           {state.nodes.map((node) => {
-            const [tone, label] = STATES[node.state];
+            const { tone, text } = STATE_WORDS[node.state];
             return (
               <tr key={`${node.datacenter}/${node.name}`} data-testid={`overview-${node.name}`}>
                 <td>
@@ -77,7 +65,7 @@ export function Nodes({ state, current }: ListProps) {
                 </td>
                 <td>
                   <span className={styles.status}>
-                    <Dot tone={current ? tone : 'muted'} /> {say(label)}
+                    <Dot tone={current ? tone : 'muted'} /> {say(text)}
                     {node.state === 'leader' && <Crown size={14} aria-hidden />}
                   </span>
                 </td>
@@ -87,7 +75,11 @@ export function Nodes({ state, current }: ListProps) {
                 <td>{node.version}</td>
                 <td>
                   {current && (
-                    <NodeActions datacenter={node.datacenter} node={node.name} only={ROW_ACTIONS} />
+                    <NodeActions
+                      datacenter={node.datacenter}
+                      node={node.name}
+                      only={ROW_ACTIONS.filter((action) => action !== 'start' || !offered.has('start'))}
+                    />
                   )}
                 </td>
               </tr>
@@ -108,11 +100,13 @@ export function Nodes({ state, current }: ListProps) {
   );
 }
 
-export function Services({ state: { services, serviceCount, datacenters }, current }: ListProps) {
+export function Services({ state: { services, serviceCount, datacenters, nodes }, current }: ListProps) {
   const say = useSay();
   // Without a leader, the catalog keeps the last results, even those of stopped agents.
   const leaderless = useLeaderless();
   const managed = !useDocument(isOnlyWatched);
+  // An agent that leaves takes its services out of the catalog.
+  const away = nodes.filter(({ state }) => state === 'left' || state === 'stopped').map(({ name }) => name);
   const limited = useUnavailable('services') !== undefined;
   return (
     <Card
@@ -127,7 +121,10 @@ export function Services({ state: { services, serviceCount, datacenters }, curre
       {!limited && serviceCount === null && (
         <p className={styles.none}>{say(msg`The catalog has not been read.`)}</p>
       )}
-      {!limited && serviceCount === 0 && (
+      {away.length > 0 && (
+        <p className={styles.none}>{say(msg`The services of ${nameList(away)} may be missing here.`)}</p>
+      )}
+      {!limited && serviceCount === 0 && away.length === 0 && (
         <p className={styles.none}>{say(msg`No services are registered yet.`)}</p>
       )}
       {services.length > 0 && leaderless.length > 0 && (
@@ -168,11 +165,6 @@ export function Services({ state: { services, serviceCount, datacenters }, curre
   );
 }
 
-function showHistory(): void {
-  useUi.getState().show('topology');
-  useUi.getState().openDrawer('history');
-}
-
 export function Events({ current }: Pick<ListProps, 'current'>) {
   const say = useSay();
   const time = useTime();
@@ -182,7 +174,7 @@ export function Events({ current }: Pick<ListProps, 'current'>) {
     <Card
       title={say(msg`Recent events`)}
       testId="overview-events"
-      actions={!byAddress && <Action label={msg`Run history`} run={showHistory} />}
+      actions={!byAddress && <Action label={msg`Run history`} run={() => useUi.getState().show('history')} />}
     >
       {events.length === 0 && (
         <p className={styles.none}>

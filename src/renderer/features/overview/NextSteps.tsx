@@ -1,6 +1,6 @@
 import { CircleCheck, CircleDashed } from 'lucide-react';
 import type { Outline } from '../../../shared/live/outline.js';
-import { msg } from '../../../shared/text/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
 import { saveFile } from '../../commands/files.js';
 import { saveKit } from '../../commands/keys.js';
 import { backUp, connectApplication } from '../../commands/pages.js';
@@ -11,23 +11,27 @@ import { useVisit } from '../../stores/visit.js';
 import { useAppliedAccess } from './applied.js';
 import { Action, Card } from './Card.js';
 import type { Kit } from './kit.js';
+import type { Offered, Task } from './offered.js';
 import styles from './overview.module.css';
 
-interface NextStepsProps {
-  readonly state: Outline;
-  readonly backups: ReturnType<typeof useSnapshots>;
-  readonly kit: Kit;
+interface Step {
+  readonly id: string;
+  readonly task: Task;
+  readonly done: boolean;
+  readonly title: Message;
+  readonly why: Message;
+  readonly action: { readonly label: Message; run(): void };
 }
 
-/** Lists what a new cluster still needs. Renders nothing once every step is done, or after the user has hidden the list. */
-export function NextSteps({ state, backups, kit }: NextStepsProps) {
-  const say = useSay();
+/** Returns what a new cluster needs; nothing once the user has hidden the list. */
+export function useNextSteps(state: Outline, backups: ReturnType<typeof useSnapshots>, kit: Kit): Step[] {
   const hidden = useVisit((visit) => visit.nextStepsHidden);
   const saved = useDocument((document) => !isDirty(document));
   const { acl, applications } = useAppliedAccess();
-  const steps = [
+  const steps: (Step | false)[] = [
     {
       id: 'save',
+      task: 'save',
       done: saved,
       title: msg`Save the document`,
       why: msg`You need it to manage this cluster later.`,
@@ -35,6 +39,7 @@ export function NextSteps({ state, backups, kit }: NextStepsProps) {
     },
     ['missing', 'current', 'outdated'].includes(kit.state) && {
       id: 'kit',
+      task: 'make-kit',
       done: kit.state !== 'missing',
       title: msg`Export a recovery kit`,
       why: msg`It keeps the cluster’s keys if this computer is lost.`,
@@ -42,6 +47,7 @@ export function NextSteps({ state, backups, kit }: NextStepsProps) {
     },
     {
       id: 'snapshot',
+      task: 'back-up',
       done: backups.snapshots.length > 0,
       title: msg`Take a snapshot`,
       why: msg`It lets you restore keys, services and tokens.`,
@@ -49,14 +55,29 @@ export function NextSteps({ state, backups, kit }: NextStepsProps) {
     },
     {
       id: 'application',
+      task: 'connect-application',
       done: applications + (state.serviceCount ?? 0) > 0,
-      title: msg`Connect an application`,
-      why: acl ? msg`Give it a token and the cluster’s address.` : msg`Give it the cluster’s address.`,
-      action: { label: msg`Add application…`, run: connectApplication },
+      title: msg`Put it to use`,
+      why: acl
+        ? msg`Give an application a token and the cluster’s address.`
+        : msg`Give an application the cluster’s address.`,
+      action: { label: msg`Connect an application…`, run: connectApplication },
     },
-  ].filter((step) => step !== false);
+  ];
+  return hidden || !backups.complete ? [] : steps.filter((step) => step !== false);
+}
+
+/** Lists the steps, until all are done. */
+export function NextSteps({
+  steps,
+  offered,
+}: {
+  readonly steps: readonly Step[];
+  readonly offered: Offered;
+}) {
+  const say = useSay();
   const next = steps.find(({ done }) => !done);
-  if (hidden || !backups.complete || next === undefined) return null;
+  if (next === undefined) return null;
   return (
     <Card
       title={say(msg`Next steps`)}
@@ -75,7 +96,9 @@ export function NextSteps({ state, backups, kit }: NextStepsProps) {
             )}
             <strong>{say(step.title)}</strong>
             <p>{say(step.why)}</p>
-            {!step.done && <Action {...step.action} variant={step === next ? 'filled' : 'default'} />}
+            {!step.done && !offered.has(step.task) && (
+              <Action {...step.action} variant={step === next ? 'filled' : 'default'} />
+            )}
           </li>
         ))}
       </ol>

@@ -1,7 +1,7 @@
 /** The Overview's sections for a cluster that Raftyard does not manage. */
 import { LockKeyhole } from 'lucide-react';
 import { msg } from '../../../shared/text/index.js';
-import { askAdoption, editConnection } from '../../commands/connection.js';
+import { askAdoption } from '../../commands/connection.js';
 import { useSay } from '../../i18n/index.js';
 import { hasUnmanaged } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
@@ -19,12 +19,7 @@ export function Limits() {
   const limits = Object.entries(useLive(({ liveState }) => liveState?.connection?.unavailable) ?? {});
   if (limits.length === 0) return null;
   return (
-    <Card
-      title={say(msg`Unavailable with this connection`)}
-      count={limits.length}
-      testId="overview-limits"
-      actions={<Action label={msg`Edit connection…`} run={editConnection} />}
-    >
+    <Card title={say(msg`Unavailable with this connection`)} count={limits.length} testId="overview-limits">
       <ul className={`${styles.rows} ${styles.limits}`}>
         {limits.map(([feature, { message, hint }]) => (
           <li key={feature}>

@@ -1,6 +1,8 @@
 import { CircleAlert, CircleCheck, CircleDashed, History, TriangleAlert } from 'lucide-react';
-import type { Outline } from '../../../shared/live/outline.js';
+import { useMemo } from 'react';
+import { nodeOutlines, type Outline } from '../../../shared/live/outline.js';
 import { dateTimeText, msg, plural, serversIn } from '../../../shared/text/index.js';
+import { showPlace } from '../../commands/remedies.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { useSnapshots } from '../../lib/snapshots.js';
 import { isOnlyWatched, useByAddress } from '../../stores/connection.js';
@@ -8,6 +10,7 @@ import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useProblems } from '../../stores/problems.js';
 import { useVisit } from '../../stores/visit.js';
+import { ClusterMap } from '../../ui/ClusterMap.js';
 import { useHealth } from '../../ui/health.js';
 import { useLastKnown } from '../../ui/last-known.js';
 import { ProblemList } from '../../ui/ProblemList.js';
@@ -15,10 +18,12 @@ import { Connect, NotWatching } from '../../ui/parts.js';
 import { Card } from './Card.js';
 import { useKit } from './kit.js';
 import { Events, Nodes, Services } from './Lists.js';
-import { NextSteps } from './NextSteps.js';
+import { NextSteps, useNextSteps } from './NextSteps.js';
+import { offeredBy } from './offered.js';
 import styles from './overview.module.css';
 import { Adoption, Limits } from './Reach.js';
 import { Tiles } from './Tiles.js';
+import { useTopics } from './topics.js';
 
 /** Shows the state of a running cluster, what needs attention, and the actions of daily work. */
 export function OverviewView() {
@@ -42,23 +47,49 @@ function Running({ state, current }: { readonly state: Outline; readonly current
   const backups = useSnapshots();
   const kit = useKit();
   const managed = !useDocument(isOnlyWatched);
+  const topics = useTopics(state, current, backups, kit);
+  const { problems } = useProblems();
+  const urgent = current && problems.some(({ severity }) => severity === 'error');
+  const allSteps = useNextSteps(state, backups, kit);
+  const steps = managed && current && state.health === 'healthy' ? allSteps : [];
+  const remedies = offeredBy(problems);
+  const offered = new Set([...remedies, ...steps.filter(({ done }) => !done).map(({ task }) => task)]);
   return (
     <div className={styles.page} data-testid="overview" data-current={current}>
       <div className={styles.column}>
-        <Headline state={state} />
-        <Problems />
+        <div className={`${styles.card} ${styles.top}`}>
+          <Headline state={state} />
+          <Picture state={state} current={current} />
+        </div>
+        <Problems urgent={urgent} />
         <Adoption />
-        {managed && current && state.health === 'healthy' && (
-          <NextSteps state={state} backups={backups} kit={kit} />
-        )}
-        <Tiles state={state} current={current} backups={backups} kit={kit} />
-        <Nodes state={state} current={current} />
+        <NextSteps steps={steps} offered={remedies} />
+        <Tiles topics={topics} offered={offered} quiet={urgent || !current} />
+        <Nodes state={state} current={current} offered={offered} />
         <div className={styles.pair}>
           <Services state={state} current={current && state.health !== 'no-response'} />
           <Events current={current} />
         </div>
         <Limits />
       </div>
+    </div>
+  );
+}
+
+function Picture({ state, current }: { readonly state: Outline; readonly current: boolean }) {
+  const say = useSay();
+  const datacenters = useLive(({ liveState }) => (current ? liveState?.datacenters : undefined));
+  const nodes = useMemo(() => datacenters && nodeOutlines(datacenters), [datacenters]) ?? state.nodes;
+  // The last known state has only some nodes of a large cluster.
+  if (nodes.length === 0 || nodes.length < state.servers + state.clients) return null;
+  return (
+    <div className={styles.picture}>
+      <ClusterMap
+        label={say(msg`Picture of the cluster`)}
+        nodes={nodes}
+        faded={!current}
+        onSelect={({ datacenter, name }) => showPlace({ datacenter, node: name })}
+      />
     </div>
   );
 }
@@ -79,7 +110,9 @@ function Headline({ state }: { readonly state: Outline }) {
   const watching = useLive((live) => live.watching);
   const { servers, clients, datacenters, at } = state;
   const Icon = lastKnown === null ? ICONS[health.tone] : History;
+  const address = useDocument(({ valid }) => valid?.topology.connection?.address);
   const facts = [
+    address,
     state.health === 'unknown' && say(msg`Part of the cluster cannot be seen`),
     servers > 0 && say(serversIn(servers)),
     clients > 0 && say(plural(clients, msg`1 client`, msg`${clients} clients`)),
@@ -101,14 +134,14 @@ function Headline({ state }: { readonly state: Outline }) {
   );
 }
 
-function Problems() {
+function Problems({ urgent = false }: { readonly urgent?: boolean }) {
   const say = useSay();
   const { count, problems, pending } = useProblems();
   if (count + problems.length + pending.length === 0) return null;
   return (
     <Card title={say(count > 0 ? msg`Problems` : msg`Notes`)} count={count}>
       <div className={styles.problems}>
-        <ProblemList />
+        <ProblemList urgent={urgent} />
       </div>
     </Card>
   );

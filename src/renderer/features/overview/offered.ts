@@ -1,0 +1,19 @@
+/** Gives each action one place on the Overview: beside its problem, else in the next steps, else with its fact. Pure. */
+import type { Diagnosis, Remedy } from '../../../shared/live/index.js';
+import type { HintAction } from '../../../shared/text/index.js';
+
+export type Task =
+  | Remedy['kind']
+  | HintAction
+  | 'save'
+  | 'secure'
+  | 'connect-application'
+  | 'edit-connection';
+
+/** The tasks that have a button further up. */
+export type Offered = ReadonlySet<Task>;
+
+export const offeredBy = (problems: readonly Diagnosis[]): Offered =>
+  new Set(
+    problems.flatMap(({ remedies }) => remedies.map((one) => (one.kind === 'hint' ? one.action : one.kind))),
+  );
