@@ -136,7 +136,14 @@ describe('a secured cluster', { timeout: 300_000 }, () => {
       ['2', '3'].map((n) => rootScript(topology, `docker0${n}`, `docker stop -t 0 consul0${n}`)),
     );
     await page.getByTestId('quorum-dc1').getByText('Quorum is lost').waitFor(LONG);
-    await expect.poll(() => page.getByTestId('raft-dc1').getByText('down').count()).toBe(2);
+    await expect
+      .poll(() =>
+        page
+          .getByTestId('raft-dc1')
+          .getByText(/Stopped|Failed|Unreachable/)
+          .count(),
+      )
+      .toBe(2);
     await main.show('Backups');
     await page.getByTestId('no-leader').waitFor(LONG);
     await backups.rows.filter({ hasText: 'docker01' }).waitFor(LONG);

@@ -64,6 +64,8 @@ it('opens on a click in a narrow window, and leaves the card in view', async ({ 
   await app.resize(1024, 700);
   await page.getByTestId('inspector').waitFor({ state: 'detached' });
   await canvas.stands(canvas.node('server-3'));
+  const { width = 0, height = 0 } = (await page.getByTestId('canvas').boundingBox()) ?? {};
+  expect((width * height) / (1024 * 700)).toBeGreaterThan(0.6);
   await canvas.node('server-3').click();
   const left = (await page.getByTestId('inspector').boundingBox())?.x ?? 0;
   await expect.poll(async () => (await canvas.centreOf(canvas.node('server-3'))).x).toBeLessThan(left - 40);

@@ -200,10 +200,10 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     await keys.isOn(part('palette-input'));
     await page.keyboard.type('overview\n');
     await keys.isIn(main.view('Overview'));
-    await keys.tabTo(overview.button('Show topology'));
+    await keys.tabTo(overview.button('Restore…'));
     await page.keyboard.press('Control+k');
     await keys.closeDialog();
-    await keys.isOn(overview.button('Show topology'));
+    await keys.isOn(overview.button('Restore…'));
   });
 
   it('recovers from an outage through the suggested remedy', async () => {

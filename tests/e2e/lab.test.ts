@@ -42,7 +42,7 @@ it('kills the leader with one button, shows the effects, and repairs the cluster
   await page.getByTestId('lab-start').click();
   await page
     .getByTestId('lab-picture')
-    .getByText(/^voter/)
+    .getByText(/^Follower/)
     .first()
     .waitFor(LONG);
   await page.getByTestId('lab-trial').click();
@@ -93,7 +93,7 @@ more.it(
     }
     await page
       .getByTestId('lab-picture')
-      .getByText(/^(voter|alive)/)
+      .getByText(/^(Follower|Alive)/)
       .first()
       .waitFor(LONG);
     await page.getByRole('tab', { name: 'Timeline and logs' }).click();

@@ -20,7 +20,7 @@ it.runIf(more.MORE)(
     await main.healthy();
     const leader = page.locator('[data-testid^="node-card-"][data-leader="true"]');
     const before = (await leader.getAttribute('data-testid'))?.replace('node-card-', '') ?? '';
-    expect(await canvas.status(before).textContent()).toMatch(/^leader/);
+    expect(await canvas.status(before).textContent()).toMatch(/^Leader/);
     await leader.click({ button: 'right' });
     await page.getByRole('menuitem', { name: 'Restart' }).waitFor();
     const transfer = page.getByRole('menuitem', { name: 'Transfer leadership' });

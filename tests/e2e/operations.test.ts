@@ -66,7 +66,7 @@ describe('a server stopped from the app', () => {
     await page.getByTestId('confirm-operation').click();
     await canvas
       .status('node3')
-      .filter({ hasText: /stopped|failed|left/ })
+      .filter({ hasText: /Stopped|Failed|Left/ })
       .waitFor({ timeout: 60_000 });
     await canvas.node('node2').click();
     await page.getByTestId('stop-node2').click();
@@ -77,7 +77,7 @@ describe('a server stopped from the app', () => {
     const refusal = page.getByTestId('not-spared');
     await refusal.getByText(/node2 was not stopped because the cluster needs it/).waitFor();
     await page.getByTestId('anyway-operation').getByText('Stop anyway').waitFor();
-    expect(await canvas.status('node2').textContent()).not.toMatch(/stopped|failed|left/);
+    expect(await canvas.status('node2').textContent()).not.toMatch(/Stopped|Failed|Left/);
     await dialog.getByRole('button', { name: 'Cancel' }).click();
     await dialog.waitFor({ state: 'detached' });
     await canvas.node('node3').click();

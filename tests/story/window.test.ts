@@ -58,7 +58,7 @@ describe('the lifecycle of a cluster in the app', () => {
     for (const name of ['node1', 'node2', 'node3'])
       await canvas
         .status(name)
-        .filter({ hasText: /(?<!non-)voter · |leader · / })
+        .filter({ hasText: /^(Follower|Leader) · / })
         .waitFor({ timeout: 30_000 });
     expect(await page.getByLabel('leader', { exact: true }).count()).toBe(1);
     await page.locator('[data-kind="lan"]').filter({ hasText: ' ms' }).first().waitFor({ timeout: 60_000 });
@@ -77,7 +77,7 @@ describe('the lifecycle of a cluster in the app', () => {
     );
     await canvas
       .status(leader)
-      .filter({ hasText: /failed|stopped/ })
+      .filter({ hasText: /Failed|Stopped/ })
       .waitFor({ timeout: 60_000 });
     await main.health
       .filter({ hasText: /leader node/ })
@@ -140,6 +140,9 @@ describe('the lifecycle of a cluster in the app', () => {
     await overview.tile('tolerance').getByText('1 server can fail').waitFor({ timeout: 60_000 });
     await overview.tile('snapshot').getByText('None yet').waitFor();
     expect(await page.getByTestId('overview-nodes').getByText('Follower').count()).toBe(2);
+    expect(await page.getByTestId('cluster-map').getByText('Follower').count()).toBe(2);
+    for (const action of ['Upgrade…', 'Back up…', 'Connect an application…'])
+      expect(await overview.button(action).count(), action).toBe(1);
     expect(await page.getByTestId('next-save').getAttribute('data-done')).toBe('true');
     expect(await page.getByTestId('next-snapshot').getAttribute('data-done')).toBe('false');
     expect(await findings(page)).toEqual([]);
@@ -162,12 +165,12 @@ describe('the lifecycle of a cluster in the app', () => {
       await page.getByRole('dialog').waitFor({ state: 'detached' });
     };
     const snapshot = overview.tile('snapshot');
-    await count('back up', 'save-snapshot', snapshot.getByRole('button', { name: 'Back up…' }));
+    await count('back up', 'save-snapshot', overview.button('Back up…'));
     await page.getByTestId('save-snapshot').click();
     await page.getByTestId('snapshot').first().waitFor({ timeout: 60_000 });
     await count('restore', 'restore-name', snapshot.getByRole('button', { name: 'Restore…' }));
     await dismiss();
-    await count('upgrade', 'upgrade-start', overview.tile('version').getByRole('button'), 'upgrade-show');
+    await count('upgrade', 'upgrade-start', overview.button('Upgrade…'), 'upgrade-show');
     await count('restart an agent', 'confirm-operation', overview.button('Restart node2'));
     await dismiss();
     await count('read its log', 'log-lines', overview.button('Logs of node2'));

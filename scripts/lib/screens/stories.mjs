@@ -114,6 +114,7 @@ export async function unreachable(ui, shoot) {
     await ui.closeDialog();
     await ui.menu('view-topology');
     await ui.part('connect').click();
+    await ui.part('tab-problems').click();
     await ui.part(/^problem-/).waitFor();
     await shoot(`${count}-connected`);
   }

@@ -1,9 +1,11 @@
 /** The button of each remedy. Only starting agents and ending maintenance act immediately; the others open a plan, a dialog or a page. */
+
 import type { LiveProblem, NodeRef, Remedy } from '../../shared/live/index.js';
 import { msg, namesOr } from '../../shared/text/index.js';
 import type { Draft } from '../../shared/topology/index.js';
 import { useApp } from '../stores/app.js';
 import { useDocument } from '../stores/document.js';
+import { fieldOfLostHost } from '../stores/host-problems.js';
 import { useLive } from '../stores/live.js';
 import { drawnDraft } from '../stores/members.js';
 import { type Selected, useUi } from '../stores/ui.js';
@@ -86,7 +88,10 @@ export function buttonOf(remedy: Remedy): HintButton | null {
     case 'place':
       return { label: msg`Show ${remedy.node ?? remedy.datacenter}`, run: () => showPlace(remedy) };
     case 'host':
-      return { label: msg`Edit ${remedy.host}`, run: () => editHost(remedy.host, remedy.field ?? []) };
+      return {
+        label: msg`Edit ${remedy.host}`,
+        run: () => editHost(remedy.host, remedy.field ?? fieldOfLostHost(remedy.host)),
+      };
     case 'service':
       return {
         label: msg`Show ${remedy.service}`,

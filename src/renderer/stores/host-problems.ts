@@ -2,7 +2,7 @@
 import { useMemo } from 'react';
 import { create } from 'zustand';
 import type { HostTest } from '../../shared/ipc/index.js';
-import { hostReach, type LiveState } from '../../shared/live/index.js';
+import { hostReach, type LiveProblem, type LiveState } from '../../shared/live/index.js';
 import { failedLogin, type HostCheck } from '../../shared/plan/checks/types.js';
 import { msg } from '../../shared/text/index.js';
 import { useDocument } from './document.js';
@@ -87,4 +87,32 @@ export function useFailedChecks(): readonly HostCheck[] {
   const any = useMemo(() => checks.some(({ severity }) => severity === 'blocker'), [checks]);
   const live = useLive(({ watching, liveState }) => (any && watching ? liveState : null));
   return useMemo(() => failedChecks(checks, draft, live), [checks, draft, live]);
+}
+
+const lostHost = ({ watching, liveState }: ReturnType<typeof useLive.getState>, host: string | undefined) =>
+  watching && host !== undefined
+    ? liveState?.problems.find((one) => one.code === 'host-unreachable' && one.host === host)
+    : undefined;
+
+/** Prefers the result of a check, which knows the cause. */
+const loginFailure = (checks: readonly HostCheck[], { host = '', message }: LiveProblem): HostCheck =>
+  checks.find((one) => one.host === host && isLogin(one) && one.severity === 'blocker') ?? {
+    host,
+    check: 'reachable',
+    severity: 'blocker',
+    message,
+  };
+
+/** Returns the field to correct if the live view cannot reach a host; otherwise an empty path. */
+export function fieldOfLostHost(host: string): readonly string[] {
+  const lost = lostHost(useLive.getState(), host);
+  return lost === undefined ? [] : fieldOfCheck(loginFailure(useHostChecks.getState().checks, lost));
+}
+
+/** Returns what the form of a host marks: its failed checks, and a login that fails in the live view. */
+export function useHostFailures(host: string | undefined): readonly HostCheck[] {
+  const checks = useHostChecks((state) => state.checks);
+  const lost = useLive((live) => lostHost(live, host));
+  const failed = useFailedChecks().filter((one) => one.host === host);
+  return lost === undefined ? failed : [loginFailure(checks, lost), ...failed];
 }

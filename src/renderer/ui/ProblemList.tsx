@@ -22,6 +22,7 @@ import { CHECK_NAMES } from './labels.js';
 import { Paged } from './Paged.js';
 import { findingText, useSentence } from './problem-text.js';
 import styles from './problems.module.css';
+import { UnusedHost } from './UnusedHost.js';
 
 const KINDS = {
   error: { Icon: CircleAlert, label: msg`Error` },
@@ -31,8 +32,8 @@ const KINDS = {
 };
 const MAX_DETAILS = 50;
 
-/** Lists the problems of the open document and its cluster, each with its remedy. Renders nothing if there are none. */
-export function ProblemList() {
+/** Lists the problems of the open document and its cluster, each with its remedy. Renders nothing if there are none. @param urgent enlarges the first one */
+export function ProblemList({ urgent = false }: { readonly urgent?: boolean }) {
   const { problems, pending, failedChecks, findings } = useProblems();
   if (problems.length + pending.length + failedChecks.length + findings.length === 0) return null;
   const live = (isError: boolean): ReactNode => (
@@ -45,7 +46,7 @@ export function ProblemList() {
     </Paged>
   );
   return (
-    <ul className={styles.list} data-testid="problems">
+    <ul className={styles.list} data-urgent={urgent} data-testid="problems">
       {live(true)}
       {failedChecks.map((checks) => (
         <CheckRow
@@ -235,6 +236,7 @@ function FindingLinks({ finding, more }: { readonly finding: Finding; readonly m
         {place !== '' && <span className={styles.place}>{place} </span>}
         {sentence(text)}
       </button>
+      {finding.code === 'unused-host' && <UnusedHost index={Number(path[1])} />}
       {line !== undefined && (
         <button type="button" className={styles.link} onClick={toText} title={say(msg`Show in YAML`)}>
           <FileText size={13} aria-hidden /> {say(msg`line ${line}`)}

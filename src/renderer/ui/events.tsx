@@ -98,6 +98,7 @@ export function eventLine(event: LiveEvent): EventLine {
       return { key: kind, tone: 'bad' };
     case 'leader-moved':
     case 'leader-elected':
+      return { key: kind, tone: 'accent' };
     case 'stale':
       return { key: kind, tone: 'warn' };
     case 'container-stopped':

@@ -1,7 +1,7 @@
 /** The cluster's health in a few words. */
 import { clusterPresence, hasMembers, type LastObservation } from '../../shared/live/index.js';
 import { isHealthUnknown } from '../../shared/live/status.js';
-import { msg, plural } from '../../shared/text/index.js';
+import { msg, namesOr, plural } from '../../shared/text/index.js';
 import { type Say, useSay, useTime } from '../i18n/index.js';
 import { useLive } from '../stores/live.js';
 import { diagnosisOf, isDeploying } from '../stores/problems.js';
@@ -76,6 +76,13 @@ export function healthOf(
   if (errors > 0)
     return { tone: 'warn', text: say(plural(errors, msg`1 error`, msg`${errors} errors`)), asOf };
   if (liveState.problems.some(({ code }) => code === 'access-limited')) return unknown;
+  const hosts = liveState.problems.flatMap(({ code, host = '' }) =>
+    code === 'host-unreachable' ? [host] : [],
+  );
+  if (hosts.length > 0) {
+    const names = namesOr(hosts, msg`${hosts.length} hosts`);
+    return { tone: 'warn', text: say(msg`Healthy · cannot reach ${names} over SSH`), asOf };
+  }
   const only = leaders.length === 1 ? leaders[0] : undefined;
   const text = only == null ? say(msg`Healthy`) : say(msg`Healthy · leader ${only}`);
   return { tone: 'good', text, asOf };

@@ -1,8 +1,13 @@
 import { Autocomplete, Combobox } from '@mantine/core';
-import { CircleCheck, Info } from 'lucide-react';
+import { CircleCheck, Info, TriangleAlert } from 'lucide-react';
 import { msg } from '../../../shared/text/index.js';
 import { versionNamed } from '../../../shared/values/index.js';
-import { NEWEST_TESTED, offeredImages, versionAdvice } from '../../../shared/versions/index.js';
+import {
+  isOutOfSupport,
+  NEWEST_TESTED,
+  offeredImages,
+  versionAdvice,
+} from '../../../shared/versions/index.js';
 import { useSay } from '../../i18n/index.js';
 import { imageOf } from './new-cluster.js';
 import styles from './new-cluster.module.css';
@@ -20,7 +25,8 @@ export function VersionField({ value, onChange }: VersionFieldProps) {
   const say = useSay();
   const image = imageOf(value);
   const advice = image === undefined ? undefined : versionAdvice(versionNamed(image));
-  const Icon = advice?.tested === true ? CircleCheck : Info;
+  const unsupported = image !== undefined && isOutOfSupport(versionNamed(image)) === true;
+  const Icon = unsupported ? TriangleAlert : advice?.tested === true ? CircleCheck : Info;
   return (
     <>
       <Autocomplete

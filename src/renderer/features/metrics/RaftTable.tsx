@@ -1,10 +1,11 @@
 import type { LiveDatacenter } from '../../../shared/live/index.js';
-import { durationText, type Message, msg, numberText } from '../../../shared/text/index.js';
+import { durationText, msg, numberText } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
+import { STATE_WORDS } from '../../ui/node-states.js';
 import page from '../../ui/page.module.css';
-import { Dot, type Tone } from '../../ui/parts.js';
+import { Dot } from '../../ui/parts.js';
 import styles from './metrics.module.css';
-import { type RaftRow, raftRows } from './raft.js';
+import { raftRows } from './raft.js';
 
 const COLUMNS = [
   msg`Server`,
@@ -16,14 +17,6 @@ const COLUMNS = [
   msg`Protocol`,
   msg`Node ID`,
 ];
-
-const STATES: Readonly<Record<RaftRow['state'], readonly [Tone, Message]>> = {
-  leader: ['accent', msg`leader`],
-  voter: ['good', msg`voter`],
-  'non-voter': ['muted', msg`non-voter`],
-  down: ['bad', msg`down{#server}`],
-  unknown: ['muted', msg`unknown`],
-};
 
 /** Shows the Raft configuration with the log position of each server. */
 export function RaftTable({ datacenter }: { readonly datacenter: LiveDatacenter }) {
@@ -50,7 +43,7 @@ export function RaftTable({ datacenter }: { readonly datacenter: LiveDatacenter 
         </thead>
         <tbody>
           {raftRows(datacenter).map(({ id, node, address, protocol, state, progress }) => {
-            const [tone, label] = STATES[state];
+            const { tone, text } = STATE_WORDS[state];
             const contact = state === 'leader' ? undefined : progress?.lastContactMs;
             return (
               <tr key={id}>
@@ -58,7 +51,7 @@ export function RaftTable({ datacenter }: { readonly datacenter: LiveDatacenter 
                 <td>
                   <span className={styles.state} data-tone={tone}>
                     <Dot tone={tone} size={7} />
-                    {say(label)}
+                    {say(text)}
                   </span>
                 </td>
                 <td className="mono">{address}</td>

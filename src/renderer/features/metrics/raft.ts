@@ -1,29 +1,39 @@
 /** Describes the Raft configuration of a datacenter as it is now. Pure. */
+
 import type { LiveDatacenter, LiveNode, LiveRaftServer } from '../../../shared/live/index.js';
+import { type NodeState, nodeState } from '../../../shared/live/outline.js';
 import { type Message, msg, plural } from '../../../shared/text/index.js';
 import { quorumOf } from '../../../shared/values/index.js';
 import type { Tone } from '../../ui/parts.js';
 
 export interface RaftRow extends Omit<LiveRaftServer, 'leader'> {
-  readonly state: 'leader' | 'voter' | 'non-voter' | 'down' | 'unknown';
+  readonly state: NodeState;
+  /** Whether it takes part in Raft. */
+  readonly up: boolean;
   /** Absent for a server that does not respond: its last report is out of date. */
   readonly progress: LiveNode['raft'];
 }
 
 /** Gossip takes seconds to mark an agent as failed; Docker reports a stopped container at once. */
-const isUp = (node: LiveNode | undefined): boolean =>
-  node?.status === 'alive' && (node.container ?? 'running') === 'running';
+const isUp = (node: LiveNode): boolean =>
+  node.status === 'alive' && (node.container ?? 'running') === 'running';
 
 /** Returns the servers of the Raft configuration, which keeps a dead server as a voter until a leader removes it. */
 export function raftRows({ raft, nodes, leader, staleSince }: LiveDatacenter): RaftRow[] {
   return (raft ?? []).map(({ leader: _, ...server }) => {
     const node = nodes.find(({ name }) => name === server.node);
-    if (staleSince !== null) return { ...server, state: 'unknown', progress: undefined };
-    const silent = node?.reachable === false;
+    if (staleSince !== null || node === undefined)
+      return { ...server, state: 'unknown', up: false, progress: undefined };
+    const silent = node.reachable === false;
     // With a leader, an agent that only this computer cannot reach still votes.
-    if (!isUp(node) || (silent && leader === null)) return { ...server, state: 'down', progress: undefined };
-    const state = leader === server.node ? 'leader' : server.voter ? 'voter' : 'non-voter';
-    return { ...server, state, progress: silent ? undefined : node?.raft };
+    const up = isUp(node) && !(silent && leader === null);
+    // Maintenance mode does not affect Raft.
+    const { maintenance: _reason, ...agent } = node;
+    const state = nodeState(
+      { ...agent, leader: leader === server.node, voter: server.voter },
+      { leader, staleSince },
+    );
+    return { ...server, state, up, progress: up && !silent ? node.raft : undefined };
   });
 }
 
@@ -33,10 +43,7 @@ export function raftSummary(datacenter: LiveDatacenter): { readonly tone: Tone; 
     return { tone: 'bad', text: msg`No server responds, so the state of Raft is unknown.` };
   const all = raftRows(datacenter).filter(({ voter }) => voter);
   if (all.length === 0) return { tone: 'muted', text: msg`This version of Consul does not report voters.` };
-  const { alive, voters, needed, tolerates } = quorumOf(
-    all.length,
-    all.filter(({ state }) => state !== 'down').length,
-  );
+  const { alive, voters, needed, tolerates } = quorumOf(all.length, all.filter(({ up }) => up).length);
   if (alive < needed)
     return {
       tone: 'bad',

@@ -1,6 +1,6 @@
 import { ActionIcon } from '@mantine/core';
 import { ReactFlowProvider } from '@xyflow/react';
-import { ChevronUp, PanelRight } from 'lucide-react';
+import { PanelRight } from 'lucide-react';
 import { useDeferredValue } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
@@ -21,7 +21,7 @@ export function TopologyView() {
   const say = useSay();
   const drawerOpen = useUi((state) => state.drawerOpen);
   const inspectorOpen = useUi((state) => state.inspectorOpen);
-  const { toggleDrawer, toggleInspector } = useUi.getState();
+  const { toggleInspector } = useUi.getState();
   const empty = useDocument((state) => state.shown.draft.datacenters.length === 0 && !state.model.readable);
   const [height, setHeight] = useDrawerHeight();
   const byAddress = useByAddress();
@@ -37,23 +37,10 @@ export function TopologyView() {
         <div className={styles.middle}>
           <Stale />
           {waiting ? <NotWatching /> : empty && !byAddress ? <Unreadable /> : <Canvas tools={complete} />}
-          {drawerOpen ? (
-            <>
-              <Splitter height={height} onHeight={setHeight} />
-              <div className={styles.drawer} style={{ height }}>
-                {complete && <Drawer />}
-              </div>
-            </>
-          ) : (
-            <button
-              type="button"
-              className={styles.drawerBar}
-              onClick={() => toggleDrawer()}
-              data-testid="drawer-open"
-            >
-              <ChevronUp size={15} aria-hidden /> {say(msg`Show panel`)}
-            </button>
-          )}
+          {drawerOpen && <Splitter height={height} onHeight={setHeight} />}
+          <div className={styles.drawer} data-open={drawerOpen} style={drawerOpen ? { height } : undefined}>
+            {complete && <Drawer />}
+          </div>
         </div>
         {inspectorOpen && <aside className={styles.inspector}>{complete && <Inspector />}</aside>}
         <ActionIcon

@@ -11,7 +11,7 @@ const NARROW = '(max-width: 1080px)';
 export const isNarrow = (): boolean => window.matchMedia(NARROW).matches;
 
 /** Below this height an open drawer leaves too little space for a cluster on the canvas. */
-const LOW = '(max-height: 680px)';
+const LOW = '(max-height: 720px)';
 
 /** Last state of each media query: returning to this view must not close a panel that the user has opened. */
 const matched = new Map<string, boolean>();
@@ -24,10 +24,10 @@ function useMedia(media: string, panel: () => { readonly open: boolean; toggle()
       if (query.matches !== (matched.get(media) ?? false) && open === query.matches) toggle();
       matched.set(media, query.matches);
     };
-    // Another view may have opened this one to show an item or a field.
-    const { selection, focusField } = useUi.getState();
-    if (media === NARROW && query.matches && (selection.length > 0 || focusField !== null))
-      matched.set(media, true);
+    // Another view may have opened this one to show an item, a field or a line.
+    const { selection, focusField, drawer: tab } = useUi.getState();
+    const wanted = media === NARROW ? selection.length > 0 || focusField !== null : tab === 'yaml';
+    if (query.matches && wanted) matched.set(media, true);
     follow();
     query.addEventListener('change', follow);
     return () => query.removeEventListener('change', follow);

@@ -19,7 +19,7 @@ const summary = (of: LiveDatacenter): string => `${raftSummary(of).tone}: ${engl
 
 describe('the Raft table', () => {
   it('reports how many failures a healthy datacenter tolerates', () => {
-    expect(states(datacenter('node2'))).toEqual(['voter', 'leader', 'voter']);
+    expect(states(datacenter('node2'))).toEqual(['follower', 'leader', 'follower']);
     expect(summary(datacenter('node2'))).toBe(
       'good: 3 of 3 voters alive · 2 needed · tolerates 1 more failure',
     );
@@ -33,16 +33,16 @@ describe('the Raft table', () => {
 
   it('reports lost quorum before gossip does, without the old numbers of dead servers', () => {
     const lost = datacenter(null, { container: 'exited' }, { container: null, reachable: false });
-    expect(states(lost)).toEqual(['down', 'down', 'voter']);
+    expect(states(lost)).toEqual(['stopped', 'unreachable', 'alive']);
     expect(raftRows(lost).map(({ progress }) => progress?.lastIndex)).toEqual([undefined, undefined, 7]);
     expect(summary(lost)).toBe('bad: Quorum is lost, and writes fail: 1 of 3 voters alive · 2 needed');
   });
 
   it('counts a server that only this computer cannot reach', () => {
     expect(states(datacenter('node2', { container: null, reachable: false }))).toEqual([
-      'voter',
+      'follower',
       'leader',
-      'voter',
+      'follower',
     ]);
   });
 

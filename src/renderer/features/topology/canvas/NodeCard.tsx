@@ -1,14 +1,5 @@
 import { Handle, type NodeProps, Position } from '@xyflow/react';
-import {
-  CircleAlert,
-  CircleCheck,
-  CircleX,
-  Crown as CrownIcon,
-  Eye,
-  Flag,
-  Layers,
-  TriangleAlert,
-} from 'lucide-react';
+import { CircleAlert, Crown as CrownIcon, Eye, Flag, Layers, TriangleAlert } from 'lucide-react';
 import { type DragEvent, memo, useLayoutEffect, useRef } from 'react';
 import { msg } from '../../../../shared/text/index.js';
 import { useSay } from '../../../i18n/index.js';
@@ -210,13 +201,10 @@ function Crown({ datacenter, x, y }: { readonly datacenter: number } & Point) {
   );
 }
 
-const ICONS = { none: Layers, passing: CircleCheck, warning: TriangleAlert, critical: CircleX } as const;
-
-/** Shows the number of services on a node, and their health by shape and colour. */
+/** Shows the number of services on a node. The status line counts the critical checks. */
 function ServicesMark({ data }: { readonly data: CardData }) {
   const say = useSay();
   const health = data.stale ? null : data.servicesHealth;
-  const Icon = ICONS[health ?? 'none'];
   const words = servicesText(data, say);
   return (
     <span
@@ -227,8 +215,9 @@ function ServicesMark({ data }: { readonly data: CardData }) {
       title={`${words}\n${data.serviceNames}`}
       data-testid={`node-services-${data.name}`}
     >
-      <Icon size={14} aria-hidden />
+      <Layers size={14} aria-hidden />
       {data.services}
+      {health === 'warning' && <TriangleAlert size={14} color="var(--ry-warn)" aria-hidden />}
     </span>
   );
 }

@@ -5,6 +5,7 @@ import type { StepKind } from '../../../../shared/plan/types.js';
 import { type Message, msg, plural, serversIn } from '../../../../shared/text/index.js';
 import { quorumOf } from '../../../../shared/values/index.js';
 import type { Say } from '../../../i18n/index.js';
+import { STATE_WORDS } from '../../../ui/node-states.js';
 import type { Tone } from '../../../ui/parts.js';
 import type { Names } from './flow.js';
 import type { AreaData, CardData } from './graph.js';
@@ -84,9 +85,9 @@ const STEP_PROGRESS: Record<StepKind, Message> = {
 
 const NO_STATUS = {
   unseen: msg`not connected yet`,
-  absent: msg`not running`,
+  absent: STATE_WORDS['not-deployed'].text,
   silent: msg`no response yet`,
-  stopped: msg`container stopped`,
+  stopped: STATE_WORDS.stopped.text,
 };
 
 /** Returns the status of a node that Consul has not reported on; `unseen` only if it was never queried. */
@@ -109,7 +110,7 @@ export const OPERATION_PROGRESS = {
 
 /** Returns the last line of a card, the node's status. */
 export function statusLine(data: CardData): StatusLine {
-  const { live, doing, operation, role, ghost, presence, checkFailed } = data;
+  const { live, doing, operation, ghost, presence, checkFailed } = data;
   const line = (tone: Tone, text: Message): StatusLine => ({ tone, text });
   if (doing?.state === 'running')
     return doing.kind === 'image-pull' && doing.percent !== null
@@ -122,38 +123,17 @@ export function statusLine(data: CardData): StatusLine {
     return line('bad', msg`host check failed`);
   if (presence === 'absent' || live === null || live.status === 'none')
     return unknownStatusLine(presence, live);
-  const { critical, maintenance } = live;
-  const version = live.version ?? '';
-  switch (live.status) {
-    case 'alive':
-      if (ghost) return line('warn', msg`not in this topology`);
-      // Gossip takes several seconds to detect a failure.
-      if (live.container === 'exited') return line('bad', msg`container stopped`);
-      if (live.reachable === false && !data.stale) return line('warn', msg`does not respond`);
-      if (maintenance !== undefined)
-        return line('warn', maintenance === '' ? msg`in maintenance` : msg`in maintenance: ${maintenance}`);
-      if (critical > 0)
-        return line(
-          'warn',
-          plural(critical, msg`1 check critical · ${version}`, msg`${critical} checks critical · ${version}`),
-        );
-      if (role === 'client') return line('good', msg`client · ${version}`);
-      if (live.leader && !data.stale) return line('good', msg`leader · ${version}`);
-      if (live.voter === null) return line('good', msg`alive · ${version}`);
-      return live.voter ? line('good', msg`voter · ${version}`) : line('warn', msg`non-voter · ${version}`);
-    case 'failed':
-      return line('bad', live.container === 'exited' ? msg`container stopped` : msg`failed{#node}`);
-    case 'left':
-      return line('muted', msg`left the cluster`);
-    case 'leaving':
-      return line('warn', msg`leaving`);
-    case 'unreachable':
-      return line('warn', msg`host not responding`);
-    case 'missing':
-      return live.container === 'exited'
-        ? line('bad', msg`container stopped`)
-        : line('muted', msg`not a member`);
-  }
+  const { state, critical, maintenance, version } = live;
+  const { tone, text } = STATE_WORDS[state];
+  if (ghost && !gone) return line('warn', msg`not in this topology`);
+  if (state === 'maintenance' && maintenance) return line(tone, msg`${text}: ${maintenance}`);
+  if (tone !== 'good') return line(tone, text);
+  if (critical > 0)
+    return line(
+      'warn',
+      msg`${text} · ${plural(critical, msg`1 check critical`, msg`${critical} checks critical`)}`,
+    );
+  return line(tone, version === '' ? text : msg`${text} · ${version}`);
 }
 
 /** Returns the summary of a datacenter: `3 servers`, `1 client`, `tolerates 1 failure`. */
@@ -202,15 +182,6 @@ export function servicesText({ services, servicesHealth, stale }: CardData, say:
   return servicesHealth === null || stale ? count : say(msg`${count}, ${CHECK_LABELS[servicesHealth]}`);
 }
 
-const STATE_LABELS = {
-  alive: msg`alive`,
-  failed: msg`failed{#node}`,
-  left: msg`left the cluster`,
-  leaving: msg`leaving`,
-  unreachable: msg`host not responding`,
-  missing: msg`not a member`,
-};
-
 function cardName(data: CardData, say: Say): string {
   const { live, doing } = data;
   const line = statusLine(data);
@@ -218,10 +189,10 @@ function cardName(data: CardData, say: Say): string {
     data.name === '' ? say(msg`no name`) : data.name,
     say(data.role === 'client' ? msg`client` : msg`server`),
     ...(data.flag ? [say(msg`bootstrap server`)] : []),
-    ...(live?.leader === true && !data.stale ? [say(msg`leader`)] : []),
+    ...(live?.leader === true && !data.stale && live.state !== 'leader' ? [say(msg`leader`)] : []),
     ...(doing !== null ? [say(line.text)] : []),
-    ...(live === null || live.status === 'none' ? [] : [say(STATE_LABELS[live.status])]),
-    ...(live?.maintenance === undefined || doing !== null ? [] : [say(line.text)]),
+    ...(live === null || live.status === 'none' ? [] : [say(STATE_WORDS[live.state].text)]),
+    ...(live?.maintenance ? [live.maintenance] : []),
     ...(data.unmanaged ? [say(msg`Not adopted yet`)] : []),
     ...(data.ghost ? [say(msg`not in this topology`)] : []),
     ...(data.services > 0 ? [servicesText(data, say)] : []),

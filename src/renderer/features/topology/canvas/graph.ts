@@ -1,4 +1,5 @@
 /** Combines the document, live data and running steps into the data of cards and areas. Pure. */
+
 import { groupBy } from '../../../../shared/group-by.js';
 import {
   isMaintenanceCheck,
@@ -8,6 +9,7 @@ import {
   nodePresence,
   type Presence,
 } from '../../../../shared/live/index.js';
+import { type NodeState, nodeState } from '../../../../shared/live/outline.js';
 import { oncePer } from '../../../../shared/memo.js';
 import type { Plan, StepKind } from '../../../../shared/plan/types.js';
 import type {
@@ -24,7 +26,8 @@ import { PAD, type PlacedArea, type PlacedNode } from './arrange.js';
 import { CARD, COMPACT, MAX_LINKED } from './layout.js';
 
 /** Live data that a card shows; limited to this, so that a card re-renders only if it looks different. */
-type CardLive = Pick<LiveNode, 'status' | 'leader' | 'voter' | 'version' | 'container' | 'reachable'> & {
+type CardLive = Pick<LiveNode, 'status' | 'leader' | 'version' | 'container'> & {
+  readonly state: NodeState;
   readonly critical: number;
   /** Reason for the current maintenance mode; undefined if it is off. */
   readonly maintenance: string | undefined;
@@ -98,24 +101,14 @@ export function liveOf(view: View, area: PlacedArea): LiveDatacenter | undefined
   return view.liveState?.datacenters.find((dc) => dc.name === area.draft.name);
 }
 
-const shownOf = ({
-  status,
-  leader,
-  voter,
-  version,
-  container,
-  reachable,
-  checks,
-  maintenance,
-}: LiveNode): CardLive => ({
-  status,
-  leader,
-  voter,
-  version,
-  container,
-  reachable,
-  critical: checks.critical,
-  maintenance,
+const shownOf = (node: LiveNode, datacenter: LiveDatacenter): CardLive => ({
+  state: nodeState(node, datacenter),
+  status: node.status,
+  leader: node.leader,
+  version: node.version,
+  container: node.container,
+  critical: node.checks.critical,
+  maintenance: node.maintenance,
 });
 
 const staleIn = (view: View, area: PlacedArea): boolean =>
@@ -181,7 +174,8 @@ function servicesOf(
 export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData {
   const { draft } = node;
   const [host] = hostsNamed(view.hosts, draft.host);
-  const [live] = membersNamed(liveOf(view, area)?.nodes, draft.name);
+  const datacenter = liveOf(view, area);
+  const [live] = membersNamed(datacenter?.nodes, draft.name);
   const server = draft.role === 'server';
   const checkFailed = view.failedHosts?.includes(draft.host ?? '') === true;
   const operation = view.operations?.get(draft.name ?? '');
@@ -194,7 +188,7 @@ export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData
     ref: node.ref,
     host: draft.host,
     compact: node.height === COMPACT.height,
-    live: live === undefined ? null : shownOf(live),
+    live: live && datacenter ? shownOf(live, datacenter) : null,
     presence: nodePresence(view, live),
     ghost: false,
     stale: staleIn(view, area),
@@ -222,7 +216,12 @@ const GHOST_GAP = 16;
 
 /** Returns the members that Consul reports but the document does not contain, placed in rows below the area's own cards. */
 export function ghostsOf(area: PlacedArea, view: View): Ghost[] {
-  const unknown = liveOf(view, area)?.nodes.filter((node) => !node.inTopology) ?? [];
+  const datacenter = liveOf(view, area);
+  if (datacenter === undefined) return [];
+  // Consul goes on listing a node long after it was removed.
+  const unknown = datacenter.nodes.filter(
+    ({ inTopology, status }) => !inTopology && status !== 'left' && status !== 'leaving',
+  );
   const columns = Math.max(1, Math.floor((area.width - 2 * PAD + GHOST_GAP) / (CARD.width + GHOST_GAP)));
   return unknown.map((live, i) => ({
     id: `ghost:${area.draft.name ?? ''}/${live.name}`,
@@ -237,7 +236,7 @@ export function ghostsOf(area: PlacedArea, view: View): Ghost[] {
       ref: { datacenter: area.index, node: -1 },
       host: undefined,
       compact: false,
-      live: shownOf(live),
+      live: shownOf(live, datacenter),
       presence: 'present',
       ghost: true,
       stale: staleIn(view, area),

@@ -1,9 +1,8 @@
 import { ActionIcon, Tabs } from '@mantine/core';
-import { ChevronDown } from 'lucide-react';
+import { ChevronDown, ChevronUp } from 'lucide-react';
 import { lazy, Suspense } from 'react';
 import { msg } from '../../../../shared/text/index.js';
 import { useSay, useTime } from '../../../i18n/index.js';
-import { useByAddress } from '../../../stores/connection.js';
 import { useLive } from '../../../stores/live.js';
 import { useProblems } from '../../../stores/problems.js';
 import { type DrawerTab, useUi } from '../../../stores/ui.js';
@@ -12,40 +11,38 @@ import { ProblemList } from '../../../ui/ProblemList.js';
 import { Connect, Dot, EmptyState } from '../../../ui/parts.js';
 import styles from './drawer.module.css';
 import { entriesOf, milestoneMessage, useMilestones } from './events.js';
-import { History } from './History.js';
 
 /** Loaded on demand: the editor is large, and many users never open it. */
 const Yaml = lazy(() => import('./Yaml.js'));
 
 const isTab = (value: string | null): value is DrawerTab =>
-  value === 'problems' || value === 'events' || value === 'history' || value === 'yaml';
+  value === 'problems' || value === 'events' || value === 'yaml';
 
-/** Renders the drawer below the canvas: problems, events, history, and the document as text. */
+/** Renders the drawer below the canvas: problems, events, and the document as text. */
 export function Drawer() {
   const say = useSay();
-  const byAddress = useByAddress();
-  const drawer = useUi((state) => (byAddress && state.drawer === 'history' ? 'events' : state.drawer));
+  const drawer = useUi((state) => state.drawer);
   const { openDrawer, toggleDrawer } = useUi.getState();
+  const open = useUi((state) => state.drawerOpen);
   const { count } = useProblems();
   return (
     <Tabs
-      value={drawer}
+      value={open ? drawer : null}
       onChange={(value) => isTab(value) && openDrawer(value)}
       keepMounted={false}
       classNames={{ root: styles.tabs, list: styles.tabList, tab: styles.tab, panel: styles.panel }}
     >
-      <Tabs.List aria-label={say(msg`Problems, events, history and YAML`)}>
-        <Tabs.Tab value="problems" data-testid="tab-problems">
+      <Tabs.List aria-label={say(msg`Problems, events and YAML`)}>
+        <Tabs.Tab
+          value="problems"
+          data-testid="tab-problems"
+          rightSection={!open && count > 0 && <Dot tone="warn" size={7} />}
+        >
           {say(msg`Problems ${count}`)}
         </Tabs.Tab>
         <Tabs.Tab value="events" data-testid="tab-events">
           {say(msg`Events`)}
         </Tabs.Tab>
-        {!byAddress && (
-          <Tabs.Tab value="history" data-testid="tab-history">
-            {say(msg`History`)}
-          </Tabs.Tab>
-        )}
         <Tabs.Tab value="yaml" data-testid="tab-yaml">
           {say(msg`YAML`)}
         </Tabs.Tab>
@@ -55,20 +52,17 @@ export function Drawer() {
         color="gray"
         size="md"
         className={styles.collapse}
-        aria-label={say(msg`Hide panel`)}
-        title={say(msg`Hide panel`)}
+        aria-label={say(open ? msg`Hide panel` : msg`Show panel`)}
+        title={say(open ? msg`Hide panel` : msg`Show panel`)}
         onClick={() => toggleDrawer()}
       >
-        <ChevronDown size={16} />
+        {open ? <ChevronDown size={16} /> : <ChevronUp size={16} />}
       </ActionIcon>
       <Tabs.Panel value="problems">
         <Problems />
       </Tabs.Panel>
       <Tabs.Panel value="events">
         <Events />
-      </Tabs.Panel>
-      <Tabs.Panel value="history">
-        <History />
       </Tabs.Panel>
       <Tabs.Panel value="yaml">
         <Suspense fallback={<p className={styles.waiting}>{say(msg`Loading the editor…`)}</p>}>

@@ -3,7 +3,7 @@ import { english, type Message, msg } from '../../../../shared/text/index.js';
 import type { DocumentPath } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
-import { fieldOfCheck, useFailedChecks } from '../../../stores/host-problems.js';
+import { fieldOfCheck, useHostFailures } from '../../../stores/host-problems.js';
 import { HintButtons } from '../../../ui/HintButtons.js';
 import { CHECK_NAMES } from '../../../ui/labels.js';
 import { fieldKey } from './fields.js';
@@ -14,9 +14,7 @@ export function useChecksAt([top, index, ...field]: DocumentPath): readonly Host
   const host = useDocument((state) =>
     top === 'hosts' ? state.shown.draft.hosts[Number(index)]?.name : undefined,
   );
-  return useFailedChecks().filter(
-    (one) => one.host === host && fieldKey(fieldOfCheck(one)) === fieldKey(field),
-  );
+  return useHostFailures(host).filter((one) => fieldKey(fieldOfCheck(one)) === fieldKey(field));
 }
 
 /** Returns the sentence for a failed check. */
@@ -32,8 +30,8 @@ interface FailedChecksProps {
 /** Shows the failed checks of a host that belong to no field of the panel. */
 export function FailedChecks({ host, except }: FailedChecksProps) {
   const say = useSay();
-  return useFailedChecks()
-    .filter((one) => one.host === host && !except.includes(fieldKey(fieldOfCheck(one))))
+  return useHostFailures(host)
+    .filter((one) => !except.includes(fieldKey(fieldOfCheck(one))))
     .map((one) => (
       <div key={`${one.check}/${english(one.message)}`} role="status" data-testid="failed-check">
         <div className={styles.error}>{say(checkFailure(one))}</div>

@@ -1,34 +1,21 @@
 import type { ReactNode } from 'react';
-import { type LiveNode, type LiveSecurity, nodePresence } from '../../../../shared/live/index.js';
+import {
+  type LiveDatacenter,
+  type LiveNode,
+  type LiveSecurity,
+  nodePresence,
+} from '../../../../shared/live/index.js';
+import { nodeState } from '../../../../shared/live/outline.js';
 import { dateText, type Message, msg, numberText } from '../../../../shared/text/index.js';
 import { liveNode, type NodeName, usePendingOperation } from '../../../commands/nodes.js';
 import { useLanguage, useSay } from '../../../i18n/index.js';
 import { useLive } from '../../../stores/live.js';
 import { NodeActions } from '../../../ui/NodeActions.js';
+import { STATE_WORDS } from '../../../ui/node-states.js';
 import { Connect, Dot, type Tone } from '../../../ui/parts.js';
 import { OPERATION_PROGRESS, unknownStatusLine } from '../canvas/card-text.js';
 import styles from './inspector.module.css';
 import { Glossary } from './Panel.js';
-
-const TONE: Readonly<Record<LiveNode['status'], Tone>> = {
-  alive: 'good',
-  failed: 'bad',
-  left: 'muted',
-  leaving: 'warn',
-  unreachable: 'warn',
-  missing: 'muted',
-  none: 'muted',
-};
-
-const STATUS_LABELS = {
-  alive: msg`alive`,
-  failed: msg`failed{#node}`,
-  left: msg`left the cluster`,
-  leaving: msg`leaving`,
-  unreachable: msg`does not respond`,
-  missing: msg`not a member`,
-  none: msg`no response yet`,
-};
 
 const CONTAINER_LABELS = {
   running: msg`running`,
@@ -52,8 +39,13 @@ export function LiveFacts({ datacenter, node }: NodeName) {
   const live = useLive();
   const operation = usePendingOperation(node);
   const found = liveNode(live.liveState, { datacenter, node });
-  const stale = live.liveState?.datacenters.find(({ name }) => name === datacenter)?.staleSince !== null;
-  if (found === undefined || found.status === 'none' || nodePresence(live, found) === 'absent')
+  const pool = live.liveState?.datacenters.find(({ name }) => name === datacenter);
+  if (
+    pool === undefined ||
+    found === undefined ||
+    found.status === 'none' ||
+    nodePresence(live, found) === 'absent'
+  )
     return <NotThere datacenter={datacenter} node={node} found={found} />;
   const { raft, security } = found;
   const number = (value: number): string => numberText(value, language);
@@ -67,14 +59,13 @@ export function LiveFacts({ datacenter, node }: NodeName) {
     <section className={styles.state} aria-label={say(msg`Status`)} data-testid="live-facts">
       <Status
         {...(operation === undefined
-          ? statusOf(found, stale)
+          ? statusOf(found, pool)
           : { tone: 'accent', text: OPERATION_PROGRESS[operation] })}
       >
         <Glossary term={found.role === 'server' ? 'raft' : 'lan-gossip'} />
       </Status>
       <NodeActions datacenter={datacenter} node={node} />
       <dl className={styles.facts}>
-        {found.role === 'server' && <Fact label="Raft" value={say(voteWord(found))} />}
         {live.liveState?.connection && <Fact label={say(msg`Address`)} value={found.address} />}
         {found.version !== '' && <Fact label={say(msg`Consul`)} value={found.version} />}
         {found.container !== null && (
@@ -117,12 +108,11 @@ export function LiveFacts({ datacenter, node }: NodeName) {
   );
 }
 
-function statusOf({ status, container, reachable, leader }: LiveNode, stale: boolean): StatusProps {
-  if (container === 'exited') return { tone: 'bad', text: msg`container stopped` };
-  if (stale) return { tone: 'muted', text: msg`last known state: ${STATUS_LABELS[status]}` };
-  if (status === 'alive' && reachable === false) return { tone: 'warn', text: STATUS_LABELS.unreachable };
-  if (status === 'alive' && leader) return { tone: 'good', text: msg`alive, leader` };
-  return { tone: TONE[status], text: STATUS_LABELS[status] };
+function statusOf(node: LiveNode, datacenter: LiveDatacenter): StatusProps {
+  const state = nodeState(node, datacenter);
+  if (state !== 'unknown') return STATE_WORDS[state];
+  const last = nodeState(node, { leader: null, staleSince: null });
+  return { tone: 'muted', text: msg`last known state: ${STATE_WORDS[last].text}` };
 }
 
 interface StatusProps {
@@ -154,11 +144,6 @@ function NotThere({ found, ...name }: NodeName & { readonly found: LiveNode | un
       <NodeActions {...name} />
     </section>
   );
-}
-
-function voteWord({ leader, voter }: LiveNode): Message {
-  if (voter === null) return msg`unknown`;
-  return leader ? msg`leader, voter` : voter ? msg`voter` : msg`non-voter`;
 }
 
 function trafficWord({ gossip, tls }: LiveSecurity) {

@@ -9,7 +9,7 @@ import { inheritedSsh } from '../../../../shared/topology/shared-ssh.js';
 import { useSay } from '../../../i18n/index.js';
 import { testFacts, testHost } from '../../../lib/login.js';
 import { useDocument } from '../../../stores/document.js';
-import { fieldOfCheck, noteHostTest, useFailedChecks, useHostChecks } from '../../../stores/host-problems.js';
+import { fieldOfCheck, noteHostTest, useHostChecks, useHostFailures } from '../../../stores/host-problems.js';
 import { useUi } from '../../../stores/ui.js';
 import { AdvertiseOffer } from '../../../ui/AdvertiseOffer.js';
 import { ErrorNote } from '../../../ui/parts.js';
@@ -39,7 +39,7 @@ export function TestConnection({ index }: { readonly index: number }) {
   const hosts = list(document['hosts']);
   const host = inputOf(document, hosts[index]);
   // While the cluster is watched, its live state replaces the host's checks.
-  const onField = useFailedChecks().some((one) => one.host === result?.host && one.check === 'reachable');
+  const onField = useHostFailures(result?.host).some((one) => one.check === 'reachable');
   const run = async (): Promise<void> => {
     if (host === undefined) return;
     setTesting(true);

@@ -1,0 +1,105 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { raftRows } from '../../../../src/renderer/features/metrics/raft.js';
+import type { PlacedArea, PlacedNode } from '../../../../src/renderer/features/topology/canvas/arrange.js';
+import { statusLine } from '../../../../src/renderer/features/topology/canvas/card-text.js';
+import { cardOf, ghostsOf, type View } from '../../../../src/renderer/features/topology/canvas/graph.js';
+import { lookOf, type MapNode, mapOf } from '../../../../src/renderer/ui/cluster-map.js';
+import { healthOf } from '../../../../src/renderer/ui/health.js';
+import { STATE_WORDS } from '../../../../src/renderer/ui/node-states.js';
+import { type LiveNode, updateServer } from '../../../../src/shared/live/index.js';
+import { nodeOutlines } from '../../../../src/shared/live/outline.js';
+import { english } from '../../../../src/shared/text/index.js';
+import { healthy, liveStateOf } from '../../live/fixture.js';
+
+const area = { index: 0, width: 500, height: 300, draft: { name: 'dc1' } } as PlacedArea;
+const placed = { ref: {}, draft: { name: 'node2', role: 'server', services: [] } } as unknown as PlacedNode;
+
+function withNode2(change: Partial<LiveNode>) {
+  const state = liveStateOf(healthy());
+  const datacenters = state.datacenters.map((one) => ({
+    ...one,
+    nodes: one.nodes.map((node) => (node.name === 'node2' ? { ...node, ...change } : node)),
+  }));
+  const view: View = {
+    liveState: { ...state, datacenters },
+    hostPresence: 'present',
+    hosts: [],
+    doing: [],
+    errors: {},
+  };
+  return { datacenters, view };
+}
+
+it.each<[string, Partial<LiveNode>]>([
+  ['Follower', {}],
+  ['Follower', { container: null, reachable: false }],
+  ['Unreachable', { container: 'running', reachable: false }],
+  ['Stopped', { container: 'exited' }],
+  ['Failed', { status: 'failed' }],
+  ['Left the cluster', { status: 'left' }],
+  ['Not joined', { status: 'missing' }],
+  ['Not deployed', { status: 'missing', container: 'missing' }],
+])('says %s on the Overview, the card and the Raft table for %j', (word, change) => {
+  const { datacenters, view } = withNode2(change);
+  const texts = [
+    ...nodeOutlines(datacenters)
+      .filter(({ name }) => name === 'node2')
+      .map(lookOf),
+    statusLine(cardOf(placed, area, view)),
+    ...datacenters
+      .flatMap(raftRows)
+      .flatMap(({ node, state }) => (node === 'node2' ? [STATE_WORDS[state]] : [])),
+  ];
+  expect(texts.map(({ text }) => english(text).split(' · ')[0])).toEqual([word, word, word]);
+});
+
+it('has a Chinese word of its own for each state, also within sentences', () => {
+  const catalog: Record<string, string> = JSON.parse(
+    readFileSync(new URL('../../../../src/shared/text/zh.json', import.meta.url), 'utf8'),
+  );
+  const templates = Object.values(STATE_WORDS).map(({ text }) => text.template);
+  expect(new Set(templates.map((template) => catalog[template])).size).toBe(templates.length);
+  for (const template of templates) {
+    expect(catalog[template]).toMatch(/^\p{Script=Han}+$/u);
+    expect([undefined, catalog[template]]).toContain(catalog[template.toLowerCase()]);
+  }
+});
+
+it('draws no card for a removed node that has left', () => {
+  const cards = (status: LiveNode['status']) =>
+    ghostsOf(area, withNode2({ inTopology: false, status }).view).length;
+  expect([cards('alive'), cards('failed'), cards('left')]).toEqual([1, 1, 0]);
+});
+
+it('calls a cluster healthy if only SSH to its leader fails', () => {
+  const seen = updateServer(healthy(), 'dc1', 'node1', (view) => ({ ...view, answering: false }));
+  const liveState = liveStateOf({
+    ...seen,
+    containers: { ...seen.containers, node1: null },
+    hosts: [{ name: 'host-node1', problem: 'refused', dockerProblem: null }],
+  });
+  expect(healthOf({ liveState, watching: true, hostPresence: 'present' }, english, String).text).toBe(
+    'Healthy · cannot reach host-node1 over SSH',
+  );
+  expect(nodeOutlines(liveState.datacenters)[0]?.state).toBe('leader');
+});
+
+it('names the few of a thousand clients that matter, and counts the rest', () => {
+  const nodes = Array.from(
+    { length: 1000 },
+    (_, n): MapNode => ({
+      name: `c${n}`,
+      datacenter: 'dc1',
+      role: 'client',
+      state: n > 995 ? 'failed' : 'alive',
+      change: n === 500 ? 'removed' : undefined,
+    }),
+  );
+  const group = mapOf(nodes)[0]?.groups[0];
+  expect(group?.named.map(({ name }) => name)).toEqual(['c500', 'c996', 'c997']);
+  expect(group?.counted.map(({ text, count }) => `${english(text)} ${count}`)).toEqual([
+    'Failed 2',
+    'Alive 995',
+  ]);
+});
