@@ -14,6 +14,8 @@ export const useHostChecks = create<{ readonly checks: readonly HostCheck[] }>((
 
 const isLogin = ({ check }: HostCheck): boolean => check === 'reachable';
 
+const isFailedLogin = (one: HostCheck): boolean => isLogin(one) && one.severity === 'blocker';
+
 /** Replaces a host's login check with the result of a connection test. Its other checks are kept. */
 export function noteHostTest({ host, error }: HostTest): void {
   if (error?.code === 'cancelled') return;
@@ -49,6 +51,19 @@ export function followHostChecks(): () => void {
       // A successful run has resolved its blockers, for example by adopting a container.
       if (summary !== before.summary && summary?.result === 'done')
         useHostChecks.setState((state) => ({ checks: state.checks.filter(isLogin) }));
+    }),
+    // A host that the live view reaches anew has accepted a login.
+    useLive.subscribe(({ liveState }, before) => {
+      const { checks } = useHostChecks.getState();
+      if (liveState === before.liveState || !checks.some(isFailedLogin)) return;
+      const nodes = useDocument.getState().shown.draft.datacenters.flatMap((one) => one.nodes);
+      const reaches = (state: LiveState | null, { host }: HostCheck): boolean =>
+        state !== null &&
+        hostReach(state, host, nodes.find((one) => one.host === host)?.name) === 'reachable';
+      const left = checks.filter(
+        (one) => !isFailedLogin(one) || !reaches(liveState, one) || reaches(before.liveState, one),
+      );
+      if (left.length < checks.length) useHostChecks.setState({ checks: left });
     }),
     useDocument.subscribe(({ key }, before) => {
       if (key !== before.key) useHostChecks.setState({ checks: [] });
@@ -94,25 +109,22 @@ const lostHost = ({ watching, liveState }: ReturnType<typeof useLive.getState>, 
     ? liveState?.problems.find((one) => one.code === 'host-unreachable' && one.host === host)
     : undefined;
 
-/** Prefers the result of a check, which knows the cause. */
-const loginFailure = (checks: readonly HostCheck[], { host = '', message }: LiveProblem): HostCheck =>
-  checks.find((one) => one.host === host && isLogin(one) && one.severity === 'blocker') ?? {
-    host,
-    check: 'reachable',
-    severity: 'blocker',
-    message,
-  };
+/** Prefers the result of a check, which knows the cause, and can fail while an older connection still works. */
+const loginFailure = (checks: readonly HostCheck[], host = '', lost?: LiveProblem): HostCheck | undefined =>
+  checks.find((one) => one.host === host && isFailedLogin(one)) ??
+  (lost && { host, check: 'reachable', severity: 'blocker', message: lost.message });
 
 /** Returns the field to correct if the live view cannot reach a host; otherwise an empty path. */
 export function fieldOfLostHost(host: string): readonly string[] {
-  const lost = lostHost(useLive.getState(), host);
-  return lost === undefined ? [] : fieldOfCheck(loginFailure(useHostChecks.getState().checks, lost));
+  const login = loginFailure(useHostChecks.getState().checks, host, lostHost(useLive.getState(), host));
+  return login === undefined ? [] : fieldOfCheck(login);
 }
 
 /** Returns what the form of a host marks: its failed checks, and a login that fails in the live view. */
 export function useHostFailures(host: string | undefined): readonly HostCheck[] {
   const checks = useHostChecks((state) => state.checks);
   const lost = useLive((live) => lostHost(live, host));
-  const failed = useFailedChecks().filter((one) => one.host === host);
-  return lost === undefined ? failed : [loginFailure(checks, lost), ...failed];
+  const others = useFailedChecks().filter((one) => one.host === host && !isLogin(one));
+  const login = loginFailure(checks, host, lost);
+  return login === undefined ? others : [login, ...others];
 }

@@ -23,6 +23,7 @@ import { Paged } from './Paged.js';
 import { findingText, useSentence } from './problem-text.js';
 import styles from './problems.module.css';
 import { UnusedHost } from './UnusedHost.js';
+import { withCode } from './with-code.js';
 
 const KINDS = {
   error: { Icon: CircleAlert, label: msg`Error` },
@@ -107,18 +108,20 @@ function DetailText({ message, hint }: Detail) {
   const sentence = useSentence();
   return (
     <>
-      {message !== undefined && <div>{sentence(message)}</div>}
-      {hint !== undefined && <div className="muted">{sentence(hint)}</div>}
+      {message !== undefined && <div>{withCode(sentence(message))}</div>}
+      {hint !== undefined && <div className="muted">{withCode(sentence(hint))}</div>}
     </>
   );
 }
 
 interface TextRowProps extends Pick<RowProps<Detail>, 'kind' | 'testId' | 'details'> {
   readonly summary: Message;
+  /** A remedy that no button can carry out. */
+  readonly advice?: Message | undefined;
   readonly remedies: readonly Remedy[];
 }
 
-function TextRow({ summary, remedies, details, ...row }: TextRowProps) {
+function TextRow({ summary, advice, remedies, details, ...row }: TextRowProps) {
   const sentence = useSentence();
   const [only] = details;
   // Do not repeat the summary.
@@ -130,7 +133,10 @@ function TextRow({ summary, remedies, details, ...row }: TextRowProps) {
       details={rest.filter(({ message, hint }) => (message ?? hint) !== undefined)}
       renderDetail={({ message, hint }) => <DetailText message={message} hint={hint} />}
     >
-      <span className={styles.text}>{sentence(summary)}</span>
+      <span className={styles.text}>
+        {withCode(sentence(summary))}
+        {advice !== undefined && <span className={styles.advice}>{withCode(sentence(advice))}</span>}
+      </span>
       <RemedyButtons remedies={remedies} urgent={row.kind === 'error'} />
     </Row>
   );
@@ -147,6 +153,7 @@ function LiveRow({ diagnosis }: { readonly diagnosis: Diagnosis }) {
       kind={severity}
       testId={`problem-${code}`}
       summary={summary}
+      advice={problems.find((one) => one.code === 'docker-unavailable')?.hint}
       remedies={remedies}
       details={details}
     />

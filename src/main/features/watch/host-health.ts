@@ -34,7 +34,12 @@ export function withVersionWarnings(image: string, seen: ObservedCluster): Obser
     versionProblems(image, one.name, mergedMembers(one) ?? []),
   );
   const others = (seen.found ?? []).filter(({ code }) => code !== 'version-unsupported');
-  return { ...seen, found: [...others, ...oncePerVersion(current)] };
+  // Keep the order of `status`.
+  const at = Math.max(
+    0,
+    (seen.found ?? []).findIndex(({ code }) => code === 'version-unsupported'),
+  );
+  return { ...seen, found: others.toSpliced(at, 0, ...oncePerVersion(current)) };
 }
 
 /** Polls every host once a minute with one script, and one server of each datacenter. */

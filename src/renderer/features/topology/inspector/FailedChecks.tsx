@@ -6,6 +6,7 @@ import { useDocument } from '../../../stores/document.js';
 import { fieldOfCheck, useHostFailures } from '../../../stores/host-problems.js';
 import { HintButtons } from '../../../ui/HintButtons.js';
 import { CHECK_NAMES } from '../../../ui/labels.js';
+import { withCode } from '../../../ui/with-code.js';
 import { fieldKey } from './fields.js';
 import styles from './inspector.module.css';
 
@@ -35,7 +36,7 @@ export function FailedChecks({ host, except }: FailedChecksProps) {
     .map((one) => (
       <div key={`${one.check}/${english(one.message)}`} role="status" data-testid="failed-check">
         <div className={styles.error}>{say(checkFailure(one))}</div>
-        {one.hint !== undefined && <div className={styles.note}>{say(one.hint)}</div>}
+        {one.hint !== undefined && <div className={styles.note}>{withCode(say(one.hint))}</div>}
         <HintButtons of={one} />
       </div>
     ));
