@@ -1,5 +1,5 @@
 /** The key/value store, and the sessions that lock its keys: https://developer.hashicorp.com/consul/api-docs/kv */
-import { setImmediate } from 'node:timers/promises';
+
 import { z } from 'zod';
 import { RaftyardError } from '../../shared/errors.js';
 import type { KeyChange, KeyContent, KeySession, StoredKey } from '../../shared/live/index.js';
@@ -8,6 +8,7 @@ import type { KeyGuard } from '../../shared/live/key-transactions.js';
 import { TRANSACTION_OPERATIONS } from '../../shared/live/keys.js';
 import { msg } from '../../shared/text/index.js';
 import type { HttpResponse } from '../host/types.js';
+import { pause } from '../lib/wait.js';
 import type { Requester } from './acl.js';
 import { datacenterQuery, type OtherDatacenter, routingQuery } from './other-datacenter.js';
 import { integers, keysAnswer } from './schemas.js';
@@ -180,7 +181,7 @@ export function kvMethods(
             'consul-api',
             msg`Consul's response to ${path} has more than ${MAX_ENTRIES} values`,
           );
-        await setImmediate();
+        await pause(0);
       }
       return found;
     },

@@ -17,7 +17,7 @@ import { NOT_SECURED, serialiseTopology } from '../../../src/shared/topology/ind
 import { temporaryFolder } from '../../temporary.js';
 import { threeServers } from '../plan/fixture.js';
 import { REAL, recordFor } from '../store/real-snapshot.js';
-import { fakeIo, raftyard } from './fake-io.js';
+import { fakeIo, fakeServices, raftyard } from './fake-io.js';
 
 const real = process.env['RAFTYARD_TEST_BUCKET'];
 const { AWS_ACCESS_KEY_ID = 'id', AWS_SECRET_ACCESS_KEY = 'secret' } = real === undefined ? {} : process.env;
@@ -90,6 +90,24 @@ describe('a snapshot in a bucket', () => {
     expect((await snapshot('list', [])).stdout).toBe(`${NAME}\n`);
     expect(await snapshot('download', [NAME, ...byKit])).toMatchObject({ stderr: '', code: 0 });
     expect((await raftyard(['snapshot', 'inspect', NAME, ...byKit])).stdout).toMatch(/KVS +40/);
+  });
+
+  it('is part of a key’s history, also while no host can be reached', async () => {
+    newComputer();
+    const services = fakeServices({
+      findSnapshots: async () => ({ snapshots: [], unread: ['docker01'] }),
+      createConnector: () => ({
+        connect: () => Promise.reject(new Error('down')),
+        close: async () => undefined,
+      }),
+    });
+    const io = fakeIo({ env: { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY } });
+    const argv = ['kv', 'history', document, 'app/key1', '--bucket', bucket, ...byKit];
+    expect(await raftyard(argv, io, services)).toMatchObject({
+      code: 1,
+      stdout: `2026-12-22 10:00 UTC  ${NAME}\n  value xxxxxxx\n`,
+      stderr: expect.stringContaining('cannot read docker01'),
+    });
   });
 
   it('reports storage errors, and never prints a password from a URL', async () => {

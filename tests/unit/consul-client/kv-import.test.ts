@@ -68,7 +68,7 @@ it('reads the keys of an export in consistent mode', async () => {
   const paths: string[] = [];
   const send = async (_method: string, path: string) => {
     paths.push(path);
-    return { status: 404 };
+    return { status: 404, headers: {} };
   };
   const [requester, putBytes] = [{ send }, send] as unknown as Parameters<typeof kvMethods>;
   await kvMethods(requester, putBytes).kvTree('app/', { datacenter: 'dc1' });

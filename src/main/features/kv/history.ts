@@ -22,8 +22,9 @@ interface Archived {
   readonly record: SnapshotRecord | null;
 }
 
-/** Reads some keys from any number of snapshots, and asks at most once for the passphrase of a kit. */
+/** Reads some keys from any number of snapshots. */
 export class SnapshotReader {
+  /** By kit, so that the snapshots on this computer share one prompt for its passphrase. */
   readonly #seals = new Map<string, Promise<string>>();
 
   constructor(

@@ -1,13 +1,14 @@
 /** Describes a plan for the user who confirms it. */
-import { setImmediate } from 'node:timers/promises';
+
 import { changeKind, type KeyChange, textOfValue } from '../../../shared/live/index.js';
 import type { KeyCounts, KeyReview } from '../../../shared/live/key-operations.js';
 import { type Message, msg, nameList } from '../../../shared/text/index.js';
+import { pause } from '../../lib/wait.js';
 import type { TitledPlan } from './plan.js';
 
 const MAX_BROKEN = 5;
 /** Other requests are served after this many values were validated. */
-const SLICE = 200;
+const SLICE = 500;
 const ORDER = { changed: 1, new: 2, deleted: 3 };
 
 export const changesOf = ({ transactions }: TitledPlan): KeyChange[] =>
@@ -35,7 +36,7 @@ async function brokenValues(changes: readonly KeyChange[]): Promise<Message[]> {
   const { brokenValue } = await import('../../../shared/features/kv/formats.js');
   const found: Message[] = [];
   for (const [index, { key, before, after }] of changes.entries()) {
-    if (index % SLICE === 0) await setImmediate();
+    if (index % SLICE === 0) await pause(0);
     const text = after && textOfValue(after.base64);
     const warning = text === null ? null : brokenValue(key, text, before && textOfValue(before.base64));
     if (warning === null) continue;

@@ -1,7 +1,6 @@
 /** Searches the names and values of keys. Consul has no search, so the folder is downloaded. */
-import { setImmediate } from 'node:timers/promises';
 import type { KeyMatch, KeySearch } from '../../../shared/live/key-operations.js';
-import { stopIfAborted } from '../../lib/wait.js';
+import { pause } from '../../lib/wait.js';
 import type { Keys } from './changes.js';
 
 /** Other requests are served after this many milliseconds of searching. */
@@ -32,8 +31,7 @@ export async function searchKeys(
   let due = 0;
   for (const [key, { base64 }] of stored) {
     if (performance.now() > due) {
-      await setImmediate();
-      stopIfAborted(keys);
+      await pause(0, keys);
       due = performance.now() + SLICE_MS;
     }
     const value = Buffer.from(base64, 'base64').toString();

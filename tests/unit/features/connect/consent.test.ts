@@ -126,10 +126,11 @@ it.each([301, 302, 307, 308])('follows no redirect: %i', async (status) => {
 it('stays below the path prefix, whatever a key is called', async () => {
   const { address, requests } = await server();
   const api = consulApi((await connectorOf({ address, token }).connect()).connection);
-  await expect(api.kvRead('../../../other')).rejects.toThrow('cannot be requested');
+  // Such a key is named in the body of a transaction, never in a URL.
+  await expect(api.kvRead('../../../other')).rejects.toThrow('cannot read');
   await expect(api.serviceInstances('../../other')).rejects.toThrow('cannot be requested');
   await api.kvRead('a..b');
-  expect(requests).toEqual(['/consul/v1/kv/a..b?stale secret']);
+  expect(requests).toEqual(['/consul/v1/txn?stale secret', '/consul/v1/kv/a..b?stale secret']);
 });
 
 it('repeats a read that a load balancer could not deliver, but no write', async () => {
