@@ -58,7 +58,7 @@ export function NextSteps({ view: { request, plan }, done, children }: NextSteps
   const changed = startedAt !== null && changedMs <= performance.now() - startedAt;
   const topology = useDocument(validTopology);
   const hasNewKeys =
-    (isNewCluster(request) && topology !== undefined && isSecured(topology)) ||
+    (isNewCluster(request) && topology !== undefined && isSecured(topology.secure)) ||
     plan.issues.some(({ code }) => code === 'kits-outdated');
   const steps = [
     ...(done ? request.connected.slice(0, MAX_APPLICATIONS).map(startApplication) : []),
