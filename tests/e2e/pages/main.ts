@@ -25,7 +25,7 @@ export class MainPage extends Screen {
 
   /** Waits until the top bar says that the cluster is healthy. */
   async healthy(timeout = 90_000): Promise<void> {
-    await this.health.filter({ hasText: 'Healthy' }).waitFor({ timeout });
+    await this.health.filter({ hasText: 'Healthy', hasNotText: 'over SSH' }).waitFor({ timeout });
   }
 
   async show(view: ViewName): Promise<void> {
