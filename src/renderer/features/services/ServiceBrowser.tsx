@@ -18,6 +18,7 @@ import { Maintenance } from '../../ui/NodeActions.js';
 import { Paged } from '../../ui/Paged.js';
 import page from '../../ui/page.module.css';
 import { Dot, EmptyState } from '../../ui/parts.js';
+import { DefinitionList, useDefinitions } from './Definitions.js';
 import {
   changesOf,
   decidingChecks,
@@ -133,11 +134,13 @@ export function ServiceBrowser({ liveState, datacenter }: ServiceBrowserProps) {
 
 function ServiceDetail({ service }: { readonly service: LiveService }) {
   const say = useSay();
+  const definitions = useDefinitions().filter(({ name }) => name === service.name);
   return (
     <section className={page.detail} aria-label={service.name}>
       <h2>
         {service.name} <span className="muted">{service.datacenter}</span>
       </h2>
+      <DefinitionList definitions={definitions} />
       <Paged key={serviceKey(service)} items={instancesByHealth(service)} step={CARDS}>
         {(instance) => (
           <Instance

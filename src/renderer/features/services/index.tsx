@@ -4,6 +4,7 @@ import { clusterPresence, type Hop, type LiveState } from '../../../shared/live/
 import { msg, nameList } from '../../../shared/text/index.js';
 import { addService } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
+import { nodesOf } from '../../lib/service-definitions.js';
 import { isOnlyWatched } from '../../stores/connection.js';
 import { agentOf, useDatacenter } from '../../stores/datacenter.js';
 import { useDocument } from '../../stores/document.js';
@@ -15,11 +16,12 @@ import { NoLeader, useLeaderless } from '../../ui/NoLeader.js';
 import { PageBar } from '../../ui/PageBar.js';
 import { ErrorNote, NotWatching, Stale } from '../../ui/parts.js';
 import { NeedsAdoption } from '../../ui/Unavailable.js';
-import { AddServiceDialog } from './AddServiceDialog.js';
 import { Containers } from './Containers.js';
+import { RemoveServiceDialog, Unlisted, useDefinitions } from './Definitions.js';
 import { LookupPanel } from './Lookup.js';
 import { useReading, withReading } from './reading.js';
 import { HealthTable, ServiceBrowser } from './ServiceBrowser.js';
+import { ServiceDialog } from './ServiceDialog.js';
 
 const TABS = [
   ['services', msg`Catalog`],
@@ -73,6 +75,7 @@ export function ServicesView() {
       {leaderless.length > 0 && (
         <NoLeader text={msg`Health may be out of date: there is no leader in ${nameList(leaderless)}.`} />
       )}
+      {(live === null || tab === 'services') && <Unlisted live={live} />}
       {live === null ? (
         <NotWatching />
       ) : tab === 'containers' ? (
@@ -89,10 +92,27 @@ export function ServicesView() {
       ) : (
         <Catalog live={live} byNode={tab === 'health'} />
       )}
+      <ChangeDialog />
       {adding && topology !== undefined && (
-        <AddServiceDialog topology={topology} onClose={useUi.getState().closeDialog} />
+        <ServiceDialog topology={topology} onClose={useUi.getState().closeDialog} />
       )}
     </div>
+  );
+}
+
+/** The dialog closes if its service changes beneath it, through Undo or a reload of the file. */
+function ChangeDialog() {
+  const topology = useDocument((state) => state.model.topology);
+  const key = useUi(({ dialog }) => (dialog?.kind === 'service' ? dialog.key : undefined));
+  const definition = useDefinitions().find((one) => one.key === key);
+  const which = usePageDialog('service', () => topology !== undefined && definition !== undefined)?.which;
+  if (topology === undefined || definition === undefined) return null;
+  const props = { definition, onClose: useUi.getState().closeDialog };
+  const nodes = nodesOf(definition).join();
+  return which === 'edit' ? (
+    <ServiceDialog key={nodes} topology={topology} {...props} />
+  ) : (
+    <RemoveServiceDialog key={nodes} {...props} />
   );
 }
 

@@ -1,6 +1,6 @@
 /** Turns the form of a new service into an edit of the document. Pure. */
 import { type Message, msg, nameList } from '../../../shared/text/index.js';
-import { addServices, type DocumentValue, readModel } from '../../../shared/topology/index.js';
+import { addServices, type DocumentValue, type Draft, readModel } from '../../../shared/topology/index.js';
 
 export interface ServiceForm {
   readonly name: string;
@@ -18,24 +18,49 @@ export function defaultTarget({ check, port }: ServiceForm): string {
   return check === 'http' ? `http://${address}/` : address;
 }
 
-type Added =
+export type Outcome =
   | { readonly text: string }
   | { readonly field: 'name' | 'port' | 'nodes' | 'target'; readonly error: Message };
 
-/** Returns the document with the service on each of its nodes, or the field to correct. @param text a valid document */
-export function withService(text: string, form: ServiceForm): Added {
-  const [name, port] = [form.name.trim(), Number(form.port)];
-  if (name === '') return { field: 'name', error: msg`Enter a name.` };
-  if (!/^\d+$/.test(form.port.trim()) || port < 1 || port > 65_535)
+/** Returns the first field that is not filled in correctly. */
+export function wrongField({ name, port, nodes }: ServiceForm, needsPort = true): Outcome | undefined {
+  if (name.trim() === '') return { field: 'name', error: msg`Enter a name.` };
+  const isPort = /^\d+$/.test(port.trim()) && Number(port) >= 1 && Number(port) <= 65_535;
+  if (!isPort && (needsPort || port.trim() !== ''))
     return { field: 'port', error: msg`Enter a port from 1 to 65535.` };
-  const places = readModel(text).draft.datacenters.flatMap(({ nodes }, datacenter) =>
+  return nodes.length === 0 ? { field: 'nodes', error: msg`Choose at least one node.` } : undefined;
+}
+
+/** Returns the nodes of these names, with their services and positions. */
+export const placesOf = ({ datacenters }: Draft, names: readonly string[]) =>
+  datacenters.flatMap(({ nodes }, datacenter) =>
     nodes.flatMap(({ name: on = '', services }, node) =>
-      form.nodes.includes(on) ? [{ on, services, ref: { datacenter, node } }] : [],
+      names.includes(on) ? [{ on, services, ref: { datacenter, node } }] : [],
     ),
   );
-  if (places.length === 0) return { field: 'nodes', error: msg`Choose at least one node.` };
-  const taken = places.filter(({ services }) => services.some(({ id }) => id === name)).map(({ on }) => on);
-  if (taken.length > 0) return { field: 'name', error: msg`${name} already exists on ${nameList(taken)}.` };
+
+/** Refuses an ID that a service on one of these nodes has. */
+export function takenId(places: ReturnType<typeof placesOf>, id: string): Outcome | undefined {
+  const taken = places.filter(({ services }) => services.some((one) => one.id === id)).map(({ on }) => on);
+  return taken.length > 0
+    ? { field: 'name', error: msg`${id} already exists on ${nameList(taken)}.` }
+    : undefined;
+}
+
+/** Returns an edited document, or its first error. */
+export function validated(text: string): Outcome {
+  const finding = readModel(text).findings.find(({ severity }) => severity === 'error');
+  if (finding === undefined) return { text };
+  const inCheck = finding.path.includes('checks') || finding.path.includes('check');
+  return { field: inCheck ? 'target' : 'name', error: finding.message };
+}
+
+/** Returns the document with the service on each of its nodes, or the field to correct. @param text a valid document */
+export function withService(text: string, form: ServiceForm): Outcome {
+  const [name, port] = [form.name.trim(), Number(form.port)];
+  const places = placesOf(readModel(text).draft, form.nodes);
+  const wrong = wrongField({ ...form, nodes: places.map(({ on }) => on) }) ?? takenId(places, name);
+  if (wrong !== undefined) return wrong;
   const service: Record<string, DocumentValue> = {
     name,
     port,
@@ -44,8 +69,5 @@ export function withService(text: string, form: ServiceForm): Added {
       ? {}
       : { checks: [{ [form.check]: form.target.trim() || defaultTarget(form), interval: '10s' }] }),
   };
-  const next = places.reduce((document, { ref }) => addServices(document, ref, [service]), text);
-  const finding = readModel(next).findings.find(({ severity }) => severity === 'error');
-  if (finding === undefined) return { text: next };
-  return { field: finding.path.includes('checks') ? 'target' : 'name', error: finding.message };
+  return validated(places.reduce((document, { ref }) => addServices(document, ref, [service]), text));
 }

@@ -14,43 +14,69 @@ import { allNodes, type Topology } from '../../../shared/topology/index.js';
 import { showPlan } from '../../commands/commands.js';
 import { attempt } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
+import type { Definition } from '../../lib/service-definitions.js';
 import { useDocument } from '../../stores/document.js';
 import { FormDialog } from '../../ui/FormDialog.js';
-import { defaultTarget, type ServiceForm, withService } from './new-service.js';
+import { AliasWarning } from './Definitions.js';
+import { formOf, hiddenParts, targetOnPort, withEditedService } from './edit-service.js';
+import { defaultTarget, type Outcome, type ServiceForm, withService } from './new-service.js';
 
-/** Adds a service with a health check to the document, and opens the plan. */
-export function AddServiceDialog({ topology, onClose }: { readonly topology: Topology; onClose(): void }) {
+interface ServiceDialogProps {
+  readonly topology: Topology;
+  /** Absent: a new service. */
+  readonly definition?: Definition;
+  onClose(): void;
+}
+
+/** Adds a service to the document or edits one, and opens the plan. */
+export function ServiceDialog({ topology, definition, onClose }: ServiceDialogProps) {
   const say = useSay();
   const nodes = allNodes(topology).map(({ node }) => node);
   const first = nodes.find(({ role }) => role === 'client') ?? nodes[0];
-  const [form, setForm] = useState<ServiceForm>({
-    name: '',
-    port: '',
-    nodes: first === undefined ? [] : [first.name],
-    tags: [],
-    check: 'tcp',
-    target: '',
-  });
-  const [refused, setRefused] = useState<ReturnType<typeof withService> | null>(null);
+  const before = definition && formOf(definition);
+  const { keys = [], checks = [] } = definition ? hiddenParts(definition) : {};
+  const [form, setForm] = useState<ServiceForm>(
+    before ?? {
+      name: '',
+      port: '',
+      nodes: first === undefined ? [] : [first.name],
+      tags: [],
+      check: 'tcp',
+      target: '',
+    },
+  );
+  const [refused, setRefused] = useState<Outcome | null>(null);
   const change = (next: Partial<ServiceForm>): void => {
     setForm({ ...form, ...next });
     setRefused(null);
   };
+  const changePort = (port: string): void => {
+    const follows = before?.check === form.check && form.target === targetOnPort(before, form.port);
+    change({ port, ...(follows && { target: targetOnPort(before, port) }) });
+  };
+  const changeCheck = (check: ServiceForm['check']): void =>
+    change({ check, target: before?.check === check ? targetOnPort(before, form.port) : '' });
+  const getsNewId = definition?.service.written['id'] === undefined && form.name.trim() !== before?.name;
   const errorOf = (field: string): string | undefined =>
     refused !== null && 'field' in refused && refused.field === field ? say(refused.error) : undefined;
   const submit = (): void => {
     const document = useDocument.getState();
-    const added = withService(document.text, form);
-    if ('error' in added) {
-      setRefused(added);
+    const outcome = definition
+      ? withEditedService(document.text, definition, form)
+      : withService(document.text, form);
+    if ('error' in outcome) {
+      setRefused(outcome);
       return;
     }
-    document.change(added);
+    document.change(outcome);
     onClose();
     showPlan();
   };
   return (
-    <FormDialog title={say(msg`Add a service`)} onClose={onClose}>
+    <FormDialog
+      title={say(definition ? msg`Edit the service ${definition.name}` : msg`Add a service`)}
+      onClose={onClose}
+    >
       <form
         onSubmit={(event) => {
           event.preventDefault();
@@ -74,7 +100,7 @@ export function AddServiceDialog({ topology, onClose }: { readonly topology: Top
               label={say(msg`Port`)}
               value={form.port}
               error={errorOf('port')}
-              onChange={(event) => change({ port: event.currentTarget.value })}
+              onChange={(event) => changePort(event.currentTarget.value)}
             />
           </Group>
           <MultiSelect
@@ -94,26 +120,43 @@ export function AddServiceDialog({ topology, onClose }: { readonly topology: Top
               mt={4}
               aria-label={say(msg`Health check`)}
               value={form.check}
-              onChange={(check) => change({ check: check as ServiceForm['check'], target: '' })}
+              onChange={(check) => changeCheck(check as ServiceForm['check'])}
               data={[
                 { value: 'tcp', label: say(msg`TCP connection`) },
                 { value: 'http', label: say(msg`HTTP request`) },
-                { value: 'none', label: say(msg`No check`) },
+                { value: 'none', label: say(checks.length === 0 ? msg`No check` : msg`Other checks only`) },
               ]}
             />
           </Input.Wrapper>
           {form.check === 'none' ? (
-            <span className="muted">
-              {say(msg`Without a check, the service is healthy as long as the node is.`)}
-            </span>
+            checks.length === 0 && (
+              <span className="muted">
+                {say(msg`Without a check, the service is healthy as long as the node is.`)}
+              </span>
+            )
           ) : (
             <TextInput
               label={say(form.check === 'http' ? msg`URL` : msg`Address and port`)}
-              description={say(msg`Checked by the agent every ten seconds. 127.0.0.1 is the host.`)}
+              description={say(
+                definition
+                  ? msg`Checked by the agent. 127.0.0.1 is the host.`
+                  : msg`Checked by the agent every ten seconds. 127.0.0.1 is the host.`,
+              )}
               placeholder={defaultTarget(form)}
               value={form.target}
               error={errorOf('target')}
               onChange={(event) => change({ target: event.currentTarget.value })}
+            />
+          )}
+          {keys.length + checks.length > 0 && (
+            <span className="muted">
+              {say(msg`Kept as they are: ${[...keys, ...checks.map((kind) => msg`${kind} check`)]}.`)}
+            </span>
+          )}
+          {definition && before && (
+            <AliasWarning
+              definition={definition}
+              nodes={before.nodes.filter((node) => getsNewId || !form.nodes.includes(node))}
             />
           )}
         </Stack>
@@ -121,8 +164,12 @@ export function AddServiceDialog({ topology, onClose }: { readonly topology: Top
           <Button variant="default" onClick={onClose}>
             {say(msg`Cancel`)}
           </Button>
-          <Button type="submit" data-testid="add-service-submit">
-            {say(msg`Add and plan`)}
+          <Button
+            type="submit"
+            disabled={JSON.stringify(form) === JSON.stringify(before)}
+            data-testid="add-service-submit"
+          >
+            {say(definition ? msg`Change and plan` : msg`Add and plan`)}
           </Button>
         </div>
       </form>
