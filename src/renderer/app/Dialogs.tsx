@@ -9,6 +9,7 @@ import { WelcomeDialogs } from '../features/welcome/index.js';
 import { NodeActionDialog } from '../ui/NodeActionDialog.js';
 import { UpgradeDialog } from '../ui/UpgradeDialog.js';
 import { FileChangedDialog } from './FileChangedDialog.js';
+import { RunningDialog } from './RunningDialog.js';
 
 /** Mounts the dialogs that belong to no page. Each one renders only while it is open. */
 export function Dialogs() {
@@ -16,6 +17,7 @@ export function Dialogs() {
     <>
       <WelcomeDialogs />
       <FileChangedDialog />
+      <RunningDialog />
       <HostDialogs />
       <ConnectDialogs />
       <PullDialogs />

@@ -4,27 +4,26 @@ import { clusterPresence } from '../../shared/live/index.js';
 import { msg, plural } from '../../shared/text/index.js';
 import { runCommand } from '../commands/commands.js';
 import { askAdoption } from '../commands/connection.js';
-import { closeDocument } from '../commands/files.js';
 import { useSay } from '../i18n/index.js';
 import { useApp } from '../stores/app.js';
 import { hasUnmanaged, useByAddress } from '../stores/connection.js';
-import { documentLabel, documentName, fileName, isDirty, useDocument } from '../stores/document.js';
+import { documentLabel, fileName, isDirty, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { canApply, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { useVisit } from '../stores/visit.js';
 import { useHealth } from '../ui/health.js';
 import { useLastKnown } from '../ui/last-known.js';
-import { Connect, Dot, EditConnection, Label, Logo } from '../ui/parts.js';
+import { Connect, Dot, EditConnection, Label } from '../ui/parts.js';
 import styles from './App.module.css';
 import { PendingChanges, usePendingChanges } from './PendingChanges.js';
+import { Switcher } from './Switcher.js';
 
 const NO_GROUPS: readonly never[] = [];
 
 /** Shows the cluster's name, save state and health, and the next action. */
 export function TopBar() {
   const say = useSay();
-  const name = useDocument(documentName);
   const path = useDocument((state) => state.path);
   const label = useDocument(documentLabel);
   const dirty = useDocument(isDirty);
@@ -40,10 +39,7 @@ export function TopBar() {
         : say(msg`saved`);
   return (
     <header className={styles.bar}>
-      <button type="button" className={styles.home} onClick={closeDocument} title={say(msg`All clusters`)}>
-        <Logo />
-        <span className={styles.name}>{name}</span>
-      </button>
+      <Switcher />
       <Label label={label} />
       <span className={styles.file}>
         {path !== null && <span className={styles.fileName}>{file}</span>}

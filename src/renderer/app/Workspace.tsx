@@ -20,6 +20,7 @@ export function Workspace() {
   const say = useSay();
   const label = useDocument(documentLabel);
   const view = useUi((state) => state.view);
+  const document = useDocument((state) => state.key);
   const shown = useRef(view);
   useEffect(() => {
     if (shown.current !== view) focusPage();
@@ -31,7 +32,7 @@ export function Workspace() {
       <Rail />
       <DocumentNotices />
       <main className={styles.main} aria-label={say(VIEW_NAMES[view].label)}>
-        <Page view={view} />
+        <Page key={document} view={view} />
       </main>
     </div>
   );

@@ -10,6 +10,7 @@ import { useLive } from '../stores/live.js';
 import { useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { beginVisit, lastView, wasConnected } from '../stores/visit.js';
+import { useNodeOperations } from './nodes.js';
 import { notifyError } from './notify.js';
 import { watch } from './watch.js';
 
@@ -33,6 +34,24 @@ export function reopen(document: OpenedDocument): void {
   if (wasConnected(document)) void watch();
 }
 
+/** Changes to another cluster as it was left: on the same page, and connected if it was. @param watched whether it is watched in the background */
+export function switchTo(path: string, watched: boolean): void {
+  const change = async (document: OpenedDocument): Promise<void> => {
+    show(document);
+    const view = lastView(document);
+    if (view !== undefined) useUi.getState().show(view);
+    if (!watched && !wasConnected(document)) return;
+    const { key } = useDocument.getState();
+    // A state of the previous cluster that is still on its way must not be taken for this one's.
+    await call('live:stop');
+    if (useDocument.getState().key === key) await watch();
+  };
+  call('document:open', { path }).then(
+    (opened) => opened && guarded(() => void change(opened).catch(notifyError)),
+    notifyError,
+  );
+}
+
 function showProblems(): void {
   useUi.getState().show('overview');
   if (!useLive.getState().watching) void watch();
@@ -52,9 +71,11 @@ async function findLastValid(): Promise<void> {
   if (found && useDocument.getState().key === key) useDocument.getState().restoreValid(found);
 }
 
-/** Runs `next` immediately, or after the user has decided about unsaved changes. */
+/** Runs `next` immediately, or after the user has decided about running work and unsaved changes. */
 export function guarded(next: () => void): void {
-  if (isDirty(useDocument.getState()) || hasKeyDrafts())
+  if (useRun.getState().phase !== 'idle' || useNodeOperations.getState().pending.size > 0)
+    useUi.getState().openDialog({ kind: 'running', next });
+  else if (isDirty(useDocument.getState()) || hasKeyDrafts())
     useUi.getState().openDialog({ kind: 'unsaved', next });
   else next();
 }

@@ -39,6 +39,8 @@ export type Dialog =
   | FeatureDialogs[keyof FeatureDialogs]
   | { readonly kind: 'access'; readonly which: 'add' | 'edit' | 'remove' | 'token' | 'prometheus' }
   | { readonly kind: 'copy'; readonly original: string }
+  | { readonly kind: 'switcher' }
+  | { readonly kind: 'running'; readonly next: () => void }
   | { readonly kind: 'unsaved'; readonly next: () => void };
 
 interface UiStore {

@@ -1,13 +1,14 @@
 /** Lists the clusters known on this computer, with the state of those that are watched. */
 import { Button, CloseButton, Switch } from '@mantine/core';
-import { Fragment, useEffect, useState } from 'react';
+import { Fragment, useState } from 'react';
 import { type KnownCluster, stateOf } from '../../../shared/live/index.js';
 import { ago, dateText, msg, serversIn } from '../../../shared/text/index.js';
 import { labelKind } from '../../../shared/values/index.js';
 import { openFile } from '../../commands/files.js';
 import { notify, notifyError } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
-import { call, listen } from '../../lib/ipc.js';
+import { call } from '../../lib/ipc.js';
+import { useKnownClusters } from '../../lib/known-clusters.js';
 import { ClusterPicture } from '../../ui/ClusterPictures.js';
 import { Dot, Label } from '../../ui/parts.js';
 import styles from './welcome.module.css';
@@ -17,11 +18,7 @@ const LATEST = 4;
 
 export function ClusterList() {
   const say = useSay();
-  const [all, setAll] = useState<readonly KnownCluster[]>([]);
-  useEffect(() => {
-    call('cluster-list:list').then(setAll, notifyError);
-    return listen('cluster-list:changed', setAll);
-  }, []);
+  const all = useKnownClusters();
   const [whole, setWhole] = useState(false);
   if (all.length === 0) return null;
   const shown = all.filter(({ watch }, index) => whole || index < LATEST || watch !== 'off');

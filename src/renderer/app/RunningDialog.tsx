@@ -1,0 +1,63 @@
+import { Button, Modal, Text } from '@mantine/core';
+import { useEffect, useState } from 'react';
+import { msg } from '../../shared/text/index.js';
+import { guarded } from '../commands/files.js';
+import { useNodeOperations } from '../commands/nodes.js';
+import { useSay } from '../i18n/index.js';
+import { documentName, useDocument } from '../stores/document.js';
+import { useRun } from '../stores/run.js';
+import { useUi } from '../stores/ui.js';
+
+/** Keeps a cluster open until its work has ended, so that no run continues under another cluster's name. */
+export function RunningDialog() {
+  const dialog = useUi((state) => state.dialog);
+  return dialog?.kind === 'running' ? <Question next={dialog.next} /> : null;
+}
+
+function Question({ next }: { readonly next: () => void }) {
+  const say = useSay();
+  const name = useDocument(documentName);
+  const task = useRun((state) => state.task);
+  const applying = useRun(({ phase }) => phase === 'applying');
+  const operating = useNodeOperations(({ pending }) => pending.size > 0);
+  const [leaving, setLeaving] = useState(false);
+  const { closeDialog } = useUi.getState();
+  useEffect(() => {
+    if (!leaving) return;
+    if (task !== null) void useRun.getState().cancel();
+    else if (!operating) {
+      closeDialog();
+      guarded(next);
+    }
+  }, [leaving, task, operating, next, closeDialog]);
+  const [text, action] = applying
+    ? [
+        msg`Raftyard is still changing hosts. If you cancel, the current steps are completed and kept, and a new plan continues from there.`,
+        msg`Cancel the run and leave`,
+      ]
+    : task !== null
+      ? [msg`Raftyard is still reading the hosts.`, msg`Stop and leave`]
+      : operating
+        ? [msg`An operation on a node is still running.`, msg`Leave when it ends`]
+        : [msg`Nothing is running anymore.`, msg`Leave{#cluster}`];
+  return (
+    <Modal opened onClose={closeDialog} title={<strong>{say(msg`Leave ${name}?`)}</strong>}>
+      <Text size="sm" role="status">
+        {say(text)}
+      </Text>
+      <div className="dialog-buttons">
+        <Button variant="default" data-autofocus onClick={closeDialog}>
+          {say(msg`Keep open`)}
+        </Button>
+        <Button
+          color={applying ? 'red' : 'raft'}
+          loading={leaving}
+          onClick={() => setLeaving(true)}
+          data-testid="leave"
+        >
+          {say(action)}
+        </Button>
+      </div>
+    </Modal>
+  );
+}
