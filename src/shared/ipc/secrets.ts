@@ -7,7 +7,19 @@ import { documentText } from './fields.js';
 /** A new directory, and the number of files in it; null if the dialog is dismissed. */
 type Folder = { readonly path: string; readonly files: number } | null;
 
+/** What is known about a stored secret, without its value. */
+export interface KeyState {
+  /** When it entered the store, ISO 8601; absent if an earlier version stored it. */
+  readonly storedAt?: string;
+  /** Its replacement has begun, and was not completed. */
+  readonly changing: boolean;
+  /** Expiry of a certificate, ISO 8601. */
+  readonly ends?: string;
+}
+
 export interface SecretsState {
+  /** Absent if the store is locked or missing; null for a secret that it does not have. */
+  readonly keys?: Readonly<Record<'gossip' | 'ca' | 'management', KeyState | null>>;
   /** null if the store is locked or missing. */
   readonly kit: KitState | null;
   /** The secrets file beside the document; null if there is none. */

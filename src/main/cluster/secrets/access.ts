@@ -10,6 +10,7 @@ import { refuseCopy } from '../lineage/copies.js';
 import { type Change, type KeptSecrets, makeSecretsFor } from './change.js';
 import { changesTo, clusterPrefix, contentsOf } from './history.js';
 import { ClusterSecrets } from './index.js';
+import { keyStates } from './key-states.js';
 import {
   exportName,
   exportRecord,
@@ -161,8 +162,12 @@ export class SecretAccess {
     const record = (await store.read(exportName(id)))[exportName(id)];
     const exported =
       record !== undefined || (file === null && sealName(id) in (await store.read(sealName(id))));
-    if (!exported) return { kit: { state: 'missing', reasons: [] }, file };
-    return { kit: kitState(contentsOf(id, await store.read(clusterPrefix(id))), record), file };
+    const contents = contentsOf(id, await store.read(clusterPrefix(id)));
+    return {
+      kit: exported ? kitState(contents, record) : { state: 'missing', reasons: [] },
+      file,
+      keys: keyStates(contents),
+    };
   }
 
   /** See {@link shareSecrets}. */

@@ -1,5 +1,5 @@
 /** The cluster's own secrets: saving, importing and replacing them. */
-import { Button, Modal } from '@mantine/core';
+import { Button, Group, Modal } from '@mantine/core';
 import { ShieldOff } from 'lucide-react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
 import { type Message, msg } from '../../../shared/text/index.js';
@@ -16,11 +16,14 @@ import {
   saveWithNewCa,
 } from '../../commands/keys.js';
 import { replacePrometheusToken } from '../../commands/pages.js';
-import { useSay } from '../../i18n/index.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
+import { useSecretsState } from '../../lib/secrets-state.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
-import { EmptyState } from '../../ui/parts.js';
+import { useVisit } from '../../stores/visit.js';
+import { Dot, EmptyState } from '../../ui/parts.js';
 import styles from './applications.module.css';
+import { type KeyFact, keyFact, kitFacts, serverCertificateFact } from './key-facts.js';
 import { Part } from './Part.js';
 import { SecretsFile } from './SecretsFile.js';
 import { SupplyCertificate } from './SupplyCertificate.js';
@@ -29,6 +32,9 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
   const { secure } = topology;
   const say = useSay();
   const busy = useRun(({ phase }) => phase !== 'idle');
+  const language = useLanguage();
+  const stored = useSecretsState();
+  const certificate = useVisit(({ state }) => state?.certificate ?? null);
   if (!secure.gossip && !secure.tls && !secure.acl)
     return (
       <EmptyState
@@ -44,6 +50,16 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
       {say(label)}
     </Button>
   );
+  const facts = (...all: readonly KeyFact[]) =>
+    stored && (
+      <Group gap="4px 20px" mb={4}>
+        {all.map(([tone, fact]) => (
+          <span key={say(fact)}>
+            <Dot tone={tone} size={7} /> {say(fact)}
+          </span>
+        ))}
+      </Group>
+    );
   const text = (message: Message) => <p className="muted">{say(message)}</p>;
   return (
     <div className={styles.detail} data-testid="cluster-keys">
@@ -57,6 +73,7 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
             </>
           }
         >
+          {stored && facts(...kitFacts(stored, language))}
           {text(
             msg`An encrypted copy of the cluster’s keys. You need it to manage the cluster from another computer.`,
           )}
@@ -67,6 +84,7 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
             title={msg`Gossip key`}
             actions={button(msg`Rotate gossip key…`, () => showPlan({ rotate: true }), busy)}
           >
+            {facts(keyFact(stored?.keys?.gossip, msg`Current key`, language))}
             {text(msg`Encrypts the gossip between agents. Rotating it restarts nothing.`)}
           </Part>
         )}
@@ -81,6 +99,10 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
               </>
             }
           >
+            {facts(
+              serverCertificateFact(certificate, language),
+              keyFact(stored?.keys?.ca, msg`CA certificate`, language),
+            )}
             {text(
               msg`Apply installs and renews them. Save them only for exported scripts and playbooks. Set your own CA before TLS is first applied, or when the CA is about to expire.`,
             )}
@@ -91,6 +113,7 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
             title={msg`ACL tokens`}
             actions={button(msg`Reset tokens…`, () => showPlan({ resetAcl: true }), busy)}
           >
+            {facts(keyFact(stored?.keys?.management, msg`Management token`, language))}
             {text(msg`Replaces every token that Raftyard created. Use this if a token was lost or exposed.`)}
           </Part>
         )}

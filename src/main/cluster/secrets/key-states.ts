@@ -1,0 +1,34 @@
+import { X509Certificate } from 'node:crypto';
+import {
+  CA_CERTIFICATE,
+  GOSSIP_KEY,
+  GOSSIP_KEY_NEXT,
+  MANAGEMENT_TOKEN,
+  MANAGEMENT_TOKEN_NEXT,
+} from '../../../shared/desired/index.js';
+import type { KeyState, SecretsState } from '../../../shared/ipc/secrets.js';
+import { type Contents, changedAt } from './history.js';
+
+function expiryOf(certificate = ''): Pick<KeyState, 'ends'> {
+  try {
+    return { ends: new Date(new X509Certificate(certificate).validTo).toISOString() };
+  } catch {
+    // The state of the other keys is still of use.
+    return {};
+  }
+}
+
+/** Returns the dates and state of a cluster's main secrets. */
+export function keyStates(contents: Contents): NonNullable<SecretsState['keys']> {
+  const { values } = contents;
+  const stateOf = (name: string, changing = false): KeyState | null => {
+    const at = changedAt(contents, name);
+    return name in values ? { changing, ...(at > 0 && { storedAt: new Date(at).toISOString() }) } : null;
+  };
+  const ca = stateOf(CA_CERTIFICATE);
+  return {
+    gossip: stateOf(GOSSIP_KEY, GOSSIP_KEY_NEXT in values),
+    management: stateOf(MANAGEMENT_TOKEN, MANAGEMENT_TOKEN_NEXT in values),
+    ca: ca && { ...ca, ...expiryOf(values[CA_CERTIFICATE]) },
+  };
+}
