@@ -1,9 +1,9 @@
-import { Button, Loader } from '@mantine/core';
+import { Button, Loader, TextInput } from '@mantine/core';
 import { CircleAlert, CircleCheck } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { ErrorCode } from '../../../shared/errors.js';
-import { isForwarded, needsAdvertise } from '../../../shared/features/inventory/advertise.js';
 import { msg } from '../../../shared/text/index.js';
+import { isIpAddress } from '../../../shared/values/index.js';
 import { useSay } from '../../i18n/index.js';
 import { loginOf, testFacts } from '../../lib/login.js';
 import { AdvertiseOffer } from '../../ui/AdvertiseOffer.js';
@@ -37,23 +37,36 @@ export function HostRows({ hosts, tests, advertised, noteOf, focusOf }: HostRows
       {hosts.slice(0, SHOWN).map((host, index) => {
         const test = tests.get(testKey(host));
         const offers = advertised.offers.get(host.name);
+        const field = advertised.fields.get(host.name);
         return (
           <li key={host.name}>
             <div className={styles.row}>
               <strong>{host.name}</strong>
               <span className="mono">{loginOf(host)}</span>
               {noteOf?.(host)}
-              {host.advertise !== undefined && offers === undefined && (
+              {host.advertise !== undefined && field === undefined && (
                 <span className={styles.muted}>{say(msg`Advertises ${host.advertise}`)}</span>
-              )}
-              {test === undefined && isForwarded(host.address) && needsAdvertise(host) && (
-                <span className={styles.muted}>{say(msg`Test the connection to find its address`)}</span>
               )}
               {host.jump !== undefined && host.jump.length > 0 && (
                 <span className={styles.muted}>{say(msg`through ${host.jump.join(' → ')}`)}</span>
               )}
               {test !== undefined && <Result test={test} />}
             </div>
+            {field !== undefined && (
+              <TextInput
+                size="xs"
+                mt={4}
+                aria-label={say(msg`Advertise address of ${host.name}`)}
+                placeholder={say(msg`Advertise address: type its IP, or test the connection to find it`)}
+                value={field}
+                error={
+                  field.trim() !== '' &&
+                  !isIpAddress(field.trim()) &&
+                  say(msg`The advertise address must be an IP address.`)
+                }
+                onChange={(event) => advertised.choose(host.name, event.currentTarget.value)}
+              />
+            )}
             {offers !== undefined && (
               <AdvertiseOffer
                 host={host.name}
