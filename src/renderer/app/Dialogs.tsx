@@ -6,6 +6,7 @@ import { DestroyDialog } from '../features/plan/DestroyDialog.js';
 import { PullDialogs } from '../features/pull/index.js';
 import { SettingsDialogs } from '../features/settings/index.js';
 import { WelcomeDialogs } from '../features/welcome/index.js';
+import { MaintenanceDialog } from '../ui/MaintenanceForm.js';
 import { NodeActionDialog } from '../ui/NodeActionDialog.js';
 import { UpgradeDialog } from '../ui/UpgradeDialog.js';
 import { FileChangedDialog } from './FileChangedDialog.js';
@@ -24,6 +25,7 @@ export function Dialogs() {
       <DestroyDialog />
       <SettingsDialogs />
       <Palette />
+      <MaintenanceDialog />
       <NodeActionDialog />
       <UpgradeDialog />
       <QuestionDialogs />

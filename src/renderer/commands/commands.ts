@@ -16,9 +16,16 @@ type Handler = () => void;
 /** Commands of components that are mounted now, e.g. zoom of the canvas. */
 const registered = new Map<MenuCommand, Handler>();
 
+/** The command that waits for the canvas to be mounted. */
+let waiting: MenuCommand | undefined;
+
 /** Registers a command while a component is mounted; returns the function that unregisters it. */
 export function registerCommand(command: MenuCommand, handler: Handler): () => void {
   registered.set(command, handler);
+  if (waiting === command) {
+    waiting = undefined;
+    requestAnimationFrame(() => runCommand(command));
+  }
   return () => {
     if (registered.get(command) === handler) registered.delete(command);
   };
@@ -26,6 +33,22 @@ export function registerCommand(command: MenuCommand, handler: Handler): () => v
 
 const hasDocument = (): boolean => useDocument.getState().key !== null;
 const ui = () => useUi.getState();
+
+/** Shows the canvas and runs one of its commands, unless the user goes elsewhere before it has loaded. */
+export function runOnCanvas(command: MenuCommand): void {
+  ui().show('topology');
+  if (registered.has(command)) {
+    runCommand(command);
+    return;
+  }
+  waiting = command;
+  const { selection } = ui();
+  const stop = useUi.subscribe((now) => {
+    if (now.view === 'topology' && now.selection === selection) return;
+    waiting = undefined;
+    stop();
+  });
+}
 
 /** Opens the plan page and plans; without options, an ordinary apply. */
 export function showPlan(options?: PlanOptionsInput): void {

@@ -151,6 +151,22 @@ export async function operateNode(name: NodeName, operation: NodeOperation, anyw
   }
 }
 
+export interface MaintenanceTarget extends NodeName {
+  /** ID of one service of the node; absent: the node itself. */
+  readonly service?: string;
+}
+
+declare module '../stores/ui.js' {
+  interface FeatureDialogs {
+    readonly maintenance: { readonly kind: 'maintenance'; readonly target: MaintenanceTarget };
+  }
+}
+
+export function maintenanceTitle({ node, service }: MaintenanceTarget, on: boolean): Message {
+  const what = service === undefined ? node : msg`${service} on ${node}`;
+  return on ? msg`Put ${what} into maintenance` : msg`Take ${what} out of maintenance`;
+}
+
 /**
  * Starts or ends maintenance mode of a node, or of one service instance on it.
  * @param reason null ends it

@@ -1,11 +1,12 @@
-import { ActionIcon, Button, Group, Menu, Modal, TextInput, Tooltip } from '@mantine/core';
+import { ActionIcon, Button, Group, Menu, Modal, Tooltip } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
 import { Crown, Play, RotateCw, ScrollText, Square, Wrench } from 'lucide-react';
 import { useState } from 'react';
-import { maintenanceEffect } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
 import {
   liveNode,
+  type MaintenanceTarget,
+  maintenanceTitle,
   type NodeAction,
   type NodeName,
   nodeActions,
@@ -17,7 +18,7 @@ import { useSay } from '../i18n/index.js';
 import { queryClient } from '../lib/queries.js';
 import { useByAddress } from '../stores/connection.js';
 import { useLive } from '../stores/live.js';
-import styles from './parts.module.css';
+import { MaintenanceForm } from './MaintenanceForm.js';
 
 const ICONS = { start: Play, stop: Square, restart: RotateCw, transfer: Crown, logs: ScrollText };
 
@@ -90,16 +91,10 @@ export function NodeMenuItems(name: NodeName) {
   );
 }
 
-interface MaintenanceProps {
-  readonly datacenter: string;
-  readonly node: string;
-  /** Id of one service of the node; undefined: the node itself. */
-  readonly service?: string;
+interface MaintenanceProps extends MaintenanceTarget {
   /** Reason for the current maintenance mode; undefined if it is off. */
   readonly reason: string | undefined;
 }
-
-const MAX = 400;
 
 /** Switches maintenance mode of a node or a service instance, which excludes it from query results; shows the consequences first. */
 export function Maintenance(props: MaintenanceProps) {
@@ -107,23 +102,20 @@ export function Maintenance(props: MaintenanceProps) {
   return useByAddress() ? null : <MaintenanceSwitch {...props} />;
 }
 
-function MaintenanceSwitch({ datacenter, node, service, reason: now }: MaintenanceProps) {
+function MaintenanceSwitch({ reason: now, ...target }: MaintenanceProps) {
+  const { node, service } = target;
   const say = useSay();
-  const liveState = useLive((state) => state.liveState);
   const [asking, setAsking] = useState(false);
-  const [reason, setReason] = useState('');
-  const what = service === undefined ? node : say(msg`${service} on ${node}`);
   const on = now === undefined;
   const { mutate: go, isPending: busy } = useMutation(
     {
       onMutate: () => setAsking(false),
-      mutationFn: () => setMaintenance(node, service, on ? reason.trim() : null),
+      mutationFn: (reason: string | null) => setMaintenance(node, service, reason),
       onError: notifyError,
     },
     queryClient,
   );
-  const outlook = liveState === null ? null : maintenanceEffect(liveState, datacenter, node, service);
-  const label = say(on ? msg`Put ${what} into maintenance` : msg`Take ${what} out of maintenance`);
+  const label = say(maintenanceTitle(target, on));
   const id = service === undefined ? node : `${node}-${service}`;
   const button = {
     variant: on ? 'default' : 'light',
@@ -131,7 +123,7 @@ function MaintenanceSwitch({ datacenter, node, service, reason: now }: Maintenan
     loading: busy,
     'aria-label': label,
     'aria-pressed': !on,
-    onClick: () => (on ? setAsking(true) : go()),
+    onClick: () => (on ? setAsking(true) : go(null)),
     'data-testid': `maintenance-${id}`,
   };
   return (
@@ -148,54 +140,7 @@ function MaintenanceSwitch({ datacenter, node, service, reason: now }: Maintenan
         )}
       </Tooltip>
       <Modal opened={asking} onClose={() => setAsking(false)} title={<strong>{label}</strong>}>
-        <form
-          onSubmit={(event) => {
-            event.preventDefault();
-            go();
-          }}
-        >
-          <p className={styles.cost}>
-            {say(
-              service === undefined
-                ? msg`DNS and health queries exclude all its services until you end maintenance. The agent keeps running, and a server keeps its vote.`
-                : msg`DNS and health queries exclude it until you end maintenance.`,
-            )}
-          </p>
-          {outlook !== null && (
-            <p
-              className={styles.cost}
-              data-writes={outlook.emptied.length > 0 ? 'stopped' : 'safe'}
-              data-testid="maintenance-cost"
-            >
-              {outlook.emptied.length > 0
-                ? say(msg`No other instance is available for ${outlook.emptied.join(', ')}.`)
-                : outlook.instances.length > 0
-                  ? say(msg`Other instances of its services remain available.`)
-                  : say(msg`None of its services currently appears in any response.`)}
-            </p>
-          )}
-          <TextInput
-            mt="sm"
-            label={say(msg`Reason`)}
-            description={say(msg`Optional; shown to others.`)}
-            maxLength={MAX}
-            value={reason}
-            onChange={(event) => setReason(event.currentTarget.value)}
-            data-autofocus
-          />
-          <Group justify="flex-end" mt="md">
-            <Button variant="default" onClick={() => setAsking(false)}>
-              {say(msg`Cancel`)}
-            </Button>
-            <Button
-              type="submit"
-              color={outlook !== null && outlook.emptied.length > 0 ? 'red' : 'raft'}
-              data-testid="confirm-maintenance"
-            >
-              {say(msg`Start maintenance`)}
-            </Button>
-          </Group>
-        </form>
+        <MaintenanceForm {...target} onStart={go} onCancel={() => setAsking(false)} />
       </Modal>
     </>
   );

@@ -1,16 +1,17 @@
 /** The palette's actions and pages. Each opens a page, a dialog or a plan; none changes a cluster by itself. */
-import { Settings, Zap } from 'lucide-react';
-import type { MenuCommand } from '../../../shared/ipc/index.js';
+import { Settings } from 'lucide-react';
 import { type Message, msg } from '../../../shared/text/index.js';
-import { planGoingBack, runCommand, showPlan } from '../../commands/commands.js';
+import { planGoingBack, runCommand, runOnCanvas, showPlan } from '../../commands/commands.js';
 import { askAdoption, connectByAddress, editConnection } from '../../commands/connection.js';
 import {
   importCa,
+  mergeOtherSecrets,
   restoreKit,
   saveCertificates,
   saveKit,
   savePrometheusCredentials,
   shareSecrets,
+  showKeys,
 } from '../../commands/keys.js';
 import { notifyError } from '../../commands/notify.js';
 import {
@@ -26,29 +27,15 @@ import {
 import { openSavedPlan, savePlan, savePlanLabel, whyNotSavable } from '../../commands/plan-file.js';
 import { watch } from '../../commands/watch.js';
 import { call } from '../../lib/ipc.js';
-import { hasUnmanaged, isByAddress, isOnlyWatched } from '../../stores/connection.js';
+import { hasUnmanaged, isByAddress } from '../../stores/connection.js';
 import { isDirty, useDocument } from '../../stores/document.js';
 import { hasAgents, useLive } from '../../stores/live.js';
+import { usePages } from '../../stores/pages.js';
 import { useRun } from '../../stores/run.js';
 import { type Dialog, type DrawerTab, useUi, VIEWS, type View } from '../../stores/ui.js';
 import { VIEW_NAMES } from '../../ui/views.js';
+import { action, type Extras, obstacles, whyBusy } from './action.js';
 import type { Entry } from './search.js';
-
-type Extras = Pick<Entry, 'unavailable' | 'suggested'>;
-
-const action = (
-  title: Message,
-  run: MenuCommand | (() => void),
-  synonyms: Message,
-  more?: Extras,
-): Entry => ({
-  group: 'action',
-  icon: Zap,
-  title,
-  synonyms,
-  run: typeof run === 'string' ? () => runCommand(run) : run,
-  ...more,
-});
 
 const dialog = (which: Dialog) => () => useUi.getState().openDialog(which);
 
@@ -57,10 +44,9 @@ const drawer = (tab: DrawerTab) => () => {
   useUi.getState().openDrawer(tab);
 };
 
-/** Runs a command of the canvas, which registers it when it is mounted. */
-const onCanvas = (command: MenuCommand) => () => {
-  useUi.getState().show('topology');
-  requestAnimationFrame(() => requestAnimationFrame(() => runCommand(command)));
+const servicesTab = (tab: 'containers' | 'health') => () => {
+  usePages.setState({ servicesTab: tab });
+  useUi.getState().show('services');
 };
 
 const setting = (title: Message, synonyms: Message, run = () => runCommand('view-settings')): Entry => ({
@@ -71,9 +57,6 @@ const setting = (title: Message, synonyms: Message, run = () => runCommand('view
   synonyms,
   run,
 });
-
-const whyBusy = (): Message | undefined =>
-  useRun.getState().phase === 'idle' ? undefined : msg`Another task is running`;
 
 /** Returns the entries that need no document. */
 export function appEntries(): readonly Entry[] {
@@ -123,17 +106,10 @@ export function appEntries(): readonly Entry[] {
 
 /** Returns the actions on the open cluster. Those that cannot run now are included, with the reason. */
 export function clusterActions(): readonly Entry[] {
-  const { model, shown, valid, past, future, text } = useDocument.getState();
+  const { shown, past, future, text } = useDocument.getState();
   const { gossip, tls, acl } = shown.draft.secure;
   const { watching } = useLive.getState();
-  const invalid = model.topology === undefined ? msg`The document has errors` : undefined;
-  const noHosts = isByAddress() ? msg`Import the cluster over SSH first` : undefined;
-  const unmanaged = isOnlyWatched() ? (noHosts ?? msg`Adopt the cluster first`) : undefined;
-  const onHosts = noHosts ?? invalid ?? whyBusy();
-  const busy = unmanaged ?? onHosts;
-  // Actions without a plan use the last valid version.
-  const unusable = valid === null ? invalid : undefined;
-  const offline = unusable ?? (watching ? undefined : msg`Connect first`);
+  const { invalid, noHosts, unmanaged, onHosts, busy, unusable, offline } = obstacles();
   const needs = (on: boolean, otherwise = unusable): Extras => ({
     unavailable: unmanaged ?? (on ? otherwise : msg`Not enabled in the security settings`),
   });
@@ -251,11 +227,22 @@ export function clusterActions(): readonly Entry[] {
       msg`renew revoke metrics scrape{#synonyms}`,
       needs(acl),
     ),
+    action(msg`Merge a secrets file…`, mergeOtherSecrets, msg`share team git keys{#synonyms}`, keys),
+    action(msg`Show cluster keys`, showKeys, msg`secrets certificates expiry gossip{#synonyms}`, {
+      unavailable: unmanaged,
+    }),
+    action(
+      msg`Show containers`,
+      servicesTab('containers'),
+      msg`registrar unregistered stale instances{#synonyms}`,
+      { unavailable: unmanaged },
+    ),
+    action(msg`Show health checks`, servicesTab('health'), msg`failing critical{#synonyms}`),
     action(msg`Show problems`, drawer('problems'), msg`errors warnings{#synonyms}`),
     action(msg`Show events`, drawer('events'), msg`timeline activity{#synonyms}`),
     action(msg`Edit as YAML`, drawer('yaml'), msg`text source{#synonyms}`),
-    action(msg`Arrange Automatically`, onCanvas('auto-layout'), msg`layout canvas cards{#synonyms}`),
-    action(msg`Fit to window`, onCanvas('zoom-fit'), msg`zoom canvas{#synonyms}`),
+    action(msg`Arrange Automatically`, () => runOnCanvas('auto-layout'), msg`layout canvas cards{#synonyms}`),
+    action(msg`Fit to window`, () => runOnCanvas('zoom-fit'), msg`zoom canvas{#synonyms}`),
     ...(past.length > 0 ? [action(msg`Undo`, 'undo', msg`revert edit{#synonyms}`)] : []),
     ...(future.length > 0 ? [action(msg`Redo`, 'redo', msg`revert edit{#synonyms}`)] : []),
     action(msg`Save`, 'save', msg`file document{#synonyms}`),
@@ -268,8 +255,12 @@ export function clusterActions(): readonly Entry[] {
         unavailable: busy ?? whyNotSavable(useRun.getState(), text),
       },
     ),
+    action(msg`Switch cluster…`, dialog({ kind: 'switcher' }), msg`change other recent context{#synonyms}`),
     action(msg`All clusters`, 'close-document', msg`close switch home list{#synonyms}`),
-    action(msg`Destroy…`, 'destroy', msg`delete remove uninstall cluster{#synonyms}`, { unavailable: busy }),
+    action(msg`Destroy…`, 'destroy', msg`delete remove uninstall cluster{#synonyms}`, {
+      unavailable: busy,
+      detail: msg`The whole cluster`,
+    }),
   ];
 }
 

@@ -5,17 +5,9 @@ import { loadLanguage, type Message, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
-import { appEntries, clusterActions, pageEntries } from './actions.js';
-import {
-  nodeActionEntries,
-  ownSettingEntries,
-  serviceEntries,
-  settingEntries,
-  topologyEntries,
-} from './items.js';
+import { entriesFor, fixedEntries } from './entries.js';
 import { useKeys } from './keys.js';
 import styles from './palette.module.css';
-import { pullEntries } from './pull.js';
 import { type Entry, type Group, indexOf, search } from './search.js';
 
 const GROUPS: Readonly<Record<Group, Message>> = {
@@ -33,32 +25,23 @@ export function Palette() {
   return useUi((state) => state.dialog?.kind === 'palette') ? <PaletteDialog /> : null;
 }
 
-const allEntries = (open: boolean): readonly Entry[] =>
-  open
-    ? [
-        ...clusterActions(),
-        ...appEntries(),
-        ...pullEntries(),
-        ...pageEntries(),
-        ...topologyEntries(),
-        ...serviceEntries(),
-        ...settingEntries(),
-      ]
-    : [...appEntries(), ...pullEntries()];
-
 /** Returns the matches for a query. The entries are those at the time the palette opened, so that the list holds still. */
 function useMatches(query: string): readonly Entry[] {
   const open = useDocument((state) => state.key !== null);
-  const [index, setIndex] = useState(() => indexOf(allEntries(open)));
+  const [index, setIndex] = useState(() => indexOf(fixedEntries(open)));
+  // Entries refer to nodes by position, which a reload of the file can change.
+  useEffect(
+    () =>
+      useDocument.subscribe(
+        ({ text }, before) => text !== before.text && setIndex(indexOf(fixedEntries(open))),
+      ),
+    [open],
+  );
   useEffect(() => {
-    void loadLanguage('zh').then(() => setIndex(indexOf(allEntries(open))));
+    void loadLanguage('zh').then(() => setIndex(indexOf(fixedEntries(open))));
   }, [open]);
   return useMemo(
-    () =>
-      search(
-        open ? [...index, ...indexOf([...nodeActionEntries(query), ...ownSettingEntries(query)])] : index,
-        query,
-      ),
+    () => search(open ? [...index, ...indexOf(entriesFor(query))] : index, query),
     [index, open, query],
   );
 }

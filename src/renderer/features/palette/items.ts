@@ -1,11 +1,9 @@
 /** The palette's entries for the things in a cluster: nodes, hosts, services, keys and settings. */
-import { Box, FileKey, HardDrive, KeyRound, Layers, Server, SlidersHorizontal, Zap } from 'lucide-react';
+import { Box, FileKey, HardDrive, KeyRound, Layers, Server, SlidersHorizontal } from 'lucide-react';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { SectionName } from '../../../shared/topology/setting-kinds.js';
 import { NAMED_SETTINGS } from '../../../shared/topology/setting-labels.js';
-import { actionTitles, nodeActions } from '../../commands/nodes.js';
 import { openApplication, openKey, openService } from '../../commands/pages.js';
-import { showPlace } from '../../commands/remedies.js';
 import { isByAddress } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
@@ -142,45 +140,6 @@ export function topologyEntries(): readonly Entry[] {
       }),
     ),
   ];
-}
-
-const NODE_SYNONYMS = {
-  start: msg`agent run{#synonyms}`,
-  stop: msg`agent shut down{#synonyms}`,
-  restart: msg`agent reboot{#synonyms}`,
-  transfer: msg`leader step down{#synonyms}`,
-  logs: msg`agent output tail{#synonyms}`,
-};
-/** Actions are prepared for this many nodes: those that the query names, then the first ones. */
-const MAX_NODES = 24;
-
-/** Returns the actions on nodes. A large cluster has too many to prepare, so they depend on the query. */
-export function nodeActionEntries(query: string): readonly Entry[] {
-  const { liveState, watching } = useLive.getState();
-  const words = query.toLowerCase().match(/[\w.-]+/g) ?? [];
-  const all = useDocument
-    .getState()
-    .shown.draft.datacenters.flatMap(({ name: datacenter = '', nodes }) =>
-      nodes.map(({ name: node = '' }) => ({ datacenter, node })),
-    );
-  const named = all.filter(({ node }) => words.some((word) => node.toLowerCase().includes(word)));
-  const chosen = new Set([...named.slice(0, MAX_NODES), ...all.slice(0, MAX_NODES)]);
-  return [...chosen].flatMap(({ datacenter, node }): Entry[] => {
-    const entry = { group: 'action', icon: Zap } as const;
-    if (!watching)
-      return [
-        { ...entry, title: actionTitles(node).restart, unavailable: msg`Connect first`, run: () => {} },
-      ];
-    const actions = nodeActions(liveState, { datacenter, node });
-    return [
-      ...actions.map(({ action, title, run }) => ({ ...entry, title, synonyms: NODE_SYNONYMS[action], run })),
-      ...(actions.length === 0
-        ? []
-        : [
-            { ...entry, title: msg`Maintenance mode of ${node}`, run: () => showPlace({ datacenter, node }) },
-          ]),
-    ];
-  });
 }
 
 /** Returns the services in the catalog, those that only the document has, and the applications. */

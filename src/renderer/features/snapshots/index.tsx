@@ -20,6 +20,7 @@ import { PageBar } from '../../ui/PageBar.js';
 import page from '../../ui/page.module.css';
 import { Connect, EmptyState, ErrorNote } from '../../ui/parts.js';
 import { BucketDialog } from './BucketDialog.js';
+import { ChooseDialog } from './ChooseDialog.js';
 import { useDatacenterNames } from './datacenters.js';
 import { RestoreDialog } from './RestoreDialog.js';
 import { SaveDialog } from './SaveDialog.js';
@@ -169,6 +170,7 @@ function Backups({ topology, requested }: BackupsProps) {
           />
         )}
       </div>
+      <ChooseDialog snapshots={snapshots} complete={complete} onAction={act} />
       {open === 'save' && <SaveDialog topology={topology} leaderless={leaderless} onClose={close} />}
       {open === 'schedule' && <ScheduleDialog topology={topology} onClose={useUi.getState().closeDialog} />}
       {open === 'restore' && (

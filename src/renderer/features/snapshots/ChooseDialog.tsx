@@ -1,0 +1,43 @@
+import { Modal } from '@mantine/core';
+import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
+import { snapshotLabel } from '../../../shared/snapshots/label.js';
+import { msg } from '../../../shared/text/index.js';
+import { SNAPSHOT_TASKS } from '../../commands/snapshots.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
+import { usePageDialog } from '../../stores/pages.js';
+import { useUi } from '../../stores/ui.js';
+import type { SnapshotAction } from './SnapshotTable.js';
+
+interface ChooseDialogProps {
+  readonly snapshots: readonly StoredSnapshot[];
+  readonly complete: boolean;
+  onAction(action: SnapshotAction, name: string): void;
+}
+
+/** Asks which snapshot a command is meant for. */
+export function ChooseDialog({ snapshots, complete, onAction }: ChooseDialogProps) {
+  const say = useSay();
+  const language = useLanguage();
+  const task = usePageDialog('choose-snapshot')?.task;
+  if (task === undefined) return null;
+  const { closeDialog } = useUi.getState();
+  const offered = snapshots.filter(({ host }) => task !== 'download' || host !== undefined);
+  const choose = (name: string): void => {
+    closeDialog();
+    onAction(task === 'delete' ? 'inspect' : task, name);
+  };
+  return (
+    <Modal opened size="lg" onClose={closeDialog} title={<strong>{say(SNAPSHOT_TASKS[task])}</strong>}>
+      {offered.map((one) => (
+        <button key={one.name} type="button" className="list-button" onClick={() => choose(one.name)}>
+          {one.datacenter} · {snapshotLabel(one, language)}
+        </button>
+      ))}
+      {(!complete || offered.length === 0) && (
+        <p className="muted" role="status">
+          {say(complete ? msg`No results.` : msg`Listing snapshots…`)}
+        </p>
+      )}
+    </Modal>
+  );
+}

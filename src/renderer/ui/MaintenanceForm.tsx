@@ -1,0 +1,92 @@
+import { Button, Group, Modal, TextInput } from '@mantine/core';
+import { useState } from 'react';
+import { maintenanceEffect } from '../../shared/live/index.js';
+import { msg } from '../../shared/text/index.js';
+import { type MaintenanceTarget, maintenanceTitle, setMaintenance } from '../commands/nodes.js';
+import { notifyError } from '../commands/notify.js';
+import { useSay } from '../i18n/index.js';
+import { useLive } from '../stores/live.js';
+import { useUi } from '../stores/ui.js';
+import styles from './parts.module.css';
+
+const MAX = 400;
+
+interface MaintenanceFormProps extends MaintenanceTarget {
+  onStart(reason: string): void;
+  onCancel(): void;
+}
+
+/** Shows the consequences of maintenance mode, and asks for a reason. */
+export function MaintenanceForm({ datacenter, node, service, onStart, onCancel }: MaintenanceFormProps) {
+  const say = useSay();
+  const liveState = useLive((state) => state.liveState);
+  const [reason, setReason] = useState('');
+  const outlook = liveState === null ? null : maintenanceEffect(liveState, datacenter, node, service);
+  return (
+    <form
+      onSubmit={(event) => {
+        event.preventDefault();
+        onStart(reason.trim());
+      }}
+    >
+      <p className={styles.cost}>
+        {say(
+          service === undefined
+            ? msg`DNS and health queries exclude all its services until you end maintenance. The agent keeps running, and a server keeps its vote.`
+            : msg`DNS and health queries exclude it until you end maintenance.`,
+        )}
+      </p>
+      {outlook !== null && (
+        <p
+          className={styles.cost}
+          data-writes={outlook.emptied.length > 0 ? 'stopped' : 'safe'}
+          data-testid="maintenance-cost"
+        >
+          {outlook.emptied.length > 0
+            ? say(msg`No other instance is available for ${outlook.emptied.join(', ')}.`)
+            : outlook.instances.length > 0
+              ? say(msg`Other instances of its services remain available.`)
+              : say(msg`None of its services currently appears in any response.`)}
+        </p>
+      )}
+      <TextInput
+        mt="sm"
+        label={say(msg`Reason`)}
+        description={say(msg`Optional; shown to others.`)}
+        maxLength={MAX}
+        value={reason}
+        onChange={(event) => setReason(event.currentTarget.value)}
+        data-autofocus
+      />
+      <Group justify="flex-end" mt="md">
+        <Button variant="default" onClick={onCancel}>
+          {say(msg`Cancel`)}
+        </Button>
+        <Button
+          type="submit"
+          color={outlook !== null && outlook.emptied.length > 0 ? 'red' : 'raft'}
+          data-testid="confirm-maintenance"
+        >
+          {say(msg`Start maintenance`)}
+        </Button>
+      </Group>
+    </form>
+  );
+}
+
+/** Shows the form for a command, on any page. */
+export function MaintenanceDialog() {
+  const say = useSay();
+  const target = useUi(({ dialog }) => (dialog?.kind === 'maintenance' ? dialog.target : null));
+  if (target === null) return null;
+  const { closeDialog } = useUi.getState();
+  const start = (reason: string): void => {
+    closeDialog();
+    setMaintenance(target.node, target.service, reason).catch(notifyError);
+  };
+  return (
+    <Modal opened onClose={closeDialog} title={<strong>{say(maintenanceTitle(target, true))}</strong>}>
+      <MaintenanceForm {...target} onStart={start} onCancel={closeDialog} />
+    </Modal>
+  );
+}
