@@ -3,6 +3,7 @@ import { useEffect, useState } from 'react';
 import { msg } from '../../shared/text/index.js';
 import { guarded } from '../commands/files.js';
 import { useNodeOperations } from '../commands/nodes.js';
+import { useUpgrade } from '../commands/upgrade.js';
 import { useSay } from '../i18n/index.js';
 import { documentName, useDocument } from '../stores/document.js';
 import { useRun } from '../stores/run.js';
@@ -20,7 +21,10 @@ function Question({ next }: { readonly next: () => void }) {
   const task = useRun((state) => state.task);
   const applying = useRun(({ phase }) => phase === 'applying');
   const operating = useNodeOperations(({ pending }) => pending.size > 0);
-  const [leaving, setLeaving] = useState(false);
+  // A check or a plan changes nothing, and stops without a question.
+  const [leaving, setLeaving] = useState(
+    !applying && !operating && useUpgrade.getState().upgrade?.running !== true,
+  );
   const { closeDialog } = useUi.getState();
   useEffect(() => {
     if (!leaving) return;

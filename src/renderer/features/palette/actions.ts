@@ -22,7 +22,6 @@ import {
   lookUpName,
   replacePrometheusToken,
   scheduleBackups,
-  startKvTask,
 } from '../../commands/pages.js';
 import { openSavedPlan, savePlan, savePlanLabel, whyNotSavable } from '../../commands/plan-file.js';
 import { watch } from '../../commands/watch.js';
@@ -35,6 +34,7 @@ import { useRun } from '../../stores/run.js';
 import { type Dialog, type DrawerTab, useUi, VIEWS, type View } from '../../stores/ui.js';
 import { VIEW_NAMES } from '../../ui/views.js';
 import { action, type Extras, obstacles, whyBusy } from './action.js';
+import { kvActions } from './kv.js';
 import type { Entry } from './search.js';
 
 const dialog = (which: Dialog) => () => useUi.getState().openDialog(which);
@@ -114,9 +114,6 @@ export function clusterActions(): readonly Entry[] {
     unavailable: unmanaged ?? (on ? otherwise : msg`Not enabled in the security settings`),
   });
   const daily = { unavailable: unusable, suggested: true };
-  const kv = {
-    unavailable: offline ?? (hasAgents(useLive.getState()) ? undefined : msg`No agent is running`),
-  };
   const hasClients = shown.draft.datacenters.some(({ nodes }) => nodes.some(({ role }) => role === 'client'));
   const keys = needs(gossip || tls || acl);
   return [
@@ -131,7 +128,7 @@ export function clusterActions(): readonly Entry[] {
       unavailable: busy,
       suggested: true,
     }),
-    action(msg`Back up…`, 'back-up', msg`backup take save snapshot{#synonyms}`, daily),
+    action(msg`Back up…`, 'back-up', msg`backup take create save snapshot{#synonyms}`, daily),
     action(msg`Restore…`, 'restore', msg`backup snapshot roll back rollback{#synonyms}`, daily),
     action(msg`Upgrade…`, 'upgrade', msg`update Consul version{#synonyms}`, {
       suggested: true,
@@ -166,19 +163,7 @@ export function clusterActions(): readonly Entry[] {
     action(msg`Limit to hosts…`, limitToHosts, msg`plan only some clients{#synonyms}`, {
       unavailable: hasClients ? busy : msg`The document has no clients`,
     }),
-    action(msg`New key…`, () => startKvTask('new-key'), msg`KV-store key/value put create{#synonyms}`, kv),
-    action(
-      msg`Import key/value pairs…`,
-      () => startKvTask('import-keys'),
-      msg`KV-store keys JSON file{#synonyms}`,
-      kv,
-    ),
-    action(
-      msg`Export key/value pairs…`,
-      () => startKvTask('export-keys'),
-      msg`KV-store keys JSON file{#synonyms}`,
-      kv,
-    ),
+    ...kvActions(offline ?? (hasAgents(useLive.getState()) ? undefined : msg`No agent is running`)),
     action(msg`Look up a name`, lookUpName, msg`DNS lookup dig resolve query{#synonyms}`),
     action(
       msg`Recover from lost quorum…`,

@@ -168,7 +168,7 @@ function serviceActions(query: string): readonly Entry[] {
   const defined = likely(definitionsOf(doc().shown.draft), query, ({ service }) => service.id).flatMap(
     (one) => {
       const { id = '' } = one.service;
-      const more = { unavailable: unmanaged ?? invalid, detail: nameList(nodesOf(one)) };
+      const more = { unavailable: unmanaged ?? invalid, detail: msg`on ${nameList(nodesOf(one))}` };
       return [
         action(msg`Edit the service ${id}`, () => changeService('edit', one), editing, more),
         action(msg`Remove the service ${id}`, () => changeService('remove', one), removing, more),

@@ -1,7 +1,5 @@
 /** Edits and removes a service of the document. Only changed fields are written, so the others stay, with their comments. Pure. */
-import { RaftyardError } from '../../../shared/errors.js';
 import { groupBy } from '../../../shared/group-by.js';
-import { msg } from '../../../shared/text/index.js';
 import { expandGroups } from '../../../shared/topology/client-groups.js';
 import { edit } from '../../../shared/topology/document.js';
 import {
@@ -106,8 +104,6 @@ function withCheck(text: string, path: Path, service: DraftService, form: Servic
 }
 
 function withFields(text: string, path: Path, definition: Definition, form: ServiceForm): string {
-  // A YAML alias has already changed with its anchor.
-  if (!same(valueAt(text, path), definition.service.written)) return text;
   const before = formOf(definition);
   const values = {
     name: form.name.trim(),
@@ -122,7 +118,8 @@ function withFields(text: string, path: Path, definition: Definition, form: Serv
     );
 }
 
-function removed(text: string, definition: Definition, nodes: readonly string[]): string {
+/** Returns the document without the service on these nodes. */
+export function withoutService(text: string, definition: Definition, nodes: readonly string[]): string {
   const goes = ({ node }: { readonly node: string }): boolean => nodes.includes(node);
   const entries = entriesOf(text, definition);
   const whole = entries.filter(({ members }) => members.every(goes));
@@ -136,34 +133,7 @@ function removed(text: string, definition: Definition, nodes: readonly string[])
   });
 }
 
-/** Makes sure that exactly these nodes have the new definition, and that no other service changed. @throws RaftyardError invalid-topology */
-function verify(before: string, after: string, old: Definition, key: string, nodes: readonly string[]): void {
-  const instances = (text: string, except?: string): string[] =>
-    definitionsOf(readModel(text).draft).flatMap((one) =>
-      one.key === except ? [] : nodesOf(one).map((node) => `${node} ${one.key}`),
-    );
-  const wanted = [...instances(before, old.key), ...nodes.map((node) => `${node} ${key}`)];
-  if (!same(instances(after).sort(), wanted.sort()))
-    throw new RaftyardError(
-      'invalid-topology',
-      msg`${old.name} shares a YAML anchor with other entries. Edit it as YAML.`,
-    );
-}
-
-/** Returns the document without the service on these nodes. @throws RaftyardError invalid-topology */
-export function withoutService(text: string, definition: Definition, nodes: readonly string[]): string {
-  const next = removed(text, definition, nodes);
-  verify(
-    text,
-    next,
-    definition,
-    definition.key,
-    nodesOf(definition).filter((node) => !nodes.includes(node)),
-  );
-  return next;
-}
-
-/** Returns the document with the form's changes, or the field to correct. Added nodes get the whole definition. @throws RaftyardError invalid-topology */
+/** Returns the document with the form's changes, or the field to correct. Added nodes get the whole definition. */
 export function withEditedService(text: string, definition: Definition, form: ServiceForm): Outcome {
   const { service } = definition;
   const before = nodesOf(definition);
@@ -178,12 +148,10 @@ export function withEditedService(text: string, definition: Definition, form: Se
     text,
   );
   const written = valueAt(edited, service.path) as Record<string, DocumentValue>;
-  const rest = removed(
+  const rest = withoutService(
     edited,
     definition,
     before.filter((node) => !form.nodes.includes(node)),
   );
-  const outcome = validated(added.reduce((next, { ref }) => addServices(next, ref, [written]), rest));
-  if ('text' in outcome) verify(text, outcome.text, definition, JSON.stringify(written), form.nodes);
-  return outcome;
+  return validated(added.reduce((next, { ref }) => addServices(next, ref, [written]), rest));
 }

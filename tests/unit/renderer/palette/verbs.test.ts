@@ -59,6 +59,8 @@ const QUERIES = {
   'Restore…': ['restore', 'restore snapshot', '还原', '恢复快照'],
   'Delete a snapshot…': ['remove backup', '删除快照', '删除备份'],
   'Test a snapshot in a drill…': ['drill', '恢复演练'],
+  'Delete keys or a folder…': ['delete', 'remove key', 'delete folder', '删除', '移除键'],
+  'New key…': ['add key', '添加键'],
   'Switch cluster…': ['switch', '切换集群'],
   'Destroy…': ['destroy', 'delete cluster', '删除集群'],
   History: ['Run history', 'show history', '审计', '查看历史'],
@@ -76,7 +78,7 @@ it.each(['delete', 'remove', 'del', '删除', '移除'])(
   (query) => {
     const found = titles(query);
     const before = found.includes('Destroy…') ? found.slice(0, found.indexOf('Destroy…')) : found;
-    for (const kind of ['node', 'host', 'service', 'application', 'snapshot'])
+    for (const kind of ['keys', 'node', 'host', 'service', 'application', 'snapshot'])
       expect(before.join()).toContain(kind);
     open(PLAIN);
     expect(english(find(query).find(({ unavailable }) => unavailable === undefined)?.title ?? '')).toMatch(

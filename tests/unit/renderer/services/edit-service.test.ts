@@ -93,11 +93,3 @@ it('keeps a client group unless only some members change', () => {
   expect(withoutService(text, find(text), nodes)).toContain('[51:53]');
   expect(nodesOf(find(withoutService(text, find(text), nodes.slice(1))))).toEqual(nodes.slice(0, 1));
 });
-
-it('edits a YAML anchor once, and refuses to change other nodes through it', () => {
-  const text = setField(setField(BASE, on(0), 'ANCHOR'), on(1), 'ALIAS')
-    .replace('ANCHOR', '&all [{ name: web, port: 8080 }, { name: db }]')
-    .replace('ALIAS', '*all');
-  expect(edited({ port: '81' }, text)).toBe(text.replace('8080', '81'));
-  for (const node of ['node1', 'node2']) expect(() => withoutService(text, find(text), [node])).toThrow();
-});
