@@ -86,16 +86,23 @@ function scoreOf({ entry, titles, verbs, others }: Indexed, words: readonly stri
   if (titles.some((title) => joined(title).startsWith(whole))) return 4;
   const inTitle = (word: string): boolean => titles.some((title) => title.includes(word));
   // "node1" comes before "node12".
-  const closeness = titles.some((title) => title.split(' ').includes(words.at(-1) ?? '')) ? 0.2 : 0;
-  if (words.every(inTitle)) return 3 + closeness;
+  const names = typeof entry.title === 'string' ? [] : entry.title.values;
+  const closeness = names.some((name) => typeof name === 'string' && words.includes(name.toLowerCase()))
+    ? 0.2
+    : 0;
+  // A name alone asks for the item, not for an action on it.
+  if (words.every(inTitle)) return 3 + (words.length > 1 ? closeness : 0);
+  // 192.0.2.1 comes before 192.0.2.13.
+  const isSynonym = [words.join(' '), whole].some((phrase) => ` ${others} `.includes(` ${phrase} `));
+  if (isSynonym && words.length > 1) return 2.8;
   // A verb alone asks for actions, not for everything that can be shown or edited.
   const byVerb = (word: string): boolean =>
     (entry.group === 'action' || words.length > 1) &&
     verbs.some((verb) => verb === word || (word.length > 2 && verb.startsWith(word)));
-  if (words.every((word) => inTitle(word) || byVerb(word))) return 2.5 + closeness;
+  if (words.every((word) => inTitle(word) || byVerb(word)))
+    return (entry.group === 'action' ? 2.5 : 2.3) + closeness;
   if (!words.every((word) => inTitle(word) || byVerb(word) || others.includes(word))) return 0;
-  // 192.0.2.1 comes before 192.0.2.13.
-  return (` ${others} `.includes(` ${words.join(' ')} `) ? 2 : 1) + closeness;
+  return (isSynonym ? 2 : 1) + closeness;
 }
 
 /** Lists each kind of action once before any is repeated, so that "Remove the node …" for many nodes hides no other removal. */

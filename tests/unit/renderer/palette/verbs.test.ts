@@ -55,7 +55,7 @@ const QUERIES = {
   'Remove the application orders': ['delete orders', 'disconnect orders', '删除应用'],
   'Rotate the token of orders…': ['rotate token', 'renew orders', '轮换应用令牌'],
   'Rotate gossip key…': ['rotate', 'replace gossip key', '更换密钥'],
-  'Back up…': ['backup', 'take snapshot', 'save snapshot', 'create backup', '备份', '创建快照'],
+  'Back up…': ['backup', 'take snapshot', 'save snapshot', 'create backup', '备份', '创建快照', '保存快照'],
   'Restore…': ['restore', 'restore snapshot', '还原', '恢复快照'],
   'Delete a snapshot…': ['remove backup', '删除快照', '删除备份'],
   'Test a snapshot in a drill…': ['drill', '恢复演练'],
