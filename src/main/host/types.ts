@@ -71,6 +71,8 @@ export interface HttpRequest {
   readonly listener?: Listener;
 }
 
+export type HttpTarget = Pick<HttpRequest, 'address' | 'port' | 'listener'>;
+
 export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
@@ -109,6 +111,8 @@ export interface HostConnection {
    * @param body sent as it is read, instead of the request's own body
    */
   httpStream(request: HttpRequest, body?: Readable): Promise<IncomingMessage>;
+  /** Opens connections for so many concurrent requests that will follow within seconds. Sends no request, and never fails. */
+  prepare?(target: HttpTarget, count: number): void;
   /** Opens a TCP channel from the host to an address. */
   forward(address: string, port: number): Promise<Duplex>;
   /** Returns the ACL token that the document references for this host's agent; null if there is none. Absent: there never is. */

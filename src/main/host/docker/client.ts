@@ -6,11 +6,13 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { msg } from '../../../shared/text/index.js';
 import { inTime } from '../../lib/wait.js';
-import { ChannelAgent } from '../ssh/agent.js';
+import { PooledAgent } from '../ssh/pooled-agent.js';
 import type { ExecResult } from '../types.js';
 import { guardRequest } from './guard.js';
 
 const PING_MS = 8000;
+/** Channels that are opened together with the first: host checks begin with so many requests. */
+const FIRST_REQUESTS = 5;
 
 export const DOCKER_SOCKET = '/var/run/docker.sock';
 
@@ -26,29 +28,30 @@ export interface DockerTransports {
   readonly canRoot: () => Promise<boolean>;
 }
 
-/** Opens a guarded channel for each request. */
-class DockerAgent extends ChannelAgent {
+/** Guards each request. */
+class DockerAgent extends PooledAgent {
   constructor(
     open: () => Promise<Duplex>,
     readonly host: string,
+    keepAlive: boolean,
   ) {
-    super(open, false);
+    super(open, keepAlive);
   }
 
   /** Node's internal method through which every request reaches its agent: undeclared, but stable since Node 0.12. */
   addRequest(request: ClientRequest, ...rest: unknown[]): void {
     request.once('socket', (socket) => guardRequest(request, socket, this.host));
-    const inherited = Object.getPrototypeOf(ChannelAgent.prototype) as {
+    const inherited = Object.getPrototypeOf(PooledAgent.prototype) as {
       addRequest(this: DockerAgent, request: ClientRequest, ...rest: unknown[]): void;
     };
     inherited.addRequest.call(this, request, ...rest);
   }
 }
 
-function client(open: () => Promise<Duplex>, host: string): Docker {
+function client(agent: DockerAgent): Docker {
   // The agent makes the connection; host and port only satisfy the library.
   return new Docker({
-    agent: new DockerAgent(open, host),
+    agent,
     host: 'docker',
     port: 80,
     protocol: 'http',
@@ -112,10 +115,10 @@ const isRefusal = (error: Error): boolean =>
   ('code' in error && error.code === 'ECONNRESET');
 
 /** Returns a client that reports an engine that has stopped since, instead of its transport's error. */
-function diagnosing(open: () => Promise<Duplex>, transports: DockerTransports): Docker {
-  const docker = client(open, transports.host);
+function diagnosing(agent: DockerAgent, transports: DockerTransports): Docker {
+  const docker = client(agent);
   const cause = async (): Promise<RaftyardError | undefined> =>
-    (await works(client(open, transports.host))) ? undefined : await diagnose(transports);
+    (await works(client(agent))) ? undefined : await diagnose(transports);
   const dial = docker.modem.dial.bind(docker.modem);
   docker.modem.dial = (options, callback) =>
     dial(options, (error, result) => {
@@ -133,15 +136,18 @@ function diagnosing(open: () => Promise<Duplex>, transports: DockerTransports): 
  * @throws RaftyardError docker-not-installed, docker-not-running, docker-denied
  */
 export async function openDocker(transports: DockerTransports): Promise<Docker> {
-  const through = async (open: () => Promise<Duplex>): Promise<Docker | null> =>
-    (await works(client(open, transports.host))) ? diagnosing(open, transports) : null;
-  const direct = await through(transports.openSocket);
+  const through = async (agent: DockerAgent): Promise<Docker | null> =>
+    (await works(client(agent))) ? diagnosing(agent, transports) : null;
+  const socket = new DockerAgent(transports.openSocket, transports.host, true);
+  socket.prepare(FIRST_REQUESTS);
+  const direct = await through(socket);
   if (direct !== null) return direct;
   const program = await dockerProgram(transports.script);
   if (program !== null) {
-    const stdio =
-      (await through(() => transports.openStdio(program, false))) ??
-      ((await transports.canRoot()) ? await through(() => transports.openStdio(program, true)) : null);
+    // An idle stream would take one of sshd's few sessions.
+    const overStdio = (root: boolean) =>
+      through(new DockerAgent(() => transports.openStdio(program, root), transports.host, false));
+    const stdio = (await overStdio(false)) ?? ((await transports.canRoot()) ? await overStdio(true) : null);
     if (stdio !== null) return stdio;
   }
   throw await diagnose(transports);

@@ -68,9 +68,11 @@ function bound(
       );
   };
   socket.on('data', count);
-  request.once('close', () => clearTimeout(timer));
-  return () => {
+  const lift = (): void => {
     clearTimeout(timer);
     socket.off('data', count);
   };
+  // The channel may serve another request.
+  request.once('close', lift);
+  return lift;
 }

@@ -34,15 +34,16 @@ export function asSocket(channel: Duplex): Duplex {
 
 /** An HTTP agent that opens an SSH channel for each socket. */
 export class ChannelAgent extends Agent {
-  /**
-   * @param keepAlive only for a peer that keeps running: an idle channel does not detect that its peer was stopped, and the next request on
-   * it would hang.
-   */
+  /** @param keepAlive only for a subclass that notices when the peer of an idle channel stops */
   constructor(
     readonly open: () => Promise<Duplex>,
     keepAlive: boolean,
   ) {
-    super({ keepAlive, maxFreeSockets: 4 });
+    super({ keepAlive });
+  }
+
+  protected channel(): Promise<Duplex> {
+    return this.open();
   }
 
   /** docker-modem inspects its options to full depth on each request; without this, that blocks the process for 0.2 s. */
@@ -54,7 +55,7 @@ export class ChannelAgent extends Agent {
     _options: unknown,
     done?: (error: Error | null, stream: Duplex) => void,
   ): undefined {
-    this.open().then(
+    this.channel().then(
       (channel) => done?.(null, asSocket(channel)),
       (error: unknown) =>
         done?.(error instanceof Error ? error : new Error(String(error)), undefined as never),
@@ -90,7 +91,9 @@ export function sendHttp(
         ...(request.body === undefined ? {} : { 'content-length': String(Buffer.byteLength(request.body)) }),
       },
     });
+    let waiting = true;
     const fail = (error: RaftyardError): void => {
+      waiting = false;
       clearTimeout(timer);
       request.signal?.removeEventListener('abort', abort);
       reject(error);
@@ -112,7 +115,10 @@ export function sendHttp(
       timeoutMs,
     );
     request.signal?.addEventListener('abort', abort, { once: true });
-    call.on('error', (error) =>
+    call.on('error', (error) => {
+      // The peer closed a kept connection while the request was under way. Only a read can be repeated.
+      if (waiting && call.reusedSocket && request.method === 'GET' && agent instanceof ChannelAgent)
+        resolve(sendHttp(agent, host, request, body, origin));
       fail(
         error instanceof RaftyardError
           ? error
@@ -121,9 +127,10 @@ export function sendHttp(
               retryable: true,
               cause: error,
             }),
-      ),
-    );
+      );
+    });
     call.on('response', (response) => {
+      waiting = false;
       clearTimeout(timer);
       // An abort after the headers also ends the body.
       const end = (): void => void response.destroy();

@@ -17,9 +17,10 @@ import type {
   HostConnection,
   HttpRequest,
   HttpResponse,
+  HttpTarget,
   WriteOptions,
 } from '../types.js';
-import { ChannelAgent, readBody, sendHttp } from './agent.js';
+import { readBody, sendHttp } from './agent.js';
 import type { SshClient } from './client.js';
 import { curlRequest } from './curl.js';
 import {
@@ -30,10 +31,12 @@ import {
   wantsPassword,
   wantsTerminal,
 } from './elevation.js';
-import { loginShellSafe, openExec, runCommand } from './exec.js';
+import { loginShellSafe, runCommand } from './exec.js';
 import { VerifiedListeners } from './listener.js';
 import { newMark, skipPreface } from './marker-stream.js';
+import { PooledAgent } from './pooled-agent.js';
 import type { Secrets } from './secrets.js';
+import { sessionsOf } from './sessions.js';
 import { UnmanagedRoutes } from './unmanaged.js';
 
 /** sshd's MaxSessions is 10 by default; the rest is reserved for `docker system dial-stdio` streams. */
@@ -64,7 +67,7 @@ export class SshConnection implements HostConnection {
   readonly #queue = new PQueue({ concurrency: MAX_EXEC });
   #docker: { readonly client: SshClient; readonly docker: Promise<Docker> } | undefined;
   #elevation: { readonly client: SshClient; readonly elevation: Promise<Elevation> } | undefined;
-  readonly #agents = new Map<string, ChannelAgent>();
+  readonly #agents = new Map<string, PooledAgent>();
   readonly #proven = new VerifiedListeners(this);
   readonly #unmanaged = new UnmanagedRoutes(this);
   #forwardingRefused = false;
@@ -297,7 +300,7 @@ export class SshConnection implements HostConnection {
     const withPassword = elevation?.kind === 'password';
     const [mark, started] = [newMark(), newMark()];
     const command = elevated(argv, elevation, { prompt: '', started });
-    const channel = await openExec(client, this.host.name, loginShellSafe(command, mark));
+    const { channel } = await sessionsOf(client).start(this.host.name, loginShellSafe(command, mark));
     channel.stderr.resume();
     if (withPassword) channel.stdin.write(`${elevation.password}\n`);
     await skipPreface(channel, mark);
@@ -333,9 +336,12 @@ export class SshConnection implements HostConnection {
         );
       };
       try {
-        open(client, (error, channel) =>
-          error === undefined || error === null ? resolve(channel) : fail(error),
-        );
+        const began = performance.now();
+        open(client, (error, channel) => {
+          if (error !== undefined && error !== null) return fail(error);
+          sessionsOf(client).measured(performance.now() - began);
+          resolve(channel);
+        });
       } catch (error) {
         fail(error);
       }
@@ -357,14 +363,20 @@ export class SshConnection implements HostConnection {
     const route = this.#unmanaged.of(request);
     if (route !== undefined) return await route.stream(request, body);
     if (request.listener !== undefined) return await this.#proven.stream(request, request.listener, body);
-    const { address = '127.0.0.1', port } = request;
+    return await sendHttp(this.#agentFor(request), this.host.name, request, body);
+  }
+
+  prepare(target: HttpTarget, count: number): void {
+    if (this.#forwardingRefused || this.host.unmanaged !== undefined) return;
+    if (target.listener === undefined) this.#agentFor(target).prepare(count);
+    else this.#proven.prepare(target.port, target.listener, count);
+  }
+
+  #agentFor({ address = '127.0.0.1', port }: HttpTarget): PooledAgent {
     const place = endpoint(address, port);
-    let agent = this.#agents.get(place);
-    if (agent === undefined) {
-      agent = new ChannelAgent(() => this.forward(address, port), false);
-      this.#agents.set(place, agent);
-    }
-    return await sendHttp(agent, this.host.name, request, body);
+    const agent = this.#agents.get(place) ?? new PooledAgent(() => this.forward(address, port));
+    this.#agents.set(place, agent);
+    return agent;
   }
 
   async http(request: HttpRequest): Promise<HttpResponse> {

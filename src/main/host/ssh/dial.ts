@@ -17,6 +17,7 @@ import { type KeyFiles, keyType, knownKeys, preferredAlgorithms, verifyHostKey }
 import type { Route } from './route.js';
 import type { Secrets } from './secrets.js';
 import { ServerHello } from './server-hello.js';
+import { shortenLogin } from './short-login.js';
 
 export interface DialOptions {
   readonly files: KeyFiles;
@@ -40,10 +41,12 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
   const { consents } = options.secrets;
   const offer = offerTo(preferredAlgorithms(knownKeys(host, options.files)));
   const client = new ssh2.Client();
-  const socket = options.through?.channel ?? connect({ host: host.address, port: host.ssh.port });
+  const socket =
+    options.through?.channel ?? connect({ host: host.address, port: host.ssh.port, noDelay: true });
   const hello = new ServerHello();
   const tried: Text[] = [];
   let refusal: RaftyardError | null = null;
+  let hasKey = false;
   let clock: NodeJS.Timeout | undefined;
   let onLate = (): void => undefined;
   const stopClock = (): void => clearTimeout(clock);
@@ -62,6 +65,7 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
         continue;
       }
       tried.push(auth.name);
+      hasKey = method.type === 'publickey';
       return method.type === 'keyboard-interactive' ? waitingForAnswers(method) : method;
     }
     return null;
@@ -167,7 +171,6 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
       client.removeListener('error', fail);
       // Later errors also emit `close`; without a listener they would end the process.
       client.on('error', () => undefined);
-      client.setNoDelay(true);
       resolve(client);
     });
     client.on('error', fail);
@@ -176,6 +179,7 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
     );
     client.on('error', () => undefined);
     client.connect(config);
+    shortenLogin(client, () => hasKey);
     // The client has paused the socket by now: neither misses the first bytes.
     hello.listenTo(socket);
     if (options.signal?.aborted === true) abort();

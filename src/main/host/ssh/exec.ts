@@ -4,11 +4,11 @@ import { Readable } from 'node:stream';
 import { oneLine } from '../../../shared/clean.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
-import { pause } from '../../lib/wait.js';
 import type { ExecOptions, ExecResult } from '../types.js';
 import type { SshChannel, SshClient } from './client.js';
 import { accessBy, type Elevation, elevated } from './elevation.js';
 import { newMark, Preface } from './marker-stream.js';
+import { sessionsOf } from './sessions.js';
 
 /** Printable ASCII without `'`, `\` and `!`: literal inside single quotes in every shell, including csh. */
 const EVERYWHERE = /^[ -&(-[\]-~]*$/;
@@ -37,69 +37,6 @@ export function loginShellSafe(command: string, mark: string): string {
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 const DEFAULT_MAX_BYTES = 4 * 1024 * 1024;
-
-/** How a command ended; set by a listener that is attached before any packet after the channel opening is read. */
-interface Ending {
-  code: number | null;
-  signal: string;
-}
-
-const ENDINGS = new WeakMap<SshChannel, Ending>();
-
-/** Listens for the exit status at once, not after an await: it can arrive in the same packet as the channel opening. */
-function watchEnding(channel: SshChannel): SshChannel {
-  const ending: Ending = { code: null, signal: '' };
-  ENDINGS.set(channel, ending);
-  channel.on('exit', (code: number | null, name?: string) => {
-    ending.code = code;
-    ending.signal = name ?? '';
-  });
-  return channel;
-}
-
-/** Delays before retrying a session that sshd refused (MaxSessions): other sessions end meanwhile. */
-const SESSION_PAUSES_MS = [50, 100, 200, 400, 800, 1600];
-
-/** Reasons 2 and 4 of RFC 4254, section 5.1: sshd returns one of them if there are too many sessions. */
-function isSessionLimit(error: unknown): boolean {
-  return error instanceof Error && 'reason' in error && (error.reason === 2 || error.reason === 4);
-}
-
-function openOnce(client: SshClient, command: string): Promise<SshChannel> {
-  return new Promise((resolve, reject) => {
-    // Throws synchronously if the connection is already closed; that rejects too.
-    client.exec(command, (error, channel) =>
-      error === undefined || error === null ? resolve(watchEnding(channel)) : reject(error),
-    );
-  });
-}
-
-/** Opens a session that runs a command. @throws RaftyardError connection-lost */
-export async function openExec(client: SshClient, host: string, command: string): Promise<SshChannel> {
-  for (let attempt = 0; ; attempt += 1) {
-    try {
-      return await openOnce(client, command);
-    } catch (cause) {
-      const ms = SESSION_PAUSES_MS[attempt];
-      if (isSessionLimit(cause) && ms !== undefined) {
-        await pause(ms);
-        continue;
-      }
-      throw new RaftyardError(
-        'connection-lost',
-        msg`cannot run a command over the SSH connection: ${cause instanceof Error ? cause.message : String(cause)}`,
-        {
-          host,
-          retryable: true,
-          cause,
-          ...(isSessionLimit(cause)
-            ? { hint: msg`sshd allows too few sessions: raise MaxSessions in sshd_config.` }
-            : {}),
-        },
-      );
-    }
-  }
-}
 
 class Collected {
   readonly #chunks: Buffer[] = [];
@@ -188,11 +125,11 @@ export async function runCommand(
   const command = loginShellSafe(elevated(['env', 'LC_ALL=C', ...argv], elevation, marks), mark);
   if (options.signal?.aborted === true) throw new RaftyardError('cancelled', msg`cancelled`, { host });
   options.onSend?.();
-  const channel = await openExec(client, host, command);
+  const session = await sessionsOf(client).start(host, command);
+  const { channel } = session;
   return await new Promise<ExecResult>((resolve, reject) => {
     const stdout = new Collected(options.maxBytes ?? DEFAULT_MAX_BYTES);
     const stderr = new Collected(options.maxBytes ?? DEFAULT_MAX_BYTES);
-    const ending = (): Ending => ENDINGS.get(channel) ?? { code: null, signal: '' };
     let ended = false;
     const timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
     const finish = (error?: RaftyardError): void => {
@@ -203,7 +140,7 @@ export async function runCommand(
       client.removeListener('close', lost);
       if (error === undefined) {
         resolve({
-          code: ending().code ?? -1,
+          code: session.exit?.code ?? -1,
           stdout: stdout.text,
           stderr: stderr.text,
           truncated: stdout.truncated || stderr.truncated,
@@ -211,7 +148,6 @@ export async function runCommand(
         });
         return;
       }
-      channel.on('error', () => undefined);
       channel.close();
       reject(error);
     };
@@ -280,14 +216,13 @@ export async function runCommand(
       take(sudo.stderr.pass(watch.pass(own)), 'stderr');
       if (waiting && sudo.stderr.ended) feed(channel, options);
     });
-    channel.on('error', () => undefined);
     channel.on('close', () => {
-      if (ending().code === null && ending().signal === '') {
+      if (session.exit === undefined) {
         lost();
         return;
       }
       if (!shell.stdout.ended && !shell.stderr.ended) {
-        finish(notRun(host, Buffer.concat([shell.stdout.rest(), shell.stderr.rest()]), ending().code));
+        finish(notRun(host, Buffer.concat([shell.stdout.rest(), shell.stderr.rest()]), session.exit.code));
         return;
       }
       for (const preface of [shell, sudo]) {

@@ -1,6 +1,6 @@
 /** Sends requests that only the program in a container may receive, over connections verified to lead there. */
 
-import type { ClientRequest, IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { Duplex, Readable } from 'node:stream';
 import { connect } from 'node:tls';
 import { RaftyardError } from '../../../shared/errors.js';
@@ -15,11 +15,9 @@ import type {
   HttpResponse,
   Listener,
 } from '../types.js';
-import { asSocket, ChannelAgent, readBody, sendHttp } from './agent.js';
+import { asSocket, readBody, sendHttp } from './agent.js';
 import { curlRequest } from './curl.js';
-
-/** An idle connection is kept for the next request of the same step, not for one after a restart of the agent. */
-const IDLE_MS = 500;
+import { PooledAgent } from './pooled-agent.js';
 
 /** Returns the host's PID of a container's first process. @throws RaftyardError docker-failed */
 async function processOf(connection: HostConnection, container: string): Promise<number> {
@@ -80,25 +78,9 @@ function nullIfExpired(error: unknown): null {
   throw error;
 }
 
-/** Keeps idle connections only briefly. */
-class BriefAgent extends ChannelAgent {
-  readonly #idle = new WeakMap<Duplex, NodeJS.Timeout>();
-
-  override keepSocketAlive(socket: Duplex): boolean {
-    this.#idle.set(socket, setTimeout(() => socket.destroy(), IDLE_MS).unref());
-    // Node's method returns whether the socket can be kept; its types omit that.
-    return Boolean(super.keepSocketAlive(socket));
-  }
-
-  override reuseSocket(socket: Duplex, request: ClientRequest): void {
-    clearTimeout(this.#idle.get(socket));
-    super.reuseSocket(socket, request);
-  }
-}
-
 /** Sends requests to the agents in the containers of one host, over connections verified before anything is sent. */
 export class VerifiedListeners {
-  readonly #agents = new Map<string, BriefAgent>();
+  readonly #agents = new Map<string, PooledAgent>();
 
   constructor(readonly connection: HostConnection) {}
 
@@ -107,10 +89,12 @@ export class VerifiedListeners {
    * @throws RaftyardError consul-api if another program listens on the port, and errors of connecting
    */
   async stream(request: HttpRequest, listener: Listener, body?: Readable): Promise<IncomingMessage> {
-    const key = JSON.stringify([request.port, listener]);
-    const agent = this.#agents.get(key) ?? new BriefAgent(() => this.#open(request.port, listener), true);
-    this.#agents.set(key, agent);
-    return await sendHttp(agent, this.connection.host.name, request, body);
+    return await sendHttp(this.#agentFor(request.port, listener), this.connection.host.name, request, body);
+  }
+
+  /** Opens connections ahead of need, if they have TLS: verifying any other takes a command as root. */
+  prepare(port: number, listener: Listener, count: number): void {
+    this.#agentFor(port, listener).prepare(count, () => this.#openTls(listener));
   }
 
   /** Like {@link stream}, for the whole response; uses the host's curl if sshd forwards no TCP. */
@@ -126,21 +110,33 @@ export class VerifiedListeners {
     return await curlRequest({ host: connection.host, exec }, request);
   }
 
+  #agentFor(port: number, listener: Listener): PooledAgent {
+    const key = JSON.stringify([port, listener]);
+    const agent = this.#agents.get(key) ?? new PooledAgent(() => this.#open(port, listener));
+    this.#agents.set(key, agent);
+    return agent;
+  }
+
+  /** Returns null if the listener must be verified by its socket instead. */
+  async #openTls({ tls }: Listener): Promise<Duplex | null> {
+    const { connection } = this;
+    if (tls === undefined) return null;
+    // Absent while TLS is still being rolled out to a cluster.
+    const channel = await connection.forward('127.0.0.1', tls.port).catch((error: unknown) => {
+      if (error instanceof RaftyardError && error.code === 'connection-lost') return null;
+      throw error;
+    });
+    if (channel === null) return null;
+    // An expired certificate cannot verify the server.
+    const socket = await secured(channel, tls, connection.host.name).catch(nullIfExpired);
+    if (socket === null) channel.destroy();
+    return socket;
+  }
+
   async #open(port: number, listener: Listener): Promise<Duplex> {
     const { connection } = this;
-    const { tls } = listener;
-    if (tls !== undefined) {
-      // Absent while TLS is still being rolled out to a cluster.
-      const channel = await connection.forward('127.0.0.1', tls.port).catch((error: unknown) => {
-        if (error instanceof RaftyardError && error.code === 'connection-lost') return null;
-        throw error;
-      });
-      // An expired certificate cannot verify the server: drop that connection and verify the listener by its socket instead.
-      const socket =
-        channel === null ? null : await secured(channel, tls, connection.host.name).catch(nullIfExpired);
-      if (socket !== null) return socket;
-      channel?.destroy();
-    }
+    const socket = await this.#openTls(listener);
+    if (socket !== null) return socket;
     // Connects first, then verifies: a program that takes the port in between does not get this connection.
     const channel = await connection.forward('127.0.0.1', port);
     try {
