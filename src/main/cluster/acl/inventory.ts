@@ -23,7 +23,8 @@ import { nameByDescription } from './overlapping.js';
 /** https://developer.hashicorp.com/consul/docs/secure/acl/token#anonymous-token */
 export const ANONYMOUS = '00000000-0000-0000-0000-000000000002';
 
-const AT_ONCE = 8;
+/** How many tokens and policies are read at a time. */
+export const INVENTORY_AT_ONCE = 8;
 
 /** A token in Consul's list, with its name in the secret store if Raftyard created it for this cluster. */
 export interface ListedToken {
@@ -95,17 +96,19 @@ export async function readInventory(
     api.aclPolicies(),
     secrets.topology.keptSecurity?.anonymousAccess ? null : api.aclToken(ANONYMOUS),
   ]);
-  const queue = new PQueue({ concurrency: AT_ONCE });
-  const tokens = await queue.addAll(
-    all.flatMap(({ name, accessor }) =>
-      name === undefined ? [] : [async () => ({ name, token: await api.aclToken(accessor) })],
+  const queue = new PQueue({ concurrency: INVENTORY_AT_ONCE });
+  const [tokens, policies] = await Promise.all([
+    queue.addAll(
+      all.flatMap(({ name, accessor }) =>
+        name === undefined ? [] : [async () => ({ name, token: await api.aclToken(accessor) })],
+      ),
     ),
-  );
-  const policies = await queue.addAll(
-    Object.entries(ids).flatMap(([name, id]) =>
-      name.startsWith('raftyard-') ? [() => api.aclPolicy(id)] : [],
+    queue.addAll(
+      Object.entries(ids).flatMap(([name, id]) =>
+        name.startsWith('raftyard-') ? [() => api.aclPolicy(id)] : [],
+      ),
     ),
-  );
+  ]);
   return {
     tokens: new Map(tokens.flatMap(({ name, token }) => (token === null ? [] : [[name, token] as const]))),
     policies,

@@ -80,13 +80,21 @@ export async function withAclFacts(
       hostOf(topology, found.host),
       context,
       async (connection): Promise<Omit<AclFacts, 'node' | 'container'> | undefined> => {
-        if ((await agentApi(connection, container).leader()) === '') return undefined;
-        if (secrets === null || secrets.token(MANAGEMENT_TOKEN) === null) return { found: 'no-token' };
+        const hasLeader = async (): Promise<boolean> =>
+          (await agentApi(connection, container).leader()) !== '';
+        if (secrets === null || secrets.token(MANAGEMENT_TOKEN) === null)
+          return (await hasLeader()) ? { found: 'no-token' } : undefined;
+        if (found.agent === undefined && !(await hasLeader())) return undefined;
         if (!(await secrets.heldBy(connection))) return undefined;
         const server = { name, container, role: 'server' } as const;
         const apiWith = (token: string | (() => string)): ConsulApi =>
           verifiedAgent(connection, server, secrets, token, context.signal);
-        const tokens = await compareTokens(apiWith(MANAGEMENT_TOKEN), secrets);
+        // The leader may have been lost while other hosts were inspected.
+        const [led, tokens] = await Promise.all([
+          hasLeader(),
+          compareTokens(apiWith(MANAGEMENT_TOKEN), secrets),
+        ]);
+        if (!led) return undefined;
         if (typeof tokens !== 'object') return { found: tokens };
         const known: KnownTokens = {
           found: tokens,

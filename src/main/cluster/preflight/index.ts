@@ -26,13 +26,15 @@ import { sections } from '../../host/firewall/sections.js';
 import type { ExecResult, HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import { INVENTORY_AT_ONCE } from '../acl/inventory.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { type Registry, registryFor } from '../secrets/registry-login.js';
+import { prepareAgent, prepareTokenChecks } from '../sessions/prepare.js';
 import { parseStateFile } from '../state-file.js';
 import type { UseCaseContext } from '../types.js';
 import { withAclFacts } from './acl.js';
-import { agentOn } from './agent.js';
+import { AGENT_REQUESTS, agentOn } from './agent.js';
 import { certificateOn } from './certificate.js';
 import { ClockWatch } from './clock.js';
 import { dockerFacts, Engine } from './docker.js';
@@ -125,11 +127,12 @@ interface Subject {
   readonly peers: readonly Host[];
   /** Shares firewall rules between the hosts' facts. */
   readonly shared: (rules: readonly string[]) => readonly string[];
+  readonly secrets: ClusterSecrets | null | undefined;
 }
 
 async function hostFacts(
   connection: HostConnection,
-  { nodes, peers, shared }: Subject,
+  { nodes, peers, shared, secrets }: Subject,
   topology: Topology,
   registry: Registry,
   signal: Signal,
@@ -171,10 +174,21 @@ async function hostFacts(
   client.catch(() => undefined);
   const engine = connection.docker().then((docker) => new Engine(docker));
   const answered = dockerFacts(connection, engine, nodes, client, registry, topology.id);
-  const [{ all, root, time }, answer, agent] = await Promise.all([
+  engine
+    .then(async (found) => {
+      const listed = await found.containers();
+      if (!listed.some(({ State, Labels }) => State === 'running' && Labels[CLUSTER_LABEL] === topology.id))
+        return;
+      prepareAgent(connection, AGENT_REQUESTS);
+      prepareTokenChecks(connection, topology, secrets, INVENTORY_AT_ONCE);
+    })
+    .catch(() => undefined);
+  const [{ all, root, time }, answer, agent, certificate, keyring] = await Promise.all([
     asked,
     answered,
     answered.then(({ containers }) => agentOn(connection, containers, signal)),
+    answered.then(({ containers }) => certificateOn(connection, nodes, containers)),
+    answered.then(({ containers }) => keyringOn(connection, topology, containers)),
   ]);
   const elsewhere = answer.rootDirectory !== undefined && answer.rootDirectory !== '/var/lib/docker';
   const foundFiles = parse.parseFiles(all, files);
@@ -250,11 +264,7 @@ async function hostFacts(
     engine: answer.docker === undefined ? undefined : await engine,
     options: signal,
   };
-  const [capabilities, certificate, keyring] = await Promise.all([
-    Promise.all(hooks(MAIN_PARTS, 'hostFacts').map((read) => read(inspection))),
-    certificateOn(connection, nodes, answer.containers),
-    keyringOn(connection, topology, answer.containers),
-  ]);
+  const capabilities = await Promise.all(hooks(MAIN_PARTS, 'hostFacts').map((read) => read(inspection)));
   return { ...facts, ...combined(capabilities), ...certificate, ...keyring };
 }
 
@@ -315,7 +325,7 @@ export async function preflight(
   const shared = textPool();
   const facts = await new PQueue({ concurrency: hostsAtOnce(topology) }).addAll(
     topology.hosts.map((host) => async () => {
-      const subject = { nodes: desired.get(host.name) ?? [], peers: peersOf(host), shared };
+      const subject = { nodes: desired.get(host.name) ?? [], peers: peersOf(host), shared, secrets };
       return skipped.get(host.name) ?? (await factsOf(host, subject, topology, context));
     }),
   );

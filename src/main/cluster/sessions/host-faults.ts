@@ -3,6 +3,7 @@
 import type Docker from 'dockerode';
 import { CLUSTER_LABEL, NODE_LABEL, secretDirectory, tlsPaths } from '../../../shared/desired/index.js';
 import { type LiveProblem, problem } from '../../../shared/live/index.js';
+import { oncePer } from '../../../shared/memo.js';
 import { hasReturned, WIPE_HINT } from '../../../shared/plan/cluster/returned.js';
 import type { GoneServer } from '../../../shared/plan/facts.js';
 import { msg, suggest } from '../../../shared/text/index.js';
@@ -23,12 +24,21 @@ export async function containersOn(connection: HostConnection): Promise<readonly
   return await docker.listContainers({ all: true, abortSignal: AbortSignal.timeout(TIMEOUT_MS) });
 }
 
+/** Returns readers that ask each host once, for the checks of one status. */
+export const hostReads = () => ({
+  containers: oncePer(containersOn),
+  certificate: oncePer((connection: HostConnection) => presentedCertificate(connection)),
+});
+
+export type HostReads = ReturnType<typeof hostReads>;
+
 /** Returns the running containers of a cluster's servers on a host. @throws like {@link containersOn} */
 export const runningServers = async (
   clusterId: string,
   connection: HostConnection,
+  reads = hostReads(),
 ): Promise<readonly Docker.ContainerInfo[]> =>
-  (await containersOn(connection)).filter(
+  (await reads.containers(connection)).filter(
     ({ Labels, State, Command }) =>
       State === 'running' && Labels?.[CLUSTER_LABEL] === clusterId && / -server(=true)?( |$)/.test(Command),
   );
@@ -38,6 +48,7 @@ export async function certificateProblems(
   { workdir }: Topology,
   { name, datacenter, container, role }: NodeLocation,
   connection: HostConnection,
+  reads = hostReads(),
 ): Promise<readonly LiveProblem[]> {
   const paths = tlsPaths(secretDirectory(workdir));
   // Through Docker, which needs no root and also reads a stopped container. Clients with auto-encrypt have no certificate file.
@@ -51,7 +62,7 @@ export async function certificateProblems(
   const [ca, stored, presented] = await Promise.all([
     endOfFile(paths.ca),
     endOfFile(paths.certificate),
-    role === 'server' ? presentedCertificate(connection) : null,
+    role === 'server' ? reads.certificate(connection) : null,
   ]);
   const served = presented === null ? undefined : expiryOf(presented.toString());
   const isPast = (end: string | undefined): end is string =>
@@ -94,9 +105,10 @@ export async function formerServerProblems(
   own: NodeLocation | undefined,
   connection: HostConnection,
   known: { readonly gone: readonly GoneServer[]; readonly isMember: (node: string) => boolean },
+  reads = hostReads(),
 ): Promise<readonly LiveProblem[]> {
   const host = connection.host.name;
-  const former = (await runningServers(topology.id, connection)).filter(
+  const former = (await runningServers(topology.id, connection, reads)).filter(
     ({ Labels, Names }) =>
       own === undefined || (Labels[NODE_LABEL] !== own.name && !Names.includes(`/${own.container}`)),
   );

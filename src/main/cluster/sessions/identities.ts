@@ -1,5 +1,6 @@
 /** Checks that Consul accepts the node IDs and ACL tokens of the agents and this computer. */
 
+import PQueue from 'p-queue';
 import {
   agentToken,
   MANAGEMENT_TOKEN,
@@ -15,7 +16,10 @@ import type { ConsulApi } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { errorText, type NodeLocation } from './servers.js';
-import { verifiedAgent } from './verified-agent.js';
+import { listenerOf, verifiedAgent } from './verified-agent.js';
+
+/** How many tokens are looked up at a time over TLS. */
+export const TOKENS_AT_ONCE = 6;
 
 /** Gives a status check access to the cluster's secrets; absent if the vault is missing or locked. */
 export interface WithSecrets {
@@ -88,26 +92,23 @@ export async function tokenProblems(
       ),
     ];
   const hint = msg`Apply the document to create the missing tokens${suggest('apply')}.`;
-  const found: LiveProblem[] = [];
-  // One at a time, so that all requests share one verified connection.
-  for (const name of [
-    READ_TOKEN,
-    WRITE_TOKEN,
-    ...(topology.datacenters.length > 1 ? [REPLICATION_TOKEN] : []),
-  ])
-    if (await rejects(name))
-      found.push(problem('token-rejected', place, msg`Consul rejects Raftyard's token ${name}`, hint));
-  for (const { name, datacenter } of running)
-    if (await rejects(agentToken(name)))
-      found.push(
-        problem(
-          'token-rejected',
-          { datacenter, node: name },
-          msg`${name} cannot update its services and checks: Consul rejects its agent token`,
-          hint,
-        ),
-      );
-  return found;
+  const own = [READ_TOKEN, WRITE_TOKEN, ...(topology.datacenters.length > 1 ? [REPLICATION_TOKEN] : [])];
+  const checks = [
+    ...own.map((name) => ({ token: name, at: place, text: msg`Consul rejects Raftyard's token ${name}` })),
+    ...running.map(({ name, datacenter }) => ({
+      token: agentToken(name),
+      at: { datacenter, node: name },
+      text: msg`${name} cannot update its services and checks: Consul rejects its agent token`,
+    })),
+  ];
+  // Without TLS, each further connection would be verified by a command as root.
+  const queue = new PQueue({ concurrency: listenerOf(node, secrets).tls === undefined ? 1 : TOKENS_AT_ONCE });
+  const rejected = await queue
+    .addAll(checks.map((check) => () => rejects(check.token)))
+    .finally(() => queue.clear());
+  return checks.flatMap(({ at, text }, index) =>
+    rejected[index] ? problem('token-rejected', at, text, hint) : [],
+  );
 }
 
 /** Returns the note that the node IDs of a datacenter were not checked. */

@@ -4,13 +4,14 @@ import { type LiveProblem, problem } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConnectionOf } from '../../host/with-host.js';
-import { containersOn } from './host-faults.js';
+import type { HostReads } from './host-faults.js';
 import { nodeLocations } from './servers.js';
 
 /** Returns a problem for each reachable host whose agent needs Docker, and whose Docker does not run. */
 export async function stoppedEngines(
   topology: Topology,
   connect: ConnectionOf,
+  reads: HostReads,
 ): Promise<readonly LiveProblem[]> {
   const needDocker = new Set(
     topology.hosts.flatMap(({ name, unmanaged }) =>
@@ -19,7 +20,7 @@ export async function stoppedEngines(
   );
   const found = nodeLocations(topology).map(async ({ host, datacenter }) => {
     try {
-      if (needDocker.has(host)) await containersOn(await connect(host));
+      if (needDocker.has(host)) await reads.containers(await connect(host));
       return [];
     } catch (error) {
       const { code, message, hint = '' } = toEnvelope(error);

@@ -11,7 +11,7 @@ import { canonicalAddress } from '../../../shared/values/index.js';
 import { consulApi } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
 import { MAIN_PARTS } from '../capabilities.js';
-import { certificateProblems, formerServerProblems } from './host-faults.js';
+import { certificateProblems, formerServerProblems, type HostReads } from './host-faults.js';
 import {
   nodeIdProblems,
   nodeIdsUnchecked,
@@ -29,6 +29,8 @@ export interface UsabilityContext extends WithSecrets {
   readonly datacenters: readonly ObservedDatacenter[];
   /** Health data of the reachable hosts. */
   readonly hostHealth: readonly Pick<HostHealth, 'host' | 'gone'>[];
+  /** What the caller has already read from the hosts. */
+  readonly reads?: HostReads;
   /** Runs `work` with the connection to a host. */
   on<T>(host: string, work: (connection: HostConnection, signal?: AbortSignal) => Promise<T>): Promise<T>;
 }
@@ -103,12 +105,12 @@ export async function usabilityProblems(
       const here = canonicalAddress(connection.host.advertise);
       const isMember = (node: string): boolean =>
         alive.some(({ name, address }) => name === node && address === here);
-      return formerServerProblems(topology, own, connection, { gone, isMember });
+      return formerServerProblems(topology, own, connection, { gone, isMember }, survey.reads);
     });
     const certificates =
       own === undefined || !topology.secure.tls
         ? []
-        : [survey.on(host, (connection) => certificateProblems(topology, own, connection))];
+        : [survey.on(host, (connection) => certificateProblems(topology, own, connection, survey.reads))];
     const keyring =
       own === undefined ? [] : [survey.on(host, (connection) => keyringProblems(topology, own, connection))];
     // Before the first apply, and while the agent is down, report only the agent's problem.

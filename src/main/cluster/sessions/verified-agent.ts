@@ -1,11 +1,19 @@
 import { HTTPS_PORT, MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import type { TokenSource } from '../../consul/authorised.js';
 import { type ConsulApi, consulApi } from '../../consul/client.js';
-import type { HostConnection } from '../../host/types.js';
+import type { HostConnection, Listener } from '../../host/types.js';
 import { acceptedToken, canReadAgent } from '../secrets/accepted.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { tokenSourceForHolders } from '../secrets/tokens.js';
 import type { NodeLocation } from './servers.js';
+
+type Agent = Pick<NodeLocation, 'name' | 'role' | 'container'>;
+
+/** Returns how an agent is verified. */
+export function listenerOf({ name, role, container }: Agent, secrets: ClusterSecrets): Listener {
+  const proof = role === 'server' ? secrets.serverIdentity(name) : null;
+  return { container, ...(proof === null ? {} : { tls: { port: HTTPS_PORT, ...proof } }) };
+}
 
 /**
  * Returns an agent's API for requests with more than the read-only token, or with a key. While the agent is down, any program on the host
@@ -15,15 +23,15 @@ import type { NodeLocation } from './servers.js';
  */
 export function verifiedAgent(
   connection: HostConnection,
-  { name, role, container }: Pick<NodeLocation, 'name' | 'role' | 'container'>,
+  agent: Agent,
   secrets: ClusterSecrets | undefined,
   token: string | (() => string | null),
   signal?: AbortSignal,
 ): ConsulApi {
+  const { container } = agent;
   const cancelled = signal === undefined ? {} : { signal };
   if (secrets === undefined) return consulApi(connection, { container, ...cancelled });
-  const proof = role === 'server' ? secrets.serverIdentity(name) : null;
-  const listener = { container, ...(proof === null ? {} : { tls: { port: HTTPS_PORT, ...proof } }) };
+  const listener = listenerOf(agent, secrets);
   const apiWith = (source: TokenSource): ConsulApi =>
     consulApi(connection, { ...cancelled, listener, token: source });
   const forHolders = (value: () => string | null): TokenSource => tokenSourceForHolders(() => secrets, value);

@@ -24,9 +24,10 @@ import { msg, suggest, type Text } from '../../../shared/text/index.js';
 import type { Node, Topology } from '../../../shared/topology/types.js';
 import { addressOf } from '../../../shared/values/index.js';
 import { toCheck, toMember, toRaft, toWan } from '../../cluster/sessions/answers.js';
-import { containersOn } from '../../cluster/sessions/host-faults.js';
-import type { WithSecrets } from '../../cluster/sessions/identities.js';
+import { type HostReads, hostReads } from '../../cluster/sessions/host-faults.js';
+import { TOKENS_AT_ONCE, type WithSecrets } from '../../cluster/sessions/identities.js';
 import { causesOf } from '../../cluster/sessions/last-log-lines.js';
+import { prepareAgent, prepareTokenChecks } from '../../cluster/sessions/prepare.js';
 import { usabilityAndSplitProblems } from '../../cluster/sessions/server-sets.js';
 import {
   agentApi,
@@ -38,7 +39,7 @@ import {
 import { stoppedEngines } from '../../cluster/sessions/stopped-engines.js';
 import { hostAndAgentProblems, lastSaved, readHostHealth } from '../../cluster/sessions/warnings.js';
 import { type AutopilotHealth, type ConsulApi, Unreadable } from '../../consul/client.js';
-import { presentedCertificate, securityOf } from '../../consul/security.js';
+import { securityOf } from '../../consul/security.js';
 import { type ConnectionOf, type HostContext, withHosts } from '../../host/with-host.js';
 import { addressStatus } from '../connect/reader.js';
 import { listSnapshots } from '../snapshots/store/index.js';
@@ -69,6 +70,8 @@ export async function readClusterState(
   const planned = plannedCluster(topology);
   const nothing = emptyObservation(planned, Date.now());
   return await withHosts(topology.hosts, context, async (connect) => {
+    const reads = hostReads();
+    readAhead(topology, context, connect, reads);
     const hostHealth = topology.hosts.map(({ name }) =>
       connect(name)
         .then((connection) => readHostHealth(name, connection, topology))
@@ -76,12 +79,12 @@ export async function readClusterState(
         // An unreachable host has no warnings; its servers are reported as not responding.
         .catch(() => []),
     );
-    const stopped = stoppedEngines(topology, connect);
+    const stopped = stoppedEngines(topology, connect, reads);
     const saved = listSnapshots(topology.id).catch(() => []);
     const reports = await Promise.all(
       nothing.datacenters.map((seen) => {
         const places = nodeLocations(topology).filter(({ datacenter }) => datacenter === seen.name);
-        return readDatacenterState(seen, places, topology, connect);
+        return readDatacenterState(seen, places, topology, connect, reads);
       }),
     );
     const [ofHosts, here] = [(await Promise.all(hostHealth)).flat(), await saved];
@@ -90,6 +93,7 @@ export async function readClusterState(
       ...context,
       datacenters,
       hostHealth: ofHosts,
+      reads,
       on: async (host, work) => await work(await connect(host), context.signal),
     });
     const seen: ObservedCluster = {
@@ -111,6 +115,28 @@ export async function readClusterState(
       unchecked: reports.flatMap((report) => (report.hasChecks ? [] : report.seen.name)),
     };
   });
+}
+
+/** Concurrent requests of {@link readDatacenterState} to the first server, and to each of the others. */
+const REQUESTS = { first: 6, other: 2 };
+
+/** Starts what depends on no answer. The checks that need it report its failures. */
+function readAhead(
+  topology: Topology,
+  { secrets }: WithSecrets,
+  connect: ConnectionOf,
+  reads: HostReads,
+): void {
+  for (const { nodes } of topology.datacenters)
+    for (const [index, { host }] of nodes.filter(({ role }) => role === 'server').entries())
+      connect(host)
+        .then(async (connection) => {
+          prepareAgent(connection, index === 0 ? REQUESTS.first : REQUESTS.other);
+          if (!topology.secure.tls) return;
+          if (index === 0) prepareTokenChecks(connection, topology, await secrets?.(), TOKENS_AT_ONCE);
+          await reads.certificate(connection);
+        })
+        .catch(() => undefined);
 }
 
 /** A server that answered. */
@@ -155,6 +181,7 @@ async function readDatacenterState(
   places: readonly NodeLocation[],
   topology: Topology,
   connect: ConnectionOf,
+  reads: HostReads,
 ): Promise<DatacenterReport> {
   const unreadable: LiveProblem[] = [];
   const onError: ErrorHandler = (node, error) => {
@@ -186,7 +213,7 @@ async function readDatacenterState(
     first(responding, (server) => membersAndRaft(server, onError), onError),
     first(responding, async ({ api }) => toWan(nothing.name, await api.members({ wan: true }))),
     first(newestFirst, async ({ api }) => (await api.checks()).value.map(toCheck), noteError('checks')),
-    Promise.all(responding.map((server) => selfOf(server, connect, onError))),
+    Promise.all(responding.map((server) => selfOf(server, connect, reads, onError))),
     unresponsiveClients(places, connect, onError),
     first(responding, ({ api }) => api.autopilotHealth()),
   ]);
@@ -214,7 +241,7 @@ async function readDatacenterState(
       silentClients.includes(name) ||
       servers.some(({ node, answering }) => node === name && answering === false),
   );
-  const missing = await Promise.all(silent.map((place) => missingContainer(topology, place, connect)));
+  const missing = await Promise.all(silent.map((place) => missingContainer(topology, place, connect, reads)));
   const instances = await first(newestFirst, ({ api }) => instancesOn(declared, api), noteError('services'));
   return {
     seen: {
@@ -240,10 +267,11 @@ async function missingContainer(
   { id, hosts }: Topology,
   node: NodeLocation,
   connect: ConnectionOf,
+  reads: HostReads,
 ): Promise<DatacenterReport['causes']> {
   if (hosts.some(({ name, unmanaged }) => name === node.host && unmanaged !== undefined)) return [];
   const isMissing = await connect(node.host)
-    .then(containersOn)
+    .then(reads.containers)
     .then((listed) => containerOf(listed, id, node) === undefined)
     // Also for a response that is no list of containers.
     .catch(() => false);
@@ -269,8 +297,11 @@ async function membersAndRaft(
   { node, api }: RespondingServer,
   onError: ErrorHandler,
 ): Promise<MembersAndRaft> {
-  const members = (await api.members()).map(toMember);
-  const raft = await api.raftConfiguration().then(toRaft, (error: unknown) => {
+  const [listed, configuration] = [api.members(), api.raftConfiguration()];
+  // Its failure is reported only together with the members.
+  configuration.catch(() => undefined);
+  const members = (await listed).map(toMember);
+  const raft = await configuration.then(toRaft, (error: unknown) => {
     onError(node.name, error);
     return undefined;
   });
@@ -281,12 +312,13 @@ async function membersAndRaft(
 async function selfOf(
   { node, api }: RespondingServer,
   connect: ConnectionOf,
+  reads: HostReads,
   onError: ErrorHandler,
 ): Promise<Pick<ServerView, 'node' | 'security' | 'id' | 'datacenter'>> {
   try {
     const self = await api.self();
     const certificate =
-      self.tls?.configured === true ? await presentedCertificate(await connect(node.host)) : null;
+      self.tls?.configured === true ? await reads.certificate(await connect(node.host)) : null;
     return {
       node: node.name,
       security: securityOf(self, certificate, Date.now()),
