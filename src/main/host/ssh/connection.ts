@@ -58,7 +58,7 @@ chmod "$2" "$temporary"
 # On older systems, sync takes no file names, but dd can write a single file to the disk.
 dd if=/dev/null of="$temporary" conv=notrunc,fsync 2>/dev/null || sync
 # Old versions of busybox have no -T, without which mv goes into a directory.
-mv -fT -- "$temporary" "$1" 2>/dev/null || { [ ! -d "$1" ] && mv -f -- "$temporary" "$1"; }
+mv -fT -- "$temporary" "$1" 2>/dev/null || { [ ! -d "$1" ] && mv -f -- "$temporary" "$1"; } || exit 1
 trap - EXIT
 sha256sum < "$1"`;
 
