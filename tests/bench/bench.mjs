@@ -15,6 +15,7 @@ import { setUp, systemPackages } from '../../scripts/lib/setup.mjs';
 import { backgroundPart } from './lib/background.mjs';
 import { FLEET_SIZES, fleetPart, measureFleet } from './lib/fleet.mjs';
 import { Hosts, output } from './lib/hosts.mjs';
+import { latencyPart } from './lib/latency.mjs';
 import { leaderPart } from './lib/live.mjs';
 import { ansible, apply, baseline, classicScript, scripts } from './lib/methods.mjs';
 import { partName } from './lib/part-names.mjs';
@@ -160,6 +161,10 @@ const PARTS = {
     for (const { title, quorum } of Object.values(run.results))
       console.log(`${(median(quorum) / 1000).toFixed(2).padStart(6)} s  (${spread(quorum)})  ${title}`);
     return deploySection(run, speed);
+  },
+  async latency(hostsOf, _folder, rounds, rangeTopology) {
+    const hosts = await hostsOf(3);
+    return await latencyPart(hosts, rangeTopology(RANGE, { image: modernImage(hosts) }), rounds);
   },
   leader: async (hostsOf, _folder, rounds, rangeTopology) =>
     leaderPart(await hostsOf(3), rangeTopology(RANGE, { firewall: 'leave' }), rounds),

@@ -18,19 +18,19 @@ firewall-cmd --permanent --list-rich-rules | while read -r rule; do
 done
 systemctl reset-failed firewalld; systemctl restart firewalld`;
 
-async function timed(work) {
+export async function timed(work) {
   const began = performance.now();
   await work();
   return performance.now() - began;
 }
 
-async function reset(hosts, count) {
+export async function reset(hosts, count) {
   await hosts.bare();
   await Promise.all(hosts.list.slice(0, count).map((host) => hosts.ssh(host, WALLED, { shared: true })));
 }
 
 /** Exports the playbook, and returns the function that runs it. */
-async function playbookOf(hosts, document) {
+export async function playbookOf(hosts, document) {
   const place = mkdtempSync(join(hosts.folder, 'playbook-'));
   await raftyard(['export', document, '--format', 'ansible', '--out', place]);
   const argv = ['-i', join(place, 'inventory.yaml'), join(place, 'playbook.yaml'), '-f', String(FORKS)];

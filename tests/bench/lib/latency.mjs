@@ -1,0 +1,102 @@
+/** Measures the round trips of the daily commands, with a delaying relay in front of the hosts' SSH ports. */
+import { randomUUID } from 'node:crypto';
+import { appendFileSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { playbookOf, reset, timed } from './fleet.mjs';
+import { raftyard } from './methods.mjs';
+import { Relay } from './relay.mjs';
+import { median, s, section, within } from './report.mjs';
+
+const ROUND_TRIP_MS = 150;
+const ROWS = {
+  ssh: { title: '`ssh host true`' },
+  status: { title: '`raftyard status`', most: 10 },
+  plan: { title: '`raftyard plan`', most: 14 },
+  apply: { title: 'the first `raftyard apply`', most: 60 },
+  destroy: { title: '`raftyard destroy`', most: 30 },
+  playbook: { title: 'the exported playbook' },
+};
+
+/** Runs work on bare hosts behind a new relay, with a document that leads through it. Returns what the work has measured, by row. */
+async function relayed(hosts, text, roundTripMs, work) {
+  await reset(hosts, hosts.list.length);
+  const relay = new Relay();
+  relay.roundTripMs = roundTripMs;
+  try {
+    const ports = new Map();
+    for (const { sshPort, hostKey } of hosts.list) {
+      ports.set(sshPort, await relay.to(sshPort));
+      appendFileSync(hosts.knownHosts, `[127.0.0.1]:${ports.get(sshPort)} ${hostKey}\n`);
+    }
+    const home = mkdtempSync(join(hosts.folder, 'latency-'));
+    const document = join(home, 'far.raftyard');
+    writeFileSync(
+      document,
+      text.replace(/(?<= port: )\d+/g, (port) => ports.get(Number(port))),
+    );
+    const results = {};
+    const measure = async (row, run) => {
+      const before = relay.depth;
+      results[row] = { ms: await timed(run), chain: relay.depth - before };
+      console.log(`${row} at ${roundTripMs} ms: ${s(results[row].ms)} s, chain ${results[row].chain}`);
+    };
+    await work({ hosts, home, document, measure, sshPort: ports.get(hosts.list[0].sshPort) });
+    return results;
+  } finally {
+    relay.close();
+  }
+}
+
+async function dailyCommands({ hosts, home, document, measure, sshPort }) {
+  const passphrase = join(home, 'passphrase');
+  writeFileSync(passphrase, randomUUID(), { mode: 0o600 });
+  const vault = ['--vault', join(home, 'vault'), '--vault-passphrase-file', passphrase];
+  const env = { ...process.env, RAFTYARD_HOME: home };
+  const run = (command, ...more) =>
+    measure(command, () => raftyard([command, document, '--json', ...vault, ...more], { env }));
+  await measure('ssh', () => hosts.ssh({ sshPort }, 'true'));
+  await run('apply', '--yes');
+  await run('plan');
+  await run('status');
+  await run('destroy', '--yes');
+}
+
+const playbook = async ({ hosts, document, measure }) =>
+  measure('playbook', await playbookOf(hosts, document));
+
+/** The part `latency` of the bench. @param text a document of three servers, without `secure` */
+export async function latencyPart(hosts, text, rounds) {
+  const [near, far] = [[], []];
+  const both = async (document, work) => {
+    near.push(await relayed(hosts, document, 0, work));
+    far.push(await relayed(hosts, document, ROUND_TRIP_MS, work));
+  };
+  for (let round = 0; round < rounds; round++)
+    await both(`${text}secure: { gossip: true, tls: true, acl: true }\n`, dailyCommands);
+  await both(text, playbook);
+  await reset(hosts, hosts.list.length);
+  const rows = Object.entries(ROWS).map(([row, goal]) => {
+    const of = (runs, what) => median(runs.flatMap((run) => run[row]?.[what] ?? []));
+    const [without, delayed] = [of(near, 'ms'), of(far, 'ms')];
+    return {
+      ...goal,
+      without,
+      delayed,
+      trips: Math.round((delayed - without) / ROUND_TRIP_MS),
+      chain: of(far, 'chain'),
+    };
+  });
+  const body = `Three servers with gossip encryption, TLS, ACLs and firewalld, as root with a key file; ${rounds} rounds. \`destroy\` includes its snapshot.
+The playbook runs once each way, and deploys them without security. A relay adds ${ROUND_TRIP_MS} ms to each round trip, except TCP's handshake.
+
+Round trips are the added time ÷ ${ROUND_TRIP_MS} ms, which omits those that overlap with other work. The chain is an upper bound: the longest
+sequence of requests and responses at the relay, including polling.
+
+| Command | Without latency, s | At ${ROUND_TRIP_MS} ms, s | Round trips | Chain |
+|---|---|---|---|---|
+${rows.map(({ title, without, delayed, trips, chain }) => `| ${title} | ${s(without)} | ${s(delayed)} | ${trips} | ${chain} |`).join('\n')}`;
+  const verdicts = rows.flatMap(({ title, trips, most }) =>
+    most === undefined ? [] : within(title, trips, most, 'round trips'),
+  );
+  return section('latency', 'Distant hosts', verdicts, body);
+}
