@@ -36,7 +36,9 @@ bus() {
   shift 2
   busd ${NAME} "$bus_object" "$bus_interface" "$@"
 }
-bus_text() { printf '%s\\n' "$1" | sed -n 's/^[os] "\\([^"\\\\]*\\)"$/\\1/p'; }
+bus_text() {
+  case $1 in *\\\\* | *\\"*\\"*\\"*) ;; [os]' "'*\\") set -- "\${1#???}"; printf '%s\\n' "\${1%?}" ;; esac
+}
 firewalld_state() {
   if [ -n "\${firewalld_now-}" ]; then echo "$firewalld_now"; return; fi
   if command -v busctl >/dev/null 2>&1; then

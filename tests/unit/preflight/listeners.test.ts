@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseListeners } from '../../../src/main/cluster/preflight/parse.js';
 import { LISTENERS_SCRIPT } from '../../../src/main/cluster/preflight/script.js';
-import { sections } from '../../../src/main/host/firewall/sections.js';
+import { LINES_FUNCTION, sections } from '../../../src/main/host/firewall/sections.js';
 import type { ListenerFacts } from '../../../src/shared/plan/facts.js';
 import { temporaryFolder } from '../../temporary.js';
 
@@ -17,7 +17,7 @@ function listenersWith(programs: Readonly<Record<string, string>>): ListenerFact
     writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`);
     chmodSync(join(folder, name), 0o755);
   }
-  const { stdout } = spawnSync('/bin/sh', ['-c', `section() { sed "s/^/$1=/"; }\n${LISTENERS_SCRIPT}`], {
+  const { stdout } = spawnSync('/bin/sh', ['-c', `${LINES_FUNCTION}${LISTENERS_SCRIPT}`], {
     encoding: 'utf8',
     env: { PATH: folder },
   });

@@ -13,7 +13,7 @@ export const CHANGEABLE = `changeable() (
       read -r owner group mode <<EOF
 $(stat -c '%u %g 0000%a' -- "$at")
 EOF
-      case $owner in 0 | "$login") ;; *) echo "$at"; exit ;; esac
+      [ "$owner" = 0 ] || [ "$owner" = "\${SUDO_UID:-$(id -u)}" ] || { echo "$at"; exit; }
       if [ -L "$at" ]; then
         target=$(readlink -- "$at")
         case $target in /*) ;; *) target=\${at%/*}/$target ;; esac
@@ -21,7 +21,7 @@ EOF
         if [ -n "$found" ]; then echo "$found"; exit; fi
       else
         open=
-        case $mode in *[2367]) open=yes ;; *[2367]?) [ "$group" = 0 ] || [ "$group" = "$login_group" ] || open=yes ;; esac
+        case $mode in *[2367]) open=yes ;; *[2367]?) [ "$group" = 0 ] || [ "$group" = "\${SUDO_GID:-$(id -g)}" ] || open=yes ;; esac
         # The sticky bit prevents other users from replacing files that root owns.
         case $below$mode in yes*[1357]???) open= ;; esac
         if [ -n "$open" ]; then echo "$at"; exit; fi
@@ -32,5 +32,4 @@ EOF
     at=\${at%/*}; at=\${at:-/}
   done
 )
-login=\${SUDO_UID:-$(id -u)} login_group=\${SUDO_GID:-$(id -g)}
 `;

@@ -9,6 +9,7 @@ import { type HostContext, withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { secretSettingsIn } from './agent-files.js';
+import { throughDocker } from './mounted-files.js';
 
 const withToken = z.object({ acl: z.object({ tokens: z.object({ agent: z.string() }) }) });
 
@@ -35,7 +36,7 @@ export async function nodesOnCurrentToken(
   const current = await Promise.all(
     agents.map(async ({ host, id, node }) => {
       const settings = await withHost(hostOf(topology, host), context, (connection) =>
-        secretSettingsIn(connection, id, topology.workdir, withToken),
+        secretSettingsIn(throughDocker(connection), id, topology.workdir, withToken),
       ).catch(() => void stopIfAborted(context));
       return settings?.acl.tokens.agent === secrets.token(agentToken(node)) ? [node] : [];
     }),

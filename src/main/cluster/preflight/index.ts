@@ -40,6 +40,7 @@ import { ClockWatch } from './clock.js';
 import { dockerFacts, Engine } from './docker.js';
 import { keyringOn } from './keyring.js';
 import { withLastSeen } from './last-seen.js';
+import { throughMounts } from './mounted-files.js';
 import { obstacleFacts } from './obstacles.js';
 import * as parse from './parse.js';
 import { withPreviousWorkdir } from './previous-workdir.js';
@@ -183,12 +184,13 @@ async function hostFacts(
       prepareTokenChecks(connection, topology, secrets, INVENTORY_AT_ONCE);
     })
     .catch(() => undefined);
+  const mounted = throughMounts(connection, async () => await (await engine).containers());
   const [{ all, root, time }, answer, agent, certificate, keyring] = await Promise.all([
     asked,
     answered,
     answered.then(({ containers }) => agentOn(connection, containers, signal)),
     answered.then(({ containers }) => certificateOn(connection, nodes, containers)),
-    answered.then(({ containers }) => keyringOn(connection, topology, containers)),
+    answered.then(({ containers }) => keyringOn(connection, topology, containers, mounted)),
   ]);
   const elsewhere = answer.rootDirectory !== undefined && answer.rootDirectory !== '/var/lib/docker';
   const foundFiles = parse.parseFiles(all, files);

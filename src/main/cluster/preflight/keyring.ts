@@ -11,6 +11,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { HostConnection } from '../../host/types.js';
 import { sha256 } from '../sha256.js';
 import { jsonIn, secretSettingsIn } from './agent-files.js';
+import { type FileReader, throughDocker } from './mounted-files.js';
 
 /** The primary key comes first. */
 const keyringFile = z.array(z.string()).min(1);
@@ -36,19 +37,21 @@ export const keysIn = (
   connection: HostConnection,
   { id, image }: Omit<AgentContainer, 'server'>,
   pool: 'local' | 'remote',
+  read = throughDocker(connection),
 ): Promise<readonly string[] | undefined> =>
-  jsonIn(connection, id, `${imageFamily(image).dataDir}/serf/${pool}.keyring`, keyringFile);
+  jsonIn(read, id, `${imageFamily(image).dataDir}/serf/${pool}.keyring`, keyringFile);
 
 /** Returns the digests of an agent's gossip keys; undefined if they are unknown. */
 export async function readKeyring(
   connection: HostConnection,
   workdir: string,
   container: AgentContainer,
+  read: FileReader,
 ): Promise<KeyringFacts | undefined> {
   const [settings, lan, wan] = await Promise.all([
-    secretSettingsIn(connection, container.id, workdir, secretFile),
-    keysIn(connection, container, 'local'),
-    container.server ? keysIn(connection, container, 'remote') : undefined,
+    secretSettingsIn(read, container.id, workdir, secretFile),
+    keysIn(connection, container, 'local', read),
+    container.server ? keysIn(connection, container, 'remote', read) : undefined,
   ]);
   if (settings === undefined || lan === undefined) return undefined;
   const pools = wan === undefined ? [lan] : [lan, wan];
@@ -65,11 +68,12 @@ export async function keyringOn(
   connection: HostConnection,
   { id, secure, workdir }: Topology,
   containers: readonly ContainerFacts[],
+  read: FileReader,
 ): Promise<Pick<ReachableFacts, 'keyring'>> {
   const own = containers.filter(({ labels }) => labels[CLUSTER_LABEL] === id);
   const container = own.find(({ running }) => running) ?? own[0];
   if (!secure.gossip || container === undefined || ignoresKeyringFiles(container.command)) return {};
   const server = container.command.includes('-server');
-  const keyring = await readKeyring(connection, workdir, { ...container, server });
+  const keyring = await readKeyring(connection, workdir, { ...container, server }, read);
   return keyring === undefined ? {} : { keyring };
 }

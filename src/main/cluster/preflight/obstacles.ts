@@ -16,7 +16,7 @@ const LEAST_INODES = 16;
  */
 export const OBSTACLES_FUNCTION = `look_at_obstacles() (
   for program in ${PROGRAMS}; do command -v "$program" >/dev/null 2>&1 || echo "missing-program=$program"; done
-  [ "$(id -u)" = 0 ] || exit 0
+  [ "\${own_uid:-$(id -u)}" = 0 ] || exit 0
   report() { printf 'obstacle=%s\\t%s\\t%s\\n' "$1" "$file" "$2"; }
   left=$1; shift; count=$#
   for file do

@@ -1,6 +1,7 @@
 /**
  * The read-only preflight script: one POSIX sh script that prefixes every output line with the name of its section. Parts with a parser of
- * their own are nested sections, so that their lines cannot be mistaken for those of another part.
+ * their own are nested sections, so that their lines cannot be mistaken for those of another part. Starting processes is most of its
+ * cost, so its usual paths use the shell's own means.
  */
 
 import { hooks } from '../../../shared/capabilities/contract/index.js';
@@ -8,8 +9,10 @@ import { SCRIPT_VALUES } from '../../../shared/plan/index.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { INSTALLER_SCRIPT } from '../../features/docker-install/preflight.js';
 import { FIREWALL_SCRIPT, UNIT_FUNCTIONS } from '../../host/firewall/read.js';
+import { LINES_FUNCTION } from '../../host/firewall/sections.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import { CHANGEABLE } from './changeable.js';
+import { FILES_FUNCTION } from './file-digests.js';
 import { OBSTACLES_FUNCTION } from './obstacles.js';
 
 /** Section for the output of {@link FIREWALL_SCRIPT}. */
@@ -26,19 +29,19 @@ export const CLOCK_SCRIPT = 'echo "clock=$(date +%s%N)"\n';
  * report the programs.
  */
 export const LISTENERS_SCRIPT = `found=$(ss -H -lntup 2>/dev/null || ss -lntup 2>/dev/null)
-if [ -n "$found" ]; then printf '%s\\n' "$found" | section ss; exit; fi
+if [ -n "$found" ]; then lines ss "$found"; exit; fi
 found=$(netstat -lntup 2>/dev/null || netstat -lntu 2>/dev/null)
-if [ -n "$found" ]; then printf '%s\\n' "$found" | section netstat; exit; fi
+if [ -n "$found" ]; then lines netstat "$found"; exit; fi
 for protocol in tcp tcp6 udp udp6; do
-  sed 1d "/proc/net/$protocol" 2>/dev/null | section "proc-$protocol"
+  lines "proc-$protocol" "$(sed 1d "/proc/net/$protocol" 2>/dev/null)"
 done`;
 
 /** Bytes of the state file that the scripts print. */
 export const MAX_STATE_BYTES = 2 * 1024 * 1024;
 
-const SECTION = 'section() { sed "s/^/$1=/"; }';
-const PRINT_STATE = `echo "state=$(head -c ${MAX_STATE_BYTES} -- "$state" | base64 | tr -d '\\n')"`;
-const PRINT_DISK = "df -Pk /var/lib/docker /var/lib /var / 2>/dev/null | sed -n '2s/^/df=/p'";
+const PRINT_STATE = `printf %s state= $(head -c ${MAX_STATE_BYTES} -- "$state" | base64) "$newline"`;
+const PRINT_DISK = `found=$(df -Pk /var/lib/docker /var/lib /var / 2>/dev/null)
+case $found in *"$newline"*) found=\${found#*"$newline"}; lines df "\${found%%"$newline"*}" ;; esac`;
 
 /**
  * A quick health check of a running cluster's host, as the login user: clock, free space, the state file if it is world-readable, the
@@ -46,7 +49,7 @@ const PRINT_DISK = "df -Pk /var/lib/docker /var/lib /var / 2>/dev/null | sed -n 
  * directory.
  */
 export const HOST_HEALTH_SCRIPT = `${CLOCK_SCRIPT}${SEARCH_PATH}
-state=$1
+${LINES_FUNCTION}state=$1
 [ ! -r "$state" ] || ${PRINT_STATE}
 ${PRINT_DISK}
 result=$(systemctl show -p Result "$2.service" 2>/dev/null | sed -n 's/^Result=//p')
@@ -59,7 +62,6 @@ elif [ -r "$3" ]; then
 # Only root can read the folder; the timer's script gives it the time of the newest archive.
 else stat -c 'snapshots=%Y' -- "$3" 2>/dev/null
 fi
-${SECTION}
 ${asFunction('look_at_listeners', LISTENERS_SCRIPT)}look_at_listeners
 exit 0
 `;
@@ -73,20 +75,23 @@ exit 0
  */
 export const PREFLIGHT_SCRIPT = `${CLOCK_SCRIPT}LC_ALL=C; export LC_ALL
 ${SEARCH_PATH}
-${SECTION}
+${LINES_FUNCTION}section() { sed "s/^/$1=/"; }
+own_uid=$(id -u)
 have() { command -v "$1" >/dev/null 2>&1; }
-${asFunction('look_at_firewall', FIREWALL_SCRIPT)}${CHANGEABLE}${UNIT_FUNCTIONS}[ -r /etc/os-release ] && grep -E '^(ID|PRETTY_NAME)=' /etc/os-release | section os
-echo "kernel=$(uname -r)"
-echo "machine=$(uname -m)"
+${asFunction('look_at_firewall', FIREWALL_SCRIPT)}${CHANGEABLE}${UNIT_FUNCTIONS}[ -r /etc/os-release ] && lines os "$(grep -E '^(ID|PRETTY_NAME)=' /etc/os-release)"
+found=$(uname -rm)
+echo "kernel=\${found% *}"
+echo "machine=\${found##* }"
 if [ -d /run/systemd/system ]; then echo systemd=yes; else echo systemd=no; fi
 if [ -r /sys/fs/selinux/enforce ]; then echo "selinux=$(cat /sys/fs/selinux/enforce)"; fi
-if have ip; then ip -o addr show 2>/dev/null | section addr
+if have ip; then own_addresses=$(ip -o addr show 2>/dev/null); lines addr "$own_addresses"
 elif have hostname; then hostname -I 2>/dev/null | tr ' ' '\\n' | sed -n 's/^\\(..*\\)$/plain-addr=\\1/p'; fi
 ${asFunction('look_at_listeners', LISTENERS_SCRIPT)}look_at_listeners
 docker=$(command -v docker 2>/dev/null) && {
-  echo "docker-path=$(readlink -f "$docker" 2>/dev/null || echo "$docker")"
+  found=$(readlink -f "$docker" 2>/dev/null) || found=$docker
+  echo "docker-path=$found"
   # Docker Engine reports its version through the API. Podman's shim is a script or a link to podman.
-  case $(readlink -f "$docker")$(head -c 2 "$docker" 2>/dev/null | tr -d '\\000') in
+  case $found$(head -c 2 "$docker" 2>/dev/null) in
     *podman* | *'#!') docker --version 2>/dev/null </dev/null | head -n 1 | section docker-version ;;
   esac
 }
@@ -98,10 +103,9 @@ elif have rc-update; then rc-update show default 2>/dev/null | grep -qw docker &
 fi
 workdir=$1; advertise=$2; names=$3; resolver=$4; count=$5; shift 5
 found=$(look_at_firewall "$advertise" </dev/null)
-[ -z "$found" ] || printf '%s\\n' "$found" | section ${FIREWALL}
+lines ${FIREWALL} "$found"
 # Reuse the state of firewalld: without D-Bus, each query takes a quarter of a second.
-firewalld_now=$(printf '%s\\n' "$found" | sed -n 's/^firewalld-state=//p')
-firewalld_now=\${firewalld_now:-not running}
+case $found in *"$newline"firewalld-state=running*) firewalld_now=running ;; *) firewalld_now='not running' ;; esac
 # An interrupted first write of the state leaves an empty directory, which counts as absent.
 if [ -d "$workdir" ] && { [ -f "$workdir/.raftyard/state.json" ] || [ ! -d "$workdir/.raftyard" ] ||
   [ -n "$(find "$workdir" ! -type d ! -name 'state.json.raftyard.*' 2>/dev/null | head -n 1)" ]; }; then
@@ -110,7 +114,7 @@ fi
 if [ -e "$workdir" ] && [ ! -d "$workdir" ]; then echo workdir=not-a-directory; fi
 inner="$workdir"
 if [ -e "$workdir/.raftyard" ] || [ -L "$workdir/.raftyard" ]; then inner="$workdir/.raftyard"; fi
-changeable "$inner" 2>/dev/null | section workdir-changeable
+lines workdir-changeable "$(changeable "$inner" 2>/dev/null)"
 state="$workdir/.raftyard/state.json"
 if [ -f "$state" ]; then
   ${PRINT_STATE}
@@ -120,26 +124,16 @@ due="$workdir/.raftyard/restart-due.json"
 if [ -f "$due" ]; then echo "restart-due=$(head -c 4096 -- "$due" | base64 | tr -d '\\n')"; fi
 if [ -f "$workdir/.raftyard/image" ]; then head -c 300 -- "$workdir/.raftyard/image" | head -n 1 | section proven; fi
 if [ -f "$workdir/consul-start.sh" ]; then
-  grep -E '${SCRIPT_VALUES}' "$workdir/consul-start.sh" 2>/dev/null | head -n 50 | section script-value
+  lines script-value "$(grep -m 50 -E '${SCRIPT_VALUES}' "$workdir/consul-start.sh" 2>/dev/null)"
 fi
 ${INSTALLER_SCRIPT}${OBSTACLES_FUNCTION}look_at_obstacles $((count + 4)) "$state" "$resolver" /etc/docker/daemon.json /etc/default/docker "$@"
-i=0
-while [ "$i" -lt "$count" ]; do
-  if [ -f "$1" ]; then
-    mode=$(stat -c %a -- "$1" 2>/dev/null)
-    sum=$(sha256sum < "$1" 2>/dev/null)
-    # Hash the gossip key separately, because files that differ can still have the same key.
-    key=$(sed -n 's/^.*"encrypt"[: ]*"\\([^"]*\\)".*$/\\1/p' "$1" 2>/dev/null | head -n 1)
-    [ -z "$key" ] || key=$(printf %s "$key" | sha256sum)
-    echo "file=$i $mode \${sum%% *} \${key%% *}"
-  fi
-  i=$((i + 1)); shift
-done
+${FILES_FUNCTION}look_at_files "$count" "$@"
+shift "$count"
 if have ip && [ $# -ge 1 ]; then
   # Look up all routes in one call. The ip command of BusyBox has no batch mode.
   routes=$(for peer do echo "route get $peer"; done | ip -o -force -batch - 2>/dev/null)
   [ -n "$routes" ] || routes=$(for peer do ip -o route get "$peer" 2>/dev/null </dev/null; done)
-  printf '%s\\n' "$routes" | section route
+  lines route "$routes"
 fi
 ${PRINT_DISK}
 exit 0

@@ -11,12 +11,11 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { expiryOf } from '../../consul/certificates.js';
 import { presentedCertificate } from '../../consul/security.js';
 import type { HostConnection } from '../../host/types.js';
-import { fileIn } from '../preflight/file-in.js';
+import { throughDocker, throughMounts } from '../preflight/mounted-files.js';
 import { nodeIdIn } from '../preflight/voted.js';
 import type { NodeLocation } from './servers.js';
 
 const TIMEOUT_MS = 10_000;
-const PEM_BYTES = 64 * 1024;
 
 /** Returns all containers of a host. @throws Docker's errors, and those of the connection */
 export async function containersOn(connection: HostConnection): Promise<readonly Docker.ContainerInfo[]> {
@@ -25,10 +24,19 @@ export async function containersOn(connection: HostConnection): Promise<readonly
 }
 
 /** Returns readers that ask each host once, for the checks of one status. */
-export const hostReads = () => ({
-  containers: oncePer(containersOn),
-  certificate: oncePer((connection: HostConnection) => presentedCertificate(connection)),
-});
+export function hostReads() {
+  const containers = oncePer(containersOn);
+  return {
+    containers,
+    certificate: oncePer((connection: HostConnection) => presentedCertificate(connection)),
+    // A status does not ask for sudo to read them.
+    files: oncePer((connection: HostConnection) =>
+      connection.user === 'root'
+        ? throughMounts(connection, () => containers(connection))
+        : throughDocker(connection),
+    ),
+  };
+}
 
 export type HostReads = ReturnType<typeof hostReads>;
 
@@ -51,11 +59,10 @@ export async function certificateProblems(
   reads = hostReads(),
 ): Promise<readonly LiveProblem[]> {
   const paths = tlsPaths(secretDirectory(workdir));
-  // Through Docker, which needs no root and also reads a stopped container. Clients with auto-encrypt have no certificate file.
+  // Clients with auto-encrypt have no certificate file.
   const endOfFile = async (path: string): Promise<string | undefined> => {
-    const file = await connection
-      .docker()
-      .then((docker) => fileIn(docker, { id: container, path, limit: PEM_BYTES, timeoutMs: TIMEOUT_MS }))
+    const file = await reads
+      .files(connection)(container, path)
       .catch(() => null);
     return file instanceof Buffer ? expiryOf(file.toString('utf8')) : undefined;
   };

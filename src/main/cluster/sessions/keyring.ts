@@ -5,6 +5,7 @@ import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { HostConnection } from '../../host/types.js';
 import { ignoresKeyringFiles, readKeyring } from '../preflight/keyring.js';
+import { hostReads } from './host-faults.js';
 import type { NodeLocation } from './servers.js';
 
 /** Returns a problem if a server's keyring differs from its own configuration file, which takes no secret store to find out. */
@@ -12,11 +13,17 @@ export async function keyringProblems(
   { workdir, image, secure, agentOptions, datacenters }: Topology,
   { name, datacenter, container, role }: NodeLocation,
   connection: HostConnection,
+  reads = hostReads(),
 ): Promise<readonly LiveProblem[]> {
   if (!secure.gossip || role !== 'server') return [];
   const node = datacenters.flatMap(({ nodes }) => nodes).find((one) => one.name === name);
   if (ignoresKeyringFiles([...agentOptions, ...(node?.agentOptions ?? [])])) return [];
-  const keyring = await readKeyring(connection, workdir, { id: container, image, server: true });
+  const keyring = await readKeyring(
+    connection,
+    workdir,
+    { id: container, image, server: true },
+    reads.files(connection),
+  );
   if (keyring === undefined || hasOnlyKey(keyring, keyring.configured)) return [];
   return [
     problem(

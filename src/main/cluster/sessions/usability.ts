@@ -11,7 +11,7 @@ import { canonicalAddress } from '../../../shared/values/index.js';
 import { consulApi } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
 import { MAIN_PARTS } from '../capabilities.js';
-import { certificateProblems, formerServerProblems, type HostReads } from './host-faults.js';
+import { certificateProblems, formerServerProblems, type HostReads, hostReads } from './host-faults.js';
 import {
   nodeIdProblems,
   nodeIdsUnchecked,
@@ -97,6 +97,7 @@ export async function usabilityProblems(
   survey: UsabilityContext,
 ): Promise<readonly LiveProblem[]> {
   const places = nodeLocations(topology);
+  const { reads = hostReads() } = survey;
   const gone = survey.hostHealth.flatMap((one) => one.gone);
   const alive = survey.datacenters.flatMap(aliveIn);
   const ofHosts = survey.hostHealth.flatMap(({ host }) => {
@@ -105,14 +106,16 @@ export async function usabilityProblems(
       const here = canonicalAddress(connection.host.advertise);
       const isMember = (node: string): boolean =>
         alive.some(({ name, address }) => name === node && address === here);
-      return formerServerProblems(topology, own, connection, { gone, isMember }, survey.reads);
+      return formerServerProblems(topology, own, connection, { gone, isMember }, reads);
     });
     const certificates =
       own === undefined || !topology.secure.tls
         ? []
-        : [survey.on(host, (connection) => certificateProblems(topology, own, connection, survey.reads))];
+        : [survey.on(host, (connection) => certificateProblems(topology, own, connection, reads))];
     const keyring =
-      own === undefined ? [] : [survey.on(host, (connection) => keyringProblems(topology, own, connection))];
+      own === undefined
+        ? []
+        : [survey.on(host, (connection) => keyringProblems(topology, own, connection, reads))];
     // Before the first apply, and while the agent is down, report only the agent's problem.
     const capabilities =
       own === undefined || !alive.some(({ name }) => name === own.name)

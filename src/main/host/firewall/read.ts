@@ -4,16 +4,22 @@ import { canonicalUfwRule } from '../../../shared/shell/firewall.js';
 import { BUS_FUNCTIONS } from '../../../shared/shell/firewalld-bus.js';
 import { type KeptIn, keptRules } from '../../../shared/shell/packet-filter.js';
 import { busPairs, busStrings } from './bus-answer.js';
-import { sections } from './sections.js';
+import { LINES_FUNCTION, sections } from './sections.js';
 
 /**
  * POSIX sh function. `unit_enabled NAME`: prints whether a service starts at boot, as `systemctl is-enabled` does; nothing without systemd.
- * Most of the queried services do not exist, and each systemctl call costs milliseconds.
+ * Most of the queried services do not exist or are plainly enabled, and each systemctl call costs milliseconds.
  */
 export const UNIT_FUNCTIONS = `unit_enabled() {
   for folder in /etc/systemd/system /run/systemd/system /run/systemd/generator.late /usr/local/lib/systemd/system \\
     /usr/lib/systemd/system /lib/systemd/system; do
     [ -e "$folder/$1.service" ] || [ -L "$folder/$1.service" ] || continue
+    # A masked unit is a link or an empty file.
+    if [ "$folder" != /run/systemd/generator.late ] && [ -s "$folder/$1.service" ] && [ ! -L "$folder/$1.service" ] &&
+      [ -d /run/systemd/system ] && [ -L "/etc/systemd/system/multi-user.target.wants/$1.service" ]; then
+      echo enabled
+      return
+    fi
     systemctl is-enabled "$1.service" 2>/dev/null
     return
   done
@@ -29,10 +35,24 @@ export const UNIT_FUNCTIONS = `unit_enabled() {
  */
 export const FIREWALL_SCRIPT = `LC_ALL=C; export LC_ALL
 PATH=$PATH:/usr/sbin:/sbin; export PATH
-section() { sed "s/^/$1=/"; }
-have() { command -v "$1" >/dev/null 2>&1; }
+${LINES_FUNCTION}have() { command -v "$1" >/dev/null 2>&1; }
 ${BUS_FUNCTIONS}${UNIT_FUNCTIONS}enabled() { echo "$1-enabled=$(unit_enabled "$1")"; }
 active() { have systemctl && echo "$1-active=$(systemctl is-active "$1.service" 2>/dev/null)"; }
+own_uid=\${own_uid:-$(id -u)}
+interface_of() {
+  set -f; IFS=$newline
+  for line in \${own_addresses:-$(ip -o addr show 2>/dev/null)}; do
+    case $line in *" inet $1"[/\\ ]* | *" inet6 $1"[/\\ ]*) line=\${line#*: }; echo "\${line%% *}"; return ;; esac
+  done
+}
+# A zone's file in /etc replaces the package's, and a directory adds to it.
+has_no_rules() {
+  [ ! -e "/etc/firewalld/zones/$1" ] && [ ! -e "/usr/lib/firewalld/zones/$1" ] || return 1
+  file=/etc/firewalld/zones/$1.xml
+  [ -e "$file" ] || file=/usr/lib/firewalld/zones/$1.xml
+  grep -qsE '<(port|rule)' "$file"
+  [ $? = 1 ]
+}
 over_bus() {
   have busctl || return 1
   zone=
@@ -55,46 +75,46 @@ over_programs() {
   [ -z "$interface" ] || zone=$(firewall-cmd --get-zone-of-interface="$interface" 2>/dev/null)
   [ -n "$zone" ] || zone=$(firewall-cmd --get-default-zone 2>/dev/null)
   echo "zone=$zone"
-  firewall-cmd --zone="$zone" --list-all 2>/dev/null | section runtime
-  firewall-cmd --permanent --zone="$zone" --list-all 2>/dev/null | section permanent
+  lines runtime "$(firewall-cmd --zone="$zone" --list-all 2>/dev/null)"
+  lines permanent "$(firewall-cmd --permanent --zone="$zone" --list-all 2>/dev/null)"
 }
 if have firewall-cmd; then
   echo firewalld=installed
   enabled firewalld
   if [ "$(firewalld_state)" = running ]; then
     echo firewalld-state=running
-    interface=$(ip -o addr show 2>/dev/null | awk -v a="$1" '{split($4,p,"/"); if (p[1]==a) {print $2; exit}}')
+    interface=$(interface_of "$1")
     over_bus || over_programs
   else
     active firewalld
-    if [ "$(id -u)" = 0 ] && have firewall-offline-cmd; then
-      # Read the file directly: the command reads the same file, and takes half a second to start.
+    if [ "$own_uid" = 0 ] && have firewall-offline-cmd; then
+      # Read the files directly: the command reads the same ones, and takes half a second to start.
       zone=$(sed -n 's/^DefaultZone=\\([A-Za-z0-9_-]*\\)[[:space:]]*$/\\1/p' /etc/firewalld/firewalld.conf 2>/dev/null | tail -n 1)
       [ -n "$zone" ] || zone=$(firewall-offline-cmd --get-default-zone 2>/dev/null)
       echo "zone=$zone"
-      firewall-offline-cmd --zone="$zone" --list-all 2>/dev/null | section permanent
+      has_no_rules "$zone" || lines permanent "$(firewall-offline-cmd --zone="$zone" --list-all 2>/dev/null)"
     fi
   fi
 fi
 if have ufw; then
   echo ufw=installed
   enabled ufw
-  grep -i '^ENABLED=' /etc/ufw/ufw.conf 2>/dev/null | section ufw-conf
-  if [ "$(id -u)" = 0 ]; then
-    ufw status 2>/dev/null | head -n 1 | section ufw-status
-    ufw show added 2>/dev/null | grep '^ufw ' | section ufw-rule
+  lines ufw-conf "$(grep -i '^ENABLED=' /etc/ufw/ufw.conf 2>/dev/null)"
+  if [ "$own_uid" = 0 ]; then
+    lines ufw-status "$(ufw status 2>/dev/null | head -n 1)"
+    lines ufw-rule "$(ufw show added 2>/dev/null | grep '^ufw ')"
   fi
 fi
 nftables=$(unit_enabled nftables)
 echo "nftables-enabled=$nftables"
-if [ "$(id -u)" = 0 ]; then
+if [ "$own_uid" = 0 ]; then
   echo root=yes
-  have iptables && iptables -S INPUT 2>/dev/null | section iptables
-  have ip6tables && ip6tables -S INPUT 2>/dev/null | section ip6tables
+  have iptables && lines iptables "$(iptables -S INPUT 2>/dev/null)"
+  have ip6tables && lines ip6tables "$(ip6tables -S INPUT 2>/dev/null)"
   have nft && nft list chains 2>/dev/null | awk '
     $1=="table" {table=$2 " " $3}
     $1=="chain" {chain=$2}
-    /type filter hook input/ {print table, chain}' | while read -r family table chain; do
+    /type filter hook input/ && table !~ / firewalld$/ {print table, chain}' | while read -r family table chain; do
     echo "nft=$family $table $chain"
     nft -nn list chain "$family" "$table" "$chain" 2>/dev/null | sed "s|^|nft-rule=$family $table $chain |"
   done
@@ -103,7 +123,7 @@ if [ "$(id -u)" = 0 ]; then
     [ -f "$2" ] || return 0
     [ "$1" = nftables ] || grep -q '^*filter' "$2" || return 0
     echo "kept-$1=$2"
-    grep raftyard- "$2" | section "kept-$1-rule"
+    lines "kept-$1-rule" "$(grep raftyard- "$2")"
   }
   if boot "$(unit_enabled netfilter-persistent)"; then
     kept iptables /etc/iptables/rules.v4

@@ -14,3 +14,14 @@ export function sections(text: string): Sections {
   }
   return found;
 }
+
+/** POSIX sh function. `lines NAME TEXT`: prints the non-empty lines of a text as a section, without starting a process. */
+export const LINES_FUNCTION = `newline='
+'
+lines() {
+  [ -n "$2" ] || return 0
+  set -f; IFS=$newline
+  printf "$1=%s\\\\n" $2
+  set +f; unset IFS
+}
+`;

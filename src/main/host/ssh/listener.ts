@@ -2,7 +2,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import type { Duplex, Readable } from 'node:stream';
-import { connect } from 'node:tls';
+import { connect, createSecureContext, type SecureContext } from 'node:tls';
 import { RaftyardError } from '../../../shared/errors.js';
 import { FOREIGN_LISTENER, REQUEST_LISTENER_CHECK } from '../../../shared/shell/listener.js';
 import { msg } from '../../../shared/text/index.js';
@@ -48,15 +48,16 @@ async function verifiedEndpoint(
   });
 }
 
-/** Opens TLS over a channel, to a server with a certificate of this CA for this name. @throws RaftyardError consul-api */
+/** Opens TLS over a channel, to a server with a certificate of the context's CA for this name. @throws RaftyardError consul-api */
 async function secured(
   channel: Duplex,
-  { ca, name }: NonNullable<Listener['tls']>,
+  secureContext: SecureContext,
+  name: string,
   host: string,
 ): Promise<Duplex> {
   return await new Promise((resolve, reject) => {
     const socket = connect(
-      { socket: asSocket(channel), ca, servername: name, rejectUnauthorized: true },
+      { socket: asSocket(channel), secureContext, servername: name, rejectUnauthorized: true },
       () => resolve(socket),
     );
     socket.once('error', (cause) =>
@@ -81,6 +82,8 @@ function nullIfExpired(error: unknown): null {
 /** Sends requests to the agents in the containers of one host, over connections verified before anything is sent. */
 export class VerifiedListeners {
   readonly #agents = new Map<string, PooledAgent>();
+  /** By CA. */
+  readonly #contexts = new Map<string, SecureContext>();
 
   constructor(readonly connection: HostConnection) {}
 
@@ -121,6 +124,8 @@ export class VerifiedListeners {
   async #openTls({ tls }: Listener): Promise<Duplex | null> {
     const { connection } = this;
     if (tls === undefined) return null;
+    const context = this.#contexts.get(tls.ca) ?? createSecureContext({ ca: tls.ca });
+    this.#contexts.set(tls.ca, context);
     // Absent while TLS is still being rolled out to a cluster.
     const channel = await connection.forward('127.0.0.1', tls.port).catch((error: unknown) => {
       if (error instanceof RaftyardError && error.code === 'connection-lost') return null;
@@ -128,7 +133,7 @@ export class VerifiedListeners {
     });
     if (channel === null) return null;
     // An expired certificate cannot verify the server.
-    const socket = await secured(channel, tls, connection.host.name).catch(nullIfExpired);
+    const socket = await secured(channel, context, tls.name, connection.host.name).catch(nullIfExpired);
     if (socket === null) channel.destroy();
     return socket;
   }

@@ -24,7 +24,8 @@ const MAX_SPARES = 6;
 const MAX_SESSIONS = 9;
 /** Below this round trip time, unused spares would cost more than the others save. */
 const DISTANT_MS = 15;
-/** A connection is busy if its commands follow each other within this time. */
+/** A connection is busy after so many commands, until it has none for this time. A status or a plan runs fewer. */
+const BUSY_COMMANDS = 3;
 const BUSY_MS = 5000;
 
 /** Reasons 2 and 4 of RFC 4254, section 5.1: sshd returns one of them if there are too many sessions. */
@@ -127,7 +128,7 @@ class Sessions {
   }
 
   #refill(): void {
-    if (this.#refused || this.#commands < 2 || (this.#roundTripMs ?? 0) < DISTANT_MS) return;
+    if (this.#refused || this.#commands < BUSY_COMMANDS || (this.#roundTripMs ?? 0) < DISTANT_MS) return;
     while (this.#spares.length < MAX_SPARES && this.#open < MAX_SESSIONS)
       this.#spares.push(this.#exec(AWAIT_COMMAND).catch(() => null));
   }

@@ -1,0 +1,187 @@
+/** Logins, spare sessions and kept HTTP connections, against an SSH server in this process that counts what it is asked. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
+import { join } from 'node:path';
+import type Docker from 'dockerode';
+import ssh2 from 'ssh2';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { throughMounts } from '../../../src/main/cluster/preflight/mounted-files.js';
+import { delegateTo } from '../../../src/main/host/delegate.js';
+import { createConnector } from '../../../src/main/host/index.js';
+import type { HostConnection } from '../../../src/main/host/types.js';
+import { newKeyPair } from '../../../src/main/range/state.js';
+import { sshSettings } from '../../../src/shared/topology/index.js';
+import { temporaryFolder } from '../../temporary.js';
+
+const PATIENTLY = { timeout: 10_000 };
+
+/** Connects to a server that opens sessions as slowly as a distant one. */
+async function distantHost(maxSessions = 10) {
+  const seen = { logins: [] as string[], commands: [] as string[], sessions: 0, forwards: 0 };
+  const server = new ssh2.Server({ hostKeys: [newKeyPair().private] }, (client) => {
+    client.on('error', () => undefined);
+    client.on('authentication', (context) => {
+      seen.logins.push(
+        context.method === 'publickey' && context.signature !== undefined ? 'signed' : context.method,
+      );
+      if (context.method === 'publickey') context.accept();
+      else context.reject(['publickey']);
+    });
+    client.on('session', (accept, reject) => {
+      if (seen.sessions >= maxSessions) return void reject();
+      seen.sessions += 1;
+      accept().on('exec', (accepted, _reject, { command }) => {
+        seen.commands.push(command);
+        const start = setTimeout(() => {
+          const [channel, child] = [accepted(), spawn('sh', ['-c', command])];
+          client.setMaxListeners(0).once('close', () => child.kill());
+          channel.pipe(child.stdin).on('error', () => undefined);
+          child.stdout.pipe(channel, { end: false });
+          child.stderr.pipe(channel.stderr, { end: false });
+          child.on('close', (code) => {
+            seen.sessions -= 1;
+            channel.exit(code ?? 1);
+            channel.end();
+          });
+        }, 40);
+        client.setMaxListeners(0).once('end', () => clearTimeout(start));
+      });
+    });
+    client.on('tcpip', (accept, reject, { destPort }) => {
+      seen.forwards += 1;
+      const socket = connect(destPort, '127.0.0.1', () => {
+        const channel = accept();
+        socket.off('error', reject).on('error', () => channel.end());
+        channel.pipe(socket).pipe(channel);
+      }).on('error', reject);
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const folder = realpathSync(temporaryFolder('round-trips-'));
+  const identity = join(folder, 'key');
+  writeFileSync(identity, newKeyPair().private);
+  const prompts = { hostKey: async () => true, secret: async () => null };
+  const pool = createConnector({
+    hosts: [],
+    trustStore: join(folder, 'trust'),
+    knownHosts: [],
+    sshConfig: [],
+    prompts,
+  });
+  onTestFinished(async () => {
+    await pool.close();
+    server.close();
+  });
+  const ssh = sshSettings({
+    port: (server.address() as AddressInfo).port,
+    user: 'ops',
+    identity,
+    agent: false,
+  });
+  const { connection } = await pool.connect({ name: 'box', address: '127.0.0.1', advertise: '', ssh });
+  return { connection, seen, folder };
+}
+
+it('signs a login without asking whether the key is acceptable', async () => {
+  expect((await distantHost()).seen.logins).toEqual(['none', 'signed']);
+});
+
+describe('a distant connection', () => {
+  const ODD = `a 'b' "c" \\ $d !e\n界`;
+  const run = async (connection: HostConnection): Promise<void> =>
+    expect(
+      await connection.exec(['sh', '-c', 'cat; printf %s "$0" >&2; exit 7', ODD], { stdin: 'one\ntwo' }),
+    ).toMatchObject({ code: 7, stdout: 'one\ntwo', stderr: ODD });
+
+  it('runs commands in spare sessions once it is busy', async () => {
+    const { connection, seen } = await distantHost();
+    for (const _ of [1, 2]) await run(connection);
+    expect(seen.commands).toHaveLength(2);
+    await run(connection);
+    await Promise.all([1, 2, 3].map(() => run(connection)));
+    expect(seen.commands.filter((command) => command.includes('exit 7'))).toHaveLength(3);
+  });
+
+  it.each([1, 2])('runs every command with MaxSessions %i, and leaves no spare', async (most) => {
+    const { connection, seen } = await distantHost(most);
+    for (const _ of [1, 2, 3, 4, 5]) await run(connection);
+    expect(seen.sessions).toBe(0);
+  });
+});
+
+describe('HTTP over SSH', () => {
+  async function agent() {
+    const { connection, seen } = await distantHost();
+    const state = { requests: 0, drop: false };
+    const server = createServer((request, response) => {
+      state.requests += 1;
+      if (state.drop) request.socket.end();
+      else response.end('ok');
+      state.drop = false;
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const stop = (): void => server.close().closeAllConnections();
+    onTestFinished(stop);
+    const { port } = server.address() as AddressInfo;
+    const ask = async (method: 'GET' | 'PUT' = 'GET') =>
+      (await connection.http({ method, port, path: '/' })).body;
+    return { connection, seen, state, port, ask, stop };
+  }
+
+  it('uses prepared connections, and keeps them', async () => {
+    const { connection, seen, state, port, ask } = await agent();
+    connection.prepare?.({ port }, 3);
+    await vi.waitFor(() => expect(seen.forwards).toBe(3), PATIENTLY);
+    for (const _ of [1, 2]) expect(await Promise.all([ask(), ask(), ask()])).toEqual(['ok', 'ok', 'ok']);
+    expect([seen.forwards, state.requests]).toEqual([3, 6]);
+  });
+
+  it('repeats a read if a kept connection closes, but never a write', async () => {
+    const { state, ask } = await agent();
+    await ask();
+    state.drop = true;
+    expect(await ask()).toBe('ok');
+    state.drop = true;
+    await expect(ask('PUT')).rejects.toMatchObject({ code: 'consul-api' });
+    expect(state.requests).toBe(4);
+  });
+
+  it('drops the idle connections of a peer that has stopped', async () => {
+    const { connection, port, ask, stop } = await agent();
+    connection.prepare?.({ port }, 2);
+    await ask();
+    stop();
+    await connection.exec(['true']);
+    await expect(ask('PUT')).rejects.toMatchObject({ code: 'connection-lost' });
+  });
+});
+
+it('reads mounted files with one command, and leaves links and other files to Docker', async () => {
+  const { connection, seen, folder } = await distantHost();
+  mkdirSync(join(folder, 'serf'));
+  for (const name of ['a', 'serf/b']) writeFileSync(join(folder, name), `${name},\n`);
+  symlinkSync(join(folder, 'serf'), join(folder, 'link'));
+  const asked: string[] = [];
+  const getArchive = async ({ path }: { path: string }) => {
+    asked.push(path);
+    throw Object.assign(new Error(), { statusCode: 404 });
+  };
+  const read = throughMounts(
+    {
+      ...delegateTo(connection),
+      exec: (argv) => connection.exec(argv),
+      docker: async () => ({ getContainer: () => ({ getArchive }) }) as unknown as Docker,
+    },
+    async () => [
+      { Names: ['/consul'], Mounts: [{ Source: folder, Destination: '/data' }] } as Docker.ContainerInfo,
+    ],
+  );
+  const others = ['/data/link/b', '/data/missing', '/dataa'];
+  const files = await Promise.all(['/data/a', ...others, '/data/serf/b'].map((path) => read('consul', path)));
+  expect(files.map(String)).toEqual(['a,\n', 'null', 'null', 'null', 'serf/b,\n']);
+  expect(asked.sort()).toEqual(others);
+  expect(seen.commands).toHaveLength(1);
+});
