@@ -14,7 +14,7 @@ export const delegateTo = (connection: HostConnection): HostConnection => ({
   docker: () => connection.docker(),
   forward: (address, port) => connection.forward(address, port),
   token: async () => (await connection.token?.()) ?? null,
-  prepare: (target, count) => connection.prepare?.(target, count),
+  prepare: (target, count, until) => connection.prepare?.(target, count, until),
   http: (request) => connection.http(request),
   httpStream: (request, body) => connection.httpStream(request, body),
 });

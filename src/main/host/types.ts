@@ -111,8 +111,11 @@ export interface HostConnection {
    * @param body sent as it is read, instead of the request's own body
    */
   httpStream(request: HttpRequest, body?: Readable): Promise<IncomingMessage>;
-  /** Opens connections for so many concurrent requests that will follow within seconds. Sends no request, and never fails. */
-  prepare?(target: HttpTarget, count: number): void;
+  /**
+   * Opens connections for so many concurrent requests that will follow within seconds. Sends no request, and never fails.
+   * @param until closes the unused ones, for which an agent that stops would wait a second
+   */
+  prepare?(target: HttpTarget, count: number, until?: Promise<void>): void;
   /** Opens a TCP channel from the host to an address. */
   forward(address: string, port: number): Promise<Duplex>;
   /** Returns the ACL token that the document references for this host's agent; null if there is none. Absent: there never is. */

@@ -128,7 +128,7 @@ describe('HTTP over SSH', () => {
     const { port } = server.address() as AddressInfo;
     const ask = async (method: 'GET' | 'PUT' = 'GET') =>
       (await connection.http({ method, port, path: '/' })).body;
-    return { connection, seen, state, port, ask, stop };
+    return { connection, seen, state, port, ask, stop, server };
   }
 
   it('uses prepared connections, and keeps them', async () => {
@@ -137,6 +137,21 @@ describe('HTTP over SSH', () => {
     await vi.waitFor(() => expect(seen.forwards).toBe(3), PATIENTLY);
     for (const _ of [1, 2]) expect(await Promise.all([ask(), ask(), ask()])).toEqual(['ok', 'ok', 'ok']);
     expect([seen.forwards, state.requests]).toEqual([3, 6]);
+  });
+
+  it('closes only the unused ones when they are no longer needed', async () => {
+    const { connection, seen, port, ask, server } = await agent();
+    const closed = new Promise((resolve) =>
+      server.on('connection', (socket) => socket.once('close', resolve)),
+    );
+    connection.prepare?.(
+      { port },
+      2,
+      once(server, 'request').then(() => undefined),
+    );
+    await Promise.all([ask(), closed]);
+    await ask();
+    expect(seen.forwards).toBe(2);
   });
 
   it('repeats a read if a kept connection closes, but never a write', async () => {

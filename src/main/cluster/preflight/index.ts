@@ -129,11 +129,13 @@ interface Subject {
   /** Shares firewall rules between the hosts' facts. */
   readonly shared: (rules: readonly string[]) => readonly string[];
   readonly secrets: ClusterSecrets | null | undefined;
+  /** Resolves when all hosts are inspected. */
+  readonly ended: Promise<void>;
 }
 
 async function hostFacts(
   connection: HostConnection,
-  { nodes, peers, shared, secrets }: Subject,
+  { nodes, peers, shared, secrets, ended }: Subject,
   topology: Topology,
   registry: Registry,
   signal: Signal,
@@ -180,8 +182,8 @@ async function hostFacts(
       const listed = await found.containers();
       if (!listed.some(({ State, Labels }) => State === 'running' && Labels[CLUSTER_LABEL] === topology.id))
         return;
-      prepareAgent(connection, AGENT_REQUESTS);
-      prepareTokenChecks(connection, topology, secrets, INVENTORY_AT_ONCE);
+      prepareAgent(connection, AGENT_REQUESTS, ended);
+      prepareTokenChecks(connection, topology, secrets, INVENTORY_AT_ONCE, ended);
     })
     .catch(() => undefined);
   const mounted = throughMounts(connection, async () => await (await engine).containers());
@@ -325,14 +327,19 @@ export async function preflight(
   const desired = groupBy(desiredNodes(topology), ({ host }) => host);
   const peersOf = routeTargets(topology);
   const shared = textPool();
+  let end = (): void => undefined;
+  const ended = new Promise<void>((resolve) => {
+    end = resolve;
+  });
   const facts = await new PQueue({ concurrency: hostsAtOnce(topology) }).addAll(
     topology.hosts.map((host) => async () => {
-      const subject = { nodes: desired.get(host.name) ?? [], peers: peersOf(host), shared, secrets };
+      const subject = { nodes: desired.get(host.name) ?? [], peers: peersOf(host), shared, secrets, ended };
       return skipped.get(host.name) ?? (await factsOf(host, subject, topology, context));
     }),
   );
   const all = Object.fromEntries(facts.map((entry) => [entry.host, entry]));
-  return topology.secure.acl && secrets !== undefined
-    ? await withAclFacts(topology, all, context, secrets)
-    : all;
+  const complete =
+    topology.secure.acl && secrets !== undefined ? await withAclFacts(topology, all, context, secrets) : all;
+  end();
+  return complete;
 }

@@ -9,8 +9,8 @@ import { nodeLocations } from './servers.js';
 import { listenerOf } from './verified-agent.js';
 
 /** Prepares so many concurrent requests to a host's agent. */
-export function prepareAgent(connection: HostConnection, count: number): void {
-  connection.prepare?.(apiEndpoint(connection.host), count);
+export function prepareAgent(connection: HostConnection, count: number, until?: Promise<void>): void {
+  connection.prepare?.(apiEndpoint(connection.host), count, until);
 }
 
 const firstServer = oncePer((topology: Topology) =>
@@ -25,9 +25,14 @@ export function prepareTokenChecks(
   topology: Topology,
   secrets: ClusterSecrets | null | undefined,
   count: number,
+  until?: Promise<void>,
 ): void {
   if (!topology.secure.acl || secrets == null || secrets.token(MANAGEMENT_TOKEN) === null) return;
   const server = firstServer(topology);
   if (server?.host !== connection.host.name) return;
-  connection.prepare?.({ ...apiEndpoint(connection.host), listener: listenerOf(server, secrets) }, count);
+  connection.prepare?.(
+    { ...apiEndpoint(connection.host), listener: listenerOf(server, secrets) },
+    count,
+    until,
+  );
 }

@@ -366,10 +366,10 @@ export class SshConnection implements HostConnection {
     return await sendHttp(this.#agentFor(request), this.host.name, request, body);
   }
 
-  prepare(target: HttpTarget, count: number): void {
+  prepare(target: HttpTarget, count: number, until?: Promise<void>): void {
     if (this.#forwardingRefused || this.host.unmanaged !== undefined) return;
-    if (target.listener === undefined) this.#agentFor(target).prepare(count);
-    else this.#proven.prepare(target.port, target.listener, count);
+    if (target.listener === undefined) this.#agentFor(target).prepare(count, until);
+    else this.#proven.prepare(target.port, target.listener, count, until);
   }
 
   #agentFor({ address = '127.0.0.1', port }: HttpTarget): PooledAgent {

@@ -96,8 +96,8 @@ export class VerifiedListeners {
   }
 
   /** Opens connections ahead of need, if they have TLS: verifying any other takes a command as root. */
-  prepare(port: number, listener: Listener, count: number): void {
-    this.#agentFor(port, listener).prepare(count, () => this.#openTls(listener));
+  prepare(port: number, listener: Listener, count: number, until?: Promise<void>): void {
+    this.#agentFor(port, listener).prepare(count, until, () => this.#openTls(listener));
   }
 
   /** Like {@link stream}, for the whole response; uses the host's curl if sshd forwards no TCP. */

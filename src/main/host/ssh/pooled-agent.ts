@@ -45,7 +45,7 @@ export class PooledAgent extends ChannelAgent {
   }
 
   /** Opens connections until there are enough for so many concurrent requests. Failures are left for those requests to report. */
-  prepare(count: number, open: () => Promise<Duplex | null> = this.open): void {
+  prepare(count: number, until?: Promise<void>, open: () => Promise<Duplex | null> = this.open): void {
     const free = Object.values(this.freeSockets).flat().length;
     while (free + this.#ahead.size < Math.min(count, MAX_IDLE)) {
       const forget = (): void => void this.#ahead.delete(opening);
@@ -57,6 +57,9 @@ export class PooledAgent extends ChannelAgent {
           return null;
         });
       this.#ahead.add(opening);
+      void until?.then(async () => {
+        if (this.#ahead.delete(opening)) (await opening)?.socket.destroy();
+      });
     }
   }
 
