@@ -1,7 +1,7 @@
 /** The parts of a review or comparison: counts, warnings, and the list of keys. */
 import { Button, Loader } from '@mantine/core';
 import { ChevronRight, TriangleAlert } from 'lucide-react';
-import { type ReactNode, useState } from 'react';
+import { memo, type ReactNode, useState } from 'react';
 import type { KeyChange } from '../../../shared/live/index.js';
 import type { KeyCounts } from '../../../shared/live/key-operations.js';
 import { type Message, msg, numberText, type Text } from '../../../shared/text/index.js';
@@ -29,15 +29,7 @@ export function Waiting({ text }: { readonly text: Message }) {
   );
 }
 
-export function Warning({
-  title,
-  text,
-  hint,
-}: {
-  readonly title?: Message;
-  readonly text: Text;
-  readonly hint?: Text | undefined;
-}) {
+export function Warning({ title, text }: { readonly title?: Text; readonly text: Text }) {
   const say = useSay();
   return (
     <div className={styles.warning} role="alert">
@@ -45,7 +37,6 @@ export function Warning({
       <div>
         {title !== undefined && <strong>{say(title)}</strong>}
         <p>{say(text)}</p>
-        {hint !== undefined && <p>{say(hint)}</p>}
       </div>
     </div>
   );
@@ -79,7 +70,12 @@ interface ChangeListProps {
   readonly choice?: (key: string) => ReactNode;
 }
 
-export function ChangeList({ plan: { id, total, changes: first }, labels, choice }: ChangeListProps) {
+/** Memoized, because a write reports its progress after every transaction. */
+export const ChangeList = memo(function ChangeList({
+  plan: { id, total, changes: first },
+  labels,
+  choice,
+}: ChangeListProps) {
   const say = useSay();
   const [changes, setChanges] = useState(first);
   const { run, running, error } = useTask('kv-changes');
@@ -100,7 +96,7 @@ export function ChangeList({ plan: { id, total, changes: first }, labels, choice
       )}
     </div>
   );
-}
+});
 
 interface ChangeProps {
   readonly change: KeyChange;

@@ -33,21 +33,18 @@ function linesOf({ before, after }: Sides): readonly string[] | null {
   );
 }
 
-/** Marks the words that differ where one line replaces one other. */
+/** Returns a line without its sign. Marks the words that differ where one line replaces one other. */
 function marked(lines: readonly string[], index: number) {
   const line = lines[index] ?? '';
   const start = line.startsWith('+') ? index - 1 : index;
   const signs = [-1, 0, 1, 2].map((offset) => lines[start + offset]?.[0] ?? ' ').join('');
-  if (!/^[^-]-\+[^+]$/.test(signs)) return line;
+  if (!/^[^-]-\+[^+]$/.test(signs)) return line.slice(1);
   const other = lines[start === index ? index + 1 : start] ?? '';
   const parts = diffWordsWithSpace(other.slice(1), line.slice(1), { maxEditLength: MAX_WORD_EDITS });
-  if (parts === undefined) return line;
-  return [
-    line[0],
-    ...parts.map(
-      ({ value, added, removed }, at) => !removed && (added ? <mark key={at}>{value}</mark> : value),
-    ),
-  ];
+  if (parts === undefined) return line.slice(1);
+  return parts.map(
+    ({ value, added, removed }, at) => !removed && (added ? <mark key={at}>{value}</mark> : value),
+  );
 }
 
 /** Shows two values line by line. */
@@ -57,6 +54,7 @@ export function Difference({ before, after }: Sides) {
     () =>
       linesOf({ before, after })?.map((line, index, all) => (
         <div key={index} data-sign={line[0]}>
+          <span className={styles.sign}>{line[0]}</span>
           {marked(all, index)}
         </div>
       )),

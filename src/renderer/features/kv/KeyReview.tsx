@@ -10,12 +10,14 @@ import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import type { Task } from '../../lib/tasks.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
+import { useSentence } from '../../ui/problem-text.js';
 import { ChangeList, Counts, Waiting, Warning } from './Changes.js';
 import { refreshKeys, useUnfinished } from './reads.js';
 import { type FormProps, type KeyChangeRequest, type KeyPlan, wordsFor } from './requests.js';
 import styles from './review.module.css';
 
 const LABELS = { new: msg`new`, changed: msg`changed`, deleted: msg`deleted`, unchanged: msg`unchanged` };
+const RELOCATED = { ...LABELS, changed: msg`overwritten`, deleted: msg`moved away` };
 
 interface ReviewProps extends Omit<FormProps, 'prefix'> {
   readonly request: KeyChangeRequest;
@@ -33,6 +35,7 @@ interface ReviewProps extends Omit<FormProps, 'prefix'> {
 
 export function KeyReview({ datacenter, request, plan, error, writing, lock, ...on }: ReviewProps) {
   const say = useSay();
+  const sentence = useSentence();
   const language = useLanguage();
   const [failedPlan, setFailedPlan] = useState<string>();
   const failed = plan !== null && plan.id === failedPlan;
@@ -56,7 +59,7 @@ export function KeyReview({ datacenter, request, plan, error, writing, lock, ...
     on.onDone();
   };
   const relocates = request.kind === 'copy' || request.kind === 'move';
-  const labels = relocates ? { ...LABELS, changed: msg`overwritten`, deleted: msg`moved away` } : LABELS;
+  const labels = relocates ? RELOCATED : LABELS;
   const loses = plan !== null && (relocates ? plan.counts.changed : plan.counts.deleted) > 0;
   const ready = plan !== null && !failed && plan.total > 0;
   return (
@@ -87,11 +90,7 @@ export function KeyReview({ datacenter, request, plan, error, writing, lock, ...
       )}
       {failed &&
         (writing.error?.code === 'plan-outdated' ? (
-          <Warning
-            title={msg`Keys changed after this review`}
-            text={writing.error.message}
-            hint={writing.error.hint}
-          />
+          <Warning title={sentence(writing.error.message)} text={writing.error.hint ?? ''} />
         ) : writing.error !== null ? (
           <ErrorNote error={writing.error} />
         ) : (

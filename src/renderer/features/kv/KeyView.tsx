@@ -130,6 +130,17 @@ export default function KeyView({ datacenter, name: key, value, line, open }: Ke
         onChange={(next) => edit(encoded(next, encoding))}
       />
       <footer>
+        {/* On the left, because notices appear on the right. */}
+        {draft !== undefined && (
+          <>
+            <Button size="compact-sm" onClick={review} data-testid="kv-review">
+              {say(msg`Review change`)}
+            </Button>
+            <Button {...SMALL} mr={8} onClick={() => dropDraft(datacenter, key)}>
+              {say(msg`Discard`)}
+            </Button>
+          </>
+        )}
         <p className={styles.verdict} role="status" data-broken={problem !== null} data-testid="kv-format">
           {format !== 'text' &&
             (problem === null ? (
@@ -152,16 +163,6 @@ export default function KeyView({ datacenter, name: key, value, line, open }: Ke
           >
             {say(msg`Indent`)}
           </Button>
-        )}
-        {draft !== undefined && (
-          <>
-            <Button {...SMALL} onClick={() => dropDraft(datacenter, key)}>
-              {say(msg`Discard`)}
-            </Button>
-            <Button size="compact-sm" onClick={review} data-testid="kv-review">
-              {say(msg`Review change`)}
-            </Button>
-          </>
         )}
       </footer>
     </section>

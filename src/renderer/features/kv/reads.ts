@@ -1,5 +1,6 @@
 /** Reads the rows of the list: a folder with its counts, or the results of a search. */
 import type { Hop } from '../../../shared/live/index.js';
+import { isFolder } from '../../../shared/live/key-paths.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { call } from '../../lib/ipc.js';
 import { POLL_MS, queryClient, useRead } from '../../lib/queries.js';
@@ -63,12 +64,12 @@ export function useListing(from: From, scope: Scope, paused: boolean) {
     keepPrevious: true,
     ...(polls ? { pollMs: POLL_MS } : {}),
   });
-  // The list does not wait for the counts, nor compete with them.
+  // The list does not wait for the counts, nor compete with them. A new folder is counted at once.
   const { data: counts } = useRead(
-    ['kv', 'counts', from, prefix],
+    ['kv', 'counts', from, prefix, data?.rows.filter(({ key }) => isFolder(key)).length],
     () => call('kv:counts', { ...from, prefix }),
     {
-      enabled: data?.prefix === prefix,
+      enabled: data?.prefix === prefix && data.search === '',
       ...(polls ? { pollMs: COUNT_MS } : {}),
     },
   );
