@@ -36,7 +36,9 @@ const YAML_REASONS: Readonly<Record<string, Message>> = {
   TAB_AS_INDENT: msg`indent with spaces, not tabs`,
 };
 
-function yamlProblem(text: string): Found | null {
+function yamlProblem(value: string): Found | null {
+  // YAML allows a lone CR as a line break, but the parser does not.
+  const text = value.replace(/\r(?!\n)/g, '\n');
   // The parser's own check for repeated names takes quadratic time.
   for (const document of parseAllDocuments(text, {
     prettyErrors: false,

@@ -37,6 +37,7 @@ it.each([
 
 it.each([
   ['yaml', '\ufeffa: &x {b: 1}\r\nc:\r\n  <<: *x\r\nd: !Ref e\r\n---\r\na: 2'],
+  ['yaml', 'a: 1\rb: 2\r'],
   ['toml', '\ufeffid = 9223372036854775807\r\n'],
   ['properties', '# C:\\users\na=C:\\\\users \\\r\n  :\\u4e2d\nflag'],
 ] as const)('accepts %s %j', (format, text) => expect(valueProblem(format, text)).toBeNull());
