@@ -19,6 +19,8 @@ import { ValueEditor } from './ValueEditor.js';
 import { decoded, encoded, encodingOf } from './value-text.js';
 
 const CHECK_MS = 250;
+/** Parsing longer YAML after every pause would hold up typing. */
+const MAX_YAML = 64_000;
 const SMALL = { size: 'compact-sm', variant: 'default' } as const;
 
 interface KeyViewProps {
@@ -43,11 +45,13 @@ export default function KeyView({ datacenter, name: key, value, line, open }: Ke
   const text = draft?.text ?? base?.text ?? base?.base64 ?? '';
   const encoding = useMemo(() => encodingOf(before), [before]);
   const [checked] = useDebouncedValue(text, CHECK_MS);
-  const { format, problem, compact } = useMemo(() => {
+  const { format, checks, problem, compact } = useMemo(() => {
     const format = readOnly ? 'text' : formatOf(key, checked, before);
-    const problem = valueProblem(format, checked);
+    const checks = format !== 'text' && (format !== 'yaml' || checked.length <= MAX_YAML);
+    const problem = checks ? valueProblem(format, checked) : null;
     return {
       format,
+      checks,
       problem,
       compact: format === 'json' && problem === null && indentedJson(checked) !== checked,
     };
@@ -142,7 +146,7 @@ export default function KeyView({ datacenter, name: key, value, line, open }: Ke
           </>
         )}
         <p className={styles.verdict} role="status" data-broken={problem !== null} data-testid="kv-format">
-          {format !== 'text' &&
+          {checks &&
             (problem === null ? (
               <CircleCheck size={14} aria-hidden />
             ) : (
@@ -151,7 +155,7 @@ export default function KeyView({ datacenter, name: key, value, line, open }: Ke
           {format === 'text'
             ? say(readOnly ? msg`This value cannot be edited here.` : msg`Plain text`)
             : problem === null
-              ? say(msg`Valid ${FORMAT_NAMES[format]}`)
+              ? say(checks ? msg`Valid ${FORMAT_NAMES[format]}` : msg`Long YAML is checked in the review.`)
               : say(msg`Not valid ${FORMAT_NAMES[format]}, line ${problem.line}: ${problem.reason}`)}
         </p>
         {compact && (

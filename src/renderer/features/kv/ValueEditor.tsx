@@ -8,7 +8,7 @@ import { lintGutter, lintKeymap, setDiagnostics } from '@codemirror/lint';
 import { search, searchKeymap } from '@codemirror/search';
 import { Annotation, Compartment, EditorState, Transaction } from '@codemirror/state';
 import { drawSelection, EditorView, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view';
-import { useEffect, useEffectEvent, useRef } from 'react';
+import { useEffect, useEffectEvent, useLayoutEffect, useRef } from 'react';
 import type { ValueFormat, ValueProblem } from '../../../shared/features/kv/formats.js';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
@@ -79,7 +79,7 @@ export function ValueEditor({
   const shown = useRef<number | null>(null);
   const changed = useEffectEvent(onChange);
 
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (host.current === null) return;
     const report = EditorView.updateListener.of(({ docChanged, transactions, state }) => {
       if (docChanged && !transactions.some((one) => one.annotation(fromProps))) changed(state.doc.toString());
@@ -89,14 +89,14 @@ export function ValueEditor({
     return () => view.destroy();
   }, []);
 
-  useEffect(() => {
+  useLayoutEffect(() => {
     const changes = changeBetween(editor.current?.state.doc.toString() ?? '', text);
     const annotations = [fromProps.of(true), Transaction.addToHistory.of(shown.current === version)];
     if (changes !== null) editor.current?.dispatch({ changes, annotations });
     shown.current = version;
   }, [text, version]);
 
-  useEffect(() => {
+  useLayoutEffect(() => {
     editor.current?.dispatch({
       effects: settings.reconfigure([
         LANGUAGES[format],
