@@ -23,7 +23,7 @@ import { Absent } from '../../consul/refusals.js';
 import { stopIfAborted } from '../../lib/wait.js';
 
 /** Folders with all their keys, and single keys, whose names can end with `/`, too. */
-export interface KeyScope {
+interface KeyScope {
   readonly folders: readonly string[];
   readonly keys: readonly string[];
 }
