@@ -16,6 +16,7 @@ const LINUX = [
   'export/fail-closed',
   'firewall/bus',
   'host/exec',
+  'host/round-trips',
   'host/shell',
   'plan/earlier-script',
   'plan/snapshots',
