@@ -90,6 +90,6 @@ describe('a host that sends hostile responses', () => {
     await lie(topology, 'silent');
     const ran = await raftyard('plan', document);
     expect(ran.seconds).toBeLessThan(60);
-    expect(ran.output).toMatch(new RegExp(`${LIAR}\\n.*\\n.*Docker did not respond`));
+    expect(ran.output).toMatch(new RegExp(`${LIAR}.*Docker did not respond`));
   });
 });

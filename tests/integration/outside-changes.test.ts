@@ -48,7 +48,7 @@ describe('changes from outside', { timeout: 400_000 }, () => {
   }
   /** Applies, and kills the run when it prints this. */
   async function killedAt(output: RegExp): Promise<void> {
-    const words = ['bin/raftyard.js', '--lang', 'en', ...argumentsOf('apply FILE --yes', vault)];
+    const words = ['bin/raftyard.js', '--lang', 'en', ...argumentsOf('apply FILE --yes --verbose', vault)];
     const child = spawn(process.execPath, words);
     let printed = '';
     for (const stream of [child.stdout, child.stderr])

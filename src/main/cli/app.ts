@@ -25,6 +25,7 @@ export interface CommonOptions extends VaultOptions {
   readonly json?: boolean;
   readonly color?: boolean;
   readonly yes?: boolean;
+  readonly verbose?: boolean;
   /** Name of a production cluster: its confirmation, given in advance. */
   readonly production?: string;
   readonly acceptNewHostKeys?: boolean;
@@ -47,6 +48,8 @@ export class App {
   completing = false;
   /** The files of the documents that the command has read, by cluster ID. */
   readonly documents = new Map<string, string>();
+  /** The notes that plans have shown, for commands that make several plans. */
+  readonly noted = new Set<string>();
   /** Notes of the secret store, each once; printed when the command ends. */
   readonly #notices = new Map<string, Message>();
   readonly #abort = new AbortController();

@@ -20,16 +20,16 @@ export interface ExecuteOptions {
   readonly verbose?: boolean;
 }
 
-/** Returns how much of a plan to show: commands are truncated to a terminal's width, but complete in files and pipes. */
+/** Returns how much of a plan to show: lines are fitted to a terminal's width, but not in files and pipes. */
 export function detailOf(app: App, verbose: boolean): Detail {
   const { isTTY, columns } = app.io.stdout;
-  return { verbose, columns: isTTY ? Math.max(60, columns) : Number.POSITIVE_INFINITY };
+  return { verbose, noted: app.noted, columns: isTTY ? Math.max(30, columns) : Number.POSITIVE_INFINITY };
 }
 
 /** Prints a plan, and how its rehearsal ended. */
-export function showPlan(app: App, { plan, lastMs, rehearsal }: PlannedChange, verbose: boolean): void {
-  if (!app.json)
-    for (const line of planLines(plan, app.style, detailOf(app, verbose), lastMs)) app.out.line(line);
+export function showPlan(app: App, planned: PlannedChange, verbose: boolean): void {
+  const { plan, rehearsal } = planned;
+  if (!app.json) for (const line of planLines(planned, app.style, detailOf(app, verbose))) app.out.line(line);
   // With --json, the plan's issues are still shown on standard error, next to the question.
   else for (const line of issueLines(plan.issues, app.errStyle)) app.err.line(line);
   if (rehearsal !== undefined) app.note(verdictOf(rehearsal));
@@ -96,7 +96,7 @@ export async function runChange(
       if (!show(planned)) return false;
       if (app.options.allowSecretReferences !== true) refuseNewHolders(planned.plan);
       if (planned.applicable) await execution.begins?.();
-      run.begin(planned.plan);
+      run.begin(planned);
       return true;
     };
     return await run.end(cluster.planAndApply(topology, change, { ...running, imageArchive, review }));
@@ -106,12 +106,12 @@ export async function runChange(
   if (!show(planned)) return null;
   // Do not ask about a plan that cannot be applied or changes nothing.
   if (planned.needsConfirmation) {
-    if (app.json) app.err.line(planSummary(plan));
+    if (app.json) app.err.line(msg`${planned.request.title} · ${planSummary(planned)}`);
     if (!(await app.confirm(question))) throw execution.refusal?.(plan) ?? declined();
   }
   const onBegin = async (): Promise<void> => {
     if (planned.applicable) await execution.begins?.();
-    run.begin(plan);
+    run.begin(planned);
   };
   return await run.end(cluster.apply(planned, { ...running, onBegin }));
 }
@@ -125,6 +125,7 @@ export async function changeCluster(...args: Parameters<typeof runChange>): Prom
 /** Output of a run: progress as text, or one JSON event per line. */
 class Run {
   #progress: ApplyProgress | undefined;
+  #title: Message | undefined;
   #plan: Pick<Plan, 'issues' | 'steps'> = { issues: [], steps: [] };
 
   constructor(
@@ -138,7 +139,8 @@ class Run {
     else this.#progress?.on(event);
   };
 
-  begin(plan: Plan): void {
+  begin({ plan, request }: PlannedChange): void {
+    if (!this.verbose) this.#title = request.title;
     this.#plan = plan;
     const open = this.interrupted();
     if (open !== null) {
@@ -156,7 +158,8 @@ class Run {
     const summary = await applying.finally(() => this.#progress?.end());
     if (summary === null) return null;
     if (!this.app.json)
-      for (const line of summaryLines(summary, this.#plan.steps, this.app.style)) this.app.out.line(line);
+      for (const line of summaryLines(summary, this.#plan.steps, this.app.style, this.#title))
+        this.app.out.line(line);
     return { plan: this.#plan, summary };
   }
 }

@@ -9,6 +9,8 @@ export interface Output {
   readonly isTTY: boolean;
   /** Width in columns; 80 without a terminal. */
   readonly columns: number;
+  /** Height in lines, if it is known. */
+  readonly rows?: number | undefined;
 }
 
 export interface Io {

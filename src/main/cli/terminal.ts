@@ -8,7 +8,7 @@ const cancelled = (): RaftyardError => new RaftyardError('cancelled', msg`cancel
 
 /** Wraps a stream of the process as an output. */
 export function output(
-  stream: NodeJS.WritableStream & Partial<Pick<NodeJS.WriteStream, 'isTTY' | 'columns'>>,
+  stream: NodeJS.WritableStream & Partial<Pick<NodeJS.WriteStream, 'isTTY' | 'columns' | 'rows'>>,
 ): Output {
   let failure: NodeJS.ErrnoException | undefined;
   const fail = (error: unknown): void => {
@@ -36,6 +36,9 @@ export function output(
     get columns() {
       // A terminal that was given no size reports 0.
       return stream.columns || 80;
+    },
+    get rows() {
+      return stream.rows || undefined;
     },
   };
 }

@@ -10,7 +10,7 @@ import type { ApplySummary, UseCaseContext } from '../../../src/main/cluster/typ
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { problem } from '../../../src/shared/live/index.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
-import { groupsOf, planApply } from '../../../src/shared/plan/index.js';
+import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english, msg, renderMessages } from '../../../src/shared/text/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
@@ -85,11 +85,11 @@ beforeEach(() => {
 });
 
 describe('plan', () => {
-  it('shows every step, and signals changes by exit code only on request', async () => {
-    const ran = await raftyard(['plan', document], fakeIo(), cluster());
+  it('shows every step, and signals changes by exit code, only on request', async () => {
+    const ran = await raftyard(['plan', document, '--verbose'], fakeIo(), cluster());
     expect(ran.code).toBe(0);
     const { steps } = planApply(topology, bare);
-    for (const { title } of groupsOf(steps)) expect(ran.stdout).toContain(english(title));
+    for (const { title } of steps) expect(ran.stdout).toContain(english(title));
     const one = await raftyard(['plan', document, '--host', 'docker02'], fakeIo(), cluster());
     for (const { host, title } of steps)
       if (host === 'docker02') expect(one.stdout).toContain(english(title));
@@ -309,7 +309,7 @@ describe('apply', () => {
   });
 
   it('shows host output without letting it control the terminal or forge a line', async () => {
-    const ran = await raftyard(['apply', document, '--yes'], fakeIo(), cluster());
+    const ran = await raftyard(['apply', document, '--yes', '--verbose'], fakeIo(), cluster());
     expect(ran.stdout + ran.stderr).not.toContain('\x1b');
     expect(ran.stderr).toContain('title error: forged');
     expect(ran.stderr).not.toMatch(/^error: forged/m);

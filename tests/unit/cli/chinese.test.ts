@@ -82,7 +82,8 @@ function englishIn(output: string): string[] {
 
 describe('in Chinese', () => {
   it.each([
-    [['plan', document, '--verbose'], 0, /3 台主机上的 \d+ 项变更。/],
+    [['plan', document, '--verbose'], 0, /部署 shop.*3 台主机/s],
+    [['plan', document], 0, /部署 shop.*1\. 准备主机/s],
     [
       ['apply', document, '--yes'],
       1,

@@ -66,6 +66,7 @@ describe('the document', () => {
     expect(named.map(({ name }) => name).sort()).toEqual([
       'acl-reset',
       'destroy',
+      'kv restore',
       'recover',
       'snapshot restore',
     ]);

@@ -9,6 +9,7 @@ import { clean, cleaned } from '../../../src/shared/clean.js';
 import { toJson } from '../../../src/shared/json.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
+import { requestOf } from '../../../src/shared/plan/request/index.js';
 import { bareFacts, threeServers } from '../plan/fixture.js';
 
 const plain = styleIn('en', false);
@@ -72,6 +73,7 @@ describe('columns', () => {
   });
 
   it('wraps lines, including Chinese, and starts none with a full stop', () => {
+    expect(wrap('node1、node2', 8)).toBe('node1、\nnode2');
     expect(wrap('one two three', 8)).toBe('one two\nthree');
     expect(wrap('检查拓扑文件；不接触 hosts。', 12)).toBe('检查拓扑文\n件；不接触\nhosts。');
     fc.assert(
@@ -86,7 +88,8 @@ describe('a plan', () => {
   it('says which steps are done as root', () => {
     const topology = threeServers();
     const plan = planApply(topology, bareFacts(topology));
-    const shown = planLines(plan, plain, { verbose: true, columns: Number.POSITIVE_INFINITY });
+    const request = requestOf({ topology, facts: bareFacts(topology), plan }, 'apply');
+    const shown = planLines({ plan, request }, plain, { verbose: true, columns: Number.POSITIVE_INFINITY });
     const titles = shown.filter((line) => /^ +\d+\. /.test(line));
     expect(titles).toHaveLength(plan.steps.length);
     const asRoot = titles.filter((line) => line.endsWith('  as root')).length;
@@ -99,14 +102,16 @@ describe('a plan', () => {
 describe('the last line of a plan', () => {
   const lastLine = (change: (facts: ReturnType<typeof bareFacts>) => Facts) => {
     const topology = threeServers();
-    return planLines(planApply(topology, change(bareFacts(topology))), plain, {
+    const facts = change(bareFacts(topology));
+    const plan = planApply(topology, facts);
+    return planLines({ plan, request: requestOf({ topology, facts, plan }, 'apply') }, plain, {
       verbose: false,
       columns: 80,
     }).at(-1);
   };
 
   it('counts the changes', () => {
-    expect(lastLine((facts) => facts)).toMatch(/^\d+ changes on 3 hosts\.$/);
+    expect(lastLine((facts) => facts)).toMatch(/^Changes 3 hosts /);
   });
 
   it('never reports success if the plan is blocked or no host was inspected', () => {
@@ -141,14 +146,16 @@ describe('progress on a terminal', () => {
     let now = 0;
     const progress = new ApplyProgress(screen, plain, plan, false, () => (now += 1000));
     progress.on({ ...event, state: 'running', progress: 0.5, message: `loading ${'x'.repeat(200)}` });
-    const lanes = written.at(-1)?.trimEnd().split('\n') ?? [];
+    const lanes = clean(written.at(-1) ?? '')
+      .trimEnd()
+      .split('\n');
     expect(lanes).toHaveLength(3);
     expect(lanes[0]).toContain('50 %');
     for (const lane of lanes) expect(width(lane)).toBeLessThan(80);
     progress.on({ ...event, state: 'done', ms: 40 });
-    expect(written.join('')).toContain(`done      docker01  ${step.title}  40 ms\n`);
+    expect(written.join('')).not.toContain('40 ms');
     progress.end();
-    expect(written.at(-1)).toBe('\x1b[3A\r\x1b[0J');
+    expect(written.at(-1)).toBe(`\r\x1b[2K${'\x1b[A\x1b[2K'.repeat(3)}`);
   });
 
   it('writes plain lines without a terminal, with reminders for slow steps', () => {
@@ -182,7 +189,7 @@ describe('progress on a terminal', () => {
       screen.setLive(['newer lane']);
       expect(written.at(-1)).not.toContain('newer');
     });
-    expect(written.at(-1)).toBe('newer lane\n');
+    expect(written.at(-1)).toBe('\x1b[?7lnewer lane\x1b[?7h\n');
   });
 });
 

@@ -145,7 +145,11 @@ describe('the vault of the command line', () => {
   it('is not created by a plan, which still matches the plan of the apply', async () => {
     const vault = newVault();
     const out = join(folder, 'plan.json');
-    const planned = await raftyard(['plan', document, '--vault', vault, '--out', out], fakeIo(), services());
+    const planned = await raftyard(
+      ['plan', document, '--vault', vault, '--out', out, '--verbose'],
+      fakeIo(),
+      services(),
+    );
     expect(planned.code).toBe(0);
     expect(planned.stdout).toContain('/opt/consul/.secret/agent/secret.json');
     expect(existsSync(vault)).toBe(false);

@@ -1,6 +1,6 @@
 /** Output common to many hosts is printed once, and differences are never hidden. */
 import { expect, it } from 'vitest';
-import { checkLines, issueLines } from '../../../src/main/cli/print/plan.js';
+import { issueLines } from '../../../src/main/cli/print/plan.js';
 import { styleIn } from '../../../src/main/cli/print/style.js';
 import { statusLines } from '../../../src/main/features/status/cli/print.js';
 import { msg } from '../../../src/shared/text/index.js';
@@ -40,14 +40,13 @@ it.each([
   ).toHaveLength(5);
 });
 
-it('shows the checks of hosts with the same findings once', () => {
-  const checks = FOUND.map(
-    ({ host, message }) => ({ host, message, check: 'reachable', severity: 'blocker' }) as const,
-  );
-  const heads = (verbose: boolean) =>
-    checkLines(checks, plain, verbose).filter((line) => !line.includes('blocker'));
-  expect(heads(false)).toEqual(['ant', OTHERS, 'bee']);
-  expect(heads(true)).toEqual(HOSTS);
+it('shows a note once, even for two hosts, and before what needs a decision', () => {
+  const notes = FOUND.slice(3).map((one) => ({ ...one, severity: 'note' as const }));
+  expect(issueLines([...ISSUES.slice(0, 1), ...notes], plain)).toEqual([
+    'note host-unreachable: dog at 192.0.2.3: refused',
+    '    1 more like this: eel',
+    'confirm host-unreachable: ant at 192.0.2.0: refused',
+  ]);
 });
 
 it('reports a problem shared by many hosts once', () => {

@@ -5,31 +5,29 @@ import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import {
   blockingIssues,
   changeCount,
-  changesOn,
-  checksByHosts,
-  groupsOf,
-  hostsOf,
   isConverged,
-  MAX_CASES,
   nothingPlanned,
   outlineOf,
-  type StepCase,
-  type StepGroup,
 } from '../../../shared/plan/index.js';
-import { STEP_KINDS } from '../../../shared/plan/step-kinds.js';
-import type { Plan, PlanIssue, Risk, Step } from '../../../shared/plan/types.js';
+import { issuesToShow } from '../../../shared/plan/request/notes.js';
+import { changesHost } from '../../../shared/plan/step-kinds.js';
+import type { Plan, PlanIssue, Step } from '../../../shared/plan/types.js';
 import {
   causeOf,
   type FindingLike,
   groupSimilar,
-  hostsIn,
   type Message,
   moreSimilar,
   msg,
   subjectOf,
-  type Text,
 } from '../../../shared/text/index.js';
-import { type ColouredWord, cut, pad, type Style, width } from './style.js';
+import type { PlannedChange } from '../../cluster/index.js';
+import { phaseLines, RISK, summed } from './phases.js';
+import { type ColouredWord, cut, pad, type Style } from './style.js';
+
+type Shown = Pick<PlannedChange, 'plan' | 'request'> & Partial<Pick<PlannedChange, 'lastMs'>>;
+/** An issue of a plan, or a host check that did not pass. */
+type Issue = Omit<PlanIssue, 'code'> & { readonly code: string };
 
 const COMMAND_LINES = 6;
 /** Indentation of commands, in columns. */
@@ -42,11 +40,8 @@ const ISSUE: Record<PlanIssue['severity'], ColouredWord> = {
   warning: ['yellow', msg`warning`],
   note: ['dim', msg`note`],
 };
-const RISK: Record<Exclude<Risk, 'none'>, ColouredWord> = {
-  low: ['dim', msg`risk: low`],
-  medium: ['yellow', msg`risk: medium`],
-  high: ['red', msg`risk: high`],
-};
+/** What needs a decision comes last, next to the prompt. */
+const ORDER: readonly Issue['severity'][] = ['note', 'warning', 'confirm', 'conflict', 'blocker'];
 const CHECK: Record<HostCheck['severity'], ColouredWord> = {
   ok: ['green', msg`ok`],
   note: ['dim', msg`note`],
@@ -57,10 +52,14 @@ const CHECK: Record<HostCheck['severity'], ColouredWord> = {
 /** How much of a plan to show: everything, or a condensed form. */
 export interface Detail {
   readonly verbose: boolean;
-  /** Maximum width of a command in columns; unlimited without a terminal. */
+  /** Maximum width of a step's lines in columns; unlimited without a terminal. */
   readonly columns: number;
   /** Show only the steps of this host. */
   readonly host?: string | undefined;
+  /** Host checks to show with the plan. */
+  readonly checks?: readonly HostCheck[];
+  /** The notes of the command's earlier plans, which are not repeated; those of this plan are added. */
+  readonly noted?: Set<string>;
 }
 
 function commandText(step: Pick<Step, 'commands'>, style: Style, { verbose, columns }: Detail): string[] {
@@ -74,26 +73,14 @@ function commandText(step: Pick<Step, 'commands'>, style: Style, { verbose, colu
   return shown.map((line) => cut(line, columns - INDENT));
 }
 
-function summed(text: string, style: Style, verbose: boolean): string {
-  const [first = '', ...rest] = text.split('\n');
-  return verbose || rest.length === 0 ? text : style.say(msg`${first} (and ${rest.length} more)`);
-}
-
-/** Returns the line with a step's number, title and risk. @param where its hosts; empty if they are shown above */
-function titleLine(
-  number: number,
-  { title, risk }: { readonly title: Text; readonly risk: Risk },
-  { action, needsRoot }: Step,
-  style: Style,
-  where = '',
-): string {
-  const text = STEP_KINDS[action.kind].changesHost ? style('bold', title) : style.say(title);
-  const marks = [
-    where,
-    risk === 'none' ? '' : style(...RISK[risk]),
-    needsRoot ? style('dim', msg`as root`) : '',
-  ].filter((mark) => mark !== '');
-  return [`  ${String(number).padStart(2)}. ${text}`, ...marks].join('  ');
+/** Returns the line with a step's number, title and risk. */
+function titleLine(number: number, step: Step, style: Style): string {
+  const { title, risk, needsRoot } = step;
+  return [
+    `  ${String(number).padStart(2)}. ${changesHost(step) ? style('bold', title) : style.say(title)}`,
+    ...(risk === 'none' ? [] : [style(...RISK[risk])]),
+    ...(needsRoot ? [style('dim', msg`as root`)] : []),
+  ].join('  ');
 }
 
 function stepLines(number: number, raw: Step, style: Style, detail: Detail): string[] {
@@ -101,8 +88,8 @@ function stepLines(number: number, raw: Step, style: Style, detail: Detail): str
   const step = style.say(raw);
   const undo = verbose && step.undo !== undefined ? [style.say(msg`undo: ${step.undo}`)] : [];
   return [
-    titleLine(number, raw, raw, style),
-    `      ${summed(step.before, style, verbose)} → ${summed(step.after, style, verbose)}`,
+    titleLine(number, raw, style),
+    `      ${[step.before, step.after].map((text) => (verbose ? text : summed(text, style))).join(' → ')}`,
     ...(step.note === undefined || step.note === '' ? [] : [`      ${style('yellow', step.note)}`]),
     ...undo.map((line) => `      ${style('dim', line)}`),
     ...commandText(step, style, detail).map((line) => style('dim', `      $ ${line}`)),
@@ -115,47 +102,29 @@ export const similarLines = (others: readonly FindingLike[], style: Style): stri
     ? []
     : [`    ${style.say(msg`${moreSimilar(others.length)}: ${others.map(subjectOf)}`)}`];
 
-/** Returns the lines for issues and their hints. Issues that many hosts share are shown once, unless `verbose`. */
-export function issueLines(issues: readonly PlanIssue[], style: Style, verbose = false): string[] {
-  const groups = verbose ? issues.map((issue) => [issue] as const) : groupSimilar(issues, causeOf);
+/** Groups issues with the same cause. What needs confirmation is grouped only for many hosts. */
+function groupIssues(issues: readonly Issue[]): (readonly [Issue, ...Issue[]])[] {
+  return ORDER.flatMap((severity) => {
+    const some = issues.filter((issue) => issue.severity === severity);
+    return severity !== 'confirm' ? [...groupBy(some, causeOf).values()] : groupSimilar(some, causeOf);
+  });
+}
+
+/** Returns the lines for issues and their hints. Issues that hosts share are shown once, unless `verbose`. */
+export function issueLines(issues: readonly Issue[], style: Style, verbose = false): string[] {
+  const groups = verbose ? issues.map((issue) => [issue] as const) : groupIssues(issues);
   return groups.flatMap(([first, ...others]) => {
     const issue = style.say(first);
+    // Some messages, such as Docker's own, do not say which host they are about.
+    const isPlaced =
+      issue.host === undefined ||
+      issue.message.split(/[^\w.-]+|\.(?!\w)/).some((word) => word === issue.host || word === issue.node);
     return [
-      `${style(...ISSUE[issue.severity])} ${issue.code}: ${issue.message}`,
+      `${style(...ISSUE[issue.severity])} ${issue.code}: ${isPlaced ? '' : `${issue.host}: `}${issue.message}`,
       ...(issue.hint === undefined ? [] : [`    ${issue.hint}`]),
-      ...similarLines(others, style),
+      ...(subjectOf(first) === '' ? [] : similarLines(others, style)),
     ];
   });
-}
-
-const ONCE = msg`Steps shared by several hosts are shown once; use --verbose to list them per host.`;
-
-/** Returns the change for each group of hosts in the same state, one line per group. */
-function caseLines(cases: readonly StepCase[], style: Style): string[] {
-  const shown = cases.slice(0, MAX_CASES).flatMap((one) => {
-    if (one.change === null) return [];
-    const { before, after } = style.say(one.change);
-    const line = `${summed(before, style, false)} → ${summed(after, style, false)}`;
-    return [`      ${cases.length === 1 ? '' : `${style.say(hostsOf(one))}: `}${line}`];
-  });
-  const more = cases.slice(MAX_CASES).reduce((sum, { hosts }) => sum + hosts.length, 0);
-  return more === 0 ? shown : [...shown, `      ${style.say(msg`${hostsIn(more)} in other states`)}`];
-}
-
-/** Returns a step that several hosts have in common, with the commands of the first one. */
-function groupLines(number: number, group: StepGroup, style: Style, detail: Detail): string[] {
-  const { steps, cases, notes } = group;
-  const [first] = steps;
-  const where = steps.length === 1 ? style.say(first.host) : style.say(hostsIn(steps.length));
-  const alike = steps.every(({ commands }) => commands.join('\n') === first.commands.join('\n'));
-  const prompt = alike ? '$' : `${style.say(first.host)}$`;
-  const narrower = { ...detail, columns: detail.columns + 1 - width(prompt) };
-  return [
-    titleLine(number, group, first, style, style('cyan', where)),
-    ...caseLines(cases, style),
-    ...notes.map((note) => `      ${style('yellow', note)}`),
-    ...commandText(style.say(first), style, narrower).map((line) => style('dim', `      ${prompt} ${line}`)),
-  ];
 }
 
 /** Returns the steps of each host, or of one. */
@@ -172,57 +141,83 @@ function laneParts(plan: Plan, style: Style, detail: Detail): string[][] {
     ]);
 }
 
-/**
- * Returns the outline, the numbered steps, the issues, and a summary line. Steps that several hosts share are grouped, unless all steps or
- * a single host are requested.
- */
-export function planLines(plan: Plan, style: Style, detail: Detail, lastMs?: number): string[] {
-  const outline = outlineOf(plan, lastMs).map(({ text, lasting }) =>
-    lasting ? style('yellow', text) : style.say(text),
-  );
-  const issueText = issueLines(plan.issues, style, detail.verbose);
-  const byHost = detail.verbose || detail.host !== undefined;
-  const groups = byHost ? [] : groupsOf(plan.steps);
-  const steps = byHost
-    ? laneParts(plan, style, detail)
-    : [
-        groups.flatMap((group, index) => groupLines(index + 1, group, style, detail)),
-        groups.length === plan.steps.length ? [] : [style('dim', ONCE)],
-      ];
-  const parts = [outline, ...steps, issueText].filter((part) => part.length > 0);
-  return [...parts.flatMap((part) => [...part, '']), style.say(planSummary(plan))];
+/** Returns every check, by host. */
+function checkLines(checks: readonly HostCheck[], style: Style): string[] {
+  const label = ([colour, word]: ColouredWord): string => style(colour, pad(style.say(word), 8));
+  return [...groupBy(style.say(checks), ({ host }) => host)].flatMap(([host, rows]) => [
+    style('cyan', host),
+    ...rows.flatMap((row) => [
+      `  ${label(CHECK[row.severity])} ${row.check}: ${row.message}`,
+      ...(row.hint === undefined ? [] : [`           ${row.hint}`]),
+    ]),
+  ]);
 }
 
-/** Returns the summary line: the number of changes, why the plan cannot be applied, or “up to date” if all hosts were inspected. */
-export function planSummary(plan: Plan): Message {
+/** Returns the warnings and blockers of the host checks, except those that the plan reports itself. */
+function furtherIssues(checks: readonly HostCheck[], plan: Plan, { say }: Style): Issue[] {
+  const byHost = groupBy(plan.issues, ({ host = '' }) => host);
+  return checks.flatMap(({ check, severity, ...found }) => {
+    const { host, message } = found;
+    if (severity === 'ok' || severity === 'note') return [];
+    const issues = byHost.get(host) ?? [];
+    // The plan has its own words for what stops a host.
+    const isStopped =
+      blockingIssues({ issues }).length > 0 || issues.some(({ code }) => code === 'host-unreachable');
+    if (severity === 'blocker' && isStopped) return [];
+    if (issues.some((issue) => say(issue.message).includes(say(message)))) return [];
+    return {
+      ...found,
+      severity,
+      code: check,
+      message: msg`${host}: ${message}`,
+    };
+  });
+}
+
+/** Returns the issues of the short form. Only notes are ever left out. */
+function shortIssues({ plan, request }: Shown, style: Style, { checks = [], noted }: Detail): Issue[] {
+  const isBlocked = blockingIssues(plan).length > 0;
+  const keyOf = ({ message }: Issue): string => style.say(message);
+  const issues = [...furtherIssues(checks, plan, style), ...issuesToShow(plan, request)].filter(
+    (issue) => issue.severity !== 'note' || !(isBlocked || noted?.has(keyOf(issue))),
+  );
+  for (const issue of issues) noted?.add(keyOf(issue));
+  return issues;
+}
+
+/**
+ * Returns the request and its effects, the phases, the issues, and a summary line. With `verbose` or for one host, the steps replace the
+ * phases. A blocked plan has no phases, because they were computed without whatever blocks it.
+ */
+export function planLines(planned: Shown, style: Style, detail: Detail): string[] {
+  const { plan, request, lastMs } = planned;
+  const { verbose, checks = [] } = detail;
+  const hasSteps = verbose || detail.host !== undefined;
+  const hasPhases = !hasSteps && blockingIssues(plan).length === 0 && changeCount(plan) > 0;
+  // An option can lift a blocker, so what cannot be undone is always shown.
+  const outline = outlineOf(plan, lastMs)
+    .filter(({ lasting }) => lasting || hasSteps || hasPhases)
+    .map(({ text, lasting }) => (lasting ? style('yellow', text) : style.say(text)));
+  const parts = [
+    verbose ? checkLines(checks, style) : [],
+    [style('bold', request.title), ...outline],
+    ...(hasSteps ? laneParts(plan, style, detail) : []),
+    hasPhases ? phaseLines(plan, style, detail.columns) : [],
+  ].filter((part) => part.length > 0);
+  const more = hasPhases ? `  ${style('dim', msg`(--verbose shows every step and command)`)}` : '';
+  return [
+    ...parts.flatMap((part) => [...part, '']),
+    ...issueLines(verbose ? plan.issues : shortIssues(planned, style, detail), style, verbose),
+    `${style.say(planSummary(planned))}${more}`,
+  ];
+}
+
+/** Returns the summary line: how much changes, why the plan cannot be applied, or “up to date” if all hosts were inspected. */
+export function planSummary({ plan, request }: Shown): Message {
   const blockerCount = blockingIssues(plan).length;
   if (blockerCount === 1) return msg`This plan cannot be applied: resolve the issue above first.`;
   if (blockerCount > 1)
     return msg`This plan cannot be applied: resolve the ${blockerCount} issues above first.`;
   if (isConverged(plan)) return msg`0 changes: the hosts match the document.`;
-  return changeCount(plan) === 0 ? nothingPlanned(plan) : msg`${changesOn(plan)}.`;
-}
-
-/** Returns the lines for preflight findings: all with `verbose`, otherwise passed checks are summarized in one line. */
-export function checkLines(checks: readonly HostCheck[], style: Style, verbose: boolean): string[] {
-  const label = ([colour, word]: ColouredWord): string => style(colour, pad(style.say(word), 8));
-  return checksByHosts(checks, verbose).flatMap(([own, ...others]) => {
-    const mine = own.map((check) => style.say(check));
-    const shown = verbose ? mine : mine.filter((row) => row.severity !== 'ok' || row.check === 'reachable');
-    const good = mine.filter((row) => row.severity === 'ok').length;
-    const more = good === 2 ? msg`1 more check` : msg`${good - 1} more checks`;
-    const rest = verbose || good <= 1 ? [] : [`  ${label(['dim', msg`ok`])} ${style('dim', more)}`];
-    return [
-      style('cyan', style.say(own[0].host)),
-      ...shown.flatMap((row) => [
-        `  ${label(CHECK[row.severity])} ${row.check}: ${row.message}`,
-        ...(row.hint === undefined ? [] : [`           ${row.hint}`]),
-      ]),
-      ...rest,
-      ...similarLines(
-        others.map(([check]) => check),
-        style,
-      ),
-    ];
-  });
+  return changeCount(plan) === 0 ? nothingPlanned(plan) : request.scope;
 }

@@ -1,26 +1,27 @@
 /**
- * Shows the progress of an apply: a line for every finished step and, on a terminal, a progress bar for every host below. For many
- * hosts, it shows failures, counts and the time left instead.
+ * Shows the progress of an apply. A terminal has a live line for each host. A log has a line for each phase and each disruptive step, or
+ * counts for many hosts. Failures are always printed, and with `verbose` every step is.
  */
 
 import { clean } from '../../../shared/clean.js';
 import { groupBy } from '../../../shared/group-by.js';
+import { PHASE_TITLES } from '../../../shared/plan/sections.js';
+import { changesHost } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
 import { tallyText } from '../../../shared/run/tally.js';
 import { changesIn, durationText, msg, nameList, type Text } from '../../../shared/text/index.js';
 import type { ApplySummary, ProgressEvent, StepState } from '../../cluster/types.js';
 import type { App } from '../app.js';
+import { type Lane, laneLines, type StepEvent } from './lanes.js';
+import { isDisruptive, phasesOf } from './phases.js';
 import type { Screen } from './screen.js';
-import { type Colour, type ColouredWord, cut, pad, type Style, table, width } from './style.js';
-
-type StepEvent = Extract<ProgressEvent, { type: 'step' }>;
+import { type ColouredWord, cut, pad, type Style, table, width } from './style.js';
 
 const REDRAW_MS = 100;
 /** Without a terminal, a long step is reported again at this interval. */
 const REMIND_MS = 10_000;
-const BAR = 12;
-/** Maximum number of hosts shown below the log. Beyond that, active and failed hosts are shown, and the counts. */
+/** Beyond this number of hosts, progress is counted. */
 const MAX_LANES = 12;
 
 const STATE: Record<StepState, ColouredWord> = {
@@ -32,15 +33,19 @@ const STATE: Record<StepState, ColouredWord> = {
   cancelled: ['yellow', msg`cancelled`],
 };
 
-interface Lane {
-  readonly host: string;
-  readonly total: number;
-  ended: number;
-  failed: boolean;
-  /** One of its steps was not run. */
-  cancelled: boolean;
-  readonly running: Map<string, StepEvent>;
+interface Phase {
+  readonly number: number;
+  readonly title: Text;
+  /** The steps that have not succeeded yet. */
+  readonly left: Set<string>;
 }
+
+const pendingPhases = (plan: Plan): Phase[] =>
+  phasesOf(plan).map(({ phase, groups }, index) => ({
+    number: index + 1,
+    title: PHASE_TITLES[phase],
+    left: new Set(groups.flatMap((group) => group.steps.map(({ id }) => id))),
+  }));
 
 const oneLine = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
 
@@ -49,6 +54,9 @@ export class ApplyProgress {
   readonly #reminded = new Map<string, number>();
   /** Errors already shown, so that each cause is reported once instead of per host. */
   readonly #printed = new Set<string>();
+  readonly #disruptive: ReadonlySet<string>;
+  /** The phases that are still to be reported. */
+  readonly #phases: Phase[];
   readonly #hostWidth: number;
   readonly #began: number;
   #talliedAt: number;
@@ -64,6 +72,9 @@ export class ApplyProgress {
   ) {
     for (const [host, { length: total }] of groupBy(plan.steps, (step) => step.host))
       this.#lanes.set(host, { host, total, ended: 0, failed: false, cancelled: false, running: new Map() });
+    this.#disruptive = new Set(plan.steps.filter(isDisruptive).map(({ id }) => id));
+    this.#phases =
+      verbose || screen.live || this.#counts || !plan.steps.some(changesHost) ? [] : pendingPhases(plan);
     this.#began = now();
     this.#talliedAt = this.#began;
     this.#hostWidth = Math.max(0, ...[...this.#lanes.keys()].map((host) => width(clean(host))));
@@ -76,7 +87,7 @@ export class ApplyProgress {
         this.screen.line(this.style('dim', `         ${this.#host(event.host)}  | ${oneLine(clean(line))}`));
   }
 
-  /** Whether counts replace the line for each step. */
+  /** Whether counts replace the lines for phases and steps. */
   get #counts(): boolean {
     return this.#lanes.size > MAX_LANES && !this.verbose;
   }
@@ -127,13 +138,28 @@ export class ApplyProgress {
         lane.failed ||= event.state === 'failed';
         lane.cancelled ||= event.state === 'cancelled';
       }
-      if (!this.#counts || event.state === 'failed') this.#ended(event);
+      if (this.#isPrinted(event)) this.#ended(event);
+      if (event.state === 'done' || event.state === 'skipped') this.#succeeded(event.step);
     }
     if (this.#counts && !this.screen.live && this.now() - this.#talliedAt >= REMIND_MS) {
       this.#talliedAt = this.now();
       this.screen.line(this.#tally());
     }
     this.#redraw();
+  }
+
+  #isPrinted({ state, step }: StepEvent): boolean {
+    if (this.verbose || state === 'failed') return true;
+    return !this.#counts && this.#disruptive.has(step) && (!this.screen.live || state === 'skipped');
+  }
+
+  /** Phases overlap, but are reported in the plan's order. */
+  #succeeded(step: string): void {
+    for (const { left } of this.#phases) left.delete(step);
+    for (let phase = this.#phases[0]; phase?.left.size === 0; phase = this.#phases[0]) {
+      this.#phases.shift();
+      this.screen.line(`${this.#state(STATE.done)} ${phase.number}. ${this.#line(phase.title)}`);
+    }
   }
 
   #ended(event: StepEvent): void {
@@ -179,22 +205,22 @@ export class ApplyProgress {
     this.#draw();
   }
 
+  #activity({ running, failed, cancelled, ended, total }: Lane): string {
+    if (running.size > 0) return [...running.values()].map((event) => this.#what(event)).join(', ');
+    const [, word] =
+      STATE[failed ? 'failed' : cancelled ? 'cancelled' : ended === total ? 'done' : 'waiting'];
+    return this.style.say(word);
+  }
+
   #draw(): void {
     this.#drawnAt = this.now();
-    const columns = Math.max(20, this.screen.output.columns - 1);
-    const all = [...this.#lanes.values()];
-    const busy = all.filter((lane) => lane.running.size > 0 || lane.failed).slice(0, MAX_LANES);
-    const many = all.length > MAX_LANES;
-    const lines = (many ? busy : all).map((lane) => {
-      const running = [...lane.running.values()].reduce((sum, event) => sum + (event.progress ?? 0), 0);
-      const filled = Math.min(BAR, Math.floor((BAR * (lane.ended + running)) / Math.max(1, lane.total)));
-      const bar = '█'.repeat(filled) + '░'.repeat(BAR - filled);
-      const colour: Colour = lane.failed ? 'red' : lane.ended === lane.total ? 'green' : 'blue';
-      const head = `${this.#host(lane.host)}  `;
-      const tail = `  ${lane.ended}/${lane.total}  ${[...lane.running.values()].map((event) => this.#what(event)).join(', ')}`;
-      return `${head}${this.style(colour, bar)}${cut(tail, columns - width(head) - BAR)}`;
-    });
-    this.screen.setLive(many ? [...lines, cut(this.#tally(), columns)] : lines);
+    this.screen.setLive(
+      laneLines([...this.#lanes.values()], this.screen.output, this.style, {
+        activity: (lane) => this.#activity(lane),
+        tally: this.#tally(),
+        alwaysTally: this.#lanes.size > MAX_LANES,
+      }),
+    );
   }
 }
 
@@ -205,12 +231,19 @@ const RESULT: Record<ApplySummary['result'], ColouredWord> = {
   cancelled: ['yellow', msg`cancelled`],
 };
 
-/** Returns the summary lines: result, final host states, each failure cause once, notes and leaders. */
-export function summaryLines(raw: ApplySummary, steps: Plan['steps'], style: Style): string[] {
+/**
+ * Returns the summary lines: result, final host states, each failure cause once, notes and leaders.
+ * @param title the request, which replaces the counts of steps if it succeeded
+ */
+export function summaryLines(raw: ApplySummary, steps: Plan['steps'], style: Style, title?: Text): string[] {
   const { say } = style;
   const summary = say(raw);
-  const lines = ['', `${style(...RESULT[summary.result])}: ${say(changesIn(summary.changed))}`];
-  const states = hostStates(steps, raw.hosts);
+  const isBrief = title !== undefined && raw.result === 'done' && raw.changed > 0;
+  const lines = [
+    '',
+    `${style(...RESULT[summary.result])}: ${say(isBrief ? title : changesIn(summary.changed))}`,
+  ];
+  const states = isBrief ? [] : hostStates(steps, raw.hosts);
   const planned = new Set(steps.map(({ host }) => host));
   // Hosts without steps were unreachable, and need attention one by one.
   const named = (hosts: readonly string[]) =>
@@ -224,7 +257,7 @@ export function summaryLines(raw: ApplySummary, steps: Plan['steps'], style: Sty
     if (notBegun.length > 0) lines.push(`  ${say(NOT_STARTED)} ${say(notBegun).join('; ')}`);
   }
   if (causes.length > 0) lines.push(say(RETRY_HINT));
-  for (const note of summary.notes ?? []) lines.push(`${style('yellow', msg`note:`)} ${note}`);
+  for (const note of new Set(summary.notes)) lines.push(`${style('yellow', msg`note:`)} ${note}`);
   for (const [datacenter, leader] of Object.entries(summary.leader ?? {})) {
     const ms = summary.quorumMs?.[datacenter];
     const took =

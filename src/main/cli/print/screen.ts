@@ -32,7 +32,7 @@ export class Screen {
     this.line(clean(text));
   }
 
-  /** Replaces the live lines; they must not be wider than the terminal. */
+  /** Replaces the live lines; there must be fewer than the terminal has rows. */
   setLive(lines: readonly string[]): void {
     if (!this.live) return;
     this.#erase();
@@ -53,13 +53,15 @@ export class Screen {
   }
 
   #erase(): void {
-    if (this.#drawn > 0) this.output.write(`\x1b[${this.#drawn}A\r\x1b[0J`);
+    // Line by line: tmux copies the screen to its history when everything below the first row is erased at once.
+    if (this.#drawn > 0) this.output.write(`\r\x1b[2K${'\x1b[A\x1b[2K'.repeat(this.#drawn)}`);
     this.#drawn = 0;
   }
 
   #draw(): void {
     if (this.#paused > 0 || this.#live.length === 0) return;
-    this.output.write(`${this.#live.join('\n')}\n`);
+    // Without automatic wrapping, a line takes one row even where characters are wider than expected, as in some East Asian terminals.
+    this.output.write(`\x1b[?7l${this.#live.join('\n')}\x1b[?7h\n`);
     this.#drawn = this.#live.length;
   }
 }

@@ -82,7 +82,7 @@ export function table(rows: readonly (readonly string[])[]): string[] {
 
 /** Wraps a text to a number of columns; Chinese may break between any characters, but not before punctuation. */
 export function wrap(text: string, columns: number): string {
-  const pieces = /\s*[（“]*(?:\p{Script=Han}|[^\s\p{Script=Han}]+)[，。、：；）”]*/gu;
+  const pieces = /\s*[（“]*(?:[\p{Script=Han}、]|[^\s\p{Script=Han}、]+)[，。、：；）”]*/gu;
   const fill = (line: string): string[] => {
     const lines = [''];
     for (const piece of line.match(pieces) ?? []) {

@@ -15,7 +15,7 @@ export const YES = [
 ] as const;
 export const VERBOSE = [
   '-v, --verbose',
-  msg`Show all checks, full commands and host output`.template,
+  msg`Show every check, step and command, and host output`.template,
 ] as const;
 export const BREAK_LOCK = [
   '--break-lock',

@@ -6,7 +6,7 @@ import type { App } from '../../../cli/app.js';
 import { parseTopology } from '../../../cli/documents.js';
 import { detailOf } from '../../../cli/execute.js';
 import { EXIT } from '../../../cli/exit.js';
-import { checkLines, planLines } from '../../../cli/print/plan.js';
+import { planLines } from '../../../cli/print/plan.js';
 import type { VaultOptions } from '../../../cli/vault.js';
 import { refuseOtherName } from '../../../cluster/index.js';
 import { readText } from '../../../store/input-file.js';
@@ -58,10 +58,8 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
   if (app.json) {
     await app.largeResult<'plan'>({ changes, applicable, checks, plan: made.plan });
   } else {
-    for (const line of checkLines(checks, app.style, options.verbose === true)) app.out.line(line);
-    app.out.line();
-    const detail = { ...detailOf(app, options.verbose === true), host };
-    for (const line of planLines(made.plan, app.style, detail, made.lastMs)) app.out.line(line);
+    const detail = { ...detailOf(app, options.verbose === true), host, checks };
+    for (const line of planLines(made, app.style, detail)) app.out.line(line);
   }
   if (options.out !== undefined) {
     await writeSavedPlan(options.out, { file, document: text, options: chosen, plan: made.plan });

@@ -92,7 +92,7 @@ export async function rehearsePlan(
     { kind: 'apply', options: {} },
     { signal: app.signal },
   );
-  showPlan(app, planned, false);
+  showPlan(app, planned, app.options.verbose === true);
   if (planned.applicable && planned.changes === 0) {
     if (app.json) app.event({ type: 'rehearsal', report: null });
     return EXIT.good;

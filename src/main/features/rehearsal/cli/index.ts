@@ -7,6 +7,7 @@ import {
   CONSUL,
   CONSUL_IMAGE,
   JSON_LINES,
+  VERBOSE,
   vaultOptions,
   YES,
 } from '../../../cli/program/options.js';
@@ -19,6 +20,7 @@ export function addRehearseCommand(program: Command, act: Act): void {
     .option(...CONSUL)
     .option(...CONSUL_IMAGE)
     .option(...YES)
+    .option(...VERBOSE)
     .option(...JSON_LINES)
     .action((file: string, options: object) =>
       act(options, async (app) => (await import('./commands.js')).rehearsePlan(app, file, options)),
