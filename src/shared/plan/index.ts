@@ -13,7 +13,6 @@ export { needsName, outlineOf } from './outline.js';
 export {
   blockingIssues,
   changeCount,
-  changesOn,
   HOST_LOCK,
   isConverged,
   isOmission,

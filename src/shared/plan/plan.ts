@@ -1,5 +1,5 @@
 import { digestOf } from '../digest.js';
-import { changesIn, type Message, msg } from '../text/index.js';
+import { type Message, msg } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
 import { PlanBuilder } from './builder.js';
 import { NO_LEADER } from './cluster/leadership.js';
@@ -13,7 +13,7 @@ import type { PlanOptions } from './options.js';
 import { APPLY } from './phases.js';
 import { factsDigest } from './relevant.js';
 import { isLarge } from './scale.js';
-import { changesHost, STEP_KINDS } from './step-kinds.js';
+import { changesHost } from './step-kinds.js';
 import type { Plan, PlanIssue } from './types.js';
 
 /** Returns the path of a cluster's lock on a host. /run is emptied by a reboot, so a lock never outlives the boot in which it was taken. */
@@ -77,16 +77,6 @@ export function withIssue(plan: Plan, issue: PlanIssue): Plan {
 /** Returns the number of steps that change a host; 0 if the hosts already match the document. */
 export function changeCount(plan: Pick<Plan, 'steps'>): number {
   return plan.steps.filter(changesHost).length;
-}
-
-/** Returns how much a plan changes, and on how many hosts. */
-export function changesOn(plan: Plan): Message {
-  const hosts = new Set(
-    plan.steps.flatMap(({ action, host }) => (STEP_KINDS[action.kind].changesHost ? [host] : [])),
-  );
-  const changes = changesIn(changeCount(plan));
-  if (hosts.size === 0) return changes;
-  return hosts.size === 1 ? msg`${changes} on 1 host` : msg`${changes} on ${hosts.size} hosts`;
 }
 
 /** Returns the issues that prevent a plan from being applied. */

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { planLines } from '../../../src/main/cli/print/plan.js';
 import { styleIn } from '../../../src/main/cli/print/style.js';
 import { groupsOf, outlineOf, planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { requestOf } from '../../../src/shared/plan/request/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
@@ -15,15 +16,16 @@ const topology: Topology = {
 };
 const bare = bareFacts(topology);
 const plan = planApply(topology, bare);
+const request = requestOf({ topology, facts: bare, plan }, 'apply');
 const output = (lines: ReturnType<typeof outlineOf>): string[] => lines.map(({ text }) => english(text));
 
 it('lists each step once, however many hosts run it, and omits none', () => {
   const groups = groupsOf(plan.steps);
   expect(groups.length).toBeLessThan(20);
   expect(groups.flatMap(({ steps }) => steps)).toHaveLength(plan.steps.length);
-  const shown = planLines(plan, styleIn('en', false), { verbose: false, columns: 120 });
-  expect(shown.length).toBeLessThan(150);
-  expect(shown[0]).toBe('Starts 12 servers.');
+  const shown = planLines({ plan, request }, styleIn('en', false), { verbose: false, columns: 120 });
+  expect(shown.length).toBeLessThan(24);
+  expect(shown[1]).toBe('Starts 12 servers.');
 });
 
 it('says which hosts differ', () => {
@@ -52,7 +54,7 @@ it('gives one agent’s reason for re-creation if it differs from the others', (
     }),
   );
   const next = planApply({ ...topology, image: 'hashicorp/consul:1.20.2' }, now);
-  const shown = planLines(next, styleIn('en', false), { verbose: false, columns: 120 });
+  const shown = planLines({ plan: next, request }, styleIn('en', false), { verbose: false, columns: 500 });
   const reasons = shown.filter((line) => line.includes('image hashicorp/consul:1.20.1 →'));
   expect(reasons).toHaveLength(2);
   expect(reasons[0]).toContain('11 hosts: ');
