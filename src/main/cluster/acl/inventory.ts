@@ -24,7 +24,7 @@ import { nameByDescription } from './overlapping.js';
 export const ANONYMOUS = '00000000-0000-0000-0000-000000000002';
 
 /** How many tokens and policies are read at a time. */
-export const INVENTORY_AT_ONCE = 8;
+export const INVENTORY_AT_ONCE = 12;
 
 /** A token in Consul's list, with its name in the secret store if Raftyard created it for this cluster. */
 export interface ListedToken {

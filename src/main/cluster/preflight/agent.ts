@@ -13,7 +13,7 @@ const TIMEOUT_MS = 5_000;
 const ELECTION_MS = 10_000;
 const PAUSE_MS = 250;
 /** The most concurrent requests of {@link agentFacts}. */
-export const AGENT_REQUESTS = 4;
+export const AGENT_REQUESTS = 5;
 
 /** Returns an error handler that returns `otherwise`, but rethrows unreadable answers: no plan may be based on them. */
 const fallBackTo =

@@ -268,6 +268,7 @@ async function ask(
   client: Promise<{ readonly path: string }>,
   registry: Registry,
   cluster: string,
+  onContainers?: (found: readonly ContainerFacts[]) => void,
 ): Promise<DockerAnswer> {
   const { docker } = engine;
   const wanted = nodes[0] === undefined ? undefined : image(docker, nodes[0], registry);
@@ -279,6 +280,7 @@ async function ask(
     containers(engine, nodes, wanted, asked),
     volume(docker, nodes[0], cluster),
   ]);
+  onContainers?.(lists.containers);
   const { path } = await client;
   const security: string[] = info.SecurityOptions ?? [];
   const root: string = info.DockerRootDir ?? '';
@@ -314,6 +316,7 @@ function unusable(error: unknown, problem: ErrorEnvelope): ErrorEnvelope {
  * @param nodes nodes planned for the host
  * @param client the host's `docker` command: its real path, and the first line of `docker --version`
  * @param cluster ID of the cluster, to find the data of a former node
+ * @param onContainers called as soon as the engine has answered, without waiting for `client`
  */
 export async function dockerFacts(
   { host }: Pick<HostConnection, 'host'>,
@@ -322,9 +325,10 @@ export async function dockerFacts(
   client: Promise<{ readonly path: string; readonly version: string }>,
   registry: Registry,
   cluster: string,
+  onContainers?: (found: readonly ContainerFacts[]) => void,
 ): Promise<DockerAnswer> {
   try {
-    return await ask(await engine, nodes, client, registry, cluster);
+    return await ask(await engine, nodes, client, registry, cluster, onContainers);
   } catch (error) {
     const { version } = await client;
     if (/podman/i.test(version)) {

@@ -11,7 +11,7 @@ import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { groupBy } from '../../../shared/group-by.js';
 import { oncePer, textPool } from '../../../shared/memo.js';
 import { failedCheckPaths } from '../../../shared/plan/cluster/check-markers.js';
-import type { Facts, HostFacts, ReachableFacts } from '../../../shared/plan/facts.js';
+import type { ContainerFacts, Facts, HostFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { uploadPath } from '../../../shared/plan/index.js';
 import { skippedHosts } from '../../../shared/plan/limit.js';
 import { revisionPath } from '../../../shared/plan/lineage/paths.js';
@@ -176,7 +176,12 @@ async function hostFacts(
   // The Docker facts await the client only if the engine responds; a lost connection is reported by `asked`.
   client.catch(() => undefined);
   const engine = connection.docker().then((docker) => new Engine(docker));
-  const answered = dockerFacts(connection, engine, nodes, client, registry, topology.id);
+  let onContainers: (found: readonly ContainerFacts[]) => void = () => undefined;
+  const early = new Promise<readonly ContainerFacts[]>((resolve) => {
+    onContainers = resolve;
+  });
+  const answered = dockerFacts(connection, engine, nodes, client, registry, topology.id, onContainers);
+  const inspected = Promise.race([early, answered.then(({ containers }) => containers)]);
   engine
     .then(async (found) => {
       const listed = await found.containers();
@@ -187,12 +192,23 @@ async function hostFacts(
     })
     .catch(() => undefined);
   const mounted = throughMounts(connection, async () => await (await engine).containers());
-  const [{ all, root, time }, answer, agent, certificate, keyring] = await Promise.all([
+  const readAgent = (containers: readonly ContainerFacts[]) =>
+    Promise.all([
+      agentOn(connection, containers, signal),
+      certificateOn(connection, nodes, containers),
+      keyringOn(connection, topology, containers, mounted),
+    ]);
+  const [{ all, root, time }, answer, [agent, certificate, keyring]] = await Promise.all([
     asked,
     answered,
-    answered.then(({ containers }) => agentOn(connection, containers, signal)),
-    answered.then(({ containers }) => certificateOn(connection, nodes, containers)),
-    answered.then(({ containers }) => keyringOn(connection, topology, containers, mounted)),
+    inspected.then(async (containers) => {
+      const reading = readAgent(containers);
+      const before = await Promise.race([reading, answered.then(() => undefined)]);
+      // An agent that is starting gets until the end of the script.
+      if (before === undefined || before[0].agent?.leader || !containers.some(({ running }) => running))
+        return await reading;
+      return await readAgent((await answered).containers);
+    }),
   ]);
   const elsewhere = answer.rootDirectory !== undefined && answer.rootDirectory !== '/var/lib/docker';
   const foundFiles = parse.parseFiles(all, files);
