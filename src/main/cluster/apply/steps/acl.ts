@@ -20,7 +20,7 @@ import { groupBy } from '../../../../shared/group-by.js';
 import { msg, suggest } from '../../../../shared/text/index.js';
 import { keptSettingsOf } from '../../../../shared/topology/kept-security.js';
 import { addressOf } from '../../../../shared/values/index.js';
-import type { ConsulApi } from '../../../consul/client.js';
+import { apiEndpoint, type ConsulApi } from '../../../consul/client.js';
 import { runInContainer } from '../../../consul/exec-http.js';
 import { allInOrder, forEachAtOnce } from '../../../lib/concurrent.js';
 import { listTokens } from '../../acl/inventory.js';
@@ -34,7 +34,7 @@ import {
 } from '../../acl/write.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { accessorOf } from '../../secrets/tokens.js';
-import { verifiedAgent } from '../../sessions/verified-agent.js';
+import { listenerOf, verifiedAgent } from '../../sessions/verified-agent.js';
 import { type Action, agentWith, retryUntilReady, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 import { secretsOf } from './secrets.js';
@@ -47,6 +47,16 @@ function serverWith(context: StepContext, container: string | undefined, token: 
   if (container === undefined) return agentWith(context, token);
   const server = { name: context.step.node ?? '', role: 'server', container } as const;
   return verifiedAgent(context.connection, server, context.secrets, token);
+}
+
+/** Opens the connections for the token step that follows a bootstrap: one for each write, and one for the anonymous token. */
+function prepareWrites({ connection, nodes, step }: StepContext, secrets: ClusterSecrets): void {
+  const server = nodes.get(step.node ?? '');
+  if (server === undefined) return;
+  connection.prepare?.(
+    { ...apiEndpoint(connection.host), listener: listenerOf(server, secrets) },
+    WRITES_AT_ONCE + 1,
+  );
 }
 
 /** Returns whether the stored token can manage ACLs here; one of an earlier cluster of this document cannot. */
@@ -168,6 +178,7 @@ export async function bootstrapAcl(
 ): Promise<StepResult> {
   const secrets = secretsOf(context);
   const api = serverWith(context, action.container, MANAGEMENT_TOKEN);
+  prepareWrites(context, secrets);
   if (!action.reset && secrets.has(MANAGEMENT_TOKEN) && (await isGood(api))) return 'skipped';
   const kept = secrets.has(MANAGEMENT_TOKEN) ? await api.aclSelf().catch(() => null) : null;
   await obtain(context, api, action);
