@@ -19,6 +19,8 @@ export interface ExecOptions {
   /** Returns more input, called when the first output arrives: a round trip within one command. */
   readonly stdinRest?: () => string;
   readonly signal?: AbortSignal;
+  /** Announces further commands, for which a distant connection then opens sessions. */
+  readonly moreFollow?: boolean;
   /** Milliseconds; default 30 000. */
   readonly timeoutMs?: number;
   /** Called when the channel for the command is requested; again if the command has to be resent. */

@@ -157,9 +157,10 @@ export class HostLock {
 
   async #ask(wanted: 'take' | 'free', replaceable: string): Promise<string> {
     const args = [wanted, this.#holder, replaceable, ...this.#paths];
+    const options = { root: true, moreFollow: wanted === 'take' };
     for (let attempt = 1; ; attempt += 1) {
       try {
-        const { code, stdout, stderr } = await this.connection.script(SCRIPT, args, { root: true });
+        const { code, stdout, stderr } = await this.connection.script(SCRIPT, args, options);
         if (code === 0) return stdout;
         const [path] = this.#paths;
         throw new RaftyardError(

@@ -91,6 +91,7 @@ export class SshConnection implements HostConnection {
   async exec(argv: readonly string[], options: ExecOptions = {}): Promise<ExecResult> {
     const result = await this.#queue.add(async () => {
       const client = await this.current();
+      if (options.moreFollow === true) sessionsOf(client).expectMore();
       return options.root === undefined || options.root === false
         ? await runCommand(client, this.host.name, argv, options, null)
         : await this.#execAsRoot(client, argv, options);

@@ -27,6 +27,8 @@ const DISTANT_MS = 15;
 /** A connection is busy after so many commands, until it has none for this time. A status or a plan runs fewer. */
 const BUSY_COMMANDS = 3;
 const BUSY_MS = 5000;
+/** A run has no commands while it waits for Docker and for an election. */
+const ANNOUNCED_MS = 30_000;
 
 /** Reasons 2 and 4 of RFC 4254, section 5.1: sshd returns one of them if there are too many sessions. */
 function isSessionLimit(error: unknown): boolean {
@@ -44,6 +46,7 @@ class Sessions {
   #open = 0;
   /** Commands since the connection was last idle. */
   #commands = 0;
+  #busyMs = BUSY_MS;
   #idle: NodeJS.Timeout | undefined;
   #roundTripMs: number | undefined;
   #refused = false;
@@ -55,11 +58,17 @@ class Sessions {
     this.#roundTripMs = Math.min(ms, this.#roundTripMs ?? ms);
   }
 
+  /** Makes the connection busy from its next command on, and for longer. */
+  expectMore(): void {
+    this.#commands = BUSY_COMMANDS;
+    this.#busyMs = ANNOUNCED_MS;
+  }
+
   /** Starts a command, which is one line for any login shell. @throws RaftyardError connection-lost */
   async start(host: string, command: string): Promise<Session> {
     this.#commands += 1;
     clearTimeout(this.#idle);
-    this.#idle = setTimeout(() => this.#rest(), BUSY_MS).unref();
+    this.#idle = setTimeout(() => this.#rest(), this.#busyMs).unref();
     for (let attempt = 0; ; attempt += 1) {
       try {
         const started = this.#startOnce(command);
@@ -122,6 +131,8 @@ class Sessions {
           this.#refill();
         });
         resolve(session);
+        // The first session has only now shown that the host is distant.
+        this.#refill();
       });
       this.#open += 1;
     });
@@ -134,6 +145,7 @@ class Sessions {
   }
 
   #rest(): void {
+    this.#busyMs = BUSY_MS;
     this.#commands = 0;
     for (const spare of this.#spares.splice(0)) void spare.then(discard);
   }
