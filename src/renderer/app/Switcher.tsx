@@ -67,6 +67,7 @@ function Clusters() {
   const say = useSay();
   const open = useDocument((state) => state.path);
   const clusters = useKnownClusters();
+  const previous = clusters.find(({ path }) => path !== open)?.path;
   return (
     <>
       {clusters.map((cluster) => {
@@ -76,6 +77,8 @@ function Clusters() {
           <Menu.Item
             key={path}
             aria-current={path === open}
+            autoFocus={path === previous}
+            data-autofocus={path === previous || undefined}
             leftSection={<Check size={15} visibility={path === open ? 'visible' : 'hidden'} />}
             onClick={() => path !== open && switchTo(path, watch !== 'off')}
           >

@@ -30,8 +30,15 @@ const HISTORY_OPERATION_LABELS = {
   leadership: msg`Transfer leadership`,
 };
 
-/** Operations whose title already begins with their name. */
-const TITLED: ReadonlySet<Operation> = new Set(['restore', 'start', 'stop', 'restart', 'leadership']);
+/** Operations whose title already names them. */
+const TITLED: ReadonlySet<Operation> = new Set([
+  'restore',
+  'start',
+  'stop',
+  'restart',
+  'leadership',
+  'maintenance',
+]);
 
 /** Shows what a run did, who started it, and its result. */
 export function RunRow({ past }: { readonly past: NamedRun }) {

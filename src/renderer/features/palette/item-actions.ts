@@ -104,11 +104,8 @@ const newDatacenter = (): void =>
 function topologyActions(query: string): readonly Entry[] {
   const { datacenters, hosts, secure } = doc().shown.draft;
   const { noHosts, unmanaged, unusable } = obstacles();
-  const edits = { unavailable: noHosts, detail: msg`In the document only` };
-  const [grow, shrink] = [
-    msg`node grow scale out{#synonyms}`,
-    msg`decommission retire shrink scale in{#synonyms}`,
-  ];
+  const edits = { unavailable: noHosts, detail: msg`Takes effect when you apply` };
+  const [grow, shrink] = [msg`node grow scale out{#synonyms}`, msg`decommission shrink scale in{#synonyms}`];
   const nodes = datacenters.flatMap((dc, datacenter) =>
     dc.nodes.map((one, node) => ({
       ...one,

@@ -107,3 +107,7 @@ it('removes the named node, whatever was selected', () => {
   unregister();
   expect(removed).toEqual([{ kind: 'node', datacenter: 0, node: 2 }]);
 });
+
+it.each(['drain node2', '下线 node2'])('never takes %j for a removal', (query) => {
+  expect(titles(query)).toEqual(['Put node2 into maintenance']);
+});
