@@ -46,6 +46,17 @@ export class MainPage extends Screen {
     return this.page.getByTestId('palette').getByRole('option');
   }
 
+  /** Runs the palette's first result. */
+  async run(query: string): Promise<void> {
+    await (await this.search(query)).first().click();
+  }
+
+  /** Chooses an entry of the menu under the cluster's name. */
+  async switchTo(name: string): Promise<void> {
+    await this.page.getByTestId('switcher').click();
+    await this.page.getByRole('menuitem', { name }).click();
+  }
+
   button(name: string | RegExp): Locator {
     return this.page.getByRole('banner').getByRole('button', { name });
   }
