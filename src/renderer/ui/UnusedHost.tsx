@@ -25,6 +25,7 @@ export function UnusedHost({ index }: { readonly index: number }) {
   return (
     <Button
       size="compact-xs"
+      my={6}
       variant="default"
       disabled={busy}
       onClick={remove}
