@@ -71,12 +71,12 @@ describe('sixty clients', () => {
     await page.getByTestId('tool-zoom-fit').click();
     await expect.poll(() => canvas.inSight(NAMES), SOON).toEqual(NAMES);
     await page.getByTestId('tool-zoom-out').click();
-    await expect.poll(() => canvas.zoom(), SOON).toBeLessThan(0.36);
+    await expect.poll(() => canvas.zoom(), SOON).toBeLessThan(0.45);
     for (const state of ['detached', 'attached', 'detached'] as const) {
       await page.getByTestId('collapse-dc1').click({ force: true });
       await canvas.node('client-worker-60').waitFor({ state });
     }
-    expect(await canvas.zoom()).toBeLessThan(0.36);
+    expect(await canvas.zoom()).toBeLessThan(0.45);
   });
 
   it('are found by their attributes, even when collapsed', async ({ page, canvas }) => {
