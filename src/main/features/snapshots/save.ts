@@ -88,14 +88,16 @@ export async function saveSnapshot(
   const datacenter = datacenterOf(topology, wanted);
   const seal = encrypt ? requireKit(topology, keys).seal : undefined;
   if (topology.secure.acl) requireManagementToken(topology, secrets);
-  // Check the token first: with an outdated store, other requests fail with unclear errors. Without a leader, it cannot be checked.
-  const management = topology.secure.acl
-    ? await queryWithManagementToken(topology, { datacenter }, context, secrets, async ({ api }) =>
-        (await api.leader()) === '' ? null : await acceptedManagement(api),
-      )
-    : null;
   const asking = withReadToken(context, secrets);
-  const { consul, nodes } = await queryAgent(topology, { datacenter }, asking, ({ api }) => agentsOf(api));
+  // The token's error comes first: with an outdated store, other requests fail with unclear errors. Without a leader, it cannot be checked.
+  const [management, { consul, nodes }] = await allInOrder([
+    topology.secure.acl
+      ? queryWithManagementToken(topology, { datacenter }, context, secrets, async ({ api }) =>
+          (await api.leader()) === '' ? null : await acceptedManagement(api),
+        )
+      : null,
+    queryAgent(topology, { datacenter }, asking, ({ api }) => agentsOf(api)),
+  ]);
   const node = stale ? await furthestServer(topology, datacenter, asking) : undefined;
   return await queryWithManagementToken(
     topology,
