@@ -75,8 +75,9 @@ it('finds a refused login despite an open connection, and continues without that
       await app.menu('check-hosts');
       await page.getByRole('button', { name: 'Edit docker03' }).click(LONG);
       await page.locator('[data-field="hosts.2.address"]:focus-within').getByText('check failed').waitFor();
-      // This closes the app's connections.
-      await page.evaluate("window.raftyard.invoke('hosts:forget-secrets')");
+      // A plan uses the open connection until the login settings change.
+      await page.getByLabel('User', { exact: true }).fill('op');
+      await page.keyboard.press('Tab');
       await plan.make();
       await page.getByRole('button', { name: 'Continue without docker03' }).click();
       await plan.issue('limited').waitFor(LONG);
