@@ -52,9 +52,10 @@ async function plainRequests(hosts) {
 /** Runs in the page. Opens the key/value page for the first time, and searches all values. */
 async function browse(needle) {
   const part = (id, inside = '') => document.querySelector(`[data-testid="${id}"] ${inside}`);
+  const alert = () => document.querySelector('main [role="alert"]')?.textContent;
   const until = async (isShown) => {
     do await new Promise(requestAnimationFrame);
-    while (!isShown());
+    while (!isShown() && alert() === undefined);
     await new Promise((done) => setTimeout(done));
     return performance.now();
   };
@@ -82,6 +83,7 @@ async function browse(needle) {
   const search = (await until(() => part('kv-list', 'mark'))) - typed;
   searching = false;
   const [page, blocked] = await Promise.all(waits);
+  if (alert() !== undefined) return { error: alert() };
   return { tree, counts, search, page, blocked, found: Number(part('kv-list', 'li').ariaSetSize) };
 }
 
@@ -98,7 +100,6 @@ export async function keysPart(hosts, text, rounds) {
   const consul = await withCluster(hosts, text, async () => {
     await fill(hosts);
     for (let round = 1; round <= rounds; round++) {
-      console.log(`Round ${round}`);
       const plain = await plainRequests(hosts);
       const app = await withApp(
         [root, document],
@@ -110,8 +111,12 @@ export async function keysPart(hosts, text, rounds) {
           return await inPage(browse, NEEDLE);
         },
       );
+      if (app.error !== undefined) throw new Stop(`The window shows an error: ${app.error}`);
       if (app.found !== plain.matches)
         throw new Stop(`The search found ${app.found} of ${plain.matches} keys.`);
+      console.log(
+        `Round ${round}: folders ${Math.round(app.tree)} ms, longest pause ${Math.round(app.blocked)} ms`,
+      );
       runs.push({ ...plain, ...app });
     }
     return await hosts.consulVersion();
