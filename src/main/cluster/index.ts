@@ -1,6 +1,5 @@
 /** The engine that all features share: connections, secrets, preflight, planning and applying. */
 
-export { applyPlan } from './apply/index.js';
 export { Journal } from './apply/journal.js';
 export { refuseNewHolders, refuseOpenApi, refuseOtherName } from './operations/consent.js';
 export { ClusterOperations } from './operations/index.js';

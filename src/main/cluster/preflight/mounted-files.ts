@@ -1,7 +1,8 @@
 /** Reads small files of containers where the host has them. Docker starts a process of its own for each file, which costs far more. */
-import { setImmediate } from 'node:timers/promises';
+
 import type Docker from 'dockerode';
 import type { HostConnection } from '../../host/types.js';
+import { pause } from '../../lib/wait.js';
 import { fileIn } from './file-in.js';
 
 const LIMIT = 65_536;
@@ -45,7 +46,7 @@ export function throughMounts(
 ): FileReader {
   let batch: { readonly paths: string[]; readonly output: Promise<string[]> } | undefined;
   const readAll = async (paths: readonly string[]): Promise<string[]> => {
-    await setImmediate();
+    await pause(0);
     batch = undefined;
     const options = { root: 'if-possible', timeoutMs: TIMEOUT_MS } as const;
     const { stdout } = await connection.exec(['sh', '-c', READ, 'sh', ...paths], options);
