@@ -12,6 +12,7 @@ import { english, type Message, moreSimilar, msg, namesOr } from '../../shared/t
 import { type Finding, writtenAt } from '../../shared/topology/index.js';
 import { openApplication } from '../commands/pages.js';
 import { useSay } from '../i18n/index.js';
+import { remedyFilter } from '../lib/remedy-filter.js';
 import { isByAddress } from '../stores/connection.js';
 import { useDocument } from '../stores/document.js';
 import { fieldOfCheck } from '../stores/host-problems.js';
@@ -37,12 +38,13 @@ const MAX_DETAILS = 50;
 export function ProblemList({ urgent = false }: { readonly urgent?: boolean }) {
   const { problems, pending, failedChecks, findings } = useProblems();
   if (problems.length + pending.length + failedChecks.length + findings.length === 0) return null;
+  const unseen = remedyFilter();
+  const diagnoses = (isError: boolean): Diagnosis[] =>
+    problems
+      .filter(({ severity }) => (severity === 'error') === isError)
+      .map((one) => ({ ...one, remedies: unseen(one.remedies) }));
   const live = (isError: boolean): ReactNode => (
-    <Paged
-      items={problems.filter(({ severity }) => (severity === 'error') === isError)}
-      step={MAX_DETAILS}
-      as="li"
-    >
+    <Paged items={diagnoses(isError)} step={MAX_DETAILS} as="li">
       {(diagnosis) => <LiveRow key={diagnosis.key} diagnosis={diagnosis} />}
     </Paged>
   );
@@ -53,13 +55,16 @@ export function ProblemList({ urgent = false }: { readonly urgent?: boolean }) {
         <CheckRow
           key={`${checks[0].host}/${checks[0].check}/${english(checks[0].message)}`}
           checks={checks}
+          remedies={unseen(checkRemedies(checks[0]))}
         />
       ))}
       {findings.map((group) => (
         <FindingRow key={findingKey(group[0])} findings={group} />
       ))}
       {live(false)}
-      {pending.length > 0 && <PendingRow pending={pending} />}
+      {pending.length > 0 && (
+        <PendingRow pending={pending} remedies={unseen([{ kind: 'hint', action: 'apply' }])} />
+      )}
     </ul>
   );
 }
@@ -160,7 +165,18 @@ function LiveRow({ diagnosis }: { readonly diagnosis: Diagnosis }) {
   );
 }
 
-function CheckRow({ checks }: { readonly checks: readonly [HostCheck, ...HostCheck[]] }) {
+function checkRemedies(check: HostCheck): Remedy[] {
+  const edit: Remedy = { kind: 'host', host: check.host, field: fieldOfCheck(check) };
+  const again: Remedy = { kind: 'check-hosts' };
+  return [...suggestedBy(check), ...(edit.field?.length === 0 ? [again, edit] : [edit, again])];
+}
+
+type WithRemedies = Pick<TextRowProps, 'remedies'>;
+
+function CheckRow({
+  checks,
+  remedies,
+}: WithRemedies & { readonly checks: readonly [HostCheck, ...HostCheck[]] }) {
   const [first, ...others] = checks;
   const { host, check } = first;
   const details = checks.map((one) => ({
@@ -168,27 +184,25 @@ function CheckRow({ checks }: { readonly checks: readonly [HostCheck, ...HostChe
     hint: one === first ? one.hint : undefined,
   }));
   const message = details[0]?.message ?? first.message;
-  const edit: Remedy = { kind: 'host', host, field: fieldOfCheck(first) };
-  const again: Remedy = { kind: 'check-hosts' };
   return (
     <TextRow
       kind="error"
       testId={`check-${host}-${check}`}
       summary={others.length === 0 ? message : msg`${message} (${others.length} more like this)`}
-      remedies={[...suggestedBy(first), ...(edit.field?.length === 0 ? [again, edit] : [edit, again])]}
+      remedies={remedies}
       details={details}
     />
   );
 }
 
-function PendingRow({ pending }: { readonly pending: readonly LiveProblem[] }) {
+function PendingRow({ pending, remedies }: WithRemedies & { readonly pending: readonly LiveProblem[] }) {
   const subjects = [...new Map(pending.map(pendingSubject).map((one) => [english(one), one])).values()];
   return (
     <TextRow
       kind="pending"
       testId="pending-changes"
       summary={msg`Not applied yet: ${namesOr(subjects, msg`${subjects.slice(0, 2)} and others`)}`}
-      remedies={[{ kind: 'hint', action: 'apply' }]}
+      remedies={remedies}
       details={pending}
     />
   );

@@ -107,6 +107,7 @@ describe('the snapshots', () => {
     onHosts = [{ ...record, index: 60, size: 9, host: 'docker01', name: ON_HOST, path: '', consul: '' }];
     const listed = await say('list', document);
     expect(listed.stdout).toMatch(new RegExp(`${name} +Consul 1.8.7 +index 54 +4 kB +3 days ago`));
+    expect(listed.stdout).toContain('40 keys');
     expect(listed.stdout).toMatch(new RegExp(`${ON_HOST} +index 60`));
     expect(listed.stderr).toContain('docker02');
     // Without a schedule, no age is too old.

@@ -5,6 +5,7 @@ import type { HintAction } from '../../../shared/text/index.js';
 export type Task =
   | Remedy['kind']
   | HintAction
+  | `log of ${string}`
   | 'save'
   | 'secure'
   | 'connect-application'
@@ -13,7 +14,10 @@ export type Task =
 /** The tasks that have a button further up. */
 export type Offered = ReadonlySet<Task>;
 
+function taskOf(remedy: Remedy): Task {
+  if (remedy.kind === 'log') return `log of ${remedy.node}`;
+  return remedy.kind === 'hint' ? remedy.action : remedy.kind;
+}
+
 export const offeredBy = (problems: readonly Diagnosis[]): Offered =>
-  new Set(
-    problems.flatMap(({ remedies }) => remedies.map((one) => (one.kind === 'hint' ? one.action : one.kind))),
-  );
+  new Set(problems.flatMap(({ remedies }) => remedies.map(taskOf)));

@@ -1,6 +1,12 @@
 /** The palette's actions on single nodes, hosts, services, applications and snapshots. */
 import { type Message, msg, nameList } from '../../../shared/text/index.js';
-import { addDatacenter, addNode, type Role } from '../../../shared/topology/index.js';
+import {
+  addDatacenter,
+  addNode,
+  moveNodes,
+  type NodeRef,
+  type Role,
+} from '../../../shared/topology/index.js';
 import { runOnCanvas, showPlan } from '../../commands/commands.js';
 import { supplyCertificate } from '../../commands/keys.js';
 import {
@@ -94,6 +100,13 @@ const newNode = (role: Role) => (): void =>
     ui().goTo({ kind: 'node', ...ref });
   });
 
+const moveNode = (node: NodeRef, datacenter: number) => (): void =>
+  attempt(() => {
+    const { text, refs } = moveNodes(doc().text, [node], datacenter);
+    doc().change({ text });
+    for (const ref of refs) ui().goTo({ kind: 'node', ...ref });
+  });
+
 const newDatacenter = (): void =>
   attempt(() => {
     const { text, datacenter } = addDatacenter(doc().text);
@@ -127,6 +140,11 @@ function topologyActions(query: string): readonly Entry[] {
           onSelected('duplicate', item),
           msg`copy clone{#synonyms}`,
           edits,
+        ),
+        ...datacenters.flatMap(({ name: other = '' }, index) =>
+          index === item.datacenter
+            ? []
+            : action(msg`Move ${name} to ${other}{#node}`, moveNode(item, index), msg`Datacenter`, edits),
         ),
         ...(secure.tls && role === 'server'
           ? [
