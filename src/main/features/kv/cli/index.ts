@@ -2,7 +2,14 @@
 import { type Command, Option } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
 import { documentArgument } from '../../../cli/program/document.js';
-import { type Act, JSON_OPTION, kitOptions, vaultOptions, YES } from '../../../cli/program/options.js';
+import {
+  type Act,
+  JSON_LINES,
+  JSON_OPTION,
+  kitOptions,
+  vaultOptions,
+  YES,
+} from '../../../cli/program/options.js';
 import type { KvOptions } from './common.js';
 
 const PATH = msg`Key, or folder ending with /`.template;
@@ -35,13 +42,14 @@ export function addKvCommands(program: Command, act: Act): void {
   const kv = program
     .command('kv')
     .description(msg`Search, move, compare and restore keys of the KV store`.template);
-  const reading = (name: string, document = documentArgument()): Command =>
+  const command = (name: string, document = documentArgument()): Command =>
     vaultOptions(kv.command(name))
       .addArgument(document)
-      .option('--datacenter <name>', msg`Datacenter of the keys (default: the first)`.template)
-      .option(...JSON_OPTION);
+      .option('--datacenter <name>', msg`Datacenter of the keys (default: the first)`.template);
+  const reading = (name: string): Command => command(name).option(...JSON_OPTION);
   const writing = (name: string, document = documentArgument()): Command =>
-    reading(name, document)
+    command(name, document)
+      .option(...JSON_LINES)
       .option(...YES)
       .option('--dry-run', msg`Show the review and change nothing`.template)
       .option('--anyway', msg`With --yes, also accept risks such as locked keys`.template)
