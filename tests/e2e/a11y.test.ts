@@ -35,6 +35,8 @@ describe.each(['light', 'dark'] as const)('in the %s theme', (theme) => {
     for (const open of ['welcome-new', 'welcome-range', 'welcome-connect', 'welcome-import']) {
       await app.page.getByTestId(open).click();
       await app.page.getByRole('dialog').waitFor();
+      // Its button changes color when the check of this computer ends.
+      if (open === 'welcome-range') await app.page.locator('[data-testid="range-up"]:enabled').waitFor();
       expect(await findings(app.page)).toEqual([]);
       await app.page.keyboard.press('Escape');
       await app.page.getByRole('dialog').waitFor({ state: 'detached' });

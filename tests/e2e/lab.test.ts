@@ -49,7 +49,7 @@ it('kills the leader with one button, shows the effects, and repairs the cluster
   await page.getByTestId('lab-why').getByText('Your answer: They fail until it is back.').waitFor(LONG);
   await page
     .getByTestId('lab-picture')
-    .getByText(/failed|stopped/)
+    .getByText(/Failed|Stopped/)
     .first()
     .waitFor();
   await page

@@ -37,15 +37,15 @@ async function nothingWritten(): Promise<void> {
     expect(text).not.toContain(secret);
 }
 
-/** Returns how many requests the servers have logged as denied, or as sent with an unknown token. */
-async function deniedRequests(): Promise<number> {
+/** Returns the requests that the servers have logged as denied, or as sent with an unknown token. */
+async function deniedRequests(): Promise<string[]> {
   const topology = await rangeDocument();
   const logs = await Promise.all(
     allNodes(topology).map(({ host, node }) =>
       rootScript(topology, host.name, `docker logs ${node.container} 2>&1`),
     ),
   );
-  return logs.join('\n').match(/\[ERROR\] +agent\.http.*(ACL|Permission denied)/g)?.length ?? 0;
+  return logs.join('\n').match(/\[ERROR\] +agent\.http.*(ACL|Permission denied)/g) ?? [];
 }
 
 /** Each test continues from the state of the previous one. */
@@ -85,8 +85,10 @@ describe('a cluster that is secured by one switch', () => {
     await expect
       .poll(() => page.getByTestId('live-facts').textContent(), { timeout: 30_000 })
       .toMatch(/gossip and RPC encrypted[\s\S]*Certificate expires/);
-    // The apply itself waits for the quorum before any token exists.
-    expect(await deniedRequests()).toBeLessThan(10);
+    // Before any token exists, the apply itself polls for the quorum and the ACL system, and asks each agent about its gossip.
+    const polls = /url=\/v1\/(agent\/members|operator\/raft\/configuration|acl\/bootstrap)/;
+    const denied = (await deniedRequests()).filter((line) => !polls.test(line));
+    expect(denied.length, denied.join('\n')).toBeLessThan(7);
   }, 240_000);
 
   it('shows the Consul UI read-only, without exposing the token to it', async ({ main, consulUi }) => {
@@ -181,7 +183,7 @@ describe('a cluster that is secured by one switch', () => {
     const denied = await deniedRequests();
     // Longer than the interval of the statistics, which need a token.
     await page.waitForTimeout(3000);
-    expect(await deniedRequests()).toBe(denied);
+    expect(await deniedRequests()).toEqual(denied);
     await questions.passphrase(PASSPHRASE);
     await page.getByTestId('overview-health').getByText('Healthy').waitFor({ timeout: 30_000 });
     expect(await page.getByText('requires its ACL tokens').count()).toBe(0);
