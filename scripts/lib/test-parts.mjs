@@ -30,7 +30,7 @@ const PARTS = [
     title: 'Integration tests',
     suite: 'all',
     project: 'integration',
-    lanes: 4,
+    lanes: 5,
     programs: {
       ssh: 'openssh-client',
       'docker-compose': 'docker-compose',
@@ -42,7 +42,7 @@ const PARTS = [
     title: 'End-to-end tests',
     suite: 'all',
     project: 'e2e',
-    lanes: 3,
+    lanes: 4,
     window: true,
     programs: {
       ssh: 'openssh-client',

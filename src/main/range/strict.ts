@@ -16,9 +16,19 @@ const HOST_KEYS = [
 /** Does what `loginctl enable-linger` does. Otherwise each login after a pause starts root's service manager again. */
 const LINGER = 'install -D -m 0644 /dev/null /var/lib/systemd/linger/root';
 
+/**
+ * Gives a host one processor, like a small virtual machine: its many short programs then need about a quarter less processor time. Hosts
+ * take turns, as do the ranges `NAME`, `NAME-2` and so on.
+ */
+function onOneProcessor(container: string): string {
+  const [, range = '1', host = '0'] = /(?:-(\d))?-docker(\d+)$/.exec(container) ?? [];
+  return `taskset -pc $((${Number(range) + Number(host)} % $(nproc))) $$ >/dev/null 2>&1`;
+}
+
 /** Returns the commands that a strict host runs before systemd. The first host gets bash as `sh`, as on RHEL and Fedora. */
-export const strictCommands = ({ name }: RangeStateHost): string[] => [
+export const strictCommands = ({ name, container }: RangeStateHost): string[] => [
   ...(name === 'docker01' ? ['ln -sf bash /bin/sh'] : []),
   ...HOST_KEYS,
   LINGER,
+  onOneProcessor(container),
 ];
