@@ -211,7 +211,9 @@ describe('canary secrets', () => {
     const folderOfTry = mkdtempSync(join(written, 'try-'));
     const out = (name: string): string => join(folderOfTry, name);
     expect(await raftyard('validate', document, '--json')).toBe(0);
-    expect(await raftyard('plan', document, '--out', out('plan.json'), '--verbose', ...agreed, ...unlock)).toBe(0);
+    expect(
+      await raftyard('plan', document, '--out', out('plan.json'), '--verbose', ...agreed, ...unlock),
+    ).toBe(0);
     const wrong = out('wrong.raftyard');
     const hosts = topology.hosts.map((host) => ({
       ...host,
