@@ -1,4 +1,10 @@
-import { endOf, type NamedRun, operationOf, unreadNote } from '../../../../shared/run/history.js';
+import {
+  endOf,
+  type NamedRun,
+  operationOf,
+  type RecordedRun,
+  unreadNote,
+} from '../../../../shared/run/history.js';
 import { verdictOf } from '../../../../shared/run/rehearsal.js';
 import { changesIn, dateTimeText, msg, type Text } from '../../../../shared/text/index.js';
 import type { App } from '../../../cli/app.js';
@@ -14,7 +20,7 @@ export async function history(app: App, file: string): Promise<number> {
   const { say } = app.style;
   if (app.json)
     app.result<'history'>({
-      runs: runs.map(({ request: _title, ...run }: NamedRun) => run),
+      runs: runs.map(({ request: _title, ...run }: NamedRun): RecordedRun => run),
       unread,
       rehearsals,
     });
