@@ -44,3 +44,5 @@ export function addressable(path: string): string {
   const printable = path.slice(0, /\p{C}|[^\S ]/u.exec(path)?.index);
   return printable.slice(0, /(?<=^|\/)\.{0,2}\/|(?<=^|\/)\.\.?$/.exec(printable)?.index);
 }
+
+export const parentOf = (path: string): string => path.slice(0, path.length - lastPart(path).length);

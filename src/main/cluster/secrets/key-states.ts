@@ -1,4 +1,3 @@
-import { X509Certificate } from 'node:crypto';
 import {
   CA_CERTIFICATE,
   GOSSIP_KEY,
@@ -7,15 +6,12 @@ import {
   MANAGEMENT_TOKEN_NEXT,
 } from '../../../shared/desired/index.js';
 import type { KeyState, SecretsState } from '../../../shared/ipc/secrets.js';
+import { expiryOf } from '../../consul/certificates.js';
 import { type Contents, changedAt } from './history.js';
 
-function expiryOf(certificate = ''): Pick<KeyState, 'ends'> {
-  try {
-    return { ends: new Date(new X509Certificate(certificate).validTo).toISOString() };
-  } catch {
-    // The state of the other keys is still of use.
-    return {};
-  }
+function endOf(certificate = ''): Pick<KeyState, 'ends'> {
+  const ends = expiryOf(certificate);
+  return ends === undefined ? {} : { ends };
 }
 
 /** Returns the dates and state of a cluster's main secrets. */
@@ -29,6 +25,6 @@ export function keyStates(contents: Contents): NonNullable<SecretsState['keys']>
   return {
     gossip: stateOf(GOSSIP_KEY, GOSSIP_KEY_NEXT in values),
     management: stateOf(MANAGEMENT_TOKEN, MANAGEMENT_TOKEN_NEXT in values),
-    ca: ca && { ...ca, ...expiryOf(values[CA_CERTIFICATE]) },
+    ca: ca && { ...ca, ...endOf(values[CA_CERTIFICATE]) },
   };
 }

@@ -7,8 +7,8 @@ import type { KeyPair } from '../../../shared/live/key-operations.js';
 import {
   addressable,
   isFolder,
-  lastPart,
   likePair,
+  parentOf,
   pathOf,
   shownPath,
 } from '../../../shared/live/key-paths.js';
@@ -44,7 +44,6 @@ const named = (paths: readonly string[]): MessageValue =>
     ? msg`${paths.length} keys and folders`
     : paths.map((path) => (path.length > MAX_NAME ? `${path.slice(0, MAX_NAME)}…` : shownPath(path)));
 
-const parentOf = (path: string): string => path.slice(0, path.length - lastPart(path).length);
 const deleting = (key: string): KeyRequest => ({ key, after: null });
 const setting = (wanted: SourceKeys): KeyRequest[] => [...wanted].map(([key, after]) => ({ key, after }));
 

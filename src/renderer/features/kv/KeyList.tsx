@@ -2,11 +2,11 @@ import { useViewportSize } from '@mantine/hooks';
 import { Folder, KeyRound } from 'lucide-react';
 import { type KeyboardEvent, type MouseEvent, useLayoutEffect, useRef, useState } from 'react';
 import type { FolderCounts } from '../../../shared/live/key-operations.js';
-import { isFolder } from '../../../shared/live/key-paths.js';
+import { isFolder, parentOf } from '../../../shared/live/key-paths.js';
 import { msg, numberText } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import styles from './kv.module.css';
-import { parentOf, shownName } from './kv-paths.js';
+import { shownName } from './kv-paths.js';
 import type { Listing } from './reads.js';
 import type { PathAction } from './requests.js';
 

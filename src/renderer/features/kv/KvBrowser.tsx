@@ -2,7 +2,7 @@ import { Button, Loader, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { SearchIcon } from 'lucide-react';
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
-import { isFolder } from '../../../shared/live/key-paths.js';
+import { isFolder, parentOf } from '../../../shared/live/key-paths.js';
 import { msg } from '../../../shared/text/index.js';
 import { notify, notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
@@ -20,7 +20,7 @@ import { KeyList } from './KeyList.js';
 import { Drafts, ListHead } from './KeySide.js';
 import { KvBar } from './KvBar.js';
 import styles from './kv.module.css';
-import { outermost, parentOf } from './kv-paths.js';
+import { outermost } from './kv-paths.js';
 import { type From, useListing } from './reads.js';
 import { dialogFor, type KeyChangeRequest, type KeyDialog, type PathAction } from './requests.js';
 

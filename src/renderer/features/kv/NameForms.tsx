@@ -1,7 +1,7 @@
 /** Forms that ask for a name: of a new key, or of the place that keys go to. */
 import { Button, TextInput } from '@mantine/core';
 import { type ReactNode, useState } from 'react';
-import { isFolder, lastPart } from '../../../shared/live/key-paths.js';
+import { isFolder, lastPart, parentOf } from '../../../shared/live/key-paths.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { openKey } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
@@ -9,7 +9,7 @@ import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { keepDraft, useKeyDrafts } from '../../stores/key-drafts.js';
 import { ErrorNote } from '../../ui/parts.js';
-import { destinations, isUsableName, parentOf, shownName } from './kv-paths.js';
+import { destinations, isUsableName, shownName } from './kv-paths.js';
 import type { FormProps, Relocation } from './requests.js';
 import styles from './review.module.css';
 

@@ -1,7 +1,7 @@
 /** Displays paths, and reads those that a user types. Pure. */
 import { maskControls } from '../../../shared/clean.js';
 import type { KeyPair } from '../../../shared/live/key-operations.js';
-import { lastPart, likePair, pathOf } from '../../../shared/live/key-paths.js';
+import { likePair, pathOf } from '../../../shared/live/key-paths.js';
 
 interface Crumb {
   readonly name: string;
@@ -16,8 +16,6 @@ export function crumbs(prefix: string): Crumb[] {
     prefix: `${parts.slice(0, i + 1).join('/')}/`,
   }));
 }
-
-export const parentOf = (path: string): string => path.slice(0, path.length - lastPart(path).length);
 
 /** Returns the folder that a user typed: `/a/b` → `a/b/`. */
 export const asFolder = (typed: string): string => typed.replace(/\/*$/, '/').replace(/^\/+/, '');

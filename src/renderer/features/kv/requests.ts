@@ -1,8 +1,9 @@
 /** What the page's dialogs ask for, and how a request is named on its button. Pure. */
+
 import type { Request, Response } from '../../../shared/ipc/index.js';
+import { parentOf } from '../../../shared/live/key-paths.js';
 import { keyCountText } from '../../../shared/snapshots/label.js';
 import { type Language, type Message, msg } from '../../../shared/text/index.js';
-import { parentOf } from './kv-paths.js';
 
 export type KeyChangeRequest = Request<'kv:plan'>['request'];
 export type KeyPlan = NonNullable<Response<'kv:plan'>>;

@@ -1,8 +1,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { crumbs, destinations, outermost, parentOf } from '../../../../src/renderer/features/kv/kv-paths.js';
+import { crumbs, destinations, outermost } from '../../../../src/renderer/features/kv/kv-paths.js';
 import { wordsFor } from '../../../../src/renderer/features/kv/requests.js';
 import { decoded, encoded, encodingOf } from '../../../../src/renderer/features/kv/value-text.js';
+import { parentOf } from '../../../../src/shared/live/key-paths.js';
 import { english } from '../../../../src/shared/text/index.js';
 
 it('splits paths into folders', () => {
