@@ -1,0 +1,18 @@
+import { expect, it, vi } from 'vitest';
+import { acceptedManagement } from '../../../src/main/cluster/acl/outdated.js';
+import type { ConsulApi } from '../../../src/main/consul/client.js';
+import { RaftyardError } from '../../../src/shared/errors.js';
+
+function failingOnce(reason: string): ConsulApi {
+  const error = new RaftyardError('consul-api', `Consul returned 500 for /v1/acl/token/self: ${reason}`);
+  const aclSelf = vi.fn().mockRejectedValueOnce(error).mockResolvedValue({ accessor: 'ours' });
+  return { aclSelf } as unknown as ConsulApi;
+}
+
+it('waits for a restarted server to leave the legacy ACL mode', async () => {
+  expect(await acceptedManagement(failingOnce('The ACL system is currently in legacy mode.'))).toBe('ours');
+});
+
+it('reports any other error at once', async () => {
+  await expect(acceptedManagement(failingOnce('No cluster leader'))).rejects.toThrow('No cluster leader');
+});
