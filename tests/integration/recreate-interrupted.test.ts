@@ -18,6 +18,10 @@ import {
   until,
 } from './support.js';
 
+/** Does nothing if a failed attempt has already renamed the container. */
+const SET_ASIDE =
+  'docker inspect consul02-before >/dev/null 2>&1 || { docker stop consul02 && docker rename consul02 consul02-before; }';
+
 let first: Topology;
 let changed: Topology;
 
@@ -34,8 +38,19 @@ async function filesOf(topology: Topology): Promise<Record<string, string>> {
   );
 }
 
+/** Waits until the running servers have a running leader: an election between a plan and its apply outdates the plan. */
+async function untilLed({ hosts }: Topology): Promise<void> {
+  const ask = 'if [ -n "$(docker ps -q)" ]; then curl -fsS 127.0.0.1:8500/v1/status/leader; fi';
+  await until('the running servers agree on one of them', 60_000, async () => {
+    const answers = await Promise.all(hosts.map(({ name }) => rootScript(changed, name, ask)));
+    const agreed = new Set(answers.filter((answer) => answer !== '')).size === 1;
+    return agreed && hosts.some(({ advertise }, index) => answers[index]?.includes(`${advertise}:`));
+  });
+}
+
 /** Asserts that the next apply converges and leaves nothing behind. */
 async function expectMended(topology: Topology): Promise<void> {
+  await untilLed(topology);
   const { summary } = await applyTo(topology);
   expect(summary.failed).toEqual([]);
   expect((await statusOf(topology)).problems).toEqual([]);
@@ -151,13 +166,13 @@ describe('an interrupted re-creation', () => {
   });
 
   it('with the old container renamed and no new one: the new one is created', async () => {
-    await rootScript(changed, 'docker02', 'docker stop consul02 && docker rename consul02 consul02-before');
+    await rootScript(changed, 'docker02', SET_ASIDE);
     expect(await names('docker02')).toBe('consul02-before exited');
     await expectMended(changed);
   });
 
   it('with the new container running beside the old one: the old one is removed, and the plan says so', async () => {
-    await rootScript(changed, 'docker02', 'docker stop consul02 && docker rename consul02 consul02-before');
+    await rootScript(changed, 'docker02', SET_ASIDE);
     await onHost(changed, 'docker02', async (connection) => {
       const docker = await connection.docker();
       const { Config, HostConfig } = await docker.getContainer('consul02-before').inspect();
