@@ -3,15 +3,18 @@ import ipaddr from 'ipaddr.js';
 
 type Address = ipaddr.IPv4 | ipaddr.IPv6;
 
+/** Much faster than the library, which throws for each host name. That matters for lists of hosts, and rules between each pair. */
+const PLAIN_IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)\.){3}(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)$/;
+
 /**
  * Parses an IP address; stricter than the library: rejects octal or shortened IPv4 addresses, and zones (`fe80::1%eth0`), which are valid
  * on a single host only. An IPv4-mapped IPv6 address becomes the IPv4 address.
  */
 function parse(text: string): Address | undefined {
   const { IPv4, IPv6 } = ipaddr;
-  if (IPv4.isValidFourPartDecimal(text)) return IPv4.parse(text);
+  if (PLAIN_IPV4.test(text)) return IPv4.parse(text);
   const tail = text.slice(text.lastIndexOf(':') + 1);
-  if (!text.includes(':') || (tail.includes('.') && !IPv4.isValidFourPartDecimal(tail))) return undefined;
+  if (!text.includes(':') || (tail.includes('.') && !PLAIN_IPV4.test(tail))) return undefined;
   if (text.includes('%') || !IPv6.isValid(text)) return undefined;
   const address = IPv6.parse(text);
   return address.isIPv4MappedAddress() ? address.toIPv4Address() : address;
@@ -22,9 +25,6 @@ export function ipFamily(text: string): 4 | 6 | undefined {
   const kind = parse(text)?.kind();
   return kind === undefined ? undefined : kind === 'ipv4' ? 4 : 6;
 }
-
-/** Much faster than parsing, which matters for firewall rules between each pair of hosts. */
-const PLAIN_IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)\.){3}(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)$/;
 
 /** Returns whether a text is an IPv4 or IPv6 address. */
 export const isIpAddress = (text: string): boolean => PLAIN_IPV4.test(text) || parse(text) !== undefined;
