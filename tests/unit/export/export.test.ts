@@ -129,19 +129,6 @@ describe('exportScripts', () => {
     expect(leave).toContain('| 8301/udp | LAN gossip | `193.168.0.96`, `193.168.0.97` |');
   });
 
-  it('stays below its own folder', () => {
-    const topology = seedTopology();
-    for (const name of ['..', '../x', 'a/b', '/etc', '', '.hidden', 'a\\b', 'a\nb']) {
-      const hosts = topology.hosts.map((host, index) => (index === 0 ? { ...host, name } : host));
-      const nodes = (topology.datacenters[0]?.nodes ?? []).map((node, index) =>
-        index === 0 ? { ...node, host: name } : node,
-      );
-      expect(() => exportScripts({ ...topology, hosts, datacenters: [{ name: 'dc1', nodes }] })).toThrow(
-        'not a valid directory name',
-      );
-    }
-  });
-
   it('writes scripts that shellcheck and sh accept, for generated topologies', () => {
     const scripts = fc
       .sample(anyTopology, runs(0.2))

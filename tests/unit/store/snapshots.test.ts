@@ -78,7 +78,8 @@ describe('an archive', () => {
   it('is refused if it decompresses without limit, and reading can be cancelled', async () => {
     const path = join(home, 'bomb.snap');
     const files = pack();
-    files.entry({ name: 'state.bin' }, Buffer.alloc(65 << 20));
+    // This byte begins one long value. Zeros would be 34 million records to count.
+    files.entry({ name: 'state.bin' }, Buffer.alloc(65 << 20, 0xc6));
     files.finalize();
     await pipeline(files, createGzip({ level: 1 }), createWriteStream(path));
     await expect(readSnapshot(path)).rejects.toThrow('it unpacks to more than 200 times its size');
