@@ -1,13 +1,17 @@
 /** Daily work from the palette, the Services page and the switcher. */
+import { X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { beforeEach, expect } from 'vitest';
+import { dateText } from '../../src/shared/text/index.js';
 import { setField } from '../../src/shared/topology/index.js';
 import { afterEarlierTests, more } from '../integration/steps.js';
+import { rangeDocument, rootScript } from '../integration/support.js';
 import { appOnRange } from './fixture.js';
 import { BackupsPage } from './pages/backups.js';
 
+const began = Date.now();
 const LONG = { timeout: 90_000 };
 const WEB = {
   name: 'web',
@@ -108,12 +112,20 @@ more.describe('a secured cluster', () => {
     await main.show('History');
     await page.getByTestId('history').getByText('Maintenance').first().waitFor();
     await main.run('show cluster keys');
-    for (const text of [
-      'Current key: stored on',
-      'CA certificate: valid until',
-      'Server certificates: valid until',
-    ])
-      await page.getByText(text).waitFor();
+    const topology = await rangeDocument();
+    const endOf = async (name: string): Promise<string> => {
+      const { validTo } = new X509Certificate(
+        await rootScript(topology, 'docker01', `cat $(find /opt/consul -name ${name})`),
+      );
+      return dateText(Date.parse(validTo), 'en');
+    };
+    await page.getByText(`CA certificate: valid until ${await endOf('ca.pem')}.`).waitFor();
+    await page.getByText(`Server certificates: valid until ${await endOf('agent.pem')}.`).waitFor();
+    const stored = await page.getByText('Current key: stored on').textContent();
+    const storedAt = Date.parse(/stored on (.*)\./.exec(stored ?? '')?.[1] ?? '');
+    // The time is shown without seconds.
+    expect(storedAt).toBeGreaterThan(began - 60_000);
+    expect(storedAt).toBeLessThanOrEqual(Date.now());
   });
 
   it('is connected again after a switch, which asks about edits', async ({ app, page, main, file }) => {

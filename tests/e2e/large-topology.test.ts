@@ -101,7 +101,7 @@ describe('a thousand nodes', () => {
         .last()
         .evaluate((tile: HTMLCanvasElement) => tile.toDataURL());
     // Tiles beyond the window are added once the view has come to rest.
-    await page.waitForTimeout(1000);
+    await expect.poll(() => page.locator('[data-rested="false"]').count(), SOON).toBe(0);
     const before = await hiddenTile();
     await page.keyboard.press('Delete');
     await canvas.node('client-500').waitFor({ state: 'detached' });

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, vi } from 'vitest';
 import { rangeTopology } from '../../src/main/range/index.js';
+import { readTopology } from '../../src/shared/topology/index.js';
 import { afterEarlierTests, more } from '../integration/steps.js';
 import { raftyard, range, rangeDocument } from '../integration/support.js';
 import { appOnRange } from './fixture.js';
@@ -106,5 +107,9 @@ it('a lost document is recovered from the first screen', async ({ page, app, fil
   await app.answerSaveDialog(recovered);
   await page.getByTestId('recover-save').click();
   await page.getByText(/ · saved$/).waitFor();
-  expect(readFileSync(recovered, 'utf8')).toContain(id);
+  const read = (path: string) => readTopology(readFileSync(path, 'utf8')).topology;
+  expect(read(recovered)).toMatchObject({ id, name: 'store', raftMultiplier: 2, scriptChecks: true });
+  expect(read(recovered)).toEqual(read(join(file.folder, 'theirs.raftyard')));
+  const planned = await raftyard('plan', recovered, '--detailed-exitcode');
+  expect(planned.code, planned.stdout + planned.stderr).toBe(0);
 });

@@ -125,10 +125,17 @@ describe('a systemd server with ACLs that accepts only HTTPS with client certifi
       expect(await cli(1, ...args)).toMatch(/does not manage node1.*raftyard adopt/s);
   });
 
-  more.it('restores its snapshot', async () => {
+  it('has the keys of its snapshot after a restore, and no later ones', async () => {
+    const kv = (path: string, options = '') =>
+      machine.run(`cd /etc/consul.d/tls; curl -fsS --cacert ca.pem --cert server.pem --key server-key.pem \\
+        -H 'X-Consul-Token: ${secrets[0]}' ${options} 'https://127.0.0.1:8501/v1/kv/${path}'`);
     const snapshot = join(folder, 'one.snap');
+    await kv('shop/price', '-X PUT -d saved');
     await cli(0, 'snapshot', 'save', file, '--out', snapshot);
+    for (const key of ['shop/price', 'shop/later']) expect(await kv(key, '-X PUT -d changed')).toBe('true');
     await cli(0, 'snapshot', 'restore', file, snapshot, '--replace', 'imported');
+    expect(await kv('shop/price?raw')).toBe('saved');
+    expect(JSON.parse(await kv('?keys'))).toEqual(['shop/price']);
     await healthy();
   });
 

@@ -22,6 +22,7 @@ import {
   bareHosts,
   CONSUL,
   changesLeft,
+  firstNodes,
   outer,
   planFor,
   raftyard,
@@ -36,6 +37,20 @@ const LOST = ['docker02', 'docker03'];
 const LOSE_DISK = 'docker rm -fv $(docker ps -aq); docker volume rm $(docker volume ls -q)';
 const machineOf = (name: string) =>
   outer.getContainer(range.hosts.find((host) => host.name === name)?.container ?? '');
+
+/** Kills a recovery once the remaining servers are stopped, while it rewrites their list of peers. */
+async function killRecovery(...args: string[]): Promise<void> {
+  const child = spawn(process.execPath, ['bin/raftyard.js', 'recover', '--yes', '--json', ...args], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
+  let text = '';
+  child.stdout.on('data', (chunk: Buffer) => {
+    text += chunk.toString();
+    if (text.includes('/raft-peers/')) child.kill('SIGKILL');
+  });
+  await once(child, 'close');
+  expect(child.signalCode, text).toBe('SIGKILL');
+}
 
 describe('three servers, of which two are gone', () => {
   beforeEach(afterEarlierSteps);
@@ -123,6 +138,23 @@ describe('three servers, of which two are gone', () => {
   });
 });
 
+it('finishes a recovery that was killed while the only remaining server was stopped', async () => {
+  const { plain, file } = new ClusterLife(firstNodes(await rangeDocument(), 2));
+  const onSurvivor = (script: string) => rootScript(plain, 'docker01', script);
+  await bareHosts(plain);
+  expect((await applyTo(plain)).summary.result).toBe('done');
+  await onSurvivor('docker exec consul01 consul kv put kept yes');
+  await rootScript(plain, 'docker02', LOSE_DISK);
+  await until('the quorum is lost', 60_000, async () =>
+    (await statusOf(plain)).problems.some((problem) => problem.includes('has lost quorum')),
+  );
+  await killRecovery(file);
+  expect(await onSurvivor('docker ps -q')).toBe('');
+  await run(0, 'recover', file, '--yes');
+  expect(await onSurvivor('docker exec consul01 consul kv get kept')).toBe('yes');
+  await onSurvivor('docker exec consul01 consul kv put after yes');
+});
+
 more.it(
   'a secured cluster recovers with one of three servers, and grows back',
   async () => {
@@ -171,16 +203,7 @@ more.describe('five servers, of which three are gone', () => {
     await until('the quorum is lost', 60_000, async () =>
       (await statusOf(five)).problems.some((problem) => problem.includes('Missing: node3, node4, node5')),
     );
-    const child = spawn(process.execPath, ['bin/raftyard.js', 'recover', file, '--yes', '--json', ...gone], {
-      stdio: ['ignore', 'pipe', 'ignore'],
-    });
-    let text = '';
-    child.stdout.on('data', (chunk: Buffer) => {
-      text += chunk.toString();
-      if (text.includes('/raft-peers/')) child.kill('SIGKILL');
-    });
-    await once(child, 'close');
-    expect(child.signalCode).toBe('SIGKILL');
+    await killRecovery(file, ...gone);
     const again = await raftyard('recover', file, '--yes', ...gone);
     expect(again.code, again.stderr).toBe(0);
     expect(await rootScript(five, 'docker02', 'docker exec consul02 consul kv get kept')).toBe('yes');

@@ -80,6 +80,7 @@ function Tiles({ cards, x, y }: { readonly cards: readonly CardNode[] } & Point)
       className={styles.painting}
       style={{ transform: `scale(${1 / scale}) translate(${snapped})` }}
       data-exact={exact}
+      data-rested={exact && rested === seen}
       aria-hidden
     >
       {tiles
