@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
@@ -22,11 +23,15 @@ const LONG =
 /** Loading the product's modules takes seconds, so a worker keeps them between files. */
 const SHARED_MODULES = { isolate: false, setupFiles: ['tests/each-file.ts'] };
 
+const WITH_SHORTCUTS = { isolate: false, setupFiles: ['tests/each-file.ts', 'tests/take-shortcuts.ts'] };
+
+/** Hosts boot with firewalld, and starting it again is slow, so the files that need it come first. */
+const rankOf = ({ moduleId }: TestSpecification): number =>
+  (readFileSync(moduleId, 'utf8').includes('withFirewalld();') ? 0 : 2) + (LONG.test(moduleId) ? 0 : 1);
+
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    const isLong = ({ moduleId }: TestSpecification): boolean => LONG.test(moduleId);
-    return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))];
+    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b));
   }
 }
 
@@ -86,7 +91,7 @@ export default defineConfig({
       {
         test: {
           name: 'e2e',
-          ...SHARED_MODULES,
+          ...WITH_SHORTCUTS,
           include: ['tests/e2e/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts', 'tests/e2e/setup.ts'],
           maxWorkers: WINDOW_LANES,
@@ -109,7 +114,7 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
-          ...SHARED_MODULES,
+          ...WITH_SHORTCUTS,
           include: ['tests/integration/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts', 'tests/integration/setup.ts'],
           // Hosts that tests break on purpose: no two files share a range.

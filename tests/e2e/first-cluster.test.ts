@@ -4,11 +4,14 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readTopology } from '../../src/shared/topology/index.js';
 import { range } from '../integration/support.js';
+import { withFirewalld } from '../shortcuts.js';
 import { RunningApp } from './app.js';
 import { wipe } from './fixture.js';
 import { MainPage } from './pages/main.js';
 import { PlanPage } from './pages/plan.js';
 import { QuestionDialogs } from './pages/questions.js';
+
+withFirewalld();
 
 const PASSPHRASE = 'a vault for the tests';
 

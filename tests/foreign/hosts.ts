@@ -13,7 +13,7 @@ export const machinesOf = (range: RangeStatus): Machine[] =>
 export const nodeName = ({ range, host }: Machine): string => `node${range.hosts.indexOf(host) + 1}`;
 
 /** Opens Consul's cluster ports with rich rules, which a wipe removes without restarting firewalld. */
-export const OPEN_PORTS = `firewall-cmd -q ${['tcp', 'udp']
+export const OPEN_PORTS = `! systemctl is-active -q firewalld || firewall-cmd -q ${['tcp', 'udp']
   .map((protocol) => `--add-rich-rule='rule port port=8300-8302 protocol=${protocol} accept'`)
   .join(' ')}`;
 

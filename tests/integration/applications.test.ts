@@ -9,10 +9,13 @@ import type { Application } from '../../src/shared/topology/applications.js';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { createQuickVault } from '../quick-vault.js';
+import { withFirewalld } from '../shortcuts.js';
 import { temporaryFolder } from '../temporary.js';
 import { ALL } from './secured.js';
 import { afterEarlierSteps, more } from './steps.js';
 import { bareHosts, CONSUL, raftyard, rangeDocument, rootScript, serverAndClient, until } from './support.js';
+
+withFirewalld();
 
 const [SERVER, CLIENT] = ['docker01', 'docker02'];
 const ENV = '/opt/consul/applications/shop.env';

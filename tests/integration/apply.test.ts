@@ -4,6 +4,7 @@ import { preflight } from '../../src/main/cluster/index.js';
 import { desiredNodes } from '../../src/shared/desired/index.js';
 import { changeCount } from '../../src/shared/plan/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { afterEarlierSteps, more } from './steps.js';
 import {
   applyTo,
@@ -21,6 +22,8 @@ import {
   traces,
   until,
 } from './support.js';
+
+withFirewalld();
 
 /** The robust style with hashicorp/consul is the story's, in tests/story. */
 const CASES: readonly [string, () => Partial<Topology>, typeof describe | typeof more.describe][] = [

@@ -1,12 +1,13 @@
 /** An operator's computer: a home directory and a copy of the document, used through the command line. */
 
-import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { vi } from 'vitest';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { createQuickVault } from '../quick-vault.js';
 import { temporaryFolder } from '../temporary.js';
+import { raftyard } from './command-line.js';
 
 export interface Output {
   readonly code: number;
@@ -34,14 +35,20 @@ export class Computer {
     writeFileSync(file, typeof document === 'string' ? document : serialiseTopology(document));
   }
 
-  run(...args: string[]): Promise<Output> {
-    const common = ['--lang', 'en', '--accept-new-host-keys', '--allow-secret-references'];
-    const options = { env: { ...process.env, RAFTYARD_HOME: this.home }, maxBuffer: 32e6 };
-    return new Promise((resolve) => {
-      execFile(process.execPath, ['bin/raftyard.js', ...common, ...args], options, (error, stdout, stderr) =>
-        resolve({ code: Number(error?.code ?? 0), stdout, text: `${stdout} ${stderr}`.replace(/\s+/g, ' ') }),
+  /** Runs a command; only one at a time, because the home directory is set in the environment. */
+  async run(...args: string[]): Promise<Output> {
+    const before = process.env['RAFTYARD_HOME'];
+    vi.stubEnv('RAFTYARD_HOME', this.home);
+    try {
+      const { code, stdout, stderr } = await raftyard(
+        '--accept-new-host-keys',
+        '--allow-secret-references',
+        ...args,
       );
-    });
+      return { code, stdout, text: `${stdout} ${stderr}`.replace(/\s+/g, ' ') };
+    } finally {
+      vi.stubEnv('RAFTYARD_HOME', before);
+    }
   }
 
   /** Runs a command that needs the vault. */

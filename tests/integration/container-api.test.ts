@@ -6,6 +6,7 @@ import { guardLayout } from '../../src/shared/capabilities/container-api/desired
 import { changeCount } from '../../src/shared/plan/index.js';
 import { readTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { guardTraces, inContainer, onNewNetwork, routed } from './container-api.js';
 import { commandsOf, upload, written } from './exported.js';
 import { install } from './packages.js';
@@ -25,6 +26,8 @@ import {
   statusOf,
   until,
 } from './support.js';
+
+withFirewalld();
 
 const [HOST, OTHER] = ['docker01', 'docker02'];
 /** The range's hosts, and a cluster of one server on the first. */

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { exportTopology } from '../../src/shared/export/index.js';
 import { english, renderMessages } from '../../src/shared/text/index.js';
 import type { DnsOptions, Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { heredoc, namesFound, STOP_OUTSIDE, startOutside } from './names.js';
 import { install } from './packages.js';
 import { afterEarlierTests, more } from './steps.js';
@@ -22,6 +23,8 @@ import {
   statusOf,
   until,
 } from './support.js';
+
+withFirewalld();
 
 /** A user's own file: indented with tabs, and with keys that Raftyard must not touch. */
 const DAEMON_JSON = `{\n\t"max-concurrent-downloads": 2,\n\t"log-opts": { "max-size": "10m" }\n}\n`;

@@ -10,11 +10,14 @@ import type { DockerInstallAction } from '../../src/shared/plan/docker-install/t
 import { blockingIssues } from '../../src/shared/plan/index.js';
 import { english } from '../../src/shared/text/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { temporaryFolder } from '../temporary.js';
 import type { AptServer } from './apt-server.js';
 import { type BareRange, bareRange } from './bare-range.js';
 import { afterEarlierSteps, more } from './steps.js';
 import { bareHosts, onHost, planFor, raftyard, rangeDocument, rootScript, sharedContext } from './support.js';
+
+withFirewalld();
 
 it('blocks hosts where the files cannot be written, before any change', async () => {
   const topology = await rangeDocument({ workdir: '/srv/consul' });

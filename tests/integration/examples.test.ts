@@ -6,11 +6,14 @@ import { rangeDown, rangeTopology, rangeUp } from '../../src/main/range/index.js
 import { imageFamily } from '../../src/shared/consul/index.js';
 import { fromTemplate, hostsOf, isSecured, readTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { givenConsul } from './given.js';
 import { namesFound, STOP_WEB, startWeb } from './names.js';
 import { changesLeft, secretsFor } from './secured.js';
 import { more } from './steps.js';
 import { applyTo, bareHosts, destroyAll, PROGRIUM, range, rootScript, statusOf, until } from './support.js';
+
+withFirewalld();
 
 const NAME = `${range.name}-thirteen`;
 const FOLDER = 'assets/examples';

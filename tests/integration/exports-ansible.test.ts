@@ -2,11 +2,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { withFirewalld } from '../shortcuts.js';
 import { document, sameAsApply, using, written } from './exported.js';
 import { containerIds } from './inspect.js';
 import { nothingChanged, playbook } from './playbook.js';
 import { more } from './steps.js';
 import { applyTo, CONSUL, firstNodes, PROGRIUM, rootScript, statusOf, until } from './support.js';
+
+withFirewalld();
 
 describe('ansible', () => {
   let directory: string;

@@ -5,6 +5,7 @@
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import type { ExportFormat } from '../../src/shared/export/index.js';
 import type { Service, Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { prepareForCompose, remoteEngines } from './compose.js';
 import { commandsOf, document, upload, using, written } from './exported.js';
 import { containerIds } from './inspect.js';
@@ -21,6 +22,8 @@ import {
 import { nothingChanged, playbook } from './playbook.js';
 import { more } from './steps.js';
 import { CONSUL, planFor, RESTART_DOCKER, rootScript, statusOf, until } from './support.js';
+
+withFirewalld();
 
 const PORT = 8081;
 const DAEMON = '/etc/docker/daemon.json';

@@ -1,6 +1,7 @@
 /** Exported Compose and configuration files, run as a user would, produce the same result as apply. */
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { prepareForCompose, remoteEngines } from './compose.js';
 import { document, HOSTILE, healthy, sameAsApply, upload, using, written } from './exported.js';
 import { containerIds } from './inspect.js';
@@ -15,6 +16,8 @@ import {
   rootScript,
   until,
 } from './support.js';
+
+withFirewalld();
 
 describe('compose', () => {
   const engines = remoteEngines();

@@ -10,6 +10,7 @@ import { preflight } from '../../src/main/cluster/index.js';
 import { english } from '../../src/shared/text/index.js';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Host, Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { temporaryFolder } from '../temporary.js';
 import { more } from './steps.js';
 import {
@@ -27,6 +28,8 @@ import {
   rootScript,
   statusOf,
 } from './support.js';
+
+withFirewalld();
 
 function withHost(topology: Topology, name: string, change: (host: Host) => Host): Topology {
   return { ...topology, hosts: topology.hosts.map((host) => (host.name === name ? change(host) : host)) };

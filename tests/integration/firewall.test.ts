@@ -8,6 +8,7 @@ import { firewallRules, openCommands } from '../../src/shared/shell/firewall.js'
 import { commandLine } from '../../src/shared/shell/quote.js';
 import { renderMessages } from '../../src/shared/text/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import {
   applyTo,
   bareHosts,
@@ -22,6 +23,8 @@ import {
   statusOf,
   until,
 } from './support.js';
+
+withFirewalld();
 
 let topology: Topology;
 

@@ -11,6 +11,7 @@ import { changeCount } from '../../src/shared/plan/index.js';
 import { english } from '../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { secretsFor } from './secured.js';
 import { more } from './steps.js';
 import {
@@ -25,6 +26,8 @@ import {
   statusOf,
   until,
 } from './support.js';
+
+withFirewalld();
 
 const LONG = 400_000;
 

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readTopology, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import {
   applyTo,
   bareHosts,
@@ -12,6 +13,8 @@ import {
   statusOf,
   withoutSharedConnections,
 } from './support.js';
+
+withFirewalld();
 
 withoutSharedConnections();
 

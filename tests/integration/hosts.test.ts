@@ -6,6 +6,7 @@ import { rangeDown, rangeTopology, rangeUp } from '../../src/main/range/index.js
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { readTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { temporaryFolder } from '../temporary.js';
 import { givenConsul } from './given.js';
 import { saveImage } from './own-engine.js';
@@ -23,6 +24,8 @@ import {
   statusOf,
   traces,
 } from './support.js';
+
+withFirewalld();
 
 let plain: Topology;
 beforeAll(async () => {

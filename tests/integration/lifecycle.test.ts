@@ -4,9 +4,12 @@ import { rangeDown, rangeUp } from '../../src/main/range/index.js';
 import { ClusterLifecycle } from '../lifecycle/life.js';
 import { HOSTS } from '../lifecycle/shape.js';
 import { readSequence } from '../lifecycle/steps.js';
+import { withFirewalld } from '../shortcuts.js';
 import { temporaryFolder } from '../temporary.js';
 import { givenConsul, givenSuite } from './given.js';
 import { range } from './support.js';
+
+withFirewalld();
 
 /** Gives new names in the migration, another computer for the restore, and lost servers that return after their replacement. */
 const SEED = 9;

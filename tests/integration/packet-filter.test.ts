@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { english } from '../../src/shared/text/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { install } from './packages.js';
 import { afterEarlierSteps, more } from './steps.js';
 import {
@@ -20,6 +21,8 @@ import {
   statusOf,
   until,
 } from './support.js';
+
+withFirewalld();
 
 const RULES_V4 = '/etc/iptables/rules.v4';
 const NFTABLES = '/etc/nftables.conf';

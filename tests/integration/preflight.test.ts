@@ -18,6 +18,7 @@ import { checkHosts, type HostCheck } from '../../src/shared/plan/checks/index.j
 import type { Facts, ReachableFacts } from '../../src/shared/plan/facts.js';
 import { firewallRules } from '../../src/shared/shell/firewall.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { putKey } from './keys.js';
 import {
   bareHosts,
@@ -28,6 +29,8 @@ import {
   rootScript,
   until,
 } from './support.js';
+
+withFirewalld();
 
 let topology: Topology;
 

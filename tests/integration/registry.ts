@@ -35,7 +35,11 @@ export async function startRegistry(topology: Topology, at: string): Promise<voi
     await connection.writeFile('/etc/docker/registry/config.yml', CONFIGURATION, 0o644);
     await connection.writeFile('/etc/docker/registry/htpasswd', `${HTPASSWD}\n`, 0o644);
   });
-  await rootScript(topology, at, 'systemctl restart docker-registry; firewall-cmd -q --add-port=5000/tcp');
+  await rootScript(
+    topology,
+    at,
+    'systemctl restart docker-registry; ! systemctl is-active -q firewalld || firewall-cmd -q --add-port=5000/tcp',
+  );
   const { advertise } = hostOf(topology, at);
   await Promise.all(
     topology.hosts.map(async ({ name }) => {

@@ -6,6 +6,7 @@ import { setMaintenance } from '../../src/main/features/maintenance/mode.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../src/shared/desired/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { putKey } from './keys.js';
 import { ALL, asking, changesLeft, kinds, secretsFor, withEast } from './secured.js';
 import { afterEarlierSteps } from './steps.js';
@@ -19,6 +20,8 @@ import {
   statusOf,
   traces,
 } from './support.js';
+
+withFirewalld();
 
 let both: Topology;
 let before: string;

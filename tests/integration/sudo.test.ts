@@ -12,6 +12,7 @@ import { changeCount } from '../../src/shared/plan/index.js';
 import type { Plan } from '../../src/shared/plan/types.js';
 import { readTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { afterEarlierSteps } from './steps.js';
 import {
   applyTo,
@@ -26,6 +27,8 @@ import {
   traces,
   withoutSharedConnections,
 } from './support.js';
+
+withFirewalld();
 
 withoutSharedConnections();
 

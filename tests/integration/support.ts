@@ -1,10 +1,8 @@
 /** Shared by the integration tests: a connector for the range's hosts, host clean-up, and independent inspection. */
 
-import { execFile } from 'node:child_process';
 import { setMaxListeners } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import Docker from 'dockerode';
 import { inject } from 'vitest';
 import {
@@ -25,6 +23,7 @@ import type {
 import { status } from '../../src/main/features/status/read.js';
 import { createConnector } from '../../src/main/host/index.js';
 import type { ConnectorPrompts, HostConnection, HostConnector } from '../../src/main/host/types.js';
+import { execInHost } from '../../src/main/range/exec.js';
 import { rangeTopology } from '../../src/main/range/index.js';
 import type { RangeStatus } from '../../src/main/range/types.js';
 import { journalDirectory } from '../../src/main/store/paths.js';
@@ -39,12 +38,11 @@ import { afterEachFile } from '../after-file.js';
 import { ownOf } from '../lane.js';
 import { temporaryFolder } from '../temporary.js';
 import { sourceOf } from './secrets.js';
-import { WIPE, ZONE_RULES } from './wipe.js';
+import { REMOVE_CONTAINERS, wipeScript, ZONE_RULES } from './wipe.js';
 
 export { until } from '../until.js';
+export { raftyard } from './command-line.js';
 export { RESTART_DOCKER } from './wipe.js';
-
-const run = promisify(execFile);
 
 /** The range of this lane: nobody else uses it while this file runs. */
 export const range: RangeStatus = ownOf(inject('ranges'));
@@ -317,7 +315,7 @@ export const RESTART_SSH = 'systemctl reset-failed ssh; systemctl restart ssh';
 export async function bareHosts(topology: Topology): Promise<void> {
   for (const name of [topology.id, `${topology.id}.jsonl`])
     rmSync(join(journalDirectory(), name), { recursive: true, force: true });
-  await Promise.all(topology.hosts.map((host) => rootScript(topology, host.name, WIPE)));
+  await Promise.all(topology.hosts.map((host) => rootScript(topology, host.name, wipeScript())));
 }
 
 /** Redeploys a shared cluster if an earlier test has left it broken. */
@@ -336,23 +334,11 @@ export async function traces(topology: Topology, name: string): Promise<string> 
     name,
     `docker ps -a --format '{{.Names}}'; docker volume ls -q; ls -A /opt; ls /run | grep raftyard || true
      systemctl is-enabled firewalld
+     systemctl is-active -q firewalld || { grep -r . /etc/firewalld/zones; exit 0; }
      ${ZONE_RULES}
      firewalld_state; zone_rules
      bus '' .zone getZoneSettings2 s public; bus "$kept" .config.zone getSettings2`,
   );
-}
-
-/** Runs the command line as a user would. */
-export async function raftyard(...args: string[]): Promise<{ code: number; stdout: string; stderr: string }> {
-  try {
-    const { stdout, stderr } = await run(process.execPath, ['bin/raftyard.js', '--lang', 'en', ...args], {
-      maxBuffer: 32e6,
-    });
-    return { code: 0, stdout, stderr };
-  } catch (error) {
-    const failed = error as { code?: number; stdout?: string; stderr?: string };
-    return { code: failed.code ?? -1, stdout: failed.stdout ?? '', stderr: failed.stderr ?? '' };
-  }
 }
 
 /**
@@ -370,6 +356,12 @@ export async function keepVoters(topology: Topology, name: string): Promise<void
 
 /** The engine that runs the range's hosts, used to reboot or disconnect them. */
 export const outer = new Docker({ socketPath: range.engine.socket });
+
+// An agent that outlived its file would join the cluster of a later file that wipes fewer hosts.
+afterEachFile(async () => {
+  const remove = ['sh', '-c', `if pgrep -x consul; then ${REMOVE_CONTAINERS}; fi`];
+  await Promise.all(range.hosts.map(({ container }) => execInHost(outer.getContainer(container), remove)));
+});
 
 export async function reboot(name: string): Promise<void> {
   const host = range.hosts.find((entry) => entry.name === name);

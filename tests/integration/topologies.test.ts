@@ -1,6 +1,7 @@
 /** Cluster shapes: one server and its growth to three, clients, several datacenters. */
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Node, Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { more } from './steps.js';
 import {
   applyTo,
@@ -13,6 +14,8 @@ import {
   statusOf,
 } from './support.js';
 import { lostOf, writingWhile } from './writing.js';
+
+withFirewalld();
 
 beforeEach(async () => {
   await bareHosts(await rangeDocument());

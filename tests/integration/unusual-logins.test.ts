@@ -7,6 +7,7 @@ import { rangeTopology } from '../../src/main/range/index.js';
 import { english } from '../../src/shared/text/index.js';
 import { readTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { withFirewalld } from '../shortcuts.js';
 import { install } from './packages.js';
 import { afterEarlierSteps } from './steps.js';
 import {
@@ -24,6 +25,8 @@ import {
   until,
   withoutSharedConnections,
 } from './support.js';
+
+withFirewalld();
 
 withoutSharedConnections();
 

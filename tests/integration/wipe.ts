@@ -1,5 +1,6 @@
 /** Scripts that reset a practice host. They need no test runner, so the lifecycle runs use them too. */
 import { BUS_FUNCTIONS } from '../../src/shared/shell/firewalld-bus.js';
+import { shortcuts } from '../shortcuts.js';
 
 /** systemd allows three starts of Docker per minute, which the tests exceed. */
 export const RESTART_DOCKER = 'systemctl reset-failed docker; systemctl restart docker';
@@ -19,18 +20,33 @@ zone_rules() {
 }
 `;
 
-/** Removes all that Raftyard and the tests leave on a host. */
-export const WIPE = `
-ids=$(docker ps -aq); [ -z "$ids" ] || docker rm -fv $ids >/dev/null
+export const REMOVE_CONTAINERS = 'ids=$(docker ps -aq); [ -z "$ids" ] || docker rm -fv $ids >/dev/null';
+
+const REMOVE_ALL = `
+${REMOVE_CONTAINERS}
 vols=$(docker volume ls -q); [ -z "$vols" ] || docker volume rm -f $vols >/dev/null
 for unit in /etc/systemd/system/raftyard-api-guard-*; do
   [ ! -e "$unit" ] || { systemctl disable -q --now "\${unit##*/}"; rm -f "$unit"; sh /opt/consul/consul-api-guard.sh --remove || true; }
 done
 rm -rf /opt/consul /var/lib/raftyard-adoption-* /run/raftyard-*.lock /etc/systemd/system/raftyard-snapshot-* /etc/systemd/system/*/raftyard-snapshot-*
+`;
+
+/** Docker loses its rules when firewalld stops, and an engine that was started without firewalld does not put them back when it starts. */
+const RESTORE_DOCKER_RULES = `{ iptables -t nat -S DOCKER && iptables -S DOCKER-USER; } >/dev/null 2>&1 || { ${RESTART_DOCKER}; }`;
+
+const STOP_FIREWALLD = `
+if systemctl is-active -q firewalld || systemctl is-enabled -q firewalld; then
+  systemctl disable -q --now firewalld
+  ${RESTART_DOCKER}
+fi
+rm -f /etc/firewalld/zones/public.xml*
+${RESTORE_DOCKER_RULES}
+`;
+
+const RESET_FIREWALLD = `
 systemctl is-active -q firewalld || systemctl enable --now firewalld >/dev/null 2>&1
 systemctl is-enabled -q firewalld || systemctl enable firewalld >/dev/null 2>&1
-# An engine that was started while firewalld was off does not put its own rules back when firewalld starts.
-{ iptables -t nat -S DOCKER && iptables -S DOCKER-USER; } >/dev/null 2>&1 || { ${RESTART_DOCKER}; }
+${RESTORE_DOCKER_RULES}
 ${ZONE_RULES}
 is_bare() { [ "$(zone_rules)" = "$(printf 'as 0\\nas 0\\naas 0\\na(ss) 0')" ]; }
 if ! is_bare; then
@@ -45,3 +61,7 @@ if ! is_bare; then
 fi
 firewalld_state
 `;
+
+/** Returns a script that removes all that Raftyard and the tests leave on a host. */
+export const wipeScript = (): string =>
+  REMOVE_ALL + (shortcuts.stopFirewalld ? STOP_FIREWALLD : RESET_FIREWALLD);

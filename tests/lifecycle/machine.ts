@@ -6,7 +6,8 @@ import { text } from 'node:stream/consumers';
 import Docker from 'dockerode';
 import ssh2, { type Client, type ClientChannel } from 'ssh2';
 import type { RangeHost, RangeStatus } from '../../src/main/range/index.js';
-import { WIPE } from '../integration/wipe.js';
+import { wipeScript } from '../integration/wipe.js';
+import { shortcuts } from '../shortcuts.js';
 import { until } from '../until.js';
 
 const LOGIN_MS = 60_000;
@@ -108,7 +109,7 @@ export class Machine {
   async powerOn(): Promise<void> {
     if (!(await this.#container.inspect()).State.Running) await this.#container.start();
     await until(`${this.name} boots`, BOOT_MS, async () => {
-      await this.run('systemctl start docker firewalld');
+      await this.run(`systemctl start docker${shortcuts.stopFirewalld ? '' : ' firewalld'}`);
       return true;
     });
     this.#isReachable = true;
@@ -117,7 +118,7 @@ export class Machine {
   /** Leaves the host running, and as empty as a new one. */
   async wipe(): Promise<void> {
     await this.powerOn();
-    await this.run(`systemctl stop 'raftyard-snapshot-*'\n${WIPE}`);
+    await this.run(`systemctl stop 'raftyard-snapshot-*'\n${wipeScript()}`);
   }
 
   async close(): Promise<void> {
