@@ -143,7 +143,7 @@ export async function open<T>(
   signal: AbortSignal,
   use: (path: string) => Promise<T>,
 ): Promise<T> {
-  const here = isOnHost(wanted) ? null : await findSnapshot(wanted);
+  const here = isOnHost(wanted) ? null : await findSnapshot(wanted, topology?.id);
   const encryption = here === null ? null : await encryptionOf(here);
   if (here !== null && encryption === null) return await use(here);
   return await inFolder(async (folder) => {
@@ -222,19 +222,24 @@ export function fromBucket(
   });
 }
 
-/** Returns the path of a snapshot on this computer, or its name if a host has it. @throws RaftyardError io if there is none */
-export function placeOf(wanted: string): Promise<string> {
-  return isOnHost(wanted) ? Promise.resolve(wanted) : findSnapshot(wanted);
+/** Returns the path of a snapshot on this computer, or its name if a host has it. @throws as {@link findSnapshot} */
+export function placeOf(
+  wanted: string,
+  topology: Topology | undefined,
+  options?: { readonly ownOnly: boolean },
+): Promise<string> {
+  return isOnHost(wanted) ? Promise.resolve(wanted) : findSnapshot(wanted, topology?.id, options);
 }
 
-/** Deletes a snapshot, as {@link open} finds it. @throws RaftyardError io, usage, sudo-denied, cancelled … */
+/** Deletes a snapshot. With a document, a name never means another cluster's. @throws RaftyardError io, usage, sudo-denied, cancelled … */
 export async function remove(
   cluster: ClusterOperations,
   wanted: string,
   topology: Topology | undefined,
   signal: AbortSignal,
 ): Promise<void> {
-  if (!isOnHost(wanted)) return await deleteSnapshot(await findSnapshot(wanted));
+  if (!isOnHost(wanted))
+    return await deleteSnapshot(await findSnapshot(wanted, topology?.id, { ownOnly: true }));
   const known = documentOf(wanted, topology);
   await cluster.confirmProduction(known, [msg`This deletes a snapshot from its host.`]);
   await cluster.connections.use(known, signal, (context) => deleteHostSnapshot(known, wanted, context));

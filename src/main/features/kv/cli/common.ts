@@ -1,5 +1,4 @@
 /** Turns the arguments of `raftyard kv` into paths, clusters and sources. */
-import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { isFolder } from '../../../../shared/live/key-paths.js';
@@ -8,7 +7,6 @@ import { App, type CommonOptions } from '../../../cli/app.js';
 import { loadAnyTopology } from '../../../cli/documents.js';
 import { accessTo } from '../../snapshots/cli/commands.js';
 import { placeOf } from '../../snapshots/operations.js';
-import { listSnapshots } from '../../snapshots/store/index.js';
 import type { Keys } from '../changes.js';
 import type { KeySource } from '../operation.js';
 import { keysAt, type SourceAccess } from '../sources.js';
@@ -63,12 +61,7 @@ export async function sourceOf(
 ): Promise<KeySource> {
   if (snapshot !== undefined) {
     if (bucket !== undefined) return { kind: 'snapshot', place: snapshot, bucket };
-    // Other clusters may have a snapshot of the same name.
-    const own = existsSync(snapshot) ? [] : await listSnapshots(topology.id);
-    return {
-      kind: 'snapshot',
-      place: own.find(({ name }) => name === snapshot)?.path ?? (await placeOf(snapshot)),
-    };
+    return { kind: 'snapshot', place: await placeOf(snapshot, topology) };
   }
   if (bucket !== undefined || (from ?? fromDatacenter ?? fromPath) === undefined)
     throw new RaftyardError('usage', msg`the source is missing`, {

@@ -61,7 +61,7 @@ export async function drillSnapshot(app: App, file: string, options: DrillOption
   app.notify(msg`Restoring ${wanted} on practice hosts. The hosts and their data are removed afterwards.`);
   if (options.yes !== true) await agreeToHosts(app);
   const operations = await app.cluster();
-  const original = await snapshots.placeOf(wanted);
+  const original = await snapshots.placeOf(wanted, cluster);
   const report = await snapshots.open(operations, wanted, cluster, app.signal, (archive) =>
     drill(
       {

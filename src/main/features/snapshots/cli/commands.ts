@@ -29,7 +29,7 @@ export interface SaveOptions extends VaultOptions {
 
 export type DownloadOptions = Pick<SaveOptions, 'out' | 'encrypt' | 'bucket'>;
 
-/** The document of a cluster whose hosts have the snapshot. */
+/** The document of the cluster that has the snapshot. */
 export interface WhereOptions {
   readonly of?: string;
 }
@@ -177,11 +177,12 @@ export async function downloadSnapshot(
 /** `raftyard snapshot inspect ARCHIVE` */
 export async function inspectSnapshot(app: App, wanted: string, { of }: WhereOptions): Promise<number> {
   const cluster = await app.cluster();
-  const path = await snapshots.placeOf(wanted);
+  const topology = await documentOf(of);
+  const path = await snapshots.placeOf(wanted, topology);
   const { content, record, kit } = await snapshots.open(
     cluster,
-    wanted,
-    await documentOf(of),
+    path,
+    topology,
     app.signal,
     async (archive) => ({
       content: await readSnapshot(archive, app.signal),
@@ -258,7 +259,7 @@ export async function deleteSnapshots(
   const cluster = await app.cluster();
   const topology = await documentOf(of);
   const paths: string[] = [];
-  for (const one of wanted) paths.push(await snapshots.placeOf(one));
+  for (const one of wanted) paths.push(await snapshots.placeOf(one, topology, { ownOnly: true }));
   app.requireConfirmable(yes, 'snapshot delete');
   if (yes !== true) {
     for (const path of paths) app.err.line(path);

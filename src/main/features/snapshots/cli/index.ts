@@ -30,7 +30,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     '--bucket <url>',
     msg`S3-compatible storage for encrypted copies: https://SERVER/BUCKET`.template,
   ] as const;
-  const of = ['--of <file>', msg`Topology document, for snapshots stored on its hosts`.template] as const;
+  const of = ['--of <file>', msg`Topology document of the cluster whose snapshot is named`.template] as const;
   vaultOptions(snapshot.command('save'))
     .description(msg`Save and verify a snapshot on this computer`.template)
     .addArgument(documentArgument())

@@ -1,5 +1,5 @@
 /** The snapshots on this computer: each archive with a file of restore metadata. */
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { copyFile, readdir, rm, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
@@ -216,14 +216,32 @@ export async function pruneSnapshots(saved: Origin, keep: number): Promise<reado
   return old.map(({ path }) => path);
 }
 
-/** Returns the path of a snapshot, given by its path or by its name in the store. @throws RaftyardError io if there is none */
-export async function findSnapshot(wanted: string): Promise<string> {
-  if (existsSync(wanted)) return resolve(wanted);
-  if (basename(wanted) === wanted)
-    for (const cluster of await readdir(storeFolder()).catch(() => [])) {
-      const path = join(storeFolder(), cluster, wanted);
-      if (existsSync(path)) return path;
-    }
+/** Returns the files that a name can mean: one in the working directory or the cluster's folder, or else those of other clusters. */
+async function filesNamed(name: string, cluster: string | undefined, ownOnly: boolean): Promise<string[]> {
+  const pathIn = (id: string): string => join(snapshotFolder(id), name);
+  const near = [resolve(name), ...(cluster === undefined ? [] : [pathIn(cluster)])].filter(existsSync);
+  if (near.length > 0 || (ownOnly && cluster !== undefined))
+    return [...new Map(near.map((path) => [realpathSync(path), path])).values()];
+  return (await readdir(storeFolder()).catch(() => [])).map(pathIn).filter(existsSync);
+}
+
+/**
+ * Returns the path of a snapshot, given by its path or by its name in the store. Clusters that are saved in the same second have equal names.
+ * @param cluster ID of the cluster whose snapshots come first; with `ownOnly`, no other cluster's are found
+ * @throws RaftyardError io if there is none, usage if there are several
+ */
+export async function findSnapshot(
+  wanted: string,
+  cluster?: string,
+  { ownOnly = false } = {},
+): Promise<string> {
+  const isName = basename(wanted) === wanted && !/^\.*$/.test(wanted);
+  const found = isName ? await filesNamed(wanted, cluster, ownOnly) : [wanted].filter(existsSync);
+  if (found.length > 1)
+    throw new RaftyardError('usage', msg`several snapshots are named ${wanted}`, {
+      hint: msg`Give the path of the one that you mean: ${found}`,
+    });
+  if (found[0] !== undefined) return resolve(found[0]);
   throw new RaftyardError('io', msg`there is no snapshot ${wanted}`, {
     hint: msg`Select one from the list of the cluster’s snapshots${suggest('snapshot-list')}.`,
   });
