@@ -1,15 +1,10 @@
-/** A Consul under systemd with ACLs, opened by its address. The app knows no host. */
+/** Clusters that are opened by address. The app knows no host. */
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { listen } from '../by-address.js';
-import { machinesOf, removeAgents, START_MS } from '../foreign/hosts.js';
-import { startUnderSystemd } from '../foreign/systemd.js';
-import { CONSUL, range } from '../integration/support.js';
-import { Agent } from '../lifecycle/agent.js';
+import { plainConsul } from '../plain-consul.js';
+import { tunnelTo } from '../tunnel.js';
 import { until } from '../until.js';
 import { RunningApp } from './app.js';
 import { findings } from './axe.js';
@@ -19,38 +14,19 @@ import { ConsulUiPage } from './pages/consul-ui.js';
 import { LogsPage } from './pages/logs.js';
 import { MainPage, VIEW_NAMES } from './pages/main.js';
 
-/** Starts one server, and a proxy to its API on loopback. */
-async function startCluster() {
-  const [machine] = machinesOf(range);
-  if (machine === undefined) throw new Error('the range has no host');
-  await removeAgents([machine]);
-  onTestFinished(() => removeAgents([machine]));
-  const tokens = await startUnderSystemd({
-    image: CONSUL,
-    servers: [machine],
-    acl: true,
-    hcl: () => 'ui = true',
-  });
-  const proxy = await listen(
-    createServer((socket) => {
-      machine
-        .dial(8500)
-        .then((agent) => pipeline(socket, agent, socket))
-        .catch(() => socket.destroy());
-    }),
-  );
-  onTestFinished(proxy.close);
-  return {
-    ...tokens,
-    proxy,
-    address: `http://127.0.0.1:${proxy.port}`,
-    agent: new Agent(machine, tokens.managementToken),
-  };
-}
+const SHOP_RULES = `key_prefix "shop/" { policy = "write" } service "shop" { policy = "write" }
+  node_prefix "" { policy = "read" } agent_prefix "" { policy = "read" }`;
 
 it('opens a cluster by address, and shows what its token allows', async () => {
-  const { address, agent, proxy, applicationToken, managementToken } = await startCluster();
-  await agent.put('kv/greeting', 'hello');
+  const agent = await plainConsul({ acl: true, config: { ui: true } });
+  const { managementToken } = agent;
+  const proxy = await tunnelTo(agent);
+  const { address } = proxy;
+  const put = (path: string, body: unknown) => agent.http('PUT', path, JSON.stringify(body));
+  const applicationToken = randomUUID();
+  await put('acl/policy', { Name: 'shop', Rules: SHOP_RULES });
+  await put('acl/token', { SecretID: applicationToken, Policies: [{ Name: 'shop' }] });
+  await put('kv/greeting', 'hello');
   const app = await RunningApp.launch({ stranger: true, env: { OWN_TOKEN: managementToken } });
   onTestFinished(() => app.close());
   const { page } = app;
@@ -93,11 +69,11 @@ it('opens a cluster by address, and shows what its token allows', async () => {
   await new CanvasPage(app).node('node1').click();
   await page.keyboard.press('Delete');
   await page.keyboard.press('Control+d');
-  await agent.put('agent/service/register', { Name: 'web', Port: 80 });
+  await put('agent/service/register', { Name: 'web', Port: 80 });
   await until(
     'web is in the catalog',
-    START_MS,
-    async () => (await agent.get<unknown[]>('catalog/service/web')).length > 0,
+    60_000,
+    async () => JSON.parse(await agent.http('GET', 'catalog/service/web')).length > 0,
   );
   await part('inspector').getByRole('button', { name: 'web' }).click();
   await part('service-web').waitFor();
@@ -122,7 +98,7 @@ it('opens a cluster by address, and shows what its token allows', async () => {
   await main.show('Logs');
   // The log has only the lines that follow its start.
   const isLogged = async (): Promise<boolean> => {
-    await agent.put('agent/service/register', { Name: 'api', ID: randomUUID() });
+    await put('agent/service/register', { Name: 'api', ID: randomUUID() });
     return await new LogsPage(app).line(/Synced service/).isVisible();
   };
   await expect.poll(isLogged, { timeout: 30_000, interval: 500 }).toBe(true);
@@ -144,4 +120,80 @@ it('opens a cluster by address, and shows what its token allows', async () => {
 
   proxy.close();
   await main.health.filter({ hasText: 'stale since' }).waitFor();
+});
+
+it('notices another cluster at the address, locks its pages, and keeps the snapshots apart', async () => {
+  const options = { config: { ui: true } };
+  const [staging, production] = await Promise.all([plainConsul(options), plainConsul(options)]);
+  await staging.http('PUT', 'kv/of-staging', '1');
+  const tunnel = await tunnelTo(staging);
+  const app = await RunningApp.launch({ stranger: true });
+  onTestFinished(() => app.close());
+  const { page } = app;
+  const [main, backups, ui] = [new MainPage(app), new BackupsPage(app), new ConsulUiPage(app)];
+  const part = (id: string) => page.getByTestId(id);
+  const locked = (id: string) => part(id).filter({ hasText: 'Allow changes' }).waitFor();
+  const unlock = async (id: string): Promise<void> => {
+    await locked(id);
+    await part(id).click();
+    await part(id).filter({ hasText: 'Lock' }).waitFor();
+  };
+  const marks = async () =>
+    (await backups.rows.allTextContents()).map((row) => row.includes('another cluster'));
+  const writeInUi = () =>
+    expect.poll(async () => (await ui.ask('PUT', '/v1/kv/from-ui')).status, { timeout: 30_000 });
+  await part('welcome-connect').click();
+  await expect.poll(() => part('connect-address').inputValue()).not.toBe('');
+  await part('connect-address').fill(tunnel.address);
+  await part('connect-go').click();
+  await main.healthy();
+  await main.show('Backups');
+  await backups.backUp();
+  await main.show('Consul UI');
+  await ui.view();
+  await unlock('consul-ui-changes');
+  await writeInUi().toBe(200);
+  await main.show('Key/value');
+  await unlock('kv-changes');
+
+  // The tunnel is reused while the window is open.
+  tunnel.leadTo(production);
+  await main.health.filter({ hasText: 'Different cluster' }).waitFor();
+  await locked('kv-changes');
+  expect(await part('kv-changes').isDisabled()).toBe(true);
+  await main.show('Consul UI');
+  await locked('consul-ui-changes');
+  await main.show('Backups');
+  expect(await part('open-back-up').isDisabled()).toBe(true);
+  await part('document-notice').getByRole('button').click();
+  expect(await part('new-servers').textContent()).toContain(`:${production.ports.server}`);
+  expect(await findings(page)).toEqual([]);
+  await part('accept-cluster').click();
+  await main.healthy();
+  await expect.poll(marks).toEqual([true]);
+  expect(await main.view('Backups').textContent()).not.toContain('Stored on this computer');
+  await part('open-restore').click();
+  expect(await page.getByPlaceholder('No snapshot of this cluster').inputValue()).toBe('');
+  await page.keyboard.press('Escape');
+  await backups.backUp();
+  await main.show('Consul UI');
+  await unlock('consul-ui-changes');
+  await writeInUi().toBe(200);
+  await main.show('Key/value');
+  await unlock('kv-changes');
+
+  // An edited connection asks before it is taken over.
+  await main.button('Edit connection…').click();
+  await part('connect-address').fill(staging.address);
+  for (const answer of ['refuse-cluster', 'accept-cluster']) {
+    await part('connect-go').click();
+    await part(answer).click();
+  }
+  await page.getByRole('button', { name: 'of-staging' }).waitFor();
+  await locked('kv-changes');
+  await main.show('Backups');
+  await expect.poll(marks).toEqual([true, false]);
+  await part('open-restore').click();
+  await page.getByText('It contains 1 key.').waitFor();
+  expect(await page.getByRole('dialog').textContent()).not.toMatch(/another cluster|newer snapshot/);
 });

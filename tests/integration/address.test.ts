@@ -1,8 +1,9 @@
-/** A Consul under systemd with ACLs and mutual TLS, opened by address through a TCP load balancer. */
+/** A Consul with ACLs and mutual TLS, opened by address through a TCP load balancer. */
+
+import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
@@ -11,22 +12,21 @@ import { Keys } from '../../src/main/features/kv/changes.js';
 import { readKvValue } from '../../src/main/features/kv/read.js';
 import { reaches } from '../../src/shared/values/index.js';
 import { cli, type Listening, listen, opened, started } from '../by-address.js';
-import { removeAgents } from '../foreign/hosts.js';
-import { startUnderSystemd } from '../foreign/systemd.js';
-import { Agent } from '../lifecycle/agent.js';
-import { Machine } from '../lifecycle/machine.js';
-import { CONSUL, consulVersion, raftyard, range } from './support.js';
+import { type PlainConsul, plainConsul } from '../plain-consul.js';
+import { temporaryFolder } from '../temporary.js';
+import { consulVersion, raftyard, range } from './support.js';
 
 const [host] = range.hosts;
 if (host === undefined) throw new Error('the range has no host');
-const machine = new Machine(range, host);
-const folder = mkdtempSync(join(tmpdir(), 'address-'));
+const folder = temporaryFolder('address-');
 const SOON = { timeout: 60_000 };
 const READ_NODES = 'node_prefix "" { policy = "read" }';
 let balancer: Listening;
-let agent: Agent;
+let agent: PlainConsul;
 let management: string;
 let env: Record<string, string>;
+
+const put = (path: string, body: object) => agent.http('PUT', path, JSON.stringify(body));
 
 function saved(content: string): string {
   const path = join(folder, randomUUID());
@@ -44,47 +44,55 @@ async function connect(token: string | null): Promise<string> {
 
 async function tokenWith(Rules: string): Promise<string> {
   const [Name, SecretID] = [randomUUID(), randomUUID()];
-  await agent.put('acl/policy', { Name, Rules });
-  await agent.put('acl/token', { SecretID, Policies: [{ Name }] });
+  await put('acl/policy', { Name, Rules });
+  await put('acl/token', { SecretID, Policies: [{ Name }] });
   return SecretID;
 }
 
 const setWeb = (Status: string) =>
-  agent.put('catalog/register', {
+  put('catalog/register', {
     Node: 'external',
-    Address: machine.address,
+    Address: host.address,
     Service: { Service: 'web', Port: 80 },
     Check: { Name: 'answers', ServiceID: 'web', Status },
   });
 
 beforeAll(async () => {
-  await removeAgents([machine]);
-  const options = { image: CONSUL, servers: [machine], tls: true, acl: true };
-  management = (await startUnderSystemd(options)).managementToken;
-  agent = new Agent(machine, management);
+  const [cert, key] = [saved(''), saved('')];
+  const request =
+    'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=server.dc1.consul';
+  execFileSync(
+    'openssl',
+    [...request.split(' '), '-addext', 'subjectAltName=DNS:server.dc1.consul', '-out', cert, '-keyout', key],
+    { stdio: 'pipe' },
+  );
+  agent = await plainConsul({
+    acl: true,
+    config: { ca_file: cert, cert_file: cert, key_file: key, verify_incoming: true, verify_outgoing: true },
+  });
+  management = agent.managementToken;
+  await put('agent/token/default', {
+    Token: await tokenWith(`${READ_NODES} service_prefix "" { policy = "read" }`),
+  });
   balancer = await listen(
-    createServer(async (socket) => {
-      const channel = await machine.dial(8501).catch(() => void socket.destroy());
-      socket.on('close', () => channel?.destroy());
-      channel?.pipe(socket).pipe(channel);
+    createServer((socket) => {
+      const channel = createConnection(agent.ports.https, '127.0.0.1').on('error', () => socket.destroy());
+      socket.on('close', () => channel.destroy());
+      channel.pipe(socket).pipe(channel);
     }),
   );
-  const copy = async (name: string) => saved(await machine.run(`cat /etc/consul.d/tls/${name}.pem`));
   env = {
     CONSUL_HTTP_ADDR: `https://127.0.0.1:${balancer.port}`,
-    CONSUL_CACERT: await copy('ca'),
-    CONSUL_CLIENT_CERT: await copy('server'),
-    CONSUL_CLIENT_KEY: await copy('server-key'),
+    CONSUL_CACERT: cert,
+    CONSUL_CLIENT_CERT: cert,
+    CONSUL_CLIENT_KEY: key,
     CONSUL_TLS_SERVER_NAME: 'server.dc1.consul',
   };
 });
 
 afterEach(() => void vi.unstubAllEnvs());
 
-afterAll(async () => {
-  balancer?.close();
-  await removeAgents([machine]);
-});
+afterAll(() => balancer?.close());
 
 it('connects with the variables of Consul’s CLI alone', async () => {
   await setWeb('passing');
@@ -94,7 +102,7 @@ it('connects with the variables of Consul’s CLI alone', async () => {
   expect(await raftyard('import', '--out', file, '--force')).toMatchObject({ code: 0, stderr: '' });
   expect(readFileSync(file, 'utf8')).not.toContain(management);
   const { code, stdout } = await cli(['status', file]);
-  expect(stdout).toMatch(/^dc1@127.0.0.1: healthy.*node1 +server +\S+ +alive +voter +leader/s);
+  expect(stdout).toMatch(/^dc1@127.0.0.1:\d+: healthy.*node1 +server +\S+ +alive +voter +leader/s);
   expect([code, stdout.includes('not checked')]).toEqual([0, false]);
   expect((await cli(['lookup', file, 'web'])).stdout).toMatch(/DNS is unavailable.*✓ external +web/s);
 });
@@ -113,7 +121,7 @@ it.each([
 });
 
 it('asks before plain HTTP to another machine', async () => {
-  const argv = ['import', '--address', `${machine.address}:8500`, '--allow-secret-references'];
+  const argv = ['import', '--address', `${host.address}:8500`, '--allow-secret-references'];
   expect((await cli(argv)).stderr).toMatch(/nothing was sent.*--allow-plain-http/);
   expect((await cli(argv, { tty: true, answers: ['n'] })).stderr).toMatch(
     /uses plain HTTP.*nothing was sent/s,
@@ -158,7 +166,12 @@ it('gives the app its live state, keys, metrics, log and the requests of Consul�
   onTestFinished(close);
   onTestFinished(log.stop);
   await expect.poll(() => state()?.services.map(({ name }) => name), SOON).toContain('web');
-  expect(state()?.connection).toEqual({ address: env['CONSUL_HTTP_ADDR'], agent: 'node1', unavailable: {} });
+  expect(state()?.connection).toEqual({
+    address: env['CONSUL_HTTP_ADDR'],
+    identity: { match: 'same', accepted: 0 },
+    agent: 'node1',
+    unavailable: {},
+  });
   await setWeb('critical');
   await expect.poll(() => events, SOON).toMatchObject([{ kind: 'check-critical', service: 'web' }]);
   const keys = new Keys(cluster, topology, 'dc1');
@@ -169,7 +182,7 @@ it('gives the app its live state, keys, metrics, log and the requests of Consul�
   expect(await text(await pool.ask(request, new AbortController().signal))).toContain('shop/名');
   await expect
     .poll(async () => {
-      await agent.put('agent/service/register', { Name: 'logged', Tags: [randomUUID()] });
+      await put('agent/service/register', { Name: 'logged', Tags: [randomUUID()] });
       return log.output();
     }, SOON)
     .toContain('service=logged');
@@ -180,15 +193,15 @@ it('saves, verifies and restores a snapshot, and reports a token that the restor
   const file = await connect(management);
   const archive = join(folder, `${randomUUID()}.snap`);
   const restore = (document: string) =>
-    cli(['snapshot', 'restore', document, archive, '--replace', 'dc1@127.0.0.1']);
-  await agent.put('kv/price', { cents: 1 });
+    cli(['snapshot', 'restore', document, archive, '--replace', `dc1@127.0.0.1:${balancer.port}`]);
+  await put('kv/price', { cents: 1 });
   expect(await cli(['snapshot', 'save', file, '--out', archive])).toMatchObject({ code: 0 });
   expect(await cli(['snapshot', 'verify', archive])).toMatchObject({ code: 0 });
-  await agent.put('kv/price', { cents: 2 });
+  await put('kv/price', { cents: 2 });
   const restored = await restore(file);
   expect(restored.stdout, restored.stderr).toMatch(/Keys in Consul: (\d+); in the snapshot: \1\./);
   expect(restored.stderr).not.toContain('may not contain your token');
-  expect(await agent.get('kv/price?raw')).toEqual({ cents: 1 });
+  expect(JSON.parse(await agent.http('GET', 'kv/price?raw'))).toEqual({ cents: 1 });
   const newer = await connect(await tokenWith('acl = "write"'));
   expect(await restore(newer)).toMatchObject({
     code: 0,

@@ -5,6 +5,7 @@ import { clean } from '../../shared/clean.js';
 import { RaftyardError, toEnvelope } from '../../shared/errors.js';
 import { type AddressConsent, addressConsentText } from '../../shared/features/connect/consent.js';
 import { jsonParts, toJson } from '../../shared/json.js';
+import type { NewClusterQuestion } from '../../shared/live/identity.js';
 import { hostsIn, type Language, type Message, msg, type Text } from '../../shared/text/index.js';
 import type { SshClientName } from '../../shared/topology/types.js';
 import type { ClusterOperations } from '../cluster/index.js';
@@ -31,6 +32,7 @@ export interface CommonOptions extends VaultOptions {
   readonly acceptNewHostKeys?: boolean;
   readonly allowSecretReferences?: boolean;
   readonly allowPlainHttp?: boolean;
+  readonly acceptNewCluster?: boolean;
   readonly sshClient?: SshClientName;
 }
 
@@ -190,6 +192,16 @@ export class App {
     });
   }
 
+  async #confirmCluster(question: NewClusterQuestion): Promise<boolean> {
+    if (this.options.yes === true || !this.io.interactive) return false;
+    const { finding, effect } = (await import('../../shared/live/identity.js')).newClusterText(question);
+    this.err.line(finding);
+    for (const { name, address, id } of question.servers)
+      this.err.line(clean(`  ${name}  ${address}  ${id}`));
+    this.err.line(effect);
+    return await this.confirm(msg`Accept the new cluster?`);
+  }
+
   get prompts(): ConnectorPrompts {
     return {
       hostKey: async (question) => {
@@ -234,6 +246,11 @@ export class App {
     this.#cluster ??= this.services.cluster({
       prompts: this.prompts,
       confirmName: (name, effects) => this.#confirmName(name, effects),
+      identity: {
+        accepts: this.options.acceptNewCluster === true,
+        confirm: (question) => this.#confirmCluster(question),
+        note: (text) => this.note(text),
+      },
       sshClient: () => this.options.sshClient ?? 'builtin',
       secrets: {
         keyring: null,

@@ -1,6 +1,7 @@
 /** Shows questions of connections in the window: host keys, consent and secrets. */
 import { randomUUID } from 'node:crypto';
 import type { Answer, Question } from '../../shared/ipc/index.js';
+import type { NewClusterQuestion } from '../../shared/live/identity.js';
 import type { Message } from '../../shared/text/index.js';
 import type { SecretOptions } from '../cluster/types.js';
 import type { ConnectorPrompts, Consent, ConsentQuestion, SecretQuestion } from '../host/types.js';
@@ -142,6 +143,11 @@ export class Questions implements ConnectorPrompts {
 
   readonly confirmName = async (cluster: string, effects: readonly Message[]): Promise<boolean> => {
     const answer = await this.#ask({ kind: 'production', cluster, effects });
+    return answer !== null && 'accept' in answer && answer.accept;
+  };
+
+  readonly confirmCluster = async (question: NewClusterQuestion): Promise<boolean> => {
+    const answer = await this.#ask({ kind: 'new-cluster', ...question });
     return answer !== null && 'accept' in answer && answer.accept;
   };
 

@@ -1,10 +1,13 @@
 import { Button } from '@mantine/core';
 import { TriangleAlert } from 'lucide-react';
+import { unknownClusterText } from '../../shared/live/identity.js';
 import type { AddressFeature } from '../../shared/live/types.js';
 import { type Message, msg, type Text } from '../../shared/text/index.js';
+import { editConnection, reviewNewCluster } from '../commands/connection.js';
 import { saveFile } from '../commands/files.js';
 import { notifyError } from '../commands/notify.js';
 import { useSay } from '../i18n/index.js';
+import { useIdentity } from '../stores/connection.js';
 import { fileName, useDocument } from '../stores/document.js';
 import { catchUpWithFile } from '../stores/file.js';
 import { useUi, type View } from '../stores/ui.js';
@@ -32,6 +35,7 @@ export function DocumentNotices() {
   return (
     <div className={styles.notices} role="status">
       <FileNotice />
+      <IdentityNotice />
       {invalid && ofCluster && (
         <Notice
           text={msg`The document has errors. Until you fix them, Raftyard reaches the cluster with its last valid version.`}
@@ -44,6 +48,26 @@ export function DocumentNotices() {
       ))}
     </div>
   );
+}
+
+/** Pages that can change a cluster that is connected by address. */
+const WRITING: ReadonlySet<View> = new Set(['kv', 'backups', 'consul-ui']);
+
+function IdentityNotice() {
+  const match = useIdentity()?.match;
+  const address = useDocument(({ valid }) => valid?.topology.connection?.address ?? '');
+  const writes = useUi(({ view }) => WRITING.has(view));
+  if (match === 'other')
+    return (
+      <Notice
+        text={msg`${address} leads to a different cluster than before. You see that cluster’s data; changes and backups are blocked.`}
+        label={msg`Review the new cluster…`}
+        run={() => void reviewNewCluster()}
+      />
+    );
+  return match === 'unknown' && writes ? (
+    <Notice text={unknownClusterText(address)} label={msg`Edit connection…`} run={editConnection} />
+  ) : null;
 }
 
 function FileNotice() {

@@ -3,7 +3,7 @@ import { type HintAction, type Message, msg } from '../../shared/text/index.js';
 import { applyOptions, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { planGoingBack, showPlan } from './commands.js';
-import { askAdoption } from './connection.js';
+import { askAdoption, reviewNewCluster } from './connection.js';
 import { importCa, mergeSecrets, restoreKit, saveKit, showKeys } from './keys.js';
 import { restoreBackup } from './pages.js';
 import { askNewId, askOverwrite, askStartEmpty, pullDocument, pullFromHost } from './pull.js';
@@ -21,6 +21,7 @@ const applications = { label: msg`Show applications`, run: () => useUi.getState(
 /** null: the view that shows the hint has its own control for it, or the app prompts when it needs to. */
 export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'accept-host-keys': null,
+  'accept-new-cluster': { label: msg`Review the new cluster…`, run: reviewNewCluster },
   'acl-reset': { label: msg`Reset tokens…`, run: () => showPlan({ resetAcl: true }) },
   adopt: { label: msg`Adopt existing containers`, run: () => showPlan({ ...applyOptions(), adopt: true }) },
   'allow-plain-http': null,

@@ -2,16 +2,31 @@
 import type { Presence } from '../../shared/live/index.js';
 import { presenceOn } from '../../shared/plan/index.js';
 import { readTopology } from '../../shared/topology/index.js';
+import { call } from '../lib/ipc.js';
 import { onNewClusterId, openClusterId } from '../stores/cluster-id.js';
 import { isOnlyWatched } from '../stores/connection.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { type RunState, useRun } from '../stores/run.js';
+import { notifyError } from './notify.js';
 
 /** Watches the cluster of the open document, in its last valid version. */
 export async function watch(): Promise<void> {
   const { valid } = useDocument.getState();
   if (valid !== null) await useLive.getState().start(valid.text);
+}
+
+/** Discards what was read, locks the pages that change the cluster, and watches again. */
+export async function watchAnew(): Promise<void> {
+  const { watching, stop, clear } = useLive.getState();
+  const ended = [
+    stop(),
+    call('consul-ui:changes', { allow: false }),
+    watching && call('kv:allow', { allow: false }),
+  ];
+  clear();
+  await Promise.all(ended).catch(notifyError);
+  await watch();
 }
 
 /** Returns whether an apply is running on a cluster that can be queried. Until its first tokens exist, agents log an error for each query. */
@@ -28,6 +43,12 @@ function isWatchable({ phase, view, steps }: RunState): boolean {
  * passwords.
  */
 export function startLivePolicy(): void {
+  useLive.subscribe((...states) => {
+    const [now, before] = states.map(({ liveState }) => liveState?.connection?.identity);
+    if (now === undefined || before === undefined) return;
+    if (now.accepted !== before.accepted || (now.match === 'other') !== (before.match === 'other'))
+      void watchAnew();
+  });
   onNewClusterId(() => {
     clearTimeout(timer);
     void useLive.getState().stop();

@@ -1,6 +1,7 @@
 /** The snapshots of the open cluster. */
 
-import { useByAddress } from '../stores/connection.js';
+import { ownSnapshots } from '../../shared/snapshots/label.js';
+import { useByAddress, useIdentity } from '../stores/connection.js';
 import { useDocument, validText } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { call } from './ipc.js';
@@ -11,10 +12,15 @@ export function useSnapshots() {
   const cluster = useDocument((state) => state.valid?.topology.id);
   const byAddress = useByAddress();
   const connected = useLive(({ watching, liveState }) => watching && liveState !== null) && !byAddress;
+  const identity = useIdentity();
   const enabled = cluster !== undefined;
-  const local = useRead(['snapshots', cluster], () => call('snapshots:list', { cluster: cluster ?? '' }), {
-    enabled,
-  });
+  const local = useRead(
+    ['snapshots', cluster, identity?.accepted],
+    () => call('snapshots:list', { cluster: cluster ?? '' }),
+    {
+      enabled,
+    },
+  );
   // Listing the hosts takes a while if one is down, so the snapshots on this computer do not wait for it.
   const all = useRead(
     ['snapshots-with-hosts', cluster],
@@ -22,10 +28,13 @@ export function useSnapshots() {
     { enabled: enabled && connected },
   );
   const onHosts = all.data?.snapshots.filter(({ host }) => host !== undefined) ?? [];
+  const snapshots = [...(local.data?.snapshots ?? []), ...onHosts].sort((a, b) =>
+    b.takenAt.localeCompare(a.takenAt),
+  );
   return {
-    snapshots: [...(local.data?.snapshots ?? []), ...onHosts].sort((a, b) =>
-      b.takenAt.localeCompare(a.takenAt),
-    ),
+    snapshots,
+    /** Those of the cluster that the window shows: none while the address leads to one that is not accepted. */
+    own: identity?.match === 'other' ? [] : ownSnapshots(snapshots),
     /** Hosts that did not respond. */
     unread: all.data?.unread ?? [],
     /** Whether every list that can be read now has arrived. */

@@ -1,5 +1,5 @@
 /** How much of the open cluster Raftyard can reach and change. */
-import type { AddressFeature, Unavailable } from '../../shared/live/types.js';
+import type { AddressFeature, ClusterIdentity, Unavailable } from '../../shared/live/types.js';
 import { type DocumentState, useDocument } from './document.js';
 import { useLive } from './live.js';
 
@@ -27,6 +27,13 @@ export function unmanagedAgentOf(node: string, { valid }: DocumentState = useDoc
 /** Returns what keeps the connection from a feature; undefined if nothing does. */
 export const useUnavailable = (feature: AddressFeature): Unavailable | undefined =>
   useLive(({ liveState }) => liveState?.connection?.unavailable[feature]);
+
+/** Returns whether the address leads to the document's cluster; undefined until an address has answered. */
+export const useIdentity = (): ClusterIdentity | undefined =>
+  useLive(({ liveState }) => liveState?.connection?.identity);
+
+/** Returns whether the address leads to another cluster, which can only be read. */
+export const useOtherCluster = (): boolean => useIdentity()?.match === 'other';
 
 /** Returns whether the cluster is connected by an address that has not answered yet. */
 export function useAwaitsAddress(): boolean {

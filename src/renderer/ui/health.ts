@@ -57,6 +57,8 @@ export function healthOf(
       ? { tone: 'warn', text: say(msg`stale since ${time(liveState.staleSince)}`) }
       : { tone: 'bad', text: say(msg`no server responds`) };
   const asOf = say(msg`as of ${time(liveState.asOf)}`);
+  if (liveState.connection?.identity?.match === 'other')
+    return { tone: 'bad', text: say(msg`Different cluster`), asOf };
   const unknown: Health = { tone: 'muted', text: say(msg`Health unknown`), asOf };
   if (isHealthUnknown(liveState)) return unknown;
   const alive = nodes.filter((node) => node.status === 'alive' && node.container !== 'exited').length;

@@ -14,6 +14,7 @@ import { watch } from '../commands/watch.js';
 import { useLanguage, useSay, useTime } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';
 import type { Task } from '../lib/tasks.js';
+import { useOtherCluster } from '../stores/connection.js';
 import { useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { HintButtons } from './HintButtons.js';
@@ -285,6 +286,7 @@ export function AllowChanges({ until, testId, onAllow }: AllowChangesProps) {
   const say = useSay();
   const language = useLanguage();
   const locked = until === null;
+  const otherCluster = useOtherCluster();
   return (
     <span className={styles.allow} data-locked={locked}>
       {locked ? <Lock size={13} aria-hidden /> : <LockOpen size={13} aria-hidden />}
@@ -296,6 +298,7 @@ export function AllowChanges({ until, testId, onAllow }: AllowChangesProps) {
         title={say(
           locked ? msg`Allow changes on this page for fifteen minutes` : msg`Switch back to read-only`,
         )}
+        disabled={locked && otherCluster}
         onClick={() => void onAllow(locked).catch(notifyError)}
         data-testid={testId}
       >

@@ -11,6 +11,8 @@ export const connectChannels = {
     readonly connection: Connection;
     readonly notes: readonly Text[];
   }>(),
+  /** Asks the user to accept the cluster at a document's address, if it is another one; false if the user declines. */
+  'connect:accept-cluster': ask(z.strictObject({ text: documentText })).answers<boolean>(),
   /** Tries a connection that the user has seen in full, and returns a new document for it. */
   'connect:open': ask(
     z.strictObject({

@@ -3,6 +3,7 @@
 import type { ErrorEnvelope } from '../errors.js';
 import type { AddressConsent } from '../features/connect/consent.js';
 import type { StepResult } from '../lab/types.js';
+import type { NewClusterQuestion } from '../live/identity.js';
 import type { Hop, LiveCheck, LiveService, Presence } from '../live/index.js';
 import type { LiveEvent, LiveState } from '../live/types.js';
 import type { Rotation } from '../plan/capability-data/applications.js';
@@ -167,6 +168,7 @@ export interface OpenedPlan {
 }
 
 export type Question =
+  | ({ readonly id: string; readonly kind: 'new-cluster' } & NewClusterQuestion)
   /** The user must type the name of a production cluster; `effects` describe the pending changes. */
   | {
       readonly id: string;

@@ -7,11 +7,19 @@ import { type Message, msg, type Text } from '../text/index.js';
 import { quorumOf } from '../values/index.js';
 import { BALANCED, DENIED, DENY_RULE, type Permission, UNKNOWN_PERMISSIONS } from './access.js';
 import { lanRtt, wanRtt } from './coordinates.js';
+import { identityProblems } from './identity.js';
 import { reuse } from './merge.js';
 import type { ObservedDatacenter, ObservedMember, ObservedRaft, ObservedWan } from './observations.js';
 import { because, bySeverity, checkProblem, problem, unreadListings } from './problems.js';
 import { byName, checksOfNode, servicesOf } from './state.js';
-import type { LiveConnection, LiveDatacenter, LiveNode, LiveProblem, LiveState } from './types.js';
+import type {
+  ClusterIdentity,
+  LiveConnection,
+  LiveDatacenter,
+  LiveNode,
+  LiveProblem,
+  LiveState,
+} from './types.js';
 import { oncePerVersion } from './version-warnings.js';
 
 export interface AddressMember extends ObservedMember {
@@ -51,6 +59,7 @@ export interface AddressDatacenter
 
 export interface AddressReading {
   readonly address: string;
+  readonly identity?: ClusterIdentity | undefined;
   /** Why the address itself gives no answers. */
   readonly failure: Failure | null;
   /** null: the token may not read it. */
@@ -78,7 +87,13 @@ function hiddenIn(seen: AddressDatacenter): LiveConnection['unavailable'] {
   };
 }
 
-function connectionOf({ address, agent, balanced, datacenters: [own] }: AddressReading): LiveConnection {
+function connectionOf({
+  address,
+  identity,
+  agent,
+  balanced,
+  datacenters: [own],
+}: AddressReading): LiveConnection {
   if (own === undefined) return { address, agent: null, unavailable: {} };
   const denied = (
     [
@@ -93,6 +108,7 @@ function connectionOf({ address, agent, balanced, datacenters: [own] }: AddressR
   ).flatMap(([feature, is]) => (is ? [[feature, DENIED[feature]]] : []));
   return {
     address,
+    ...(identity === undefined ? {} : { identity }),
     agent: balanced ? null : agent,
     unavailable: {
       ...hiddenIn(own),
@@ -275,7 +291,10 @@ export function buildAddressState(
     services: reading.datacenters.flatMap(servicesOf),
     problems:
       failure === null
-        ? oncePerVersion(pairs.flatMap(({ live, seen }) => problemsIn(live, seen))).sort(bySeverity)
+        ? [
+            ...identityProblems(reading.identity, address, own),
+            ...oncePerVersion(pairs.flatMap(({ live, seen }) => problemsIn(live, seen))),
+          ].sort(bySeverity)
         : [staleProblem(own, cluster, failure)],
   };
   return previous === null ? liveState : reuse(previous, liveState);
@@ -287,7 +306,7 @@ export function isOutOfSight(
   reading: AddressReading,
 ): boolean {
   const seen = reading.datacenters.find(({ name }) => name === datacenter);
-  if (reading.failure !== null) return true;
+  if (reading.failure !== null || reading.identity?.match === 'other') return true;
   if (seen === undefined) return false;
   if (code === 'quorum-at-risk' || code === 'autopilot-unhealthy') return seen.raft === null;
   if (code !== 'check-critical')

@@ -273,6 +273,7 @@ const withSafeRemedies = (diagnosis: Diagnosis): Diagnosis => ({
 
 /** Returns a diagnosis with only the remedies that need no hosts. */
 function withoutHosts(diagnosis: Diagnosis): Diagnosis {
+  if (diagnosis.code === 'other-cluster') return diagnosis;
   if (diagnosis.code === 'stale') return { ...diagnosis, remedies: [{ kind: 'reconnect' }] };
   const remedies = diagnosis.remedies.filter(({ kind }) =>
     ['place', 'service', 'page', 'reconnect'].includes(kind),

@@ -32,6 +32,8 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'quorum-lost': 'error',
   'token-needed': 'error',
   'access-limited': 'error',
+  'other-cluster': 'error',
+  'identity-unknown': 'warning',
   unreadable: 'error',
   returned: 'error',
   'split-servers': 'error',

@@ -70,6 +70,8 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'quorum-at-risk': (problem) => [place(problem)],
   'token-needed': () => [{ kind: 'unlock' }, { kind: 'hint', action: 'restore-kit' }],
   'access-limited': () => [{ kind: 'reconnect' }],
+  'other-cluster': () => [{ kind: 'hint', action: 'accept-new-cluster' }],
+  'identity-unknown': () => [{ kind: 'reconnect' }],
   unreadable: (problem) => [{ kind: 'reconnect' }, log(problem)],
   unchecked: (problem) =>
     problem.hint === undefined ? [{ kind: 'reconnect' }] : [{ kind: 'unlock' }, ...suggestedBy(problem)],

@@ -71,7 +71,12 @@ export interface ClusterStatus {
   readonly connection?: LiveConnection;
 }
 
-const OUT_OF_SIGHT: ReadonlySet<LiveProblemCode> = new Set(['access-limited', 'stale', 'unreadable']);
+const OUT_OF_SIGHT: ReadonlySet<LiveProblemCode> = new Set([
+  'access-limited',
+  'other-cluster',
+  'stale',
+  'unreadable',
+]);
 
 /** Returns whether a cluster that is connected by address shows no failure, but cannot be seen completely. */
 export function isHealthUnknown({

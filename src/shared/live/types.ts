@@ -153,6 +153,8 @@ export type LiveProblemCode =
   | 'certificate-ends'
   | 'token-needed'
   | 'access-limited'
+  | 'other-cluster'
+  | 'identity-unknown'
   | 'unreadable'
   | 'returned'
   | 'split-servers'
@@ -222,8 +224,17 @@ export interface Unavailable {
 }
 
 /** How a cluster that is connected by address is seen. */
+export interface ClusterIdentity {
+  /** `other`: no server has a known node ID. `unknown`: the IDs cannot be read. */
+  readonly match: 'same' | 'other' | 'unknown';
+  /** Changes when the user accepts another cluster for the document. */
+  readonly accepted: number;
+}
+
 export interface LiveConnection {
   readonly address: string;
+  /** Whether the address still leads to the document's cluster; absent until it has answered. */
+  readonly identity?: ClusterIdentity;
   /** The agent that answers; null if the token may not read it, or if a load balancer picks one for each request. */
   readonly agent: string | null;
   /** `nodes`, `services`, `keys` and `key-changes` may still be available for some names. */

@@ -26,6 +26,12 @@ export type SnapshotReason = keyof typeof REASONS;
 
 export const STALE_NOTE = msg`This snapshot is stale: no leader confirmed it, so it may lack the last writes.`;
 
+export const OTHER_CLUSTER_MARK = msg`another cluster{#snapshot}`;
+
+/** Leaves out the snapshots of other clusters that the document's address has led to. */
+export const ownSnapshots = (snapshots: readonly StoredSnapshot[]): StoredSnapshot[] =>
+  snapshots.filter(({ otherCluster }) => otherCluster !== true);
+
 /** Returns why a snapshot was saved. A reason from a newer Raftyard is shown as recorded. */
 export const reasonText = ({ reason }: Pick<StoredSnapshot, 'reason'>): Text | undefined =>
   Object.entries(REASONS).find(([name]) => name === reason)?.[1] ?? reason;
@@ -39,12 +45,13 @@ export const keyCountText = (count: number, language: Language): Message =>
 
 /** Returns one line for a snapshot, such as `Mar 4, 2026, 17:05:09 · Before restore · stale · 12 keys · this computer`. */
 export function snapshotLabel(
-  snapshot: Pick<StoredSnapshot, 'takenAt' | 'reason' | 'stale' | 'keyCount' | 'host'>,
+  snapshot: Pick<StoredSnapshot, 'takenAt' | 'reason' | 'stale' | 'keyCount' | 'host' | 'otherCluster'>,
   language: Language,
 ): string {
-  const { takenAt, stale, keyCount, host } = snapshot;
+  const { takenAt, stale, keyCount, host, otherCluster } = snapshot;
   return [
     exactTimeText(takenAt, language),
+    otherCluster && OTHER_CLUSTER_MARK,
     reasonText(snapshot),
     stale ? msg`stale{#snapshot}` : undefined,
     keyCount === undefined ? undefined : keyCountText(keyCount, language),
@@ -56,8 +63,10 @@ export function snapshotLabel(
 
 /**
  * Returns the snapshot to offer for a restore. A stale one may lack writes, and one from before a restore has the state that the user
- * wanted to replace, so these are offered only if there is no other.
+ * wanted to replace, so these are offered only if there is no other. Another cluster's is never offered.
  * @param snapshots newest first
  */
-export const snapshotToOffer = (snapshots: readonly StoredSnapshot[]): StoredSnapshot | undefined =>
-  snapshots.find(({ stale, reason }) => !stale && reason !== 'before-restore') ?? snapshots[0];
+export function snapshotToOffer(snapshots: readonly StoredSnapshot[]): StoredSnapshot | undefined {
+  const own = ownSnapshots(snapshots);
+  return own.find(({ stale, reason }) => !stale && reason !== 'before-restore') ?? own[0];
+}

@@ -18,7 +18,7 @@ interface Target {
 /** Describes the data that a restore replaces and the snapshot that replaces it. @param cluster the target of the restore */
 export function restoreText(
   cluster: Target,
-  { datacenter, content, record, to, mayLoseToken }: PlannedRestore,
+  { datacenter, content, record, to, mayLoseToken, otherCluster }: PlannedRestore,
   now: number,
   language: Language,
 ): { readonly lines: readonly Message[]; readonly notes: readonly Message[] } {
@@ -77,7 +77,9 @@ export function restoreText(
             msg`The snapshot may not contain your token. Continue only if you have a management token from its time: without one, you cannot undo the restore.`,
           ]
         : []),
-      ...(of !== undefined && of.id !== cluster.id ? [msg`It is a snapshot of another cluster.`] : []),
+      ...((otherCluster ?? (of !== undefined && of.id !== cluster.id))
+        ? [msg`It is a snapshot of another cluster.`]
+        : []),
     ],
   };
 }

@@ -50,6 +50,8 @@ export interface SnapshotRecord {
     readonly address: string;
     readonly server: boolean;
   }[];
+  /** For a cluster that is connected by address: the node IDs in the archive's Raft configuration. */
+  readonly serverIds?: readonly string[];
   /** Public accessor ID of the management token that is valid in the archive; absent without ACLs. */
   readonly managementToken?: string;
   /** Names of the secrets that the cluster had; absent if the store was locked, or is unknown. Their values are in its recovery kit. */
@@ -62,6 +64,8 @@ export interface SnapshotRecord {
 
 /** A snapshot in the store of this computer, or on a host. */
 export interface StoredSnapshot extends Omit<SnapshotRecord, 'document'> {
+  /** Set if it was saved while the document's address led to another cluster than the accepted one. */
+  readonly otherCluster?: true;
   /** Host that saved it and has it; absent: this computer. */
   readonly host?: string;
   /** File name in the store; `host:file` on a host. */
@@ -96,6 +100,8 @@ export interface PlannedRestore {
   readonly to: Receiver | null;
   /** For a cluster that is connected by address: the archive is not known to contain the user's token. */
   readonly mayLoseToken?: boolean;
+  /** For a cluster that is connected by address: the archive is not of the cluster that answers. */
+  readonly otherCluster?: boolean;
 }
 
 /** Result of a restore. */

@@ -4,6 +4,7 @@ import { isList, isMessage, type Message, type MessageValue, msg, type Text } fr
 /** The command or option of each action. `*` stands for its argument. */
 const COMMANDS = {
   'accept-host-keys': '--accept-new-host-keys',
+  'accept-new-cluster': '--accept-new-cluster',
   'acl-reset': 'raftyard acl-reset',
   adopt: 'raftyard apply --adopt',
   'allow-plain-http': '--allow-plain-http',

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { RaftyardError } from '../errors.js';
 import { type Message, msg } from '../text/message.js';
 import { isLoopback } from '../values/index.js';
-import { type Rule, SECRET_VALUE } from './fields.js';
+import { type Rule, SECRET_VALUE, uuid } from './fields.js';
 import { refuse, secret, text } from './text-shape.js';
 
 const MAX_PATH = 4096;
@@ -42,6 +42,10 @@ export const connectionSchema = z
     serverName: text(serverName)
       .optional()
       .describe("Name in the server's certificate, if not that of `address`."),
+    serverIds: z
+      .array(text(uuid))
+      .optional()
+      .describe('Node IDs of the servers, by which a computer recognizes the cluster at its first contact.'),
   })
   .superRefine((written, context) => {
     if ((written.certFile === undefined) !== (written.keyFile === undefined))
@@ -60,11 +64,15 @@ export type Connection = Readonly<z.infer<typeof connectionSchema>>;
 /** Returns a valid address as it is requested, shown and consented to: with an ASCII host name, and without a trailing slash. */
 export const baseUrl = (written: string): string => new URL(written).href.replace(/\/+$/, '');
 
-/** Returns whether requests to a valid address leave this computer unencrypted. */
-export function isPlainHttp(written: string): boolean {
-  const { protocol, hostname } = new URL(written);
-  return protocol === 'http:' && hostname !== 'localhost' && !isLoopback(hostname.replace(/^\[|\]$/g, ''));
+/** Returns whether a valid address is on this computer's loopback. */
+export function isOnThisComputer(written: string): boolean {
+  const { hostname } = new URL(written);
+  return hostname === 'localhost' || isLoopback(hostname.replace(/^\[|\]$/g, ''));
 }
+
+/** Returns whether requests to a valid address leave this computer unencrypted. */
+export const isPlainHttp = (written: string): boolean =>
+  new URL(written).protocol === 'http:' && !isOnThisComputer(written);
 
 /** Returns the error for an operation that a cluster connected by address does not have. */
 export const hostsNeeded = (

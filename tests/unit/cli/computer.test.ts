@@ -13,7 +13,13 @@ describe('completion', () => {
     ['--lang en snapshot d', ['download', 'drill', 'delete']],
     [
       'apply shop.raftyard --a',
-      ['--adopt', '--accept-new-host-keys', '--allow-secret-references', '--allow-plain-http'],
+      [
+        '--adopt',
+        '--accept-new-host-keys',
+        '--allow-secret-references',
+        '--allow-plain-http',
+        '--accept-new-cluster',
+      ],
     ],
     ['export shop.raftyard --format c', ['compose', 'config']],
     ['completion z', ['zsh']],

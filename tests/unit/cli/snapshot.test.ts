@@ -1,4 +1,5 @@
 /** `raftyard snapshot`: what is asked before a restore, and what the store shows and refuses. */
+import { randomUUID } from 'node:crypto';
 import { createReadStream, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -96,6 +97,49 @@ describe('raftyard snapshot restore', () => {
     expect(restores).toEqual([]);
     expect(await restore(fakeIo(), '--replace', topology.name)).toMatchObject({ code: 0 });
     expect(restores).toEqual([REAL]);
+  });
+});
+
+describe('a name that snapshots of two clusters have', () => {
+  const say = (...argv: string[]) => raftyard(['snapshot', ...argv], fakeIo(), services);
+  async function savedAt(takenAt: string) {
+    const cluster = { ...topology, id: randomUUID() };
+    const file = join(folder, `${cluster.id}.raftyard`);
+    writeFileSync(file, serialiseTopology(cluster));
+    const record = recordFor(cluster, takenAt);
+    return { file, ...(await keepSnapshot(newSnapshotPath(record), createReadStream(REAL), record)) };
+  }
+  const twice = (takenAt: string) => Promise.all([savedAt(takenAt), savedAt(takenAt)]);
+
+  it('means that of the given cluster', async () => {
+    for (const { file, name, path } of await twice('2026-01-01T00:00:00Z')) {
+      await say('restore', file, name, '--replace', topology.name);
+      expect(restores.at(-1)).toBe(path);
+      expect((await say('inspect', name, '--of', file)).stdout).toContain(path);
+      expect((await say('verify', name, '--of', file)).code).toBe(0);
+    }
+  });
+
+  it('is refused without a cluster, and for a third one', async () => {
+    const [one, two] = await twice('2026-01-02T00:00:00Z');
+    for (const argv of [
+      ['delete'],
+      ['inspect'],
+      ['verify'],
+      ['restore', '--replace', topology.name, document],
+      ['drill', document, '--snapshot'],
+    ]) {
+      const { code, stderr } = await say(...argv, one.name, '--yes');
+      expect([code > 0, stderr]).toEqual([true, expect.stringContaining('several snapshots are named')]);
+    }
+    expect([restores, existsSync(one.path), existsSync(two.path)]).toEqual([[], true, true]);
+  });
+
+  it('never deletes the other cluster’s, even if the own one is gone', async () => {
+    const [one, two] = await twice('2026-01-03T00:00:00Z');
+    for (const code of [0, 1])
+      expect((await say('delete', two.name, '--of', two.file, '--yes')).code).toBe(code);
+    expect([existsSync(one.path), existsSync(two.path)]).toEqual([true, false]);
   });
 });
 

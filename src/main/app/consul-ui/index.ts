@@ -13,6 +13,7 @@ import { anyTopologyOf } from '../../cluster/topology-of.js';
 import { authorised } from '../../consul/authorised.js';
 import { Changes } from '../../ipc/changes.js';
 import type { Outbox, SomeHandlers } from '../../ipc/gateway.js';
+import { targetOf } from '../../store/known-clusters.js';
 import { write } from '../log.js';
 import { CONSUL_SCHEME } from '../page.js';
 import { denyPermissions } from '../security.js';
@@ -40,6 +41,8 @@ interface Tokens {
 
 interface Cluster {
   readonly id: string;
+  /** See {@link targetOf}. */
+  readonly target: string;
   readonly host: string;
   readonly topology: Topology;
   readonly tokens: Tokens;
@@ -68,7 +71,7 @@ export class ConsulUi {
     const same = this.#cluster?.topology;
     if (
       same === undefined ||
-      same.id !== topology.id ||
+      this.#cluster?.target !== targetOf(topology) ||
       JSON.stringify([same.hosts, same.connection]) !== JSON.stringify([topology.hosts, topology.connection])
     )
       this.#open(topology, wanted);
@@ -167,7 +170,17 @@ export class ConsulUi {
       (request, signal) => pool.ask(request, signal),
       (text) => this.#say(text),
     );
-    this.#cluster = { id: topology.id, host, topology, tokens, pool, tunnel, view, release };
+    this.#cluster = {
+      id: topology.id,
+      target: targetOf(topology),
+      host,
+      topology,
+      tokens,
+      pool,
+      tunnel,
+      view,
+      release,
+    };
     this.#hold(view);
     void this.#unlock(topology);
   }
@@ -211,7 +224,8 @@ export class ConsulUi {
   async #handle(request: Request): Promise<Response> {
     const cluster = this.#cluster;
     if (cluster === null) return new Response('closed', { status: 410 });
-    const verdict = checkRequest(request, cluster.host, this.#changes.until !== null);
+    const mayChange = this.#changes.until !== null && cluster.target === targetOf(cluster.topology);
+    const verdict = checkRequest(request, cluster.host, mayChange);
     if ('refuse' in verdict) return new Response(this.#say(verdict.why), { status: verdict.refuse });
     try {
       const body = verdict.pass.method === 'GET' ? undefined : await request.text();

@@ -135,6 +135,11 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
       '--allow-plain-http',
       msg`Connect to another machine’s http:// address without prompting`.template,
     )
+    .option(
+      '--accept-new-cluster',
+      msg`Accept that the document’s address now leads to a different cluster; --yes does not cover this`
+        .template,
+    )
     .addOption(
       new Option(
         '--ssh-client <client>',

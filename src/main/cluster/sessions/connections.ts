@@ -1,8 +1,11 @@
 /** Connections to hosts, shared by all operations of one caller on a document. */
 import { digestOf } from '../../../shared/digest.js';
 import type { SshClientName } from '../../../shared/topology/types.js';
+import { ClusterGuard, type IdentityPrompts } from '../../features/connect/guard.js';
+import { addressHost } from '../../host/address/connection.js';
 import { createConnector } from '../../host/index.js';
 import type { ConnectorPrompts, HostConnector } from '../../host/types.js';
+import { withHost } from '../../host/with-host.js';
 import { journalDirectory } from '../../store/paths.js';
 import { holder } from '../../store/process-identity.js';
 import { connectorFor, type HostsOf } from '../secrets/registry-login.js';
@@ -14,6 +17,8 @@ export interface ConnectionCaller {
   readonly prompts: ConnectorPrompts;
   /** Returns the user's own choice of an SSH client, which can change; absent: the built-in one. */
   readonly sshClient?: () => SshClientName;
+  /** Absent: a change is refused without a question if an address leads to another cluster. */
+  readonly identity?: IdentityPrompts;
 }
 
 interface Shared {
@@ -26,6 +31,7 @@ interface Shared {
 export class Connections {
   readonly #caller: ConnectionCaller;
   readonly #shared = new Map<string, Shared>();
+  readonly #guards = new Map<string, ClusterGuard>();
   #latest: string | null = null;
 
   constructor(caller: ConnectionCaller) {
@@ -39,6 +45,11 @@ export class Connections {
 
   /** Keeps the connector of these hosts open until `release`. */
   hold(of: HostsOf): { readonly connector: HostConnector; release(): void } {
+    const { connector, release } = this.#holdUnguarded(of);
+    return { connector: this.#guardOf(of)?.around(connector) ?? connector, release };
+  }
+
+  #holdUnguarded(of: HostsOf): ReturnType<Connections['hold']> {
     const { prompts, sshClient } = this.#caller;
     const options = { ...connectorFor(of), ...(sshClient === undefined ? {} : { sshClient: sshClient() }) };
     // A renamed document is still the same document.
@@ -88,12 +99,31 @@ export class Connections {
     }
   }
 
+  /** Runs the check that precedes each change by address, for an operation that keeps records before its first one. @throws RaftyardError blocked */
+  async verifyCluster(of: HostsOf, signal: AbortSignal): Promise<void> {
+    const guard = this.#guardOf(of);
+    if (guard === undefined) return;
+    const { connector, release } = this.#holdUnguarded(of);
+    await withHost(addressHost(guard.document.connection), { connector, signal }, (link) =>
+      guard.verify(link, signal),
+    ).finally(release);
+  }
+
   /** Closes every connection: when the app exits, and when passwords must be prompted for again. */
   async close(): Promise<void> {
     const all = [...this.#shared.values()];
     this.#shared.clear();
     this.#latest = null;
     await Promise.allSettled(all.map(({ connector }) => connector.close()));
+  }
+
+  #guardOf(of: HostsOf): ClusterGuard | undefined {
+    if (of.id === undefined || of.connection === undefined) return undefined;
+    const document = { id: of.id, name: of.name, connection: of.connection };
+    const key = digestOf(document);
+    const guard = this.#guards.get(key) ?? new ClusterGuard(document, this.#caller.identity);
+    this.#guards.set(key, guard);
+    return guard;
   }
 
   #sweep(): void {

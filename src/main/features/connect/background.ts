@@ -1,9 +1,9 @@
 /** The background watch of a cluster that is connected by address. */
 import { buildAddressState, isOutOfSight } from '../../../shared/live/by-address.js';
 import { keyOf, type LiveProblem, type LiveState } from '../../../shared/live/index.js';
-import type { Connection } from '../../../shared/topology/connection.js';
 import type { HostContext } from '../../host/with-host.js';
 import { pause, stopIfAborted } from '../../lib/wait.js';
+import type { AddressDocument } from './identity.js';
 import { AddressReader } from './reader.js';
 
 const POLL_MS = 5000;
@@ -15,18 +15,17 @@ const MS_PER_CHECK = 2;
  * @throws RaftyardError auth-failed, io, cancelled
  */
 export async function pollAddress(
-  name: string,
-  connection: Connection,
+  document: AddressDocument,
   { connector, signal = new AbortController().signal }: HostContext,
   reported: () => readonly LiveProblem[],
   onState: (liveState: LiveState) => Promise<void>,
 ): Promise<never> {
-  const reader = await AddressReader.open(connection, connector);
+  const reader = await AddressReader.open(document, connector);
   for (;;) {
     await reader.readHealth(signal);
     stopIfAborted({ signal });
     const { reading } = reader;
-    const found = buildAddressState(name, reading, null, Date.now());
+    const found = buildAddressState(document.name, reading, null, Date.now());
     const present = new Set(found.problems.map(keyOf));
     const unrefuted = reported().filter((one) => !present.has(keyOf(one)) && isOutOfSight(one, reading));
     await onState({ ...found, problems: [...found.problems, ...unrefuted] });

@@ -2,11 +2,11 @@
 import { setMaxListeners } from 'node:events';
 import { type AddressReading, buildAddressState } from '../../../shared/live/by-address.js';
 import { diffLive, type LiveState, reuse, SAMPLE_MS } from '../../../shared/live/index.js';
-import type { Connection } from '../../../shared/topology/connection.js';
 import type { HostContext } from '../../host/with-host.js';
 import { inTime, pause } from '../../lib/wait.js';
 import { jitter } from '../watch/poller.js';
 import { type ClusterWatch, FROM_CHECKS, type WatchHandlers } from '../watch/publisher.js';
+import type { AddressDocument } from './identity.js';
 import { AddressReader, failureOf } from './reader.js';
 
 const NODES_MS = 1000;
@@ -35,8 +35,7 @@ export class AddressWatch implements ClusterWatch {
   #closed = false;
 
   constructor(
-    readonly name: string,
-    readonly connection: Connection,
+    readonly document: AddressDocument,
     readonly context: HostContext,
     readonly handlers: WatchHandlers,
   ) {
@@ -60,7 +59,7 @@ export class AddressWatch implements ClusterWatch {
     this.#run(signal).catch((error: unknown) => {
       if (signal.aborted) return;
       const nothing = {
-        address: this.connection.address,
+        address: this.document.connection.address,
         agent: null,
         balanced: false,
         datacenters: [],
@@ -77,7 +76,7 @@ export class AddressWatch implements ClusterWatch {
   };
 
   async #run(signal: AbortSignal): Promise<void> {
-    this.#reader ??= await AddressReader.open(this.connection, this.context.connector);
+    this.#reader ??= await AddressReader.open(this.document, this.context.connector);
     const reader = this.#reader;
     await reader.readHealth(signal);
     const services = reader.own?.readServices(signal);
@@ -139,7 +138,7 @@ export class AddressWatch implements ClusterWatch {
   #publish(reading: AddressReading, forced: boolean): void {
     const [earlier, before] = [this.#reading, this.#latest];
     if (!forced && reuse(earlier, reading) === earlier) return;
-    const after = buildAddressState(this.name, reading, before, Date.now());
+    const after = buildAddressState(this.document.name, reading, before, Date.now());
     this.#reading = reading;
     this.#latest = after;
     const events = diffLive(before, after).filter(

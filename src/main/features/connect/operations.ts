@@ -2,15 +2,19 @@
 import { randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
 import { RaftyardError } from '../../../shared/errors.js';
+import type { NewClusterQuestion } from '../../../shared/live/identity.js';
 import { msg, type Text } from '../../../shared/text/index.js';
-import { baseUrl, type Connection } from '../../../shared/topology/connection.js';
+import { baseUrl, type Connection, isOnThisComputer } from '../../../shared/topology/connection.js';
 import { readTopology, setField } from '../../../shared/topology/index.js';
 import { addressDocument } from '../../../shared/topology/serialise.js';
+import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { queryAgent } from '../../cluster/sessions/query-agent.js';
 import { anyTopologyOf } from '../../cluster/topology-of.js';
+import type { ConsulApi } from '../../consul/client.js';
 import { notAllowed } from '../../host/address/connector.js';
 import type { ConnectorPrompts } from '../../host/types.js';
+import { type AddressDocument, acceptCluster, findCluster, idsOf } from './identity.js';
 import { addressStatus } from './reader.js';
 
 const MAX_NAME = 64;
@@ -57,9 +61,44 @@ function explained(error: unknown): never {
   });
 }
 
+/** Tunnels to different clusters differ only in their ports. */
+function nameOf(datacenter: string, address: string): string {
+  const { host, hostname, port } = new URL(address);
+  const isTunnel = isOnThisComputer(address) && !['8500', '8501'].includes(port);
+  return `${datacenter}@${isTunnel ? host : hostname}`.replace(/^[\W_]+/, '').slice(0, MAX_NAME);
+}
+
+type Confirm = (question: NewClusterQuestion) => Promise<boolean>;
+
+/** Returns the node IDs of the servers that answer; null if they are another cluster's, and the user does not accept it. */
+async function confirmedIds(
+  document: AddressDocument,
+  api: ConsulApi,
+  confirm: Confirm,
+): Promise<string[] | null> {
+  const found = await findCluster(document, api);
+  return found.match !== 'other' || (await acceptCluster(document, api, found, confirm))
+    ? idsOf(found.servers)
+    : null;
+}
+
+/** Asks the user to accept the cluster at a document's address, if it is another one. Returns false if the user declines. */
+export async function reviewCluster(
+  cluster: ClusterOperations,
+  topology: Topology,
+  confirm: Confirm,
+): Promise<boolean> {
+  const { connection } = topology;
+  if (connection === undefined) return true;
+  const ids = await cluster.connections.use(topology, undefined, (context) =>
+    queryAgent(topology, {}, context, ({ api }) => confirmedIds({ ...topology, connection }, api, confirm)),
+  );
+  return ids !== null;
+}
+
 /**
  * Tries a connection that the user gave, and stores the consent to it for the new document. Changes nothing in the cluster.
- * @param existing a document that gets this connection, instead of a new one
+ * @param existing a document that gets this connection, instead of a new one, and the question if it leads to another cluster
  * @returns `notes`: what is unavailable
  * @throws RaftyardError usage, auth-failed, host-unreachable, consul-api, io, cancelled
  */
@@ -68,29 +107,32 @@ export async function connectByAddress(
   given: Connection,
   prompts: ConnectorPrompts,
   signal: AbortSignal,
-  existing?: string,
+  existing?: { readonly text: string; readonly confirm: Confirm },
 ): Promise<{ readonly text: string; readonly notes: readonly Text[] }> {
   const written = withAbsolutePaths(given);
+  const before = existing && anyTopologyOf(existing.text);
   const { topology, findings } = readTopology(
     addressDocument({
-      id: existing === undefined ? randomUUID() : anyTopologyOf(existing).id,
+      id: before?.id ?? randomUUID(),
       name: 'Consul',
       connection: written,
     }),
   );
   if (topology === undefined)
     throw new RaftyardError('usage', msg`${String(findings[0]?.path.at(-1))}: ${findings[0]?.message ?? ''}`);
-  const connection = { ...written, address: baseUrl(written.address) };
+  const tried = { ...written, address: baseUrl(written.address), serverIds: before?.connection?.serverIds };
   const own = cluster.connections.withPrompts(forOwnChoice(prompts));
   try {
     return await own.use(topology, signal, async (context) => {
-      const datacenter = await queryAgent(topology, {}, context, async (asked) => asked.datacenter).catch(
+      const { api, datacenter } = await queryAgent(topology, {}, context, async (asked) => asked).catch(
         explained,
       );
-      const name = `${datacenter}@${new URL(connection.address).hostname}`
-        .replace(/^[\W_]+/, '')
-        .slice(0, MAX_NAME);
-      const status = await addressStatus(name, connection, context);
+      const name = before?.name ?? nameOf(datacenter, tried.address);
+      const document = { id: topology.id, name, connection: tried };
+      const ids = await confirmedIds(document, api, existing?.confirm ?? (async () => false));
+      if (ids === null) throw new RaftyardError('cancelled', msg`nothing was changed`);
+      const connection = ids.length === 0 ? tried : { ...tried, serverIds: ids.toSorted() };
+      const status = await addressStatus(document, context);
       signal.throwIfAborted();
       return {
         text:
@@ -98,10 +140,13 @@ export async function connectByAddress(
             ? addressDocument({ id: topology.id, name, connection })
             : Object.entries(connection).reduce(
                 (text, [key, value]) => setField(text, ['connection', key], value),
-                existing,
+                existing.text,
               ),
         notes: [
           ...status.problems.filter(({ code }) => code === 'stale'),
+          ...status.warnings.flatMap(({ code, message }) =>
+            code === 'identity-unknown' ? { message, hint: undefined } : [],
+          ),
           ...Object.values(status.connection?.unavailable ?? {}),
         ].map(({ message, hint }) => (hint === undefined ? message : msg`${message}. ${hint}`)),
       };

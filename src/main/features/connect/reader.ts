@@ -8,7 +8,6 @@ import {
   type ObservedWan,
   statusOf,
 } from '../../../shared/live/index.js';
-import type { Connection } from '../../../shared/topology/connection.js';
 import { identify, selfIfAllowed } from '../../cluster/sessions/connected-agent.js';
 import { consulApi, type Self } from '../../consul/client.js';
 import { Denials } from '../../consul/denials.js';
@@ -17,6 +16,7 @@ import { addressHost } from '../../host/address/connection.js';
 import type { HostConnection, HostConnector } from '../../host/types.js';
 import type { HostContext } from '../../host/with-host.js';
 import { type ApiOf, DatacenterReader } from './datacenter-reader.js';
+import { type AddressDocument, findCluster } from './identity.js';
 
 const DATACENTERS_AT_ONCE = 2;
 /** A load balancer may pick the same agent several times by chance, and a TCP one moves to another agent when its first one stops. */
@@ -34,6 +34,7 @@ export class AddressReader {
   #own: DatacenterReader | null = null;
   #others: readonly DatacenterReader[] = [];
   #self: Self | null = null;
+  #identity: AddressReading['identity'];
   #balancedUntil = 0;
   #failure: Failure | null = null;
   /** Cleared when reopening fails, so that the user is not asked at every poll. */
@@ -41,7 +42,7 @@ export class AddressReader {
   #wan: readonly ObservedWan[] = [];
 
   private constructor(
-    readonly connection: Connection,
+    readonly document: AddressDocument,
     readonly connector: HostConnector,
     link: HostConnection,
   ) {
@@ -49,11 +50,11 @@ export class AddressReader {
   }
 
   /** Asks for the consent and the token that the document needs. @throws RaftyardError auth-failed, io */
-  static async open(connection: Connection, connector: HostConnector): Promise<AddressReader> {
+  static async open(document: AddressDocument, connector: HostConnector): Promise<AddressReader> {
     return new AddressReader(
-      connection,
+      document,
       connector,
-      (await connector.connect(addressHost(connection))).connection,
+      (await connector.connect(addressHost(document.connection))).connection,
     );
   }
 
@@ -68,7 +69,8 @@ export class AddressReader {
 
   get reading(): AddressReading {
     return {
-      address: this.connection.address,
+      address: this.document.connection.address,
+      identity: this.#identity,
       failure: this.#failure,
       agent: this.#self?.nodeName ?? null,
       balanced: Date.now() < this.#balancedUntil,
@@ -95,6 +97,7 @@ export class AddressReader {
       const own =
         this.#own?.name === datacenter ? this.#own : new DatacenterReader(datacenter, true, this.#apiOf);
       await this.#readDatacenter(own, signal, checks || own !== this.own);
+      await this.#identify(own, signal);
       this.#own = own;
       this.#others = this.#others.filter(({ name }) => name !== datacenter);
     });
@@ -103,7 +106,12 @@ export class AddressReader {
   /** Reads only the members and the leader of the agent's datacenter, unless the last reading failed. */
   async readNodes(signal: AbortSignal): Promise<void> {
     const { own } = this;
-    await (own === null ? this.readOwn(signal, true) : this.#attempt(signal, () => own.readNodes(signal)));
+    if (own === null) return await this.readOwn(signal, true);
+    await this.#attempt(signal, async () => {
+      const { raft, members } = own.seen;
+      await own.readNodes(signal);
+      if (own.seen.raft !== raft || own.seen.members !== members) await this.#identify(own, signal);
+    });
   }
 
   /** Finds and reads the other datacenters. Their requests are forwarded by the cluster's servers. */
@@ -152,6 +160,15 @@ export class AddressReader {
       : [[self.nodeName, chartMetrics(metrics, self.server ? 'server' : 'client')]];
   }
 
+  async #identify(own: DatacenterReader, signal: AbortSignal): Promise<void> {
+    const { match, accepted } = await findCluster(
+      this.document,
+      this.#apiOf({ signal }),
+      own.seen.raft !== null,
+    );
+    this.#identity = { match, accepted };
+  }
+
   #compare(first: Self, second: Self | null): void {
     if (first.nodeName !== second?.nodeName) this.#balancedUntil = Date.now() + BALANCED_FOR_MS;
   }
@@ -161,7 +178,7 @@ export class AddressReader {
     await reader.readPermissions(signal);
     if (checks || reader.seen.permissions !== before) await reader.readChecks(signal);
     await reader.readNodes(signal);
-    await reader.readWarnings(signal, this.connection.token !== undefined);
+    await reader.readWarnings(signal, this.document.connection.token !== undefined);
   }
 
   async #attempt(signal: AbortSignal, read: () => Promise<void>): Promise<void> {
@@ -188,12 +205,11 @@ export class AddressReader {
 
 /** Returns the status of a cluster; an address that does not answer is reported in it. @throws RaftyardError auth-failed, io */
 export async function addressStatus(
-  name: string,
-  connection: Connection,
+  document: AddressDocument,
   { connector, signal = new AbortController().signal }: HostContext,
 ): Promise<ClusterStatus> {
-  const reader = await AddressReader.open(connection, connector);
+  const reader = await AddressReader.open(document, connector);
   await reader.readHealth(signal);
   const { reading } = reader;
-  return statusOf(buildAddressState(name, reading, null, Date.now()), reading.datacenters);
+  return statusOf(buildAddressState(document.name, reading, null, Date.now()), reading.datacenters);
 }

@@ -19,38 +19,80 @@ import { errorText } from '../../cluster/sessions/servers.js';
 import { type ConsulApi, consulApi } from '../../consul/client.js';
 import type { HostContext } from '../../host/with-host.js';
 import { pollUntil, stopIfAborted } from '../../lib/wait.js';
+import { acceptedCluster, recordCluster, shareServer } from '../../store/known-clusters.js';
 import type { restoreSnapshot } from '../snapshots/restore.js';
 import type { SnapshotRequest } from '../snapshots/save.js';
 import { keepSnapshot, newSnapshotPath, readSnapshot, recordOf } from '../snapshots/store/index.js';
+import { NotSent } from './guard.js';
+import { findCluster, followServers, idsOf } from './identity.js';
 
 const FOR_LEADER = { everyMs: 500, withinMs: 120_000 };
 const MAX_TWIN_SERVERS = 3;
 
 /** Reads what a snapshot's record says about a datacenter. @throws RaftyardError usage, blocked without the permission */
 function describe(topology: Topology, wanted: string | undefined, context: HostContext) {
-  return queryAgent(topology, { datacenter: wanted }, context, async ({ api, datacenter: own }) => {
-    const datacenter = wanted ?? own;
-    if (datacenter !== own && !(await api.datacenters()).includes(datacenter))
-      throw new RaftyardError('usage', msg`the cluster has no datacenter ${datacenter}`);
-    if ((await permissionsOf(api))?.includes('acl:write') === false) throw unavailableError(DENIED.snapshots);
-    const members = (await api.members({ wan: datacenter !== own })).filter(
-      (one) => one.datacenter === datacenter,
-    );
-    return {
-      api,
-      datacenter,
-      leader: await api.leader(),
-      consul: members.find(({ server, status }) => server && status === 'alive')?.version ?? '',
-      nodes: (datacenter === own ? members : []).map(({ name, address, server, tags }) => ({
-        name,
-        id: tags['id'] ?? '',
-        address,
-        server,
-      })),
-      // Without ACLs, the request fails.
-      accessor: (await api.aclSelf().catch(() => null))?.accessor,
-    };
-  });
+  return queryAgent(
+    topology,
+    { datacenter: wanted },
+    context,
+    async ({ api, connection, datacenter: own }) => {
+      const datacenter = wanted ?? own;
+      if (datacenter !== own && !(await api.datacenters()).includes(datacenter))
+        throw new RaftyardError('usage', msg`the cluster has no datacenter ${datacenter}`);
+      if ((await permissionsOf(api))?.includes('acl:write') === false)
+        throw unavailableError(DENIED.snapshots);
+      const members = (await api.members({ wan: datacenter !== own })).filter(
+        (one) => one.datacenter === datacenter,
+      );
+      return {
+        api,
+        link: connection,
+        datacenter,
+        isOwn: datacenter === own,
+        leader: await api.leader(),
+        consul: members.find(({ server, status }) => server && status === 'alive')?.version ?? '',
+        nodes: (datacenter === own ? members : []).map(({ name, address, server, tags }) => ({
+          name,
+          id: tags['id'] ?? '',
+          address,
+          server,
+        })),
+        // Without ACLs, the request fails.
+        accessor: (await api.aclSelf().catch(() => null))?.accessor,
+      };
+    },
+  );
+}
+
+/** Records the servers in a new archive, which names them even to a token that cannot read them otherwise. */
+async function recordServers(
+  { id, name, connection }: Topology,
+  ids: readonly string[],
+  isOwn: boolean,
+): Promise<readonly string[]> {
+  const known = acceptedCluster(id);
+  if (isOwn && connection !== undefined) await followServers({ id, name, connection }, ids);
+  else if (known !== null && ids.some((one) => !known.federated.includes(one)))
+    await recordCluster(id, { servers: known.servers, federated: ids });
+  return ids;
+}
+
+/** Returns whether an archive is of another cluster than the one that answers; nothing if their servers do not show that. */
+async function compareOrigin(
+  { id, name, connection }: Topology,
+  api: ConsulApi,
+  { servers }: SnapshotContent,
+  isOwn: boolean,
+): Promise<Pick<PlannedRestore, 'otherCluster'>> {
+  const saved = idsOf(servers);
+  if (connection === undefined || saved.length === 0) return {};
+  const found = await findCluster({ id, name, connection }, api);
+  if (found.match === 'other') return { otherCluster: !shareServer(saved, idsOf(found.servers)) };
+  const known = acceptedCluster(id);
+  if (known === null) return {};
+  if (shareServer(saved, [...known.servers, ...known.federated])) return { otherCluster: false };
+  // The servers of another datacenter are known only once it has been saved.
+  return isOwn || known.number > 0 ? { otherCluster: true } : {};
 }
 
 /** Saves and verifies a snapshot. @throws RaftyardError usage, blocked, consul-api, io, and connection errors */
@@ -59,7 +101,11 @@ export async function saveByAddress(
   { datacenter: wanted, stale = false, reason = 'manual', out }: SnapshotRequest,
   context: HostContext,
 ): Promise<SavedSnapshot> {
-  const { api, datacenter, leader, consul, nodes, accessor } = await describe(topology, wanted, context);
+  const { api, datacenter, isOwn, leader, consul, nodes, accessor } = await describe(
+    topology,
+    wanted,
+    context,
+  );
   if (!stale && leader === '')
     throw new RaftyardError('consul-api', msg`the servers of ${datacenter} have no leader`, {
       hint: msg`Without a leader, you can save the state of a single server as a stale snapshot${suggest('snapshot-stale')}.`,
@@ -78,6 +124,7 @@ export async function saveByAddress(
   const content = await api.snapshot({ stale, from: { datacenter } });
   return await keepSnapshot(out ?? newSnapshotPath(record, false), content, record, {
     signal: context.signal,
+    identify: ({ servers }) => recordServers(topology, idsOf(servers), isOwn),
   });
 }
 
@@ -90,7 +137,7 @@ export async function planRestoreByAddress(
 ): Promise<PlannedRestore> {
   const content = await readSnapshot(archive, context.signal);
   const record = recordOf(archive);
-  const { datacenter, leader, consul, accessor } = await describe(
+  const { link, datacenter, isOwn, leader, consul, accessor } = await describe(
     topology,
     wanted ?? record?.datacenter,
     context,
@@ -105,7 +152,8 @@ export async function planRestoreByAddress(
       hint: msg`Restore the snapshot into a cluster that runs Consul ${record.consul}.`,
     });
   const mayLoseToken = accessor !== undefined && accessor !== record?.managementToken;
-  return { archive, datacenter, consul, content, record, to: null, mayLoseToken };
+  const origin = await compareOrigin(topology, consulApi(link), content, isOwn);
+  return { archive, datacenter, consul, content, record, to: null, mayLoseToken, ...origin };
 }
 
 /** Reports Consul's data after a restore, unless the token can no longer read all of it. */
@@ -150,6 +198,7 @@ export const restoreByAddress: typeof restoreSnapshot = async (
     stopIfAborted(context);
     onSend?.(before);
     await api.restoreSnapshot(createReadStream(archive)).catch((cause: unknown) => {
+      if (cause instanceof NotSent) throw cause;
       const { code, message } = toEnvelope(cause);
       throw new RaftyardError(code, message, {
         cause,

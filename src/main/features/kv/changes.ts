@@ -21,6 +21,8 @@ import type { ConsulApi } from '../../consul/client.js';
 import { exportedKeys } from '../../consul/kv.js';
 import { Absent } from '../../consul/refusals.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import { NotSent } from '../connect/guard.js';
+import { findCluster } from '../connect/identity.js';
 
 /** Folders with all their keys, and single keys, whose names can end with `/`, too. */
 interface KeyScope {
@@ -167,7 +169,7 @@ export class Keys {
             const { changes } = transaction;
             const guards = await this.#guardsOf(api, transaction);
             const done = await api.kvCommit(changes, this.#place, guards).catch((error: unknown) => {
-              if (!(error instanceof Absent)) onWritten(changes, false);
+              if (!(error instanceof Absent || error instanceof NotSent)) onWritten(changes, false);
               throw error;
             });
             if (!done) throw outdated(await this.#changedIn(api, plan, keysIn(transaction)));
@@ -194,6 +196,19 @@ export class Keys {
   async #changedIn(api: ConsulApi, { stored }: KeyPlan, keys: readonly string[]): Promise<string[]> {
     const now = await api.kvReadMany(keys, this.#place).catch(() => stored);
     return keys.filter((key) => stored.get(key)?.modifyIndex !== now.get(key)?.modifyIndex);
+  }
+
+  /** Returns a warning if the document's address leads to another cluster. */
+  async otherClusterWarnings(): Promise<Message[]> {
+    const { cluster, topology, signal } = this;
+    const { connection } = topology;
+    if (connection === undefined) return [];
+    const { match } = await cluster.connections.use(topology, signal, (context) =>
+      queryAgent(topology, {}, context, ({ api }) => findCluster({ ...topology, connection }, api)),
+    );
+    return match === 'other'
+      ? [msg`The keys at ${connection.address} are those of a different cluster than ${topology.name}.`]
+      : [];
   }
 
   /** Returns the keys below a prefix as `consul kv export` does. */

@@ -4,6 +4,7 @@ import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { type KeyContent, sameContent } from '../../../shared/live/index.js';
 import type { KeyHistory, KeyVersion } from '../../../shared/live/key-operations.js';
 import type { BucketAccess, SnapshotRecord } from '../../../shared/snapshots/index.js';
+import { ownSnapshots } from '../../../shared/snapshots/label.js';
 import type { ArchivedKey } from '../../../shared/snapshots/state.js';
 import { msg } from '../../../shared/text/index.js';
 import { stopIfAborted } from '../../lib/wait.js';
@@ -94,7 +95,7 @@ export async function keyHistory(
   const reader = new SnapshotReader(keys, (other) => other === key);
   const inBucket = access === undefined ? [] : await snapshots.inBucket(topology, access, signal);
   const all = [
-    ...found.snapshots
+    ...ownSnapshots(found.snapshots)
       .filter((one) => one.datacenter === datacenter)
       .map(({ name, host, path }) => ({ name, read: () => reader.read(host === undefined ? path : name) })),
     ...inBucket

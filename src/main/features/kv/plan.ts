@@ -170,7 +170,7 @@ async function planSync(
             msg`These keys are not compared or deleted, because the source may hide them: ${nameList(extra)}`,
           ]),
     ],
-    risks: deletes ? empty : [],
+    risks: [...other.risks, ...(deletes ? empty : [])],
     missing:
       only?.filter((key) => !exists(key)) ??
       (path === '' || wanted.size + reading.stored.size > 0 ? [] : [path]),
@@ -238,6 +238,12 @@ export async function planRest(
   { operation, index, source }: Unfinished,
   access: SourceAccess,
 ): Promise<TitledPlan> {
+  const [other] = await keys.otherClusterWarnings();
+  // The record is out of reach if this command has just accepted another cluster.
+  if (other !== undefined || !isUnfinished(keys, operation))
+    throw new RaftyardError('blocked', msg`this operation began on a different cluster`, {
+      hint: msg`Check the address and any tunnel, then try again.`,
+    });
   const plan = await planOperation(keys, operation, access);
   // With a warning, the rest may only be hidden.
   if (plan.transactions.length + plan.warnings.length === 0) await forget(keys, operation);

@@ -8,6 +8,8 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { isDenied } from '../../cluster/sessions/connected-agent.js';
 import { datacenterOf, queryAgent } from '../../cluster/sessions/query-agent.js';
+import { acceptedCluster } from '../../store/known-clusters.js';
+import { isOfOtherCluster } from '../snapshots/store/origin.js';
 import { Keys, scopeOf } from './changes.js';
 import { SnapshotReader, type SourceKeys } from './history.js';
 import type { KeySource } from './operation.js';
@@ -23,6 +25,8 @@ interface Source {
   readonly title: Message;
   readonly stored: SourceKeys;
   readonly warnings: readonly Message[];
+  /** Warnings that a confirmation given in advance does not cover. */
+  readonly risks: readonly Message[];
   /** Returns whether these keys are known to be absent, and not just hidden. */
   lacks(keys: readonly string[]): Promise<boolean>;
 }
@@ -74,6 +78,10 @@ async function fromSnapshot(
     title: msg`Restore ${shownPath(path)} from ${basename(place)}`,
     stored,
     warnings,
+    risks:
+      record?.cluster.id === keys.topology.id && isOfOtherCluster(record, acceptedCluster(record.cluster.id))
+        ? [msg`It is a snapshot of another cluster.`]
+        : [],
     lacks: async () => true,
   };
 }
@@ -107,6 +115,7 @@ export async function readSource(
     title: msg`Copy ${shownPath(there)} from ${topology.name} (${other.datacenter}) to ${shownPath(path)}`,
     stored: renamed,
     warnings,
+    risks: source.document === undefined ? [] : await other.otherClusterWarnings(),
     // A list leaves out hidden keys silently, but reading one by its name is denied.
     lacks: (names) =>
       other.read({ folders: [], keys: names.flatMap((key) => there + key.slice(path.length) || []) }).then(

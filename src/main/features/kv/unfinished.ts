@@ -10,6 +10,7 @@ import { sha256 } from '../../cluster/sha256.js';
 import { writeFileAtomic } from '../../store/atomic.js';
 import { fileError } from '../../store/file-error.js';
 import { readPersistentFile } from '../../store/json-file.js';
+import { acceptedNumber } from '../../store/known-clusters.js';
 import { messageSchema } from '../../store/message-schema.js';
 import { raftyardHome } from '../../store/paths.js';
 import type { Keys } from './changes.js';
@@ -26,8 +27,16 @@ const recordSchema = z.object({
 });
 export type Unfinished = z.infer<typeof recordSchema> & { readonly id: string };
 
-const folderOf = ({ topology, datacenter }: Keys): string =>
-  join(raftyardHome(), 'key-operations', topology.id, `dc-${encodeURIComponent(datacenter)}`);
+/** Each cluster that an address has led to has its own operations. */
+function folderOf({ topology: { id }, datacenter }: Keys): string {
+  const number = acceptedNumber(id);
+  return join(
+    raftyardHome(),
+    'key-operations',
+    number === 0 ? id : `${id}-${number}`,
+    `dc-${encodeURIComponent(datacenter)}`,
+  );
+}
 
 /** Requesting the same operation again continues it. */
 const fileOf = (keys: Keys, operation: KeyOperation): string =>

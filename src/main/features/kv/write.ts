@@ -69,6 +69,8 @@ async function reportAdded(keys: Keys, plan: TitledPlan): Promise<void> {
 /** Writes a confirmed plan. @throws RaftyardError plan-outdated, io; errors of {@link Keys}. The hint says how far it got. */
 export async function writePlan(keys: Keys, plan: TitledPlan, onWritten: OnWritten): Promise<void> {
   const { operation, title, source, transactions, stored } = plan;
+  // The record of an unfinished operation belongs to one cluster, so that is settled first.
+  if (operation !== undefined) await keys.cluster.connections.verifyCluster(keys.topology, keys.signal);
   const resumed = operation !== undefined && isUnfinished(keys, operation);
   const total = changesOf(plan).length;
   let done = 0;

@@ -48,7 +48,7 @@ import { containerOf } from '../watch/containers.js';
 /** Returns the cluster's status from every agent, queried over SSH. Unreachable hosts are reported in the status and never throw. */
 export async function status(topology: Topology, context: HostContext & WithSecrets): Promise<ClusterStatus> {
   if (topology.connection !== undefined)
-    return await addressStatus(topology.name, topology.connection, context);
+    return await addressStatus({ ...topology, connection: topology.connection }, context);
   const { liveState, datacenters } = await readClusterState(topology, context);
   return statusOf(liveState, datacenters);
 }

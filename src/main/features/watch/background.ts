@@ -8,6 +8,7 @@ import {
   type LiveState,
   summariseCluster,
 } from '../../../shared/live/index.js';
+import { ownSnapshots } from '../../../shared/snapshots/label.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import type { WithSecrets } from '../../cluster/sessions/identities.js';
@@ -128,11 +129,11 @@ export async function watchAlerts(
   };
   if (topology.connection !== undefined)
     return await pollAddress(
-      topology.name,
-      topology.connection,
+      { ...topology, connection: topology.connection },
       context,
       () => alerts.reported,
-      async (liveState) => report(liveState, (await listSnapshots(topology.id).catch(() => []))[0]?.takenAt),
+      async (liveState) =>
+        report(liveState, ownSnapshots(await listSnapshots(topology.id).catch(() => []))[0]?.takenAt),
     );
   const { signal = new AbortController().signal } = context;
   const connector = withoutRetries(context.connector);

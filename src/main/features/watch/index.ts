@@ -241,7 +241,7 @@ export function watchCluster(
   const watch =
     topology.connection === undefined
       ? new Watch(topology, context, handlers, options)
-      : new AddressWatch(topology.name, topology.connection, context, handlers);
+      : new AddressWatch({ ...topology, connection: topology.connection }, context, handlers);
   if (context.signal?.aborted === true) void watch.close();
   else watch.resume();
   return watch;

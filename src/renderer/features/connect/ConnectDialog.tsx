@@ -7,13 +7,12 @@ import { english, msg } from '../../../shared/text/index.js';
 import { baseUrl, isPlainHttp, TLS_KEYS } from '../../../shared/topology/connection.js';
 import { guarded, show } from '../../commands/files.js';
 import { notifyError } from '../../commands/notify.js';
-import { watch } from '../../commands/watch.js';
+import { watchAnew } from '../../commands/watch.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { useApp } from '../../stores/app.js';
 import { useDocument, validText } from '../../stores/document.js';
-import { useLive } from '../../stores/live.js';
 import { useIsAsking } from '../../stores/questions.js';
 import { useUi } from '../../stores/ui.js';
 import { PathInput } from '../../ui/PathInput.js';
@@ -25,11 +24,9 @@ const EMPTY = formOf({ address: '' });
 
 /** Replaces the open document's connection. What was read with the previous one is discarded. */
 async function reconnect(text: string): Promise<void> {
-  const stopped = useLive.getState().stop();
-  useLive.getState().clear();
+  const restarted = watchAnew();
   useDocument.getState().change({ text });
-  await stopped;
-  await watch();
+  await restarted;
 }
 
 /** Opens a cluster at the address of its HTTP API; with `edit`, changes the connection of the open one. */

@@ -3,7 +3,7 @@ import { addressFrom, connectionFrom, pastedVariables } from '../../../shared/fe
 import type { Text } from '../../../shared/text/index.js';
 import { type Connection, connectionSchema, TLS_KEYS } from '../../../shared/topology/connection.js';
 
-type Fields = Readonly<Record<keyof Connection, string>>;
+type Fields = Readonly<Record<Exclude<keyof Connection, 'serverIds'>, string>>;
 
 /** `token` is the token itself or a reference to it. */
 export interface Form extends Fields {

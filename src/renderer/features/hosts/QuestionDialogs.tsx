@@ -4,6 +4,7 @@ import type { Answer, Question } from '../../../shared/ipc/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { type Position, positionIn, useQuestions } from '../../stores/questions.js';
+import { AcceptClusterDialog } from './AcceptClusterDialog.js';
 import { ConsentDialog } from './ConsentDialog.js';
 import { HostKeysDialog } from './HostKeysDialog.js';
 import { isKeyQuestion } from './host-keys.js';
@@ -32,6 +33,14 @@ export function QuestionDialogs() {
   if (question.kind === 'production')
     return (
       <ProductionDialog
+        key={question.id}
+        question={question}
+        onAnswer={(accept) => void answer(question.id, { accept })}
+      />
+    );
+  if (question.kind === 'new-cluster')
+    return (
+      <AcceptClusterDialog
         key={question.id}
         question={question}
         onAnswer={(accept) => void answer(question.id, { accept })}

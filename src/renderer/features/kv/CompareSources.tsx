@@ -42,11 +42,11 @@ export function NoSnapshots() {
 export function CompareSnapshot(props: FormProps) {
   const say = useSay();
   const language = useLanguage();
-  const { snapshots: all, complete, unread, error } = useSnapshots();
+  const { snapshots: all, own, complete, unread, error } = useSnapshots();
   const snapshots = all.filter(({ datacenter }) => datacenter === props.datacenter);
   const [chosen, setChosen] = useState<{ readonly name: string; readonly file?: string }>();
   // The newest one is known only once the hosts have answered.
-  const newest = complete ? snapshotToOffer(snapshots) : undefined;
+  const newest = complete ? snapshotToOffer(snapshots.filter((one) => own.includes(one))) : undefined;
   const snapshot = chosen ?? (newest && { name: newest.name });
   return (
     <div className={styles.body}>

@@ -48,7 +48,7 @@ export function useNextSteps(state: Outline, backups: ReturnType<typeof useSnaps
     {
       id: 'snapshot',
       task: 'back-up',
-      done: backups.snapshots.length > 0,
+      done: backups.own.length > 0,
       title: msg`Take a snapshot`,
       why: msg`It lets you restore keys, services and tokens.`,
       action: { label: msg`Back up…`, run: backUp },

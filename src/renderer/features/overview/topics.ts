@@ -22,7 +22,7 @@ import { backUp, connectApplication, restoreBackup } from '../../commands/pages.
 import { chooseUpgrade } from '../../commands/upgrade.js';
 import { useLanguage } from '../../i18n/index.js';
 import type { useSnapshots } from '../../lib/snapshots.js';
-import { isOnlyWatched, useUnavailable } from '../../stores/connection.js';
+import { isOnlyWatched, useOtherCluster, useUnavailable } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useRun } from '../../stores/run.js';
@@ -71,7 +71,7 @@ export function useTopics(state: Outline, current: boolean, backups: Backups, ki
   const snapshot = useSnapshotFact(backups);
   const security = useSecurityTopics(state, current, kit);
   const connection = useConnectionTopics(current);
-  const disabled = noSnapshots !== undefined;
+  const disabled = useOtherCluster() || noSnapshots !== undefined;
   return [
     {
       id: 'tolerance',
@@ -93,7 +93,7 @@ export function useTopics(state: Outline, current: boolean, backups: Backups, ki
       id: 'snapshot',
       icon: DatabaseBackup,
       title: msg`Last snapshot`,
-      fact: noSnapshots && backups.snapshots.length === 0 ? unavailable(noSnapshots) : snapshot,
+      fact: noSnapshots && backups.own.length === 0 ? unavailable(noSnapshots) : snapshot,
       actions: [
         { task: 'back-up', label: msg`Back up…`, disabled, run: backUp },
         { task: 'snapshot-restore', label: msg`Restore…`, disabled, run: restoreBackup },
@@ -179,7 +179,7 @@ function useSecurityTopics(state: Outline, current: boolean, kit: Kit): Topic[] 
   ];
 }
 
-function useSnapshotFact({ snapshots: [latest], unread, complete, connected, error }: Backups): Fact {
+function useSnapshotFact({ own: [latest], unread, complete, connected, error }: Backups): Fact {
   const language = useLanguage();
   const age = useAgeLabel();
   if (latest !== undefined)

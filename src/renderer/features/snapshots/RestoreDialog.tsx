@@ -1,7 +1,7 @@
 import { Button, Group, Loader, Modal, Select, TextInput } from '@mantine/core';
 import { useEffect, useRef, useState } from 'react';
 import { restoredText, restoreText, type StoredSnapshot } from '../../../shared/snapshots/index.js';
-import { snapshotLabel, snapshotToOffer } from '../../../shared/snapshots/label.js';
+import { ownSnapshots, snapshotLabel, snapshotToOffer } from '../../../shared/snapshots/label.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { notify, notifyError } from '../../commands/notify.js';
@@ -9,6 +9,7 @@ import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { useTask } from '../../lib/tasks.js';
+import { useOtherCluster } from '../../stores/connection.js';
 import { validText } from '../../stores/document.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import { useDatacenterNames } from './datacenters.js';
@@ -32,7 +33,7 @@ export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose 
   const language = useLanguage();
   const [text] = useState(() => validText());
   const [chosen, setChosen] = useState(snapshot);
-  const offered = snapshotToOffer(snapshots);
+  const offered = useOtherCluster() ? undefined : snapshotToOffer(snapshots);
   // Chosen once: a list that changes later must not replace the snapshot that the user is confirming.
   if (chosen === undefined && complete && offered !== undefined) setChosen({ name: offered.name });
   const [datacenter, setDatacenter] = useState<string>();
@@ -81,9 +82,10 @@ export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose 
     label: [...(several ? [one.datacenter] : []), snapshotLabel(one, language)].join(' · '),
   }));
   const listed = chosen?.file === undefined ? snapshots.find(({ name }) => name === chosen?.name) : undefined;
-  const newer = snapshots.find(
+  const newer = ownSnapshots(snapshots).find(
     (one) => one.datacenter === listed?.datacenter && one.takenAt > listed.takenAt,
   );
+  const unchosen = snapshots.length === 0 ? msg`No snapshots yet.` : msg`No snapshot of this cluster`;
   const close = running ? cancel : onClose;
   return (
     <Modal
@@ -117,7 +119,7 @@ export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose 
             <Select
               flex={1}
               label={say(msg`Snapshot`)}
-              placeholder={say(complete ? msg`No snapshots yet.` : msg`Listing snapshots…`)}
+              placeholder={say(complete ? unchosen : msg`Listing snapshots…`)}
               allowDeselect={false}
               disabled={running}
               data={

@@ -1,7 +1,7 @@
 import { ActionIcon, Badge, Button, Group, Menu } from '@mantine/core';
 import { Ellipsis } from 'lucide-react';
 import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
-import { reasonText, STALE_NOTE } from '../../../shared/snapshots/label.js';
+import { OTHER_CLUSTER_MARK, reasonText, STALE_NOTE } from '../../../shared/snapshots/label.js';
 import { exactTimeText, type Message, msg, numberText, sizeText } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { useByAddress } from '../../stores/connection.js';
@@ -20,6 +20,15 @@ const marksOf = ({ name, drill }: StoredSnapshot): Message[] => [
   ...(name.endsWith('.enc') ? [msg`encrypted{#snapshot}`] : []),
   ...(drill === undefined ? [] : [drill.good ? msg`drill passed` : msg`drill incomplete`]),
 ];
+
+function WarningBadge({ label, note }: { readonly label: Message; readonly note: Message }) {
+  const say = useSay();
+  return (
+    <Badge size="sm" bg="var(--ry-warn-soft)" c="var(--ry-text)" tt="none" fw={500} title={say(note)}>
+      {say(label)}
+    </Badge>
+  );
+}
 
 /** Lists snapshots with their actions. */
 export function SnapshotTable({ snapshots, showDatacenter, canRestore, onAction }: SnapshotTableProps) {
@@ -58,18 +67,13 @@ export function SnapshotTable({ snapshots, showDatacenter, canRestore, onAction 
                 <th scope="row" title={path}>
                   <Group gap={8} fw={550}>
                     <time dateTime={takenAt}>{exactTimeText(takenAt, language)}</time>
-                    {stale && (
-                      <Badge
-                        size="sm"
-                        bg="var(--ry-warn-soft)"
-                        c="var(--ry-text)"
-                        tt="none"
-                        fw={500}
-                        title={say(STALE_NOTE)}
-                      >
-                        {say(msg`stale{#snapshot}`)}
-                      </Badge>
+                    {snapshot.otherCluster && (
+                      <WarningBadge
+                        label={OTHER_CLUSTER_MARK}
+                        note={msg`It is a snapshot of another cluster.`}
+                      />
                     )}
+                    {stale && <WarningBadge label={msg`stale{#snapshot}`} note={STALE_NOTE} />}
                     {marksOf(snapshot).map((mark) => (
                       <Badge key={mark.template} size="sm" variant="default" tt="none" fw={500}>
                         {say(mark)}

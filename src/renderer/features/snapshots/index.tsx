@@ -9,7 +9,7 @@ import { backUp, restoreBackup } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useSnapshots } from '../../lib/snapshots.js';
-import { useUnavailable } from '../../stores/connection.js';
+import { useIdentity, useUnavailable } from '../../stores/connection.js';
 import { useDocument, validTopology } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { usePageDialog } from '../../stores/pages.js';
@@ -52,10 +52,11 @@ interface BackupsProps {
 
 function Backups({ topology, requested }: BackupsProps) {
   const say = useSay();
-  const { snapshots, unread, complete, connected, error, again } = useSnapshots();
+  const { snapshots, own: ofCluster, unread, complete, connected, error, again } = useSnapshots();
   const deployed = useLive((state) => clusterPresence(state) !== 'absent');
   const watching = useLive((state) => state.watching);
-  const allowed = useUnavailable('snapshots') === undefined && deployed;
+  const identity = useIdentity();
+  const allowed = useUnavailable('snapshots') === undefined && deployed && identity?.match !== 'other';
   const hasHosts = topology.connection === undefined;
   const datacenters = useDatacenterNames(topology);
   const leaderless = useLeaderless();
@@ -127,7 +128,7 @@ function Backups({ topology, requested }: BackupsProps) {
       <div className={`${page.scroll} ${styles.content}`}>
         <Summary
           topology={topology}
-          snapshots={snapshots}
+          snapshots={ofCluster}
           complete={complete}
           hostsListed={complete && connected && unread.length === 0}
           onDrill={(name) => act('drill', name)}
@@ -175,6 +176,7 @@ function Backups({ topology, requested }: BackupsProps) {
       {open === 'schedule' && <ScheduleDialog topology={topology} onClose={useUi.getState().closeDialog} />}
       {open === 'restore' && (
         <RestoreDialog
+          key={identity?.accepted}
           cluster={topology}
           snapshots={snapshots}
           complete={complete}

@@ -13,6 +13,7 @@ import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import { writeFileAtomic } from '../../../store/atomic.js';
+import { targetOf } from '../../../store/known-clusters.js';
 import { readTopologyFile } from '../../../store/topology-file.js';
 import { placeOf } from '../../snapshots/ipc/index.js';
 import { Keys } from '../changes.js';
@@ -33,6 +34,8 @@ const MAX_MATCHES = 1000;
 interface Planned {
   readonly id: string;
   readonly keys: Keys;
+  /** See {@link targetOf}. */
+  readonly target: string;
   readonly changes: readonly KeyChange[];
 }
 
@@ -59,12 +62,16 @@ export function keyHandlers(
   let edits: readonly (Planned & { readonly at: string })[] = [];
   const keysOf = (datacenter: string, signal?: AbortSignal): Keys =>
     new Keys(cluster, watched(), datacenter, signal);
-  const editsOf = (datacenter: string) =>
-    edits.filter(({ keys }) => keys.topology.id === watched().id && keys.datacenter === datacenter);
-  const untilFor = ({ id }: Topology): number | null => (id === allowedFor ? permission.until : null);
+  const editsOf = (datacenter: string) => {
+    const current = targetOf(watched());
+    return edits.filter(({ keys, target }) => target === current && keys.datacenter === datacenter);
+  };
+  const untilFor = (topology: Topology): number | null =>
+    targetOf(topology) === allowedFor ? permission.until : null;
   const heldPlan = (id: string) => {
     const found = held.find((one) => one.id === id);
-    if (found === undefined) throw new RaftyardError('plan-outdated', msg`this plan is no longer available`);
+    if (found === undefined || found.target !== targetOf(found.keys.topology))
+      throw new RaftyardError('plan-outdated', msg`this plan is no longer available`);
     return found;
   };
   const access: SourceAccess = {
@@ -141,7 +148,7 @@ export function keyHandlers(
     },
     'kv:allow': ({ allow }) => {
       if (allow === true) {
-        allowedFor = watched().id;
+        allowedFor = targetOf(watched());
         permission.allow();
       } else if (allow === false) permission.forbid();
       return untilFor(watched());
@@ -149,12 +156,13 @@ export function keyHandlers(
     'kv:plan': ({ task = randomUUID(), datacenter, request }) =>
       tasks.run(task, async (signal) => {
         const keys = keysOf(datacenter, signal);
+        const target = targetOf(keys.topology);
         const plan = await planOf(keys, request);
         if (plan === null) return null;
         const { changes, ...review } = await reviewOf(plan);
         const id = randomUUID();
         const comparison = held.find(isComparison);
-        held = [{ id, keys, changes, plan }, ...held].filter(
+        held = [{ id, keys, target, changes, plan }, ...held].filter(
           (one, at) => at < MAX_PLANS || one === comparison,
         );
         return { id, ...review, total: changes.length, changes: changes.slice(0, CHANGES_PAGE) };
@@ -165,6 +173,7 @@ export function keyHandlers(
         const {
           plan,
           keys: { topology, datacenter },
+          target,
           changes: all,
         } = heldPlan(id);
         if (untilFor(topology) === null)
@@ -185,7 +194,10 @@ export function keyHandlers(
           });
         } finally {
           if (changes.length > 0)
-            edits = [{ id, keys, changes, at: new Date().toISOString() }, ...edits].slice(0, MAX_EDITS);
+            edits = [{ id, keys, target, changes, at: new Date().toISOString() }, ...edits].slice(
+              0,
+              MAX_EDITS,
+            );
         }
         return undefined;
       }),

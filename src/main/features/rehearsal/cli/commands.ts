@@ -3,6 +3,7 @@
 import { RaftyardError } from '../../../../shared/errors.js';
 import { rehearsalLines, verdictOf } from '../../../../shared/run/rehearsal.js';
 import { type DrillReport, drillVerdict } from '../../../../shared/snapshots/index.js';
+import { ownSnapshots } from '../../../../shared/snapshots/label.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { App } from '../../../cli/app.js';
 import { loadAnyTopology, loadTopology } from '../../../cli/documents.js';
@@ -53,7 +54,7 @@ function show(app: App, report: DrillReport): void {
 export async function drillSnapshot(app: App, file: string, options: DrillOptions): Promise<number> {
   app.requireConfirmable(options.yes, 'snapshot drill');
   const cluster = await loadAnyTopology(file);
-  const wanted = options.snapshot ?? (await listSnapshots(cluster.id))[0]?.path;
+  const wanted = options.snapshot ?? ownSnapshots(await listSnapshots(cluster.id))[0]?.path;
   if (wanted === undefined)
     throw new RaftyardError('usage', msg`this computer has no snapshot of ${cluster.name}`, {
       hint: msg`Save one first: raftyard snapshot save ${file}`,

@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { savesDaily } from '../../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
 import { type BucketAccess, type DrillRecord, isTooOld } from '../../../../shared/snapshots/index.js';
-import { keyCountText, reasonText } from '../../../../shared/snapshots/label.js';
+import { keyCountText, OTHER_CLUSTER_MARK, reasonText } from '../../../../shared/snapshots/label.js';
 import { ago, type Message, msg, sizeText } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
@@ -134,6 +134,7 @@ export async function listOfSnapshots(app: App, file: string, { bucket }: Downlo
       app.style.say(reasonText(rest) ?? ''),
       keyCount === undefined ? '' : app.style.say(keyCountText(keyCount, app.language)),
       stale ? app.style.say(msg`stale{#snapshot}`) : '',
+      ...(rest.otherCluster ? [app.style.say(OTHER_CLUSTER_MARK)] : []),
       drill === undefined ? '' : app.style.say(drilled(drill, ago(drill.at, now, app.language))),
     ]),
   ))

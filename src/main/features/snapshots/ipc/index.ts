@@ -13,6 +13,7 @@ import { anyTopologyOf } from '../../../cluster/topology-of.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import { targetOf } from '../../../store/known-clusters.js';
 import { fileName } from '../../export/ipc/index.js';
 import { twinServices } from '../../range/ipc/index.js';
 import { drill } from '../../rehearsal/drill.js';
@@ -36,6 +37,7 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialo
   /** The renderer confirms the planned restore and never sends an archive itself. `place`: the archive's location. */
   let held: {
     readonly topology: Topology;
+    readonly target: string;
     readonly place: string;
     readonly planned: PlannedRestore;
   } | null = null;
@@ -128,12 +130,17 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialo
         );
         // The user may have chosen another snapshot meanwhile.
         signal.throwIfAborted();
-        held = { topology, place, planned };
+        held = { topology, target: targetOf(topology), place, planned };
         return planned;
       }),
     'snapshots:restore': ({ task, archive, cluster: typedName, breakLock }) =>
       tasks.run(task, async (signal) => {
-        if (held === null || held.planned.archive !== archive || held.topology.name !== typedName)
+        if (
+          held === null ||
+          held.planned.archive !== archive ||
+          held.topology.name !== typedName ||
+          held.target !== targetOf(held.topology)
+        )
           throw new RaftyardError('plan-outdated', msg`this restore was not confirmed`);
         const { topology, place, planned } = held;
         const note = tasks.note(task);

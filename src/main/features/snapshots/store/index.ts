@@ -5,14 +5,16 @@ import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { SnapshotContent, SnapshotRecord, StoredSnapshot } from '../../../../shared/snapshots/index.js';
-import { keyCountOf } from '../../../../shared/snapshots/label.js';
+import { keyCountOf, ownSnapshots } from '../../../../shared/snapshots/label.js';
 import { msg, suggest } from '../../../../shared/text/index.js';
 import { writeFileAtomic, writeStreamAtomic } from '../../../store/atomic.js';
 import { fileError } from '../../../store/file-error.js';
 import { readPersistentFile } from '../../../store/json-file.js';
+import { acceptedCluster } from '../../../store/known-clusters.js';
 import { raftyardHome } from '../../../store/paths.js';
 import { readSnapshot } from './archive.js';
 import { decrypted, encrypted } from './encrypted.js';
+import { haveSameOrigin, isOfOtherCluster, type Origin } from './origin.js';
 
 export { readSnapshot } from './archive.js';
 export { encryptionOf } from './encrypted.js';
@@ -44,6 +46,7 @@ const recordSchema: z.ZodType<SnapshotRecord> = clusterSchema.extend({
   reason: z.string().exactOptional(),
   keyCount: z.number().exactOptional(),
   index: z.number(),
+  serverIds: z.array(z.string()).exactOptional(),
   managementToken: z.string().exactOptional(),
   drill: z.object({ at: z.string(), consul: z.string(), good: z.boolean() }).exactOptional(),
 });
@@ -123,6 +126,8 @@ function counted(content: SnapshotContent): Pick<SnapshotRecord, 'keyCount'> {
 }
 
 interface KeepOptions {
+  /** Returns the `serverIds` of the record, for the verified archive. */
+  readonly identify?: (content: SnapshotContent) => Promise<readonly string[]>;
   /** Content of the recovery kit, kept beside the archive. */
   readonly kit?: string | undefined;
   /** Encrypts the archive for the kit with this seal. */
@@ -139,7 +144,7 @@ export async function keepSnapshot(
   path: string,
   content: AsyncIterable<Uint8Array>,
   record: Omit<SnapshotRecord, 'index'>,
-  { kit, seal, signal }: KeepOptions = {},
+  { kit, seal, signal, identify }: KeepOptions = {},
 ): Promise<StoredSnapshot & SnapshotContent> {
   if (existsSync(path))
     throw new RaftyardError('conflict', msg`${path} already exists`, { hint: msg`Choose another --out.` });
@@ -147,11 +152,12 @@ export async function keepSnapshot(
     const written = seal === undefined ? content : encrypted(content, seal);
     const found = await writeStreamAtomic(path, written, PRIVATE, async (temporary) => {
       const read = await readSnapshot(temporary, signal, { name: path, seal });
+      const origin = identify && { serverIds: await identify(read) };
       // Write the record before the archive gets its final name, so that no archive is ever without one.
-      const whole: SnapshotRecord = { ...record, index: read.index, ...counted(read) };
+      const whole: SnapshotRecord = { ...record, ...origin, index: read.index, ...counted(read) };
       if (kit !== undefined) await writeFileAtomic(kitPath(path), kit, PRIVATE);
       await writeFileAtomic(recordPath(path), `${JSON.stringify(whole, null, 2)}\n`, PRIVATE);
-      return read;
+      return { ...read, ...origin };
     });
     const { size } = await stat(path);
     const { document: _, ...rest } = record;
@@ -173,7 +179,11 @@ export async function listSnapshots(cluster: string): Promise<readonly StoredSna
       .filter((name) => name.endsWith(EXTENSION) || name.endsWith(ENCRYPTED))
       .map((name) => stored(join(folder, name))),
   );
-  return found.filter((one) => one !== null).sort((a, b) => b.takenAt.localeCompare(a.takenAt));
+  const known = acceptedCluster(cluster);
+  return found
+    .filter((one) => one !== null)
+    .map((one): StoredSnapshot => (isOfOtherCluster(one, known) ? { ...one, otherCluster: true } : one))
+    .sort((a, b) => b.takenAt.localeCompare(a.takenAt));
 }
 
 /** Bytes of archives that one listing may read to count their keys. */
@@ -192,15 +202,6 @@ export async function listCountedSnapshots(cluster: string): Promise<readonly St
   return all;
 }
 
-type Origin = Pick<SnapshotRecord, 'cluster' | 'lineage' | 'datacenter' | 'nodes'>;
-
-/** Returns whether two snapshots are of one deployment. Without lineages, only a server that both have proves it. */
-function haveSameOrigin(a: Origin, b: Origin): boolean {
-  if (a.datacenter !== b.datacenter) return false;
-  if (a.lineage !== undefined && b.lineage !== undefined) return a.lineage === b.lineage;
-  return a.nodes.some(({ id, server }) => server && id !== '' && b.nodes.some((one) => one.id === id));
-}
-
 /**
  * Deletes all but the latest snapshots of a datacenter from the store; those of other deployments with the same ID stay. Future-dated ones, from a host with a wrong clock, are neither
  * counted nor deleted: they would displace every new one.
@@ -209,8 +210,9 @@ function haveSameOrigin(a: Origin, b: Origin): boolean {
  */
 export async function pruneSnapshots(saved: Origin, keep: number): Promise<readonly string[]> {
   const now = Date.now();
-  const old = (await listSnapshots(saved.cluster.id))
-    .filter((one) => haveSameOrigin(one, saved) && Date.parse(one.takenAt) <= now)
+  const known = acceptedCluster(saved.cluster.id);
+  const old = ownSnapshots(await listSnapshots(saved.cluster.id))
+    .filter((one) => haveSameOrigin(one, saved, known) && Date.parse(one.takenAt) <= now)
     .slice(keep);
   for (const { path } of old) await deleteSnapshot(path);
   return old.map(({ path }) => path);

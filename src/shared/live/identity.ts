@@ -1,0 +1,50 @@
+/** Whether a document's address still leads to its cluster. Pure. */
+import { type Message, msg, suggest } from '../text/index.js';
+import { problem } from './problems.js';
+import type { ClusterIdentity, LiveProblem } from './types.js';
+
+export interface IdentifiedServer {
+  readonly id: string;
+  readonly name: string;
+  readonly address: string;
+}
+
+/** Asks whether a document shall stand for the cluster that now answers. */
+export interface NewClusterQuestion {
+  /** The document's name. */
+  readonly cluster: string;
+  readonly address: string;
+  readonly servers: readonly IdentifiedServer[];
+}
+
+export const otherClusterText = (address: string): Message =>
+  msg`${address} leads to a different cluster than before`;
+
+export const OTHER_CLUSTER_HINT = msg`Changes and backups are blocked. Check the address and any tunnel, or accept the new cluster${suggest('accept-new-cluster')}.`;
+
+export const unknownClusterText = (address: string): Message =>
+  msg`Raftyard cannot read the servers’ node IDs, so it cannot verify that ${address} still leads to the same cluster.`;
+
+/** Returns the sentences before and after the list of servers. */
+export const newClusterText = ({ cluster, address }: NewClusterQuestion) => ({
+  finding: msg`None of the servers at ${address} is a known server of ${cluster}:`,
+  effect: msg`If you accept, this document changes and backs up that cluster from now on. Earlier snapshots are kept, and marked as another cluster’s.`,
+});
+
+export function identityProblems(
+  identity: ClusterIdentity | undefined,
+  address: string,
+  datacenter: string,
+): LiveProblem[] {
+  if (identity === undefined || identity.match === 'same') return [];
+  return [
+    identity.match === 'other'
+      ? problem('other-cluster', { datacenter }, otherClusterText(address), OTHER_CLUSTER_HINT)
+      : problem(
+          'identity-unknown',
+          { datacenter },
+          unknownClusterText(address),
+          msg`The token needs operator = "read", or read access to the servers’ nodes.`,
+        ),
+  ];
+}
