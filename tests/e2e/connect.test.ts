@@ -165,6 +165,7 @@ it('notices another cluster at the address, locks its pages, and keeps the snaps
   await locked('consul-ui-changes');
   await main.show('Backups');
   expect(await part('open-back-up').isDisabled()).toBe(true);
+  expect(await backups.rows.textContent()).toContain('previous cluster');
   await part('document-notice').getByRole('button').click();
   expect(await part('new-servers').textContent()).toContain(`:${production.ports.server}`);
   expect(await findings(page)).toEqual([]);
@@ -190,6 +191,7 @@ it('notices another cluster at the address, locks its pages, and keeps the snaps
     await part(answer).click();
   }
   await page.getByRole('button', { name: 'of-staging' }).waitFor();
+  expect(await part('switcher').textContent()).toContain(`dc1@127.0.0.1:${staging.ports.http}`);
   await locked('kv-changes');
   await main.show('Backups');
   await expect.poll(marks).toEqual([true, false]);

@@ -186,7 +186,7 @@ it.each(['snapshot', 'first contact'])(
         JSON.stringify({ ...JSON.parse(readFileSync(record, 'utf8')), serverIds: undefined }),
       );
     }
-    rmSync(join(home, 'known-clusters'), { recursive: true });
+    rmSync(join(home, 'cluster-identities'), { recursive: true });
     if (source !== 'snapshot') await ran(0, 'kv', 'list', file);
     leadTo(production);
     expect(await ran(1, 'kv', 'delete', file, 'owner', '--yes')).toContain(OTHER);
@@ -195,7 +195,7 @@ it.each(['snapshot', 'first contact'])(
 
 it('does not take a damaged record for a first contact', async () => {
   const { file, id } = await connect(staging);
-  writeFileSync(join(home, 'known-clusters', `${id}.json`), '{');
+  writeFileSync(join(home, 'cluster-identities', `${id}.json`), '{');
   expect(await ran(1, 'kv', 'delete', file, 'owner', '--yes')).toMatch(/cannot read .*delete this file/);
   expect(await ownerOf(staging)).toBe('staging');
 });

@@ -13,7 +13,7 @@ import { anyTopologyOf } from '../../cluster/topology-of.js';
 import { authorised } from '../../consul/authorised.js';
 import { Changes } from '../../ipc/changes.js';
 import type { Outbox, SomeHandlers } from '../../ipc/gateway.js';
-import { targetOf } from '../../store/known-clusters.js';
+import { targetOf } from '../../store/cluster-identities.js';
 import { write } from '../log.js';
 import { CONSUL_SCHEME } from '../page.js';
 import { denyPermissions } from '../security.js';

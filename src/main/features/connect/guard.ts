@@ -12,7 +12,7 @@ import { type ConsulApi, consulApi } from '../../consul/client.js';
 import { Denials } from '../../consul/denials.js';
 import { delegateTo } from '../../host/delegate.js';
 import type { HostConnection, HostConnector, HttpRequest } from '../../host/types.js';
-import { shareServer } from '../../store/known-clusters.js';
+import { shareServer } from '../../store/cluster-identities.js';
 import { type AddressDocument, acceptCluster, type FoundCluster, findCluster, idsOf } from './identity.js';
 
 /** How a single command deals with another cluster. The app has none: its live view reports one, and the user accepts it there. */

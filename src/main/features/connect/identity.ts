@@ -8,7 +8,7 @@ import type { ClusterIdentity } from '../../../shared/live/types.js';
 import type { Connection } from '../../../shared/topology/connection.js';
 import { uuid } from '../../../shared/topology/fields.js';
 import type { ConsulApi, Member } from '../../consul/client.js';
-import { acceptedCluster, recordCluster, shareServer } from '../../store/known-clusters.js';
+import { acceptedCluster, recordCluster, shareServer } from '../../store/cluster-identities.js';
 import { listSnapshots } from '../snapshots/store/index.js';
 import { serverIdsOf } from '../snapshots/store/origin.js';
 

@@ -68,6 +68,10 @@ function nameOf(datacenter: string, address: string): string {
   return `${datacenter}@${isTunnel ? host : hostname}`.replace(/^[\W_]+/, '').slice(0, MAX_NAME);
 }
 
+/** A generated name follows the address, since it would otherwise name the earlier one. */
+const hasGeneratedName = ({ name, connection }: Topology): boolean =>
+  connection !== undefined && name === nameOf(name.split('@')[0] ?? '', connection.address);
+
 type Confirm = (question: NewClusterQuestion) => Promise<boolean>;
 
 /** Returns the node IDs of the servers that answer; null if they are another cluster's, and the user does not accept it. */
@@ -127,8 +131,9 @@ export async function connectByAddress(
       const { api, datacenter } = await queryAgent(topology, {}, context, async (asked) => asked).catch(
         explained,
       );
-      const name = before?.name ?? nameOf(datacenter, tried.address);
-      const document = { id: topology.id, name, connection: tried };
+      const name =
+        before === undefined || hasGeneratedName(before) ? nameOf(datacenter, tried.address) : before.name;
+      const document = { id: topology.id, name: before?.name ?? name, connection: tried };
       const ids = await confirmedIds(document, api, existing?.confirm ?? (async () => false));
       if (ids === null) throw new RaftyardError('cancelled', msg`nothing was changed`);
       const connection = ids.length === 0 ? tried : { ...tried, serverIds: ids.toSorted() };
@@ -140,7 +145,7 @@ export async function connectByAddress(
             ? addressDocument({ id: topology.id, name, connection })
             : Object.entries(connection).reduce(
                 (text, [key, value]) => setField(text, ['connection', key], value),
-                existing.text,
+                setField(existing.text, ['name'], name),
               ),
         notes: [
           ...status.problems.filter(({ code }) => code === 'stale'),

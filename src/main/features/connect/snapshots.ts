@@ -19,7 +19,7 @@ import { errorText } from '../../cluster/sessions/servers.js';
 import { type ConsulApi, consulApi } from '../../consul/client.js';
 import type { HostContext } from '../../host/with-host.js';
 import { pollUntil, stopIfAborted } from '../../lib/wait.js';
-import { acceptedCluster, recordCluster, shareServer } from '../../store/known-clusters.js';
+import { acceptedCluster, recordCluster, shareServer } from '../../store/cluster-identities.js';
 import type { restoreSnapshot } from '../snapshots/restore.js';
 import type { SnapshotRequest } from '../snapshots/save.js';
 import { keepSnapshot, newSnapshotPath, readSnapshot, recordOf } from '../snapshots/store/index.js';

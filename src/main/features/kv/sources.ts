@@ -8,7 +8,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { isDenied } from '../../cluster/sessions/connected-agent.js';
 import { datacenterOf, queryAgent } from '../../cluster/sessions/query-agent.js';
-import { acceptedCluster } from '../../store/known-clusters.js';
+import { acceptedCluster } from '../../store/cluster-identities.js';
 import { isOfOtherCluster } from '../snapshots/store/origin.js';
 import { Keys, scopeOf } from './changes.js';
 import { SnapshotReader, type SourceKeys } from './history.js';

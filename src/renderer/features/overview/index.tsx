@@ -5,7 +5,7 @@ import { dateTimeText, msg, plural, serversIn } from '../../../shared/text/index
 import { showPlace } from '../../commands/remedies.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { useSnapshots } from '../../lib/snapshots.js';
-import { isOnlyWatched, useByAddress } from '../../stores/connection.js';
+import { isOnlyWatched, useByAddress, useOtherCluster } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useProblems } from '../../stores/problems.js';
@@ -111,9 +111,10 @@ function Headline({ state }: { readonly state: Outline }) {
   const { servers, clients, datacenters, at } = state;
   const Icon = lastKnown === null ? ICONS[health.tone] : History;
   const address = useDocument(({ valid }) => valid?.topology.connection?.address);
+  const otherCluster = useOtherCluster();
   const facts = [
     address,
-    state.health === 'unknown' && say(msg`Part of the cluster cannot be seen`),
+    state.health === 'unknown' && !otherCluster && say(msg`Part of the cluster cannot be seen`),
     servers > 0 && say(serversIn(servers)),
     clients > 0 && say(plural(clients, msg`1 client`, msg`${clients} clients`)),
     datacenters > 1 && say(msg`${datacenters} datacenters`),

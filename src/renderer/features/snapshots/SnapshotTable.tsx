@@ -4,7 +4,7 @@ import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
 import { OTHER_CLUSTER_MARK, reasonText, STALE_NOTE } from '../../../shared/snapshots/label.js';
 import { exactTimeText, type Message, msg, numberText, sizeText } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
-import { useByAddress } from '../../stores/connection.js';
+import { useByAddress, useOtherCluster } from '../../stores/connection.js';
 import page from '../../ui/page.module.css';
 
 export type SnapshotAction = 'restore' | 'inspect' | 'drill' | 'download' | 'upload';
@@ -35,6 +35,7 @@ export function SnapshotTable({ snapshots, showDatacenter, canRestore, onAction 
   const say = useSay();
   const language = useLanguage();
   const byAddress = useByAddress();
+  const moved = useOtherCluster();
   const columns = [
     msg`Taken`,
     msg`Reason`,
@@ -70,6 +71,12 @@ export function SnapshotTable({ snapshots, showDatacenter, canRestore, onAction 
                     {snapshot.otherCluster && (
                       <WarningBadge
                         label={OTHER_CLUSTER_MARK}
+                        note={msg`It is a snapshot of another cluster.`}
+                      />
+                    )}
+                    {moved && !snapshot.otherCluster && (
+                      <WarningBadge
+                        label={msg`previous cluster{#snapshot}`}
                         note={msg`It is a snapshot of another cluster.`}
                       />
                     )}

@@ -13,7 +13,7 @@ import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import { writeFileAtomic } from '../../../store/atomic.js';
-import { targetOf } from '../../../store/known-clusters.js';
+import { targetOf } from '../../../store/cluster-identities.js';
 import { readTopologyFile } from '../../../store/topology-file.js';
 import { placeOf } from '../../snapshots/ipc/index.js';
 import { Keys } from '../changes.js';

@@ -13,7 +13,7 @@ import { anyTopologyOf } from '../../../cluster/topology-of.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
-import { targetOf } from '../../../store/known-clusters.js';
+import { targetOf } from '../../../store/cluster-identities.js';
 import { fileName } from '../../export/ipc/index.js';
 import { twinServices } from '../../range/ipc/index.js';
 import { drill } from '../../rehearsal/drill.js';

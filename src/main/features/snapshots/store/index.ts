@@ -8,9 +8,9 @@ import type { SnapshotContent, SnapshotRecord, StoredSnapshot } from '../../../.
 import { keyCountOf, ownSnapshots } from '../../../../shared/snapshots/label.js';
 import { msg, suggest } from '../../../../shared/text/index.js';
 import { writeFileAtomic, writeStreamAtomic } from '../../../store/atomic.js';
+import { acceptedCluster } from '../../../store/cluster-identities.js';
 import { fileError } from '../../../store/file-error.js';
 import { readPersistentFile } from '../../../store/json-file.js';
-import { acceptedCluster } from '../../../store/known-clusters.js';
 import { raftyardHome } from '../../../store/paths.js';
 import { readSnapshot } from './archive.js';
 import { decrypted, encrypted } from './encrypted.js';

@@ -20,12 +20,12 @@ const fileSchema = z
   .object({ accepted: z.number(), clusters: z.array(clusterSchema) })
   .refine(({ accepted, clusters }) => clusters[accepted] !== undefined);
 
-export interface KnownCluster extends z.infer<typeof clusterSchema> {
+export interface RecordedCluster extends z.infer<typeof clusterSchema> {
   /** 0 for the document's first cluster. A cluster that is accepted again gets its earlier number. */
   readonly number: number;
 }
 
-const fileOf = (document: string): string => join(raftyardHome(), 'known-clusters', `${document}.json`);
+const fileOf = (document: string): string => join(raftyardHome(), 'cluster-identities', `${document}.json`);
 
 export const shareServer = (a: readonly string[], b: readonly string[]): boolean =>
   a.some((id) => b.includes(id));
@@ -43,7 +43,7 @@ function read(document: string): z.infer<typeof fileSchema> | null {
 }
 
 /** Returns the cluster that a document stands for; null before the first contact. @param document its ID @throws RaftyardError io */
-export function acceptedCluster(document: string): KnownCluster | null {
+export function acceptedCluster(document: string): RecordedCluster | null {
   const { accepted = 0, clusters = [] } = read(document) ?? {};
   const cluster = clusters[accepted];
   return cluster === undefined ? null : { ...cluster, number: accepted };
@@ -67,7 +67,7 @@ export const targetOf = ({
  */
 export async function recordCluster(
   document: string,
-  { servers, federated = [] }: Pick<KnownCluster, 'servers'> & Partial<Pick<KnownCluster, 'federated'>>,
+  { servers, federated = [] }: Pick<RecordedCluster, 'servers'> & Partial<Pick<RecordedCluster, 'federated'>>,
   { accept = false } = {},
 ): Promise<void> {
   const file = fileOf(document);
