@@ -1,12 +1,9 @@
 /** DNS for containers, switched on in the inspector: the plan says what is written and what is restarted. */
 import { beforeEach, describe, expect } from 'vitest';
 import { afterEarlierTests } from '../integration/steps.js';
-import { withFirewalld } from '../shortcuts.js';
 import { appOnRange } from './fixture.js';
 
-withFirewalld();
-
-const it = appOnRange();
+const it = appOnRange(() => ({ servers: 1 }));
 beforeEach(afterEarlierTests);
 
 describe('DNS for containers', () => {

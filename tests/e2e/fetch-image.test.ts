@@ -13,6 +13,7 @@ const it = appOnRange(async () => {
   const ranges = await rangeDocument();
   topology = await ownImage(ranges, HOST);
   return {
+    servers: 2,
     change: (text) => text.replace(`image: ${ranges.image}`, `image: ${topology.image}`),
     env: { DOCKER_HOST: `unix://${range.engine.socket}` },
     end: async () => {

@@ -1,17 +1,11 @@
 /** The key/value page, on two Consul agents that are opened by address. */
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { type Listening, listen } from '../by-address.js';
-import { machinesOf, removeAgents, START_MS } from '../foreign/hosts.js';
-import { startUnderSystemd } from '../foreign/systemd.js';
 import { afterEarlierTests, more } from '../integration/steps.js';
-import { CONSUL, range } from '../integration/support.js';
-import { until } from '../until.js';
+import { type PlainConsul, plainConsul } from '../plain-consul.js';
 import { RunningApp } from './app.js';
 import { findings } from './axe.js';
 import { BackupsPage } from './pages/backups.js';
@@ -19,14 +13,13 @@ import { KeysPage } from './pages/keys.js';
 import { MainPage } from './pages/main.js';
 
 more.describe('the key/value page', () => {
-  const machines = machinesOf(range).slice(0, 2);
-  const proxies: Listening[] = [];
+  let agents: PlainConsul[];
   let app: RunningApp;
   let page: Page;
   let main: MainPage;
   let keys: KeysPage;
 
-  const address = (cluster: number): string => `http://127.0.0.1:${proxies[cluster]?.port}`;
+  const address = (cluster: number): string => agents[cluster]?.address ?? '';
   const put = (key: string, body: string, cluster = 0) =>
     fetch(`${address(cluster)}/v1/kv/${key}`, { method: 'PUT', body });
   /** Returns the values below a prefix, by the rest of their names. */
@@ -52,22 +45,7 @@ more.describe('the key/value page', () => {
     );
 
   beforeAll(async () => {
-    await removeAgents(machines);
-    for (const [index, machine] of machines.entries()) {
-      await startUnderSystemd({ image: CONSUL, servers: [machine] });
-      const proxy = createServer({ noDelay: true }, (socket) => {
-        machine
-          .dial(8500)
-          .then((agent) => pipeline(socket, agent, socket))
-          .catch(() => socket.destroy());
-      });
-      proxies.push(await listen(proxy));
-      await until(
-        'there is a leader',
-        START_MS,
-        async () => (await fetch(`${address(index)}/v1/catalog/nodes`)).ok,
-      );
-    }
+    agents = await Promise.all([plainConsul(), plainConsul()]);
     app = await RunningApp.launch({ stranger: true });
     [page, main, keys] = [app.page, new MainPage(app), new KeysPage(app)];
     await offerDocument('shop', 0);
@@ -78,8 +56,6 @@ more.describe('the key/value page', () => {
   beforeEach(afterEarlierTests);
   afterAll(async () => {
     await app?.close();
-    for (const proxy of proxies) proxy.close();
-    await removeAgents(machines);
   });
 
   it('creates the first key, and warns of its broken value', async () => {

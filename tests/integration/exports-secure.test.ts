@@ -10,14 +10,11 @@ import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { desiredNodes, GOSSIP_KEY } from '../../src/shared/desired/index.js';
 import { NOT_SECURED } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
-import { withFirewalld } from '../shortcuts.js';
 import { remoteEngines } from './compose.js';
 import { commandsOf, document, healthy, upload, using, written } from './exported.js';
 import { containerIds } from './inspect.js';
 import { nothingChanged, playbook } from './playbook.js';
 import { firstNodes, onHost, planFor, rootScript, until } from './support.js';
-
-withFirewalld();
 
 const KEY = 'c0Y6T2pXn2rSgCkVhQ3o4dD1u5b7l9m8x0z2w4y6A8E=';
 const SECURE = { ...NOT_SECURED, gossip: true, tls: true };
@@ -95,8 +92,7 @@ describe('exports of a cluster with encrypted gossip', () => {
       topology.hosts.map(async ({ name }) => {
         await upload(topology, 'scripts', name, '/root/exported');
         await carry(topology, secrets, name);
-        const [start = '', firewalld = ''] = commandsOf(topology, 'scripts', name);
-        await rootScript(topology, name, firewalld);
+        const [start = ''] = commandsOf(topology, 'scripts', name);
         await rootScript(
           topology,
           name,

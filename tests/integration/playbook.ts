@@ -1,4 +1,5 @@
 /** The exported playbook as a person runs it. */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type CommandResult, folder, run } from './exported.js';
 
@@ -13,10 +14,15 @@ export async function playbook(
   argv: readonly string[] = [],
   environment: NodeJS.ProcessEnv = {},
 ): Promise<CommandResult & { readonly recap: Readonly<Record<string, Recap>> }> {
+  // By default, Ansible polls its workers a thousand times a second.
+  const settings = join(directory, 'test.cfg');
+  const exported = readFileSync(join(directory, 'ansible.cfg'), 'utf8');
+  writeFileSync(settings, exported.replace('[defaults]', '$&\ninternal_poll_interval = 0.02'));
   const ran = await run('ansible-playbook', ['-i', 'inventory.yaml', 'playbook.yaml', ...argv], {
     cwd: directory,
     env: {
       LC_ALL: 'C.UTF-8',
+      ANSIBLE_CONFIG: settings,
       ANSIBLE_HOME: join(folder, 'ansible'),
       ANSIBLE_NOCOLOR: '1',
       ...environment,
