@@ -16,8 +16,8 @@ export interface Output {
 export interface Io {
   readonly stdout: Output;
   readonly stderr: Output;
-  /** The streams themselves, for a command that passes another program's bytes through. Standard input is opened on request. */
-  readonly raw: { stdin(): Readable; readonly stdout: Writable; readonly stderr: Writable };
+  /** The streams themselves, for a command that passes another program's bytes through. Standard input is opened by `standardInput`. */
+  readonly raw: { stdin(optional?: boolean): Readable; readonly stdout: Writable; readonly stderr: Writable };
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Whether the user can be prompted. */
   readonly interactive: boolean;

@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import type { Io, Output } from './io.js';
+import { standardInput } from './standard-input.js';
 
 const cancelled = (): RaftyardError => new RaftyardError('cancelled', msg`cancelled`);
 
@@ -123,7 +124,7 @@ export function processIo(): ProcessIo {
   return {
     stdout,
     stderr,
-    raw: { stdin: () => process.stdin, stdout: process.stdout, stderr: process.stderr },
+    raw: { stdin: standardInput, stdout: process.stdout, stderr: process.stderr },
     env: process.env,
     // Prompts use standard error, so that standard output contains only the result.
     interactive: process.stdin.isTTY === true && process.stderr.isTTY === true,

@@ -28,8 +28,8 @@ export interface ConsulRequest extends AgentSelector {
   /** The arguments after `consul`. */
   readonly args: readonly string[];
   readonly write: boolean;
-  /** Called when the command starts, after all prompts. @param input whether it may read standard input */
-  readonly streams: (input: boolean) => Streams;
+  /** @param input whether the command may read standard input @param needed whether it certainly does */
+  readonly streams: (input: boolean, needed: boolean) => Streams;
   readonly onWarning: (warning: Message) => void;
   readonly signal: AbortSignal;
 }
@@ -140,7 +140,7 @@ export async function runConsul(
   request: ConsulRequest,
 ): Promise<number> {
   const { write, signal } = request;
-  const { name, readOnly, readsInput } = consulCall(request.args);
+  const { name, readOnly, readsInput, needsInput } = consulCall(request.args);
   const { args, copies } = await localFiles(name, request.args, request.onWarning);
   const command = `consul ${name === '' ? '…' : name}`;
   // Applies with ACLs too: the document may enable them before the cluster enforces them.
@@ -150,12 +150,13 @@ export async function runConsul(
     });
   if (write) await cluster.confirmProduction(topology, [msg`This runs ${command} with write access.`]);
   const secrets = await secretsFor(cluster, topology, write);
+  const streams = request.streams(readsInput, needsInput);
   return await cluster.connections.use(topology, signal, (context) =>
     withAgent(topology, request, context, async (agent) => {
       const { place, connection, container, address } = agent;
       const run = (token: string | null): Promise<number> =>
         execConsul(container, {
-          ...request.streams(readsInput),
+          ...streams,
           args,
           copies,
           address,

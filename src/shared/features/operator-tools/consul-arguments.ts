@@ -81,6 +81,8 @@ export interface ConsulCall {
   readonly readOnly: boolean;
   /** Whether the command may read standard input. Others must leave it alone, for the shell loop around them. */
   readonly readsInput: boolean;
+  /** Whether its arguments ask for standard input. */
+  readonly needsInput: boolean;
 }
 
 /** Returns whether all arguments are flags; `switches` are those without a value. */
@@ -130,9 +132,8 @@ export function consulCall(args: readonly string[]): ConsulCall {
     throw new RaftyardError('usage', msg`consul ${name} would leave its result in the agent’s container`, {
       hint: instead,
     });
-  const readsInput =
-    !COMMANDS.has(name) ||
+  const needsInput =
     (name === 'resource apply' && rest.length === 0) ||
     rest.some((one) => /(^|=)-$|\/dev\/stdin|^--?pass-stdin/.test(one));
-  return { name, readOnly, readsInput };
+  return { name, readOnly, needsInput, readsInput: needsInput || !COMMANDS.has(name) };
 }

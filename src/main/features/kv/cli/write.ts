@@ -1,4 +1,5 @@
 /** `raftyard kv put|copy|move|delete|import|restore|sync|resume` */
+import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { changeKind } from '../../../../shared/live/index.js';
@@ -12,7 +13,7 @@ import { readBytes } from '../../../store/input-file.js';
 import type { Keys } from '../changes.js';
 import type { KeyOperation } from '../operation.js';
 import { planEdit, planOperation, planRest, refuseOddName, type TitledPlan } from '../plan.js';
-import { reviewOf, risksOf } from '../review.js';
+import { changesOf, reviewOf, risksOf } from '../review.js';
 import { findUnfinished, forget, isUnfinished, unfinished } from '../unfinished.js';
 import { confirmLosses, writePlan } from '../write.js';
 import { folderFrom, type KvOptions, keyFrom, keysOf, pathFrom, sourceOf, withSources } from './common.js';
@@ -86,6 +87,19 @@ async function operate(app: App, keys: Keys, operation: KeyOperation, options: K
   return await carryOut(app, keys, plan, options);
 }
 
+const isBlank = (base64 = ''): boolean => Buffer.from(base64, 'base64').toString().trim() === '';
+
+/** Adds a risk if a pipe would empty a key: a command that fails before the pipe prints nothing, or only a line break. */
+async function withPipeRisk(plan: TitledPlan, input: string): Promise<TitledPlan> {
+  const emptied = changesOf(plan).find(
+    ({ before, after }) => isBlank(after?.base64) && !isBlank(before?.base64),
+  );
+  if (emptied === undefined) return plan;
+  if (input !== '-' && input !== '/dev/stdin' && !(await stat(input)).isFIFO()) return plan;
+  const risk = msg`The input is empty, so ${emptied.key} would lose its value.`;
+  return { ...plan, risks: [risk, ...(plan.risks ?? [])] };
+}
+
 export async function put(
   app: App,
   file: string,
@@ -100,7 +114,7 @@ export async function put(
   const plan = await planEdit(keys, { key, after: { base64: bytes.toString('base64') } });
   // A script's log should not receive the value unasked.
   const verbose = options.verbose ?? (app.io.interactive && options.yes !== true);
-  return await carryOut(app, keys, plan, { ...options, verbose });
+  return await carryOut(app, keys, await withPipeRisk(plan, input), { ...options, verbose });
 }
 
 export async function copy(

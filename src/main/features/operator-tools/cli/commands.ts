@@ -54,7 +54,7 @@ export async function consul(
     write,
     node,
     datacenter,
-    streams: (input) => ({ stdin: input ? app.io.raw.stdin() : undefined, stdout, stderr }),
+    streams: (input, needed) => ({ stdin: input ? app.io.raw.stdin(!needed) : undefined, stdout, stderr }),
     onWarning: (warning) => app.note(warning),
     signal: app.signal,
   });
