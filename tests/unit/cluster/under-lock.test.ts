@@ -32,6 +32,8 @@ class Hosts {
   /** Number of upcoming responses that are lost. */
   lost = 0;
   open = 0;
+  /** Shell functions that replace programs of the hosts. */
+  programs = '';
   readonly #folder = temporaryFolder('raftyard-run-');
 
   get connector(): HostConnector {
@@ -72,7 +74,7 @@ class Hosts {
   connection(name: string): HostConnection {
     const script = async (text: string, args: readonly string[]): Promise<ExecResult> => {
       const local = args.map((arg) => (arg.startsWith('/run/') ? arg.replace('/run', this.run(name)) : arg));
-      const { stdout } = await execFile('sh', ['-c', text, 'sh', ...local]);
+      const { stdout } = await execFile('sh', ['-c', this.programs + text, 'sh', ...local]);
       if (stdout.startsWith('taken')) this.log.push(`${args[0] === 'free' ? 'free' : 'lock'} ${name}`);
       if (this.lost > 0) {
         this.lost -= 1;
@@ -276,5 +278,42 @@ describe('a journal that cannot be written', () => {
       expect.stringMatching(/^cannot write the journal .*: the disk is full$/),
     ]);
     expect(hosts.locked).toEqual([]);
+  });
+});
+
+describe('a mkdir that reports success to every caller', () => {
+  const lockOn = (hosts: Hosts, who: string) => new HostLock(hosts.connection('docker01'), topology.id, who);
+  const MKDIR = 'mkdir() { command mkdir -p "$@"; }\n';
+
+  it('gives the lock to one of several runs', async () => {
+    const hosts = new Hosts();
+    hosts.programs = MKDIR;
+    const results = await Promise.all(
+      ['a', 'b', 'c', 'd'].map((who) =>
+        lockOn(hosts, who)
+          .take(false)
+          .then(
+            () => 'taken',
+            (error: RaftyardError) => error.code,
+          ),
+      ),
+    );
+    expect(results.sort()).toEqual(['lock-held', 'lock-held', 'lock-held', 'taken']);
+  });
+
+  it('waits for an earlier version that is taking the lock', async () => {
+    const hosts = new Hosts();
+    const lock = lockPath(topology.id).replace('/run', hosts.run('docker01'));
+    mkdirSync(`${lock}.next`);
+    // The earlier version finishes during the first pause.
+    hosts.programs = `${MKDIR}sleep() { mkdir ${lock}; echo '{"who":"earlier","since":"now"}' > ${lock}/holder; rmdir ${lock}.next; }\n`;
+    await expect(lockOn(hosts, 'a').take(false)).rejects.toThrow('earlier has been changing');
+  });
+
+  it('keeps an earlier version waiting while it reads the holder', async () => {
+    const hosts = new Hosts();
+    hosts.programs = `${MKDIR}cat() { mkdir "$lock.next" || : > "$lock.waited"; }\n`;
+    await lockOn(hosts, 'a').take(false);
+    expect(hosts.locked).toContain('docker01/raftyard-host.lock.waited');
   });
 });

@@ -10,22 +10,25 @@ import type { HostConnection } from '../../host/types.js';
 import { holder, isProvenDead, processIdentity, thisProcess } from '../../store/process-identity.js';
 
 /**
- * Arguments: $1 `take` or `free`, $2 our holder, $3 the holder that may be replaced (`any` for every holder), then the locks. mkdir creates
- * a directory or fails, atomically on every file system; earlier versions of Raftyard lock with it alone. Reading the holder and acting on
- * it is guarded by a second directory, which exists for milliseconds: if it persists for five seconds, the shell that created it was
- * killed.
+ * Arguments: $1 `take` or `free`, $2 our holder, $3 the holder that may be replaced (`any` for every holder), then the locks. A lock is a
+ * directory, as in earlier versions of Raftyard. The mkdir of uutils can report success to two callers, so the winner is the shell that
+ * creates a file exclusively. Reading the holder and acting on it is guarded by a second file, where earlier versions create a directory:
+ * either excludes the other. It exists for milliseconds: if it persists for five seconds, the shell that created it was killed.
  */
 const SCRIPT = `
 wanted=$1; ours=$2; old=$3; shift 3
 inner=
-trap '[ -z "$inner" ] || rmdir "$inner"' EXIT
+trap '[ -z "$inner" ] || rm -f "$inner"' EXIT
+trap 'exit 1' HUP INT PIPE TERM
+create() { (set -C; : > "$1"); }
+claim() { mkdir "$1" && { create "$1/holder" || { rmdir "$1"; false; }; }; }
 for lock; do
   tries=0
-  until mkdir "$lock.next" 2>/dev/null; do
+  until create "$lock.next" 2>/dev/null; do
     tries=$((tries + 1))
     if [ $tries -gt 50 ]; then
-      if [ -d "$lock.next" ]; then rmdir "$lock.next"; fi
-      mkdir "$lock.next" || exit 1
+      rm -rf "$lock.next"
+      create "$lock.next" || exit 1
       break
     fi
     sleep 0.1 2>/dev/null || sleep 1
@@ -34,13 +37,13 @@ for lock; do
   now=$(cat "$lock/holder" 2>/dev/null)
   if [ "$wanted" = free ]; then
     if [ "$now" = "$ours" ]; then rm -rf "$lock"; fi
-  elif mkdir "$lock" 2>/dev/null || [ "$old" = any ] || { [ -n "$now" ] && [ "$now" = "$old" ]; }; then
+  elif claim "$lock" 2>/dev/null || [ "$old" = any ] || { [ -n "$now" ] && [ "$now" = "$old" ]; }; then
     printf '%s' "$ours" > "$lock/holder" || { rm -rf "$lock"; exit 1; }
   elif [ "$now" != "$ours" ]; then
     printf 'held\\n%s' "$now"
     exit 0
   fi
-  rmdir "$inner"
+  rm -f "$inner"
   inner=
 done
 echo taken`;
