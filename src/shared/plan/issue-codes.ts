@@ -142,6 +142,7 @@ export type IssueCode =
   | 'revision-unseen'
   | 'roll-out-first'
   | 'rootless'
+  | 'snap-workdir'
   | 'schema-1-image'
   | 'secrets-missing'
   | 'secrets-needed'

@@ -5,12 +5,13 @@ import { msg, suggest } from '../../text/index.js';
 import { registryOf } from '../../values/index.js';
 import { dockerHint } from '../docker-install/offer.js';
 import { hasImage } from '../host/image.js';
+import { snapProblem } from '../host/snap.js';
 import { addProblem, type Subject } from './types.js';
 
 const major = (version: string): number => Number.parseInt(version, 10) || 0;
 
 /** Adds the rows for the engine: its kind, and whether it starts at boot. */
-export function docker({ facts, add }: Subject): void {
+export function docker({ facts, desired, adopted, add }: Subject): void {
   const { docker: engine, dockerProblem } = facts;
   if (engine === undefined) {
     const hint = dockerHint(facts);
@@ -36,14 +37,17 @@ export function docker({ facts, add }: Subject): void {
         msg`Use a system-wide Docker Engine.`,
       );
       break;
-    case 'snap':
-      add(
-        'docker',
-        'warning',
-        msg`${text}, installed from snap: it can access only parts of the file system`,
-        msg`Prefer the distribution’s or Docker’s own package; a working directory outside /home may not be visible.`,
-      );
+    case 'snap': {
+      const problem = desired === undefined || adopted ? null : snapProblem(desired, facts);
+      if (problem !== null) add('docker', 'blocker', problem.message, problem.hint);
+      else
+        add(
+          'docker',
+          'warning',
+          msg`${text}, installed from snap: it can access only parts of the file system`,
+        );
       break;
+    }
     default:
       add('docker', 'ok', msg`${text}`);
   }

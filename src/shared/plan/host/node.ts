@@ -43,6 +43,7 @@ import {
   upgradeBlocker,
 } from './issues.js';
 import { addServiceFiles, beforeTokens, NO_SERVICES, serviceIssues, servicesNeed } from './services.js';
+import { snapProblem } from './snap.js';
 import type { CapabilityState } from './steps.js';
 import {
   addFiles,
@@ -89,6 +90,7 @@ function firstIssues(
     foreign || upgrade?.severity === 'blocker' ? null : emptyLogBlocker(node, facts, existing),
     adopted ? adoptedStays(node, existing) : null,
     adopted ? adoptedTelemetry(node) : null,
+    adopted ? null : snapProblem(node, facts),
   ];
   return [
     ...hostBlockers(node, facts, foreign && !adopted ? undefined : existing),
