@@ -72,14 +72,32 @@ export async function dockerProgram(script: DockerTransports['script']): Promise
   return /^\/.+$/m.exec(stdout)?.[0] ?? null;
 }
 
+/** CentOS 7 names its engine dockerd-current. */
 const DIAGNOSE = `${SEARCH_PATH}
 command -v docker >/dev/null 2>&1 && echo cli
 [ -S ${DOCKER_SOCKET} ] && echo socket
 { [ -r ${DOCKER_SOCKET} ] && [ -w ${DOCKER_SOCKET} ]; } && echo permitted
-{ pgrep -x dockerd >/dev/null 2>&1 || pidof dockerd >/dev/null 2>&1; } && echo running
+for name in dockerd dockerd-current; do
+  { pgrep -x $name || pidof $name; } >/dev/null 2>&1 && echo running
+done
+case $(docker --version 2>/dev/null) in
+  'Docker version 1.'* | 'Docker version 17.'* | 'Docker version 18.0'[1-6]*) echo no-dial-stdio ;;
+esac
 exit 0`;
 
-async function diagnose(transports: DockerTransports): Promise<RaftyardError> {
+/** OpenSSH 7.4 forwards no socket for root: https://github.com/rancher-archives/rke/issues/136 */
+const socketNotForwarded = ({ host, user }: DockerTransports): RaftyardError =>
+  new RaftyardError(
+    'docker-denied',
+    msg`sshd does not forward Docker’s socket for ${user}, and the host has no \`docker\` program of version 18.09 or later to use instead`,
+    {
+      host,
+      hint: msg`Install Docker 18.09 or later. Otherwise, allow AllowTcpForwarding and AllowStreamLocalForwarding in sshd_config, and log in as a user who can open ${DOCKER_SOCKET}. OpenSSH 7.4, as on CentOS 7, always refuses root.`,
+    },
+  );
+
+/** @param socketRefused sshd opened no channel to the socket */
+async function diagnose(transports: DockerTransports, socketRefused = false): Promise<RaftyardError> {
   const output = new Set((await transports.script(DIAGNOSE)).stdout.trim().split('\n'));
   const { host } = transports;
   if (!output.has('cli') && !output.has('socket'))
@@ -87,6 +105,9 @@ async function diagnose(transports: DockerTransports): Promise<RaftyardError> {
       host,
       hint: msg`Install Docker Engine on the host (https://docs.docker.com/engine/install/).`,
     });
+  const noFallback = output.has('no-dial-stdio') || (!output.has('cli') && output.has('permitted'));
+  if (socketRefused && noFallback && output.has('running') && output.has('socket'))
+    return socketNotForwarded(transports);
   if (output.has('running') && output.has('socket') && !output.has('permitted'))
     return new RaftyardError(
       'docker-denied',
@@ -138,7 +159,13 @@ function diagnosing(agent: DockerAgent, transports: DockerTransports): Docker {
 export async function openDocker(transports: DockerTransports): Promise<Docker> {
   const through = async (agent: DockerAgent): Promise<Docker | null> =>
     (await works(client(agent))) ? diagnosing(agent, transports) : null;
-  const socket = new DockerAgent(transports.openSocket, transports.host, true);
+  let socketRefused = false;
+  const openSocket = (): Promise<Duplex> =>
+    transports.openSocket().catch((error: unknown) => {
+      socketRefused = error instanceof Error && isRefusal(error);
+      throw error;
+    });
+  const socket = new DockerAgent(openSocket, transports.host, true);
   socket.prepare(FIRST_REQUESTS);
   const direct = await through(socket);
   if (direct !== null) return direct;
@@ -150,5 +177,5 @@ export async function openDocker(transports: DockerTransports): Promise<Docker> 
     const stdio = (await overStdio(false)) ?? ((await transports.canRoot()) ? await overStdio(true) : null);
     if (stdio !== null) return stdio;
   }
-  throw await diagnose(transports);
+  throw await diagnose(transports, socketRefused);
 }
