@@ -103,6 +103,7 @@ function aptRepository(host: InstallerFacts, source: DockerSource): Installation
 const DNF_PACKAGES: ReadonlyMap<string, string> = new Map([
   ['fedora', 'moby-engine'],
   ['amzn', 'docker'],
+  ['openEuler', 'docker-engine'],
 ]);
 
 function dnfDistribution({ family: [id = ''] }: InstallerFacts): Installation | null {

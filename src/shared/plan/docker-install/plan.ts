@@ -57,9 +57,13 @@ function decide(topology: Topology, facts: ReachableFacts, host: InstallerFacts)
       message: msg`${host.repository} already defines a package source for Docker`,
       hint: msg`Remove that source, or install Docker from it yourself.`,
     });
-  if (found.action.repository !== undefined && host.conflict !== undefined)
+  // openEuler's docker-engine includes containerd and runc.
+  if (
+    (found.action.repository !== undefined || found.name === 'docker-engine') &&
+    host.conflict !== undefined
+  )
     return blocker({
-      message: msg`the installed package ${host.conflict} conflicts with Docker’s containerd.io`,
+      message: msg`the installed package ${host.conflict} conflicts with ${found.action.repository === undefined ? found.name : 'containerd.io'}`,
       hint: msg`Remove ${host.conflict} if nothing on the host needs it; Podman may depend on it. Then plan again.`,
     });
   // Docker would be of no use on a host that cannot take the cluster's files.

@@ -16,7 +16,7 @@ export interface InstallerFacts {
   readonly engine?: string;
   /** A package source for Docker that Raftyard did not write. */
   readonly repository?: string;
-  /** An installed package that conflicts with Docker's containerd.io. */
+  /** An installed package that conflicts with Docker's containerd.io and openEuler's docker-engine. */
   readonly conflict?: string;
   /** Release of the running kernel, if its module xt_addrtype is not installed. */
   readonly kernelWithoutModules?: string;

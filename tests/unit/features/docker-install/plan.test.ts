@@ -89,6 +89,7 @@ describe('installing Docker', () => {
     ['Ubuntu', UBUNTU, 'docker.io ca-certificates'],
     ['Fedora', rpm('fedora', '42'), 'dnf install -y --setopt=obsoletes=0 moby-engine\n'],
     ['Amazon Linux', rpm('amzn fedora', '2023'), 'dnf install -y --setopt=obsoletes=0 docker\n'],
+    ['openEuler', rpm('openEuler', '24.03'), 'dnf install -y --setopt=obsoletes=0 docker-engine\n'],
     ['Rocky Linux', rpm('rocky rhel centos fedora', '9.5'), 'docker.com/linux/rhel/9/$basearch/stable'],
     ['AlmaLinux 8', rpm('almalinux rhel centos fedora', '8.10'), 'linux/rhel/8/'],
     ['Oracle Linux 8', rpm('ol fedora', '8.10'), 'linux/rhel/8/'],
@@ -136,7 +137,8 @@ describe('installing Docker', () => {
     ['runc conflicts', [{ ...rpm('rocky rhel', '8.10'), conflict: 'runc' }]],
     ['containerd conflicts', [{ conflict: 'containerd' }, { from: 'docker' }]],
     ['no Docker package of its own', [rpm('rocky rhel', '9'), { from: 'distribution' }]],
-    ['has no packages for', [rpm('openEuler', '24.03')]],
+    ['has no packages for', [rpm('openEuler', '24.03'), { from: 'docker' }]],
+    ['runc conflicts with docker-engine', [{ ...rpm('openEuler', '22.03'), conflict: 'runc' }]],
     ['has no packages for', [{ codename: 'x trusted=yes' }, { from: 'docker' }]],
     ['lacks programs', [{}, undefined, { missingPrograms: ['mktemp'] }]],
   ])('refuses a host: %s', (reason, args) => {
