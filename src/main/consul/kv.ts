@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { RaftyardError } from '../../shared/errors.js';
 import type { KeyChange, KeyContent, KeySession, StoredKey } from '../../shared/live/index.js';
-import { addressable, childOf } from '../../shared/live/key-paths.js';
+import { addressable, childOf, parentOf } from '../../shared/live/key-paths.js';
 import type { KeyGuard } from '../../shared/live/key-transactions.js';
 import { TRANSACTION_OPERATIONS } from '../../shared/live/keys.js';
 import { msg } from '../../shared/text/index.js';
@@ -11,6 +11,7 @@ import type { HttpResponse } from '../host/types.js';
 import { pause } from '../lib/wait.js';
 import type { Requester } from './acl.js';
 import { datacenterQuery, type OtherDatacenter, routingQuery } from './other-datacenter.js';
+import { InvalidKeyName, rejectsKeyName } from './refusals.js';
 import { integers, keysAnswer } from './schemas.js';
 
 /** `onFiltered` is called if Consul reports that ACLs hide some of the keys. */
@@ -107,7 +108,41 @@ export function kvMethods(
     const status = /^Permission denied/.test(what) ? 403 : response.status;
     return refuse(path, { ...response, status, body: `${key}: ${what}` });
   }
+  async function kvTree(prefix: string, from?: OtherDatacenter, onFiltered?: () => void) {
+    // In the default mode, a leader that has just been elected or deposed can answer with old data.
+    const mode = from === undefined ? '' : '&consistent';
+    const path = `${keyPath(addressable(prefix))}?recurse&${routingQuery(from)}${mode}`;
+    const response = await fetched(path, onFiltered);
+    const found = new Map<string, StoredKey>();
+    if (response === null) return found;
+    // Parsing 100,000 keys at once would stop the app for most of a second.
+    for (const body of slicesOf(response.body)) {
+      for (const [key, stored] of read(entriesAnswer, path, { ...response, body }))
+        if (key.startsWith(prefix)) found.set(key, stored);
+      if (found.size > MAX_ENTRIES)
+        throw new RaftyardError(
+          'consul-api',
+          msg`Consul's response to ${path} has more than ${MAX_ENTRIES} values`,
+        );
+      await pause(0);
+    }
+    return found;
+  }
   async function kvRead(key: string, from?: OtherDatacenter): Promise<StoredKey | null> {
+    try {
+      return await readByName(key, from);
+    } catch (error) {
+      if (!(error instanceof InvalidKeyName)) throw error;
+    }
+    // Such a key is still returned among those of a valid prefix.
+    let filtered = false;
+    const near = await kvTree(addressable(key) === key ? parentOf(key) : key, from, () => {
+      filtered = true;
+    });
+    if (filtered && !near.has(key)) throw new RaftyardError('consul-api', msg`cannot read ${key}`);
+    return near.get(key) ?? null;
+  }
+  async function readByName(key: string, from?: OtherDatacenter): Promise<StoredKey | null> {
     if (addressable(key) === key)
       return (await listed(entriesAnswer, `${keyPath(key)}?${routingQuery(from)}`))[0]?.[1] ?? null;
     const found = await readTogether([key], from);
@@ -126,6 +161,7 @@ export function kvMethods(
       path,
       JSON.stringify(keys.map((Key) => ({ KV: { Verb: 'get', Key } }))),
     );
+    if (rejectsKeyName(response)) refuse(path, response);
     if (response.status !== 200 && response.status !== 409) return null;
     const { Results, Errors } = read(transactionAnswer, path, response);
     // Keys that the token may not read are left out without an error.
@@ -165,26 +201,7 @@ export function kvMethods(
       return deep ? below : [...new Set(below.map((key) => childOf(prefix, key)))];
     },
     kvRead,
-    async kvTree(prefix, from, onFiltered) {
-      // In the default mode, a leader that has just been elected or deposed can answer with old data.
-      const mode = from === undefined ? '' : '&consistent';
-      const path = `${keyPath(addressable(prefix))}?recurse&${routingQuery(from)}${mode}`;
-      const response = await fetched(path, onFiltered);
-      const found = new Map<string, StoredKey>();
-      if (response === null) return found;
-      // Parsing 100,000 keys at once would stop the app for most of a second.
-      for (const body of slicesOf(response.body)) {
-        for (const [key, stored] of read(entriesAnswer, path, { ...response, body }))
-          if (key.startsWith(prefix)) found.set(key, stored);
-        if (found.size > MAX_ENTRIES)
-          throw new RaftyardError(
-            'consul-api',
-            msg`Consul's response to ${path} has more than ${MAX_ENTRIES} values`,
-          );
-        await pause(0);
-      }
-      return found;
-    },
+    kvTree,
     async kvCommit(changes, from, guards = []) {
       const path = `/v1/txn${datacenterQuery(from)}`;
       const checks = guards.map(({ key, modifyIndex }) => ({

@@ -43,6 +43,12 @@ export class Unreadable extends RaftyardError {
 /** The agent has as many connections from this address as `limits.http_max_conns_per_client` allows. */
 export class TooManyConnections extends RaftyardError {}
 
+/** The agent validates key names, also of keys that it already has: https://github.com/hashicorp/consul/pull/23185 */
+export class InvalidKeyName extends RaftyardError {}
+
+export const rejectsKeyName = ({ status, body }: HttpResponse): boolean =>
+  status >= 400 && /^invalid key (name|in transaction)/i.test(body);
+
 /** Zod issue; for our own issues `params.text` holds `message` in translatable form. */
 interface Issue {
   readonly path: readonly PropertyKey[];
@@ -67,7 +73,8 @@ const RAISE_CONNECTIONS = msg`Programs on this host have reached the agent’s c
 const RAISE_RATE = msg`Wait a moment, or raise limits.request_limits under config in the document.`;
 
 /** Returns the error for a status other than 200. */
-export function refusalOf(host: string, path: string, { status, body }: HttpResponse): RaftyardError {
+export function refusalOf(host: string, path: string, response: HttpResponse): RaftyardError {
+  const { status, body } = response;
   const output = excerpt(body);
   const connections = /concurrent connections/i.test(output) || !/rate limit/i.test(output);
   if (status === LIMITED || (status === UNAVAILABLE && /rate limit/i.test(output)))
@@ -83,6 +90,11 @@ export function refusalOf(host: string, path: string, { status, body }: HttpResp
       ? msg`Consul returned ${status} for ${path}`
       : msg`Consul returned ${status} for ${path}: ${output}`;
   if (ABSENT.has(status)) return new Absent(text, host, status);
+  if (rejectsKeyName(response))
+    return new InvalidKeyName('consul-api', text, {
+      host,
+      hint: msg`Use another name. To move or delete an existing key, set disable_kv_key_validation in the agents’ configuration (Consul 1.22 or later).`,
+    });
   // 5xx: no leader yet, or the agent is still starting.
   return new RaftyardError('consul-api', text, { host, retryable: status >= 500 });
 }

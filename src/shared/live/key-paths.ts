@@ -37,11 +37,11 @@ export function folderCounts(prefix: string, keys: readonly string[]): FolderCou
 }
 
 /**
- * Returns the beginning of a path that Consul accepts in a URL. It redirects `//`, `.` and `..`, and rejects unprintable characters, but a
- * transaction can create keys that have them.
+ * Returns the beginning of a path that Consul accepts in a URL. It redirects `//`, `.` and `..`, and rejects unprintable characters and,
+ * from 1.22 on, outer spaces. A transaction or an earlier version can create keys that have them.
  */
 export function addressable(path: string): string {
-  const printable = path.slice(0, /\p{C}|[^\S ]/u.exec(path)?.index);
+  const printable = path.slice(0, /^ |\p{C}|[^\S ]/u.exec(path)?.index).trimEnd();
   return printable.slice(0, /(?<=^|\/)\.{0,2}\/|(?<=^|\/)\.\.?$/.exec(printable)?.index);
 }
 

@@ -1,0 +1,43 @@
+/** An agent that validates key names, imitated after https://github.com/hashicorp/consul/pull/23185 and pull/22939. */
+import { expect, it } from 'vitest';
+import { consulApi } from '../../../src/main/consul/client.js';
+import type { HostConnection, HttpRequest, HttpResponse } from '../../../src/main/host/types.js';
+
+const KEYS = ['/root', ' first', 'a/last ', 'a/../up', 'a/..%2Fup'];
+
+function agent(headers: HttpResponse['headers'] = {}) {
+  const http = async ({ path }: HttpRequest): Promise<HttpResponse> => {
+    if (path.startsWith('/v1/txn'))
+      return { status: 400, headers: {}, body: 'Invalid key in transaction: invalid key name' };
+    const prefix = decodeURIComponent(path.slice('/v1/kv/'.length, path.indexOf('?')));
+    if (/^[ /]| $|\.\./.test(prefix)) return { status: 500, headers: {}, body: 'invalid key name' };
+    const keys = KEYS.filter((key) => key.startsWith(prefix));
+    const found = path.includes('?keys')
+      ? keys
+      : keys.map((Key) => ({ Key, Value: btoa(Key), ModifyIndex: 1, Flags: 0 }));
+    return { status: keys.length === 0 ? 404 : 200, headers, body: JSON.stringify(found) };
+  };
+  return consulApi({ host: { name: 'docker01' }, http } as unknown as HostConnection);
+}
+
+it('reads existing keys whose names are no longer valid', async () => {
+  const found = await agent().kvReadMany([...KEYS, 'a/absent ']);
+  expect([...found].map(([key, { base64 }]) => [key, atob(base64)])).toEqual(KEYS.map((key) => [key, key]));
+});
+
+it.each([' first', 'a/last '])('lists the prefix %j', async (prefix) => {
+  expect(await agent().kvKeys(prefix, undefined, true)).toEqual([prefix]);
+});
+
+it('does not take a key that ACLs may hide for a missing one', async () => {
+  await expect(agent({ 'x-consul-results-filtered-by-acls': 'true' }).kvRead('a/hidden ')).rejects.toThrow(
+    'cannot read',
+  );
+});
+
+it('names the setting that allows changing such a key', async () => {
+  await expect(agent().kvCommit([{ key: '/root', before: null, after: null }])).rejects.toMatchObject({
+    retryable: false,
+    hint: { template: expect.stringContaining('disable_kv_key_validation') },
+  });
+});
