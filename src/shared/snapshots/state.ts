@@ -36,6 +36,7 @@ const TYPES: Readonly<Record<number, string>> = {
   38: 'PeeringTrustBundle',
   40: 'PeeringSecret',
   42: 'Resource',
+  45: 'FeatureGate',
 };
 
 /** Records that are read as a whole; all others are only counted. */
