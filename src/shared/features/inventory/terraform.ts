@@ -3,33 +3,16 @@ import { groupBy } from '../../group-by.js';
 import { msg } from '../../text/message.js';
 import { type Fields, fields } from '../../topology/lenient.js';
 import { show } from '../../topology/text.js';
-import { isHostName, isIpAddress } from '../../values/index.js';
-import { type Entry, type Item, isPlaceholder, keyOf, type Pair, warning, wordsOf } from './entries.js';
+import { isHostName, isIpAddress, isPrivateAddress } from '../../values/index.js';
+import { type Entry, type Item, isPlaceholder, keyOf, type Pair, warning } from './entries.js';
 import { addressPair, fromCells } from './lines.js';
 import { isScalar, machineRow } from './objects.js';
+import { isOtherOutput, machinesOf, namesAddresses, sideOf } from './output-names.js';
 import { columnOf, isAddressHeader, isIpTarget, readRow, withoutPrefix } from './row.js';
-import { DATACENTER_KEY, FILLER, isInfrastructure } from './rules.js';
+import { DATACENTER_KEY, roleOf } from './rules.js';
 import { fromSshCommand, shellWords } from './ssh.js';
 
 type LineOf = (word: string) => number;
-
-/** Returns whether the name of an output says that its addresses are not those of cluster hosts. */
-const isOtherOutput = (name: string): boolean =>
-  /^(dns|ntp)(server|ip|resolver)/.test(keyOf(name)) ||
-  wordsOf(name).some((word) => isInfrastructure(word) || /^(url|ui|endpoint|my)$/.test(word));
-
-const PRIVATE = /^(private|internal|priv|lan)$/;
-const PUBLIC = /^(public|external|pub|floating|elastic)$/;
-
-/** In `public_instance_private_ip`, the last of these words describes the address. */
-const sideAt = (words: readonly string[]): number =>
-  words.findLastIndex((word) => PRIVATE.test(word) || PUBLIC.test(word));
-
-const machinesOf = (name: string): string =>
-  wordsOf(name)
-    .filter((word, i, words) => i !== sideAt(words) && !FILLER.test(word))
-    .join('_')
-    .replace(/s$/, '');
 
 /** Where a value stands. */
 interface Place {
@@ -134,6 +117,9 @@ function hostsIn(value: unknown, place: Place, lineOf: LineOf): Found<Item>[] {
   const pairs = Object.entries(fields(value));
   const shared = [...datacentersIn(pairs), ...variables];
   const isAddressMap = pairs.some(([, item]) => typeof item === 'string' && isIpAddress(item));
+  const withSide = new Set(
+    pairs.flatMap(([field]) => (sideOf(field) === undefined ? [] : machinesOf(field))),
+  );
   return pairs.flatMap(([field, item]) => {
     if (
       isAddressMap &&
@@ -142,10 +128,9 @@ function hostsIn(value: unknown, place: Place, lineOf: LineOf): Found<Item>[] {
       !DATACENTER_KEY.test(keyOf(field))
     )
       return found(warning(lineOf(field), msg`skipped ${show(field)}: it has no address`));
-    const words = wordsOf(field);
     const isKind =
       /^(server|client|reservation|)$/.test(machinesOf(field)) ||
-      (sideAt(words) >= 0 && words.some((word) => /^(ips?|addr.*)$/.test(word)));
+      (withSide.has(machinesOf(field)) && namesAddresses(field));
     if (isKind && isOtherOutput(field)) return found(notHosts(field, lineOf));
     return inside(
       item,
@@ -159,19 +144,46 @@ function hostsIn(value: unknown, place: Place, lineOf: LineOf): Found<Item>[] {
 const notHosts = (name: string, lineOf: LineOf): Item =>
   warning(lineOf(name), msg`skipped "${show(name)}": not a list of cluster hosts`);
 
+const RANK = { public: 0, seemsPrivate: 1, private: 2, ipv6: 3 } as const;
+
+/** Lower is better for SSH. If the name of an output does not say which addresses it has, they do. */
+function rank(output: readonly Found[]): number {
+  const side =
+    sideOf(output[0]?.key ?? '') ??
+    (output.every(({ entry }) => isPrivateAddress(entry.address)) ? 'seemsPrivate' : 'public');
+  return RANK[side] + (output[0]?.entry.address.includes(':') ? RANK.ipv6 : 0);
+}
+
+/** Warns if a list of private addresses is as long as one of public addresses, and their names neither match nor give different roles. */
+function possiblePairs(unpaired: readonly (readonly Found[])[], lineOf: LineOf): Item[] {
+  const nameOf = ([first]: readonly Found[]): string => first?.key ?? '';
+  const roleIn = (output: readonly Found[]) =>
+    machinesOf(nameOf(output)).split('_').map(roleOf).find(Boolean);
+  const alike = groupBy(
+    unpaired.filter((output) => rank(output) < RANK.ipv6 && output[0]?.entry.advertise === undefined),
+    (output) => `${output.length} ${roleIn(output) === 'client'}`,
+  );
+  return [...alike.values()].flatMap((outputs) => {
+    const outer = outputs.find((output) => rank(output) === RANK.public);
+    const inner = outputs.find((output) => rank(output) !== RANK.public);
+    if (outer === undefined || inner === undefined) return [];
+    return warning(
+      lineOf(nameOf(inner)),
+      msg`read "${show(nameOf(outer))}" and "${show(nameOf(inner))}" as different hosts; if they are the same, name the outputs NAME_public_ips and NAME_private_ips`,
+    );
+  });
+}
+
 /** Joins the outputs that list the same machines by different addresses: SSH uses the public one, Consul the private one. */
 function joinOutputs(outputs: readonly (readonly Found[])[], lineOf: LineOf): Item[] {
-  const rank = ([first]: readonly Found[]): number => {
-    const words = wordsOf(first?.key ?? '');
-    return (first?.entry.address.includes(':') ? 2 : 0) + (PRIVATE.test(words[sideAt(words)] ?? '') ? 1 : 0);
-  };
   const [main = [], ...others] = [...outputs].sort((a, b) => rank(a) - rank(b));
   const outer = new Map(main.map(({ at, entry }) => [at, entry]));
   const covers = (output: readonly Found[]): boolean =>
     output.filter(({ at }) => outer.has(at)).length === main.length;
-  const inner = others.find(
-    (output) => rank(output) === 1 && (covers(output) || output.length === main.length),
-  );
+  const fitting = others.filter((output) => covers(output) || output.length === main.length);
+  const inner =
+    fitting.find((output) => rank(output) === RANK.private) ??
+    fitting.find((output) => rank(output) === RANK.seemsPrivate && rank(main) === RANK.public);
   const isByPlace = inner !== undefined && covers(inner);
   // A machine without a public address is reached at its private one.
   const joined = inner?.map(({ at, entry }, i) => {
@@ -211,6 +223,7 @@ export function readOutputs(outputs: readonly (readonly [string, unknown])[], li
   const machines = groupBy([...groupBy(hosts, ({ key }) => key).values()], ([{ key }]) => machinesOf(key));
   return [
     ...[...machines.values()].flatMap((lists) => joinOutputs(lists, lineOf)),
+    ...possiblePairs([...machines.values()].filter(({ length }) => length === 1).flat(), lineOf),
     ...items.flatMap(({ entry }) => ('address' in entry ? [] : entry)),
     ...all
       .filter(
