@@ -1,16 +1,18 @@
 /** Unusual SSH servers and networks: either the cluster deploys, or the error names the cause. */
 
+import { randomBytes, randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { ClusterSecrets } from '../../src/main/cluster/index.js';
 import { createConnector } from '../../src/main/host/index.js';
 import type { HostConnector } from '../../src/main/host/types.js';
-import { FULLY_SECURED } from '../../src/shared/topology/index.js';
+import { FULLY_SECURED, hostOf } from '../../src/shared/topology/index.js';
 import type { Host, Topology } from '../../src/shared/topology/types.js';
+import { cli } from '../by-address.js';
+import { ClusterLife } from '../story/cluster-life.js';
 import { temporaryFolder } from '../temporary.js';
-import { secretsFor, changesLeft as securedLeft } from './secured.js';
 import {
   applyTo,
   bareHosts,
@@ -96,24 +98,30 @@ async function withBanner(lines: number, work: (path: string) => Promise<void>):
   }
 }
 
-async function deployCluster(topology: Topology, secrets?: ClusterSecrets): Promise<void> {
-  const { summary } = await applyTo(topology, secrets === undefined ? {} : { secrets });
+async function deployCluster(topology: Topology): Promise<void> {
+  const { summary } = await applyTo(topology);
   expect(summary.failed).toEqual([]);
   expect(summary.result).toBe('done');
-  expect((await statusOf(topology, secrets)).healthy).toBe(true);
-  const left = secrets === undefined ? changesLeft(topology) : securedLeft(topology, secrets);
-  expect(await left).toBe(0);
+  expect((await statusOf(topology)).healthy).toBe(true);
+  expect(await changesLeft(topology)).toBe(0);
 }
 
 const ARGUMENTS = '/run/raftyard-test-arguments';
-/** A curl wrapper that records the arguments of all processes, which every user of the host can read. */
-const WATCHED_CURL = `cat > /usr/local/bin/curl <<'END'
+/** Wrappers of curl and bash that record the arguments of all processes, which every user of the host can read. */
+const WATCHED_PROGRAMS = `for program in curl bash; do
+cat > /usr/local/bin/$program <<END
 #!/bin/sh
-for process in /proc/[0-9]*; do tr '\\0' ' ' < "$process/cmdline"; echo; done >> ${ARGUMENTS} 2>/dev/null
-echo "curl $*" >> ${ARGUMENTS}
-exec /usr/bin/curl "$@"
+ps -eww -o args >> ${ARGUMENTS}
+exec /usr/bin/$program "\\$@"
 END
-chmod 755 /usr/local/bin/curl; test -x /usr/bin/curl; : > ${ARGUMENTS}`;
+chmod 755 /usr/local/bin/$program
+done`;
+const withoutProgram = (name: string): Promise<string> =>
+  rootScript(
+    whole,
+    HOST,
+    `printf '#!/bin/sh\\necho "${name}: not found" >&2; exit 127' > /usr/local/bin/${name}`,
+  );
 
 async function listening(server: Server): Promise<number> {
   servers.push(server);
@@ -162,21 +170,71 @@ afterEach(async () => {
 afterAll(() => bareHosts(whole));
 
 describe('an sshd', () => {
-  it('works without socket or port forwarding, and no token is passed as an argument', async () => {
-    const secured = { ...one, secure: FULLY_SECURED };
-    const secrets = await secretsFor(secured);
-    await rootScript(whole, HOST, WATCHED_CURL);
+  it('that forwards nothing still carries snapshots and large values, and no token is passed as an argument', async () => {
+    const life = new ClusterLife({ ...one, id: randomUUID(), secure: FULLY_SECURED });
+    const run = async (code: number, command: string, ...argv: string[]): Promise<string> => {
+      const { stdout, stderr, ...ended } = await cli([
+        ...command.split(' '),
+        life.file,
+        ...argv,
+        ...life.unlock,
+      ]);
+      expect(ended.code, stdout + stderr).toBe(code);
+      return code === 0 ? stdout : stderr;
+    };
+    const put = async (key: string, bytes: number): Promise<string> => {
+      const [path, value] = [join(life.folder, key), randomBytes(bytes / 2).toString('hex')];
+      writeFileSync(path, value);
+      await run(0, 'kv put', key, path, '--yes');
+      return value;
+    };
+    await rootScript(whole, HOST, WATCHED_PROGRAMS);
     try {
-      await withSshd('AllowStreamLocalForwarding no\nAllowTcpForwarding no', () =>
-        deployCluster(secured, secrets),
-      );
-      const seen = await rootScript(whole, HOST, `cat ${ARGUMENTS}`);
-      expect(seen).toMatch(/^curl /m);
-      for (const secret of secrets.all) expect(seen).not.toContain(secret);
+      await withSshd('AllowStreamLocalForwarding no\nAllowTcpForwarding no', async () => {
+        await run(0, 'apply', '--yes');
+        await run(0, 'status');
+        await run(0, 'plan', '--detailed-exitcode');
+        // The first is too large for a transaction, the second for curl.
+        const value = await put('large', 512 * 1024);
+        const { name } = JSON.parse(await run(0, 'snapshot save', '--json'));
+        await put('large', 200 * 1024);
+        await run(0, 'snapshot restore', name, '--replace', one.name);
+        await withoutProgram('curl');
+        expect(await run(0, 'kv search', value.slice(-32))).toContain('large');
+        await rootScript(whole, HOST, WATCHED_PROGRAMS);
+        await withoutProgram('bash');
+        expect(await run(1, 'snapshot save')).toContain('AllowTcpForwarding yes');
+        await rootScript(whole, HOST, WATCHED_PROGRAMS);
+
+        const context = newContext(one);
+        pools.push(context.connector);
+        const { connection } = await context.connector.connect(hostOf(one, HOST));
+        const listener = { container: one.datacenters[0]?.nodes[0]?.container ?? '' };
+        const ask = (port: number) =>
+          connection.httpStream({ method: 'GET', port, path: '/v1/status/leader', listener });
+        expect(await text(await ask(8500))).toContain(':8300');
+        await expect(ask(22)).rejects.toThrow('does not belong to the container');
+        await expect(ask(1)).rejects.toThrow('127.0.0.1:1 refused the connection');
+        await until(
+          'no relay is left',
+          10_000,
+          async () => (await connection.exec(['pgrep', '-f', 'raftyard-rela[y]'])).code === 1,
+        );
+
+        const secrets = Object.values(await life.kept());
+        const saved = async () => JSON.parse(await run(0, 'snapshot list', '--json')).length;
+        const before = await saved();
+        await run(0, 'destroy', '--yes');
+        expect(await saved()).toBe(before + 1);
+        const seen = await rootScript(whole, HOST, `sort -u ${ARGUMENTS}`);
+        for (const program of ['bin/curl -q', 'raftyard-relay']) expect(seen).toContain(program);
+        expect(secrets).not.toEqual([]);
+        for (const secret of secrets) expect(seen).not.toContain(secret);
+      });
     } finally {
-      await rootScript(whole, HOST, `rm -f /usr/local/bin/curl ${ARGUMENTS}`);
+      await rootScript(whole, HOST, `rm -f /usr/local/bin/curl /usr/local/bin/bash ${ARGUMENTS}`);
     }
-  });
+  }, 300_000);
 
   it('with a 64 KB banner fails with a hint about the banner', async () => {
     // Larger than the SSH library's packet limit. Applies to one user only, so that the test can still log in to undo it.

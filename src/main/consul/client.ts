@@ -221,7 +221,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
   const stream: Streaming = async (method, path, { timeoutMs, body }) =>
     await connection.httpStream(await requestOf(method, path, timeoutMs, verified(connection, proven)), body);
 
-  /** Sends a binary body; needs TCP forwarding. Consul checks a value's size only by its declared length. */
+  /** Sends a binary body. Consul checks a value's size only by its declared length. */
   async function putBytes(path: string, bytes: Buffer): Promise<HttpResponse> {
     const request = await requestOf('PUT', path, options.timeoutMs);
     const headers = { ...request.headers, 'content-length': String(bytes.length) };
@@ -242,7 +242,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
     const timeoutMs = wait === undefined ? options.timeoutMs : wait.waitMs + wait.waitMs / 16 + WAIT_SLACK_MS;
     const plain = await requestOf(method, path, timeoutMs);
     const request = body === undefined ? plain : { ...plain, body };
-    // Every user on the host can read argument lists, so secrets are sent only through TCP forwarding.
+    // Every user on the host can read argument lists, so secrets are never sent by a program in the container.
     const bySocket = secret || listener !== undefined || request.headers !== undefined;
     if (bySocket || !(inside || BY_EXEC.has(connection))) {
       try {

@@ -43,7 +43,7 @@ async function message(channel: Duplex): Promise<Buffer> {
 
 /**
  * Sends one query to an agent's DNS interface and returns the reply.
- * @throws RaftyardError consul-api if it does not answer, forwarding-refused if sshd refuses TCP forwarding
+ * @throws RaftyardError consul-api if it does not answer, forwarding-refused if the host can neither forward nor relay
  */
 export async function askDns(
   connection: HostConnection,

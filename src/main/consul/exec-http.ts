@@ -2,6 +2,7 @@
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import { outputOf } from '../host/docker/stream.js';
+import { parseHttp } from '../host/parse-http.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../host/types.js';
 
 /** Limits for both streams in bytes, and for silence in milliseconds; these programs exit within 30 s. */
@@ -42,31 +43,6 @@ elif [ "$1" = GET ] && command -v wget >/dev/null 2>&1; then
 else
   echo 'no curl, nc or wget in this image' >&2; exit 127
 fi`;
-
-/** Parses the response printed by curl -i, nc or the wget branch; skips interim `100 Continue` headers. null if it is not HTTP. */
-export function parseHttp(raw: string): HttpResponse | null {
-  let rest = raw;
-  for (;;) {
-    const status = /^HTTP\/(?:1\.[01]|[23]) (\d{3})[^\n]*(?:\n|$)/.exec(rest);
-    if (status === null) return null;
-    const end = /\r?\n\r?\n/.exec(rest);
-    const head = end === null ? rest : rest.slice(0, end.index);
-    const body = end === null ? '' : rest.slice(end.index + end[0].length);
-    const code = Number(status[1]);
-    if (code >= 100 && code < 200) {
-      rest = body;
-      continue;
-    }
-    const headers: Record<string, string> = Object.create(null);
-    for (const line of head.split(/\r?\n/).slice(1)) {
-      const at = line.indexOf(':');
-      if (at <= 0) continue;
-      const [name, value] = [line.slice(0, at).toLowerCase(), line.slice(at + 1).trim()];
-      headers[name] = headers[name] === undefined ? value : `${headers[name]}, ${value}`;
-    }
-    return { status: code, headers, body };
-  }
-}
 
 /**
  * Sends one HTTP request to the agent's loopback from a program inside the container. Request headers are dropped: every user on the host

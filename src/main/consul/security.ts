@@ -10,7 +10,7 @@ import type { Self } from './client.js';
 const HANDSHAKE_MS = 5000;
 
 /**
- * Returns the certificate presented on a port of the host's loopback; null if there is none or sshd refuses TCP forwarding. The certificate
+ * Returns the certificate presented on a port of the host's loopback; null if there is none or the port cannot be reached. The certificate
  * is only inspected, never trusted.
  */
 export async function presentedCertificate(

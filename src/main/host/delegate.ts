@@ -12,7 +12,7 @@ export const delegateTo = (connection: HostConnection): HostConnection => ({
   writeFile: (path, content, mode, options) => connection.writeFile(path, content, mode, options),
   readFile: (path) => connection.readFile(path),
   docker: () => connection.docker(),
-  forward: (address, port) => connection.forward(address, port),
+  forward: (address, port, options) => connection.forward(address, port, options),
   token: async () => (await connection.token?.()) ?? null,
   prepare: (target, count, until) => connection.prepare?.(target, count, until),
   http: (request) => connection.http(request),

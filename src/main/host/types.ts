@@ -73,6 +73,11 @@ export interface HttpRequest {
   readonly listener?: Listener;
 }
 
+export interface ForwardOptions {
+  /** Whether a command may relay the connection if sshd refuses to forward it; default true. */
+  readonly relay?: boolean;
+}
+
 export type HttpTarget = Pick<HttpRequest, 'address' | 'port' | 'listener'>;
 
 export interface HttpResponse {
@@ -109,7 +114,7 @@ export interface HostConnection {
   /** Sends an HTTP request from the host, by default to its own loopback; returns the whole response (at most 8 MiB). */
   http(request: HttpRequest): Promise<HttpResponse>;
   /**
-   * Like `http`, but returns the streaming response, which the caller ends. Needs TCP forwarding.
+   * Like `http`, but returns the streaming response, which the caller ends.
    * @param body sent as it is read, instead of the request's own body
    */
   httpStream(request: HttpRequest, body?: Readable): Promise<IncomingMessage>;
@@ -119,7 +124,7 @@ export interface HostConnection {
    */
   prepare?(target: HttpTarget, count: number, until?: Promise<void>): void;
   /** Opens a TCP channel from the host to an address. */
-  forward(address: string, port: number): Promise<Duplex>;
+  forward(address: string, port: number, options?: ForwardOptions): Promise<Duplex>;
   /** Returns the ACL token that the document references for this host's agent; null if there is none. Absent: there never is. */
   token?(): Promise<string | null>;
   /** Resolves when the connection is lost or closed. */

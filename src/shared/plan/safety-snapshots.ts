@@ -105,7 +105,7 @@ const OBSTACLES: Readonly<Record<Obstacle, { readonly why: Message; readonly hin
   'no-primary': { why: msg`it cannot be requested through a server of the primary datacenter` },
   'no-forwarding': {
     why: msg`the SSH server does not allow TCP forwarding`,
-    hint: msg`To save one, run consul snapshot save on a server’s host first.`,
+    hint: msg`To save one, set AllowTcpForwarding yes in sshd_config, install bash, or run consul snapshot save on a server’s host first.`,
   },
   'servers-changed': {
     why: msg`the leader was lost right after a membership change, and Raft cannot take a snapshot in that state`,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { consulApi } from '../../../src/main/consul/client.js';
-import { parseHttp } from '../../../src/main/consul/exec-http.js';
+import { parseHttp } from '../../../src/main/host/parse-http.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 

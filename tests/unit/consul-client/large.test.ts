@@ -93,7 +93,7 @@ describe('large listings', { timeout: 60_000 }, () => {
     const through = (body: string) => ({
       host: connection.host,
       exec: async (_argv: readonly string[], { maxBytes = 0 }: ExecOptions = {}) => {
-        const all = `${body}\n200`;
+        const all = `HTTP/1.1 200 OK\r\n\r\n${body}`;
         return {
           code: 0,
           stdout: all.slice(0, maxBytes),

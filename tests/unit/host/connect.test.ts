@@ -338,7 +338,7 @@ describe('connecting', () => {
   it('refused forwarding is told apart from a lost connection', async () => {
     const port = await sshServer();
     const lease = await connector().connect(host(port, { hostKeys: [bare(keys.ed25519.public)] }));
-    await expect(lease.connection.forward('127.0.0.1', 8500)).rejects.toMatchObject({
+    await expect(lease.connection.forward('127.0.0.1', 8500, { relay: false })).rejects.toMatchObject({
       code: 'forwarding-refused',
     });
   });

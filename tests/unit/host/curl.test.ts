@@ -3,6 +3,9 @@ import { curlConfig } from '../../../src/main/host/curl-config.js';
 import { curlRequest } from '../../../src/main/host/ssh/curl.js';
 import type { ExecOptions, HostConnection, HttpRequest } from '../../../src/main/host/types.js';
 
+const RESPONSE =
+  'HTTP/1.1 200 OK\r\nX-Consul-Index: 7\r\nX-Consul-Results-Filtered-By-Acls: true\r\n\r\ntrue';
+
 /** What a host runs for a request, and what it gets by standard input. */
 async function ran(request: HttpRequest): Promise<{ argv: string; stdin: string }> {
   const seen = { argv: '', stdin: '' };
@@ -10,10 +13,14 @@ async function ran(request: HttpRequest): Promise<{ argv: string; stdin: string 
     host: { name: 'docker01' },
     exec: (argv: readonly string[], options: ExecOptions) => {
       Object.assign(seen, { argv: argv.join(' '), stdin: options.stdin });
-      return Promise.resolve({ code: 0, stdout: 'true\n200', stderr: '', truncated: false, as: 'none' });
+      return Promise.resolve({ code: 0, stdout: RESPONSE, stderr: '', truncated: false, as: 'none' });
     },
   } as unknown as HostConnection;
-  expect(await curlRequest(connection, request)).toEqual({ status: 200, headers: {}, body: 'true' });
+  expect(await curlRequest(connection, request)).toEqual({
+    status: 200,
+    headers: { 'x-consul-results-filtered-by-acls': 'true' },
+    body: 'true',
+  });
   return seen;
 }
 

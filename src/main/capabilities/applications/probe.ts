@@ -1,8 +1,9 @@
 /** A temporary container with an application's environment, from which requests reach the agent as the application's would. */
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
-import { parseHttp, runInContainer } from '../../consul/exec-http.js';
+import { runInContainer } from '../../consul/exec-http.js';
 import { dockerError } from '../../host/docker/errors.js';
+import { parseHttp } from '../../host/parse-http.js';
 import type { HostConnection, HttpResponse } from '../../host/types.js';
 
 /** The container removes itself after this time if Raftyard is killed. */

@@ -14,13 +14,13 @@ import { DOCKER_SOCKET, openDocker } from '../docker/client.js';
 import type {
   ExecOptions,
   ExecResult,
+  ForwardOptions,
   HostConnection,
   HttpRequest,
   HttpResponse,
   HttpTarget,
   WriteOptions,
 } from '../types.js';
-import { readBody, sendHttp } from './agent.js';
 import type { SshClient } from './client.js';
 import { curlRequest } from './curl.js';
 import {
@@ -32,14 +32,15 @@ import {
   wantsTerminal,
 } from './elevation.js';
 import { loginShellSafe, runCommand } from './exec.js';
+import { HttpTransport } from './http-transport.js';
 import { VerifiedListeners } from './listener.js';
 import { newMark, skipPreface } from './marker-stream.js';
-import { PooledAgent } from './pooled-agent.js';
+import { isForwardingRefused, openRelay } from './relay.js';
 import type { Secrets } from './secrets.js';
 import { sessionsOf } from './sessions.js';
 import { UnmanagedRoutes } from './unmanaged.js';
 
-/** sshd's MaxSessions is 10 by default; the rest is reserved for `docker system dial-stdio` streams. */
+/** sshd's MaxSessions is 10 by default; the rest is reserved for `docker system dial-stdio` streams and relays. */
 const MAX_EXEC = 6;
 
 /** Arguments: file, mode, size, and the directory to create, or an empty string. The content is read from standard input. */
@@ -67,10 +68,9 @@ export class SshConnection implements HostConnection {
   readonly #queue = new PQueue({ concurrency: MAX_EXEC });
   #docker: { readonly client: SshClient; readonly docker: Promise<Docker> } | undefined;
   #elevation: { readonly client: SshClient; readonly elevation: Promise<Elevation> } | undefined;
-  readonly #agents = new Map<string, PooledAgent>();
+  readonly #transports = new Map<string, HttpTransport>();
   readonly #proven = new VerifiedListeners(this);
   readonly #unmanaged = new UnmanagedRoutes(this);
-  #forwardingRefused = false;
 
   constructor(
     readonly host: Host,
@@ -353,45 +353,43 @@ export class SshConnection implements HostConnection {
     return this.secrets.token(this.host);
   }
 
-  forward(address: string, port: number): Promise<Duplex> {
-    return this.#channel(
-      (client, done) => client.forwardOut('127.0.0.1', 0, address, port, done),
-      endpoint(address, port),
-    );
-  }
-
-  async httpStream(request: HttpRequest, body?: Readable): Promise<IncomingMessage> {
-    const route = this.#unmanaged.of(request);
-    if (route !== undefined) return await route.stream(request, body);
-    if (request.listener !== undefined) return await this.#proven.stream(request, request.listener, body);
-    return await sendHttp(this.#agentFor(request), this.host.name, request, body);
-  }
-
-  prepare(target: HttpTarget, count: number, until?: Promise<void>): void {
-    if (this.#forwardingRefused || this.host.unmanaged !== undefined) return;
-    if (target.listener === undefined) this.#agentFor(target).prepare(count, until);
-    else this.#proven.prepare(target.port, target.listener, count, until);
-  }
-
-  #agentFor({ address = '127.0.0.1', port }: HttpTarget): PooledAgent {
-    const place = endpoint(address, port);
-    const agent = this.#agents.get(place) ?? new PooledAgent(() => this.forward(address, port));
-    this.#agents.set(place, agent);
-    return agent;
+  async forward(address: string, port: number, { relay = true }: ForwardOptions = {}): Promise<Duplex> {
+    try {
+      return await this.#channel(
+        (client, done) => client.forwardOut('127.0.0.1', 0, address, port, done),
+        endpoint(address, port),
+      );
+    } catch (error) {
+      if (!relay || !isForwardingRefused(error)) throw error;
+      return await openRelay(await this.current(), this.host.name, address, port);
+    }
   }
 
   async http(request: HttpRequest): Promise<HttpResponse> {
-    const route = this.#unmanaged.of(request);
-    if (route !== undefined) return await route.http(request);
-    if (request.listener !== undefined) return await this.#proven.http(request, request.listener);
-    if (!this.#forwardingRefused) {
-      try {
-        return await readBody(await this.httpStream(request), this.host.name);
-      } catch (error) {
-        if (!(error instanceof RaftyardError) || error.code !== 'forwarding-refused') throw error;
-        this.#forwardingRefused = true;
-      }
-    }
-    return await curlRequest(this, request);
+    return await (this.#unmanaged.of(request) ?? this.#transportTo(request)).http(request);
+  }
+
+  async httpStream(request: HttpRequest, body?: Readable): Promise<IncomingMessage> {
+    return await (this.#unmanaged.of(request) ?? this.#transportTo(request)).stream(request, body);
+  }
+
+  prepare(target: HttpTarget, count: number, until?: Promise<void>): void {
+    if (this.host.unmanaged !== undefined) return;
+    if (target.listener === undefined) this.#transportTo(target).prepare(count, until);
+    else this.#proven.prepare(target.port, target.listener, count, until);
+  }
+
+  #transportTo({ address = '127.0.0.1', port, listener }: HttpTarget): HttpTransport {
+    if (listener !== undefined) return this.#proven.transportTo(port, listener);
+    const place = endpoint(address, port);
+    const transport =
+      this.#transports.get(place) ??
+      new HttpTransport(
+        this.host.name,
+        (options) => this.forward(address, port, options),
+        (request) => curlRequest(this, request),
+      );
+    this.#transports.set(place, transport);
+    return transport;
   }
 }

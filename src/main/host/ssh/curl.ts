@@ -2,13 +2,15 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import { endpoint } from '../../../shared/values/index.js';
 import { curlConfig } from '../curl-config.js';
+import { parseHttp } from '../parse-http.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../types.js';
 import { MAX_BODY, TooLarge } from './agent.js';
 
 /** Additional time to download a response that may exceed the default size. */
 const DOWNLOAD_MS = 120_000;
-/** The status code on a line of its own, after the body. */
-const TRAILER_BYTES = 4;
+const MAX_HEADER_BYTES = 16 * 1024;
+/** curl's exit codes for options that it cannot read; it has then sent nothing. */
+const BAD_CONFIG = [2, 26];
 
 /**
  * Sends an HTTP request with the host's own curl, if sshd forwards no TCP. Address, headers and body go through standard input, because the
@@ -35,15 +37,14 @@ export async function curlRequest(
     // Gives up after `timeoutMs` without data, however long the download may take.
     ['speed-limit', '1'],
     ['speed-time', String(Math.ceil(timeoutMs / 1000))],
-    ['write-out', '\n%{http_code}'],
     ...Object.entries(request.headers ?? {}).map(([name, value]) => ['header', `${name}: ${value}`] as const),
     // `data-binary` would read a file if the value starts with @; `data-raw` requires curl 7.43.
     ...(body === undefined ? [] : [[body.startsWith('@') ? 'data-raw' : 'data-binary', body] as const]),
   ]);
-  const argv = ['curl', '-q', '-sS', '-g', '--max-time', String(Math.ceil(totalMs / 1000)), '--config', '-'];
+  const argv = ['curl', '-q', '-sSi', '-g', '--max-time', String(Math.ceil(totalMs / 1000)), '--config', '-'];
   const result = await connection.exec(tls === undefined ? argv : [...argv, '--insecure'], {
     timeoutMs: totalMs + 5000,
-    maxBytes: maxBytes + TRAILER_BYTES,
+    maxBytes: maxBytes + MAX_HEADER_BYTES,
     stdin: config,
     ...(request.signal === undefined ? {} : { signal: request.signal }),
   });
@@ -57,8 +58,19 @@ export async function curlRequest(
         hint: msg`Allow TCP forwarding in sshd_config (AllowTcpForwarding yes), or install curl.`,
       },
     );
-  if (result.truncated) throw new TooLarge(maxBytes, host);
-  if (result.code !== 0)
+  if (body !== undefined && BAD_CONFIG.includes(result.code))
+    throw new RaftyardError(
+      'forwarding-refused',
+      msg`the host’s curl cannot send this request; it may be too large`,
+      {
+        host,
+        hint: msg`Allow TCP forwarding in sshd_config (AllowTcpForwarding yes), or install bash.`,
+      },
+    );
+  const response = parseHttp(result.stdout);
+  if (result.truncated || Buffer.byteLength(response?.body ?? '') > maxBytes)
+    throw new TooLarge(maxBytes, host);
+  if (result.code !== 0 || response === null)
     throw new RaftyardError(
       'consul-api',
       msg`port ${request.port} does not respond: ${result.stderr.trim()}`,
@@ -67,6 +79,11 @@ export async function curlRequest(
         retryable: true,
       },
     );
-  const cut = result.stdout.lastIndexOf('\n');
-  return { status: Number(result.stdout.slice(cut + 1)), headers: {}, body: result.stdout.slice(0, cut) };
+  return withoutIndex(response);
+}
+
+/** Without an index, watchers poll: each blocking query would hold one of sshd's few sessions. */
+export function withoutIndex(response: HttpResponse): HttpResponse {
+  const { 'x-consul-index': _index, ...headers } = response.headers;
+  return { ...response, headers };
 }

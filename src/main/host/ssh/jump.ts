@@ -58,7 +58,8 @@ export async function openThrough(
       retryable: true,
     });
   });
-  const opening = gate.forward(address, ssh.port);
+  // Whether a host leads to others is its administrator's decision.
+  const opening = gate.forward(address, ssh.port, { relay: false });
   try {
     return await Promise.race([opening, late]);
   } catch (error) {

@@ -1,23 +1,15 @@
 /** Sends requests that only the program in a container may receive, over connections verified to lead there. */
 
-import type { IncomingMessage } from 'node:http';
-import type { Duplex, Readable } from 'node:stream';
+import type { Duplex } from 'node:stream';
 import { connect, createSecureContext, type SecureContext } from 'node:tls';
 import { RaftyardError } from '../../../shared/errors.js';
 import { FOREIGN_LISTENER, REQUEST_LISTENER_CHECK } from '../../../shared/shell/listener.js';
 import { msg } from '../../../shared/text/index.js';
 import { dockerError } from '../docker/errors.js';
-import type {
-  ExecOptions,
-  ExecResult,
-  HostConnection,
-  HttpRequest,
-  HttpResponse,
-  Listener,
-} from '../types.js';
-import { asSocket, readBody, sendHttp } from './agent.js';
+import type { ExecOptions, ExecResult, ForwardOptions, HostConnection, Listener } from '../types.js';
+import { asSocket } from './agent.js';
 import { curlRequest } from './curl.js';
-import { PooledAgent } from './pooled-agent.js';
+import { HttpTransport } from './http-transport.js';
 
 /** Returns the host's PID of a container's first process. @throws RaftyardError docker-failed */
 async function processOf(connection: HostConnection, container: string): Promise<number> {
@@ -81,53 +73,42 @@ function nullIfExpired(error: unknown): null {
 
 /** Sends requests to the agents in the containers of one host, over connections verified before anything is sent. */
 export class VerifiedListeners {
-  readonly #agents = new Map<string, PooledAgent>();
+  readonly #transports = new Map<string, HttpTransport>();
   /** By CA. */
   readonly #contexts = new Map<string, SecureContext>();
 
   constructor(readonly connection: HostConnection) {}
 
-  /**
-   * Returns the streaming response. Needs TCP forwarding.
-   * @throws RaftyardError consul-api if another program listens on the port, and errors of connecting
-   */
-  async stream(request: HttpRequest, listener: Listener, body?: Readable): Promise<IncomingMessage> {
-    return await sendHttp(this.#agentFor(request.port, listener), this.connection.host.name, request, body);
-  }
-
   /** Opens connections ahead of need, if they have TLS: verifying any other takes a command as root. */
   prepare(port: number, listener: Listener, count: number, until?: Promise<void>): void {
-    this.#agentFor(port, listener).prepare(count, until, () => this.#openTls(listener));
+    this.transportTo(port, listener).prepare(count, until, () => this.#openTls(listener, { relay: false }));
   }
 
-  /** Like {@link stream}, for the whole response; uses the host's curl if sshd forwards no TCP. */
-  async http(request: HttpRequest, listener: Listener): Promise<HttpResponse> {
+  /** Its requests throw RaftyardError consul-api if another program listens on the port. */
+  transportTo(port: number, listener: Listener): HttpTransport {
     const { connection } = this;
-    try {
-      return await readBody(await this.stream(request, listener), connection.host.name);
-    } catch (error) {
-      if (!(error instanceof RaftyardError) || error.code !== 'forwarding-refused') throw error;
-    }
-    const exec: HostConnection['exec'] = (argv, options = {}) =>
-      verifiedEndpoint(connection, listener, request.port, argv, options);
-    return await curlRequest({ host: connection.host, exec }, request);
-  }
-
-  #agentFor(port: number, listener: Listener): PooledAgent {
     const key = JSON.stringify([port, listener]);
-    const agent = this.#agents.get(key) ?? new PooledAgent(() => this.#open(port, listener));
-    this.#agents.set(key, agent);
-    return agent;
+    const exec: HostConnection['exec'] = (argv, options = {}) =>
+      verifiedEndpoint(connection, listener, port, argv, options);
+    const transport =
+      this.#transports.get(key) ??
+      new HttpTransport(
+        connection.host.name,
+        (options) => this.#open(port, listener, options),
+        (request) => curlRequest({ host: connection.host, exec }, request),
+      );
+    this.#transports.set(key, transport);
+    return transport;
   }
 
   /** Returns null if the listener must be verified by its socket instead. */
-  async #openTls({ tls }: Listener): Promise<Duplex | null> {
+  async #openTls({ tls }: Listener, options: ForwardOptions): Promise<Duplex | null> {
     const { connection } = this;
     if (tls === undefined) return null;
     const context = this.#contexts.get(tls.ca) ?? createSecureContext({ ca: tls.ca });
     this.#contexts.set(tls.ca, context);
     // Absent while TLS is still being rolled out to a cluster.
-    const channel = await connection.forward('127.0.0.1', tls.port).catch((error: unknown) => {
+    const channel = await connection.forward('127.0.0.1', tls.port, options).catch((error: unknown) => {
       if (error instanceof RaftyardError && error.code === 'connection-lost') return null;
       throw error;
     });
@@ -138,12 +119,12 @@ export class VerifiedListeners {
     return socket;
   }
 
-  async #open(port: number, listener: Listener): Promise<Duplex> {
+  async #open(port: number, listener: Listener, options: ForwardOptions): Promise<Duplex> {
     const { connection } = this;
-    const socket = await this.#openTls(listener);
+    const socket = await this.#openTls(listener, options);
     if (socket !== null) return socket;
     // Connects first, then verifies: a program that takes the port in between does not get this connection.
-    const channel = await connection.forward('127.0.0.1', port);
+    const channel = await connection.forward('127.0.0.1', port, options);
     try {
       await verifiedEndpoint(connection, listener, port, [], {});
       return channel;

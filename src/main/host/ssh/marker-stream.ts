@@ -45,15 +45,15 @@ export class Preface {
   }
 }
 
-/** Reads a channel up to and including the marker; later output stays in it. Also resolves when the channel ends. */
-export function skipPreface(channel: Duplex, mark: string): Promise<void> {
+/** Reads a channel up to and including the marker; later output stays in it. Returns false if the channel ends first. */
+export function skipPreface(channel: Duplex, mark: string): Promise<boolean> {
   const preface = new Preface(mark);
   return new Promise((resolve) => {
     const done = (): void => {
       channel.removeListener('readable', read);
       channel.removeListener('end', done);
       channel.removeListener('close', done);
-      resolve();
+      resolve(preface.ended);
     };
     const read = (): void => {
       for (

@@ -11,9 +11,10 @@ import { endpoint, isUnspecified, sameAddress } from '../../../shared/values/ind
 import { delegateTo } from '../delegate.js';
 import { dockerError } from '../docker/errors.js';
 import { type Listening, socketOwners } from '../sockets.js';
-import type { HostConnection, HttpRequest, HttpResponse } from '../types.js';
-import { asSocket, ChannelAgent, readBody, sendHttp } from './agent.js';
+import type { ForwardOptions, HostConnection, HttpRequest, HttpResponse } from '../types.js';
+import { asSocket } from './agent.js';
 import { curlRequest } from './curl.js';
+import { HttpTransport } from './http-transport.js';
 
 const HANDSHAKE_MS = 10_000;
 /** Certificates may be renewed while a cluster is watched. */
@@ -48,7 +49,7 @@ function leadsTo({ NetworkSettings }: Docker.ContainerInspectInfo, { address, po
 
 /** The HTTP API of one agent. */
 class AgentRoute {
-  readonly #sockets = new ChannelAgent(() => this.#open(), false);
+  readonly #transport: HttpTransport;
   /** Fingerprint of the certificate that was presented on a verified connection. */
   #pinned: string | undefined;
   #credentials: { readonly at: number; readonly context: Promise<SecureContext> } | undefined;
@@ -57,11 +58,18 @@ class AgentRoute {
     readonly connection: HostConnection,
     readonly agent: UnmanagedAgent,
     readonly place: Listening,
-  ) {}
+  ) {
+    this.#transport = new HttpTransport(
+      connection.host.name,
+      (options) => this.#open(options),
+      (request) => this.#curl(request),
+      false,
+    );
+  }
 
   async stream(request: HttpRequest, body?: Readable): Promise<IncomingMessage> {
     const host = this.connection.host.name;
-    if (this.agent.inside !== true) return await sendHttp(this.#sockets, host, request, body);
+    if (this.agent.inside !== true) return await this.#transport.stream(request, body);
     throw new RaftyardError(
       'forwarding-refused',
       msg`the HTTP API of ${this.agent.container ?? host} is reachable only inside its container`,
@@ -72,15 +80,13 @@ class AgentRoute {
     );
   }
 
-  /** Uses the host's curl where no TCP channel leads. */
-  async http(request: HttpRequest): Promise<HttpResponse> {
+  http(request: HttpRequest): Promise<HttpResponse> {
+    return this.agent.inside === true ? this.#curl(request) : this.#transport.http(request);
+  }
+
+  async #curl(request: HttpRequest): Promise<HttpResponse> {
     const { connection } = this;
     const { host } = connection;
-    try {
-      return await readBody(await this.stream(request), host.name);
-    } catch (error) {
-      if (!(error instanceof RaftyardError) || error.code !== 'forwarding-refused') throw error;
-    }
     const container = this.agent.inside === true ? await this.#container() : undefined;
     if (container === undefined) await this.#verify();
     const enter = container === undefined ? [] : ['nsenter', '-t', String(container.State.Pid), '-n'];
@@ -174,8 +180,8 @@ class AgentRoute {
   }
 
   /** Connects first, then verifies: a program that takes the port in between does not get this connection. */
-  async #open(): Promise<Duplex> {
-    const channel = await this.connection.forward(this.place.address, this.place.port);
+  async #open(options: ForwardOptions): Promise<Duplex> {
+    const channel = await this.connection.forward(this.place.address, this.place.port, options);
     try {
       const socket = this.agent.https === true ? await this.#secured(channel) : undefined;
       const presented = socket?.getPeerCertificate().fingerprint256;

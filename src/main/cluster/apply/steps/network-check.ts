@@ -59,7 +59,8 @@ const octal = (packet: Buffer): string =>
   [...packet].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
 
 async function tcpOpen(connection: HostConnection, address: string, port: number): Promise<boolean> {
-  const dialled = connection.forward(address, port).then(
+  // A relay to a filtered port would hold one of sshd's sessions for minutes.
+  const dialled = connection.forward(address, port, { relay: false }).then(
     (channel) => {
       channel.on('error', () => undefined);
       channel.destroy();

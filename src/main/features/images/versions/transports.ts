@@ -1,8 +1,8 @@
 /** Transports for registry requests: directly from this computer, or through curl on a host. */
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
-import { parseHttp } from '../../../consul/exec-http.js';
 import { curlConfig, type HostConnection, socketReason } from '../../../host/index.js';
+import { parseHttp } from '../../../host/parse-http.js';
 import { webRequest } from '../../../store/web.js';
 import { type Ask, MAX_BYTES, noAnswer } from './answer.js';
 
