@@ -7,7 +7,8 @@ export function commandsOf(command, parents = []) {
     aliases: command.aliases(),
     arguments: command.registeredArguments.map((one) => ({
       name: one.name(),
-      mandatory: one.required || undefined,
+      // A command that can find its document checks its arguments itself, so only its usage shows which are required.
+      mandatory: one.required || new RegExp(`<${one.name()}(\\.{3})?>`).test(command.usage()) || undefined,
       variadic: one.variadic || undefined,
       choices: one.argChoices,
     })),

@@ -40,7 +40,7 @@ beforeAll(() => {
 }, 240_000);
 
 it('has a record of each release', () => {
-  expect(COMMITS).toEqual(expect.arrayContaining(['d311c59', '192d44d6', 'd4b97d6e']));
+  expect(COMMITS).toEqual(expect.arrayContaining(['d311c59', '192d44d6', 'd4b97d6e', 'a6a413de']));
 });
 
 describe.each(COMMITS)('release %s', (commit) => {

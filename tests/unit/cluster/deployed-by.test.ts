@@ -10,6 +10,9 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 
 const FOLDER = join(import.meta.dirname, '../../fixtures/deployed-by');
 
+/** Not adopted yet, so no plan may change it. */
+const IMPORTED = 'imported.json';
+
 interface Recorded {
   readonly topology: Topology;
   readonly facts: Facts;
@@ -42,18 +45,20 @@ describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
   it.each(readdirSync(join(FOLDER, version)))('plans no changes: %s', (form) => {
     const cluster = recorded(version, form);
     const plan = planApply(cluster.topology, cluster.facts, { secrets: secretsOf(cluster) });
-    expect(plan.issues.filter(({ severity }) => severity === 'blocker' || severity === 'conflict')).toEqual(
-      [],
-    );
+    const obstacles = plan.issues.filter(({ severity }) => severity === 'blocker' || severity === 'conflict');
+    expect(obstacles.map(({ code }) => code)).toEqual(form === IMPORTED ? ['not-managed'] : []);
     expect(changeCount(plan), JSON.stringify(plan.steps.map(({ title }) => title))).toBe(0);
   });
 
-  it.each(readdirSync(join(FOLDER, version)))('differs from a changed document: %s', (form) => {
-    const cluster = recorded(version, form);
-    const { topology } = cluster;
-    const changed = { ...topology, agentOptions: ['-log-level=debug'] };
-    expect(changeCount(planApply(changed, cluster.facts, { secrets: secretsOf(cluster) }))).toBeGreaterThan(
-      0,
-    );
-  });
+  it.each(readdirSync(join(FOLDER, version)).filter((form) => form !== IMPORTED))(
+    'differs from a changed document: %s',
+    (form) => {
+      const cluster = recorded(version, form);
+      const { topology } = cluster;
+      const changed = { ...topology, agentOptions: ['-log-level=debug'] };
+      expect(changeCount(planApply(changed, cluster.facts, { secrets: secretsOf(cluster) }))).toBeGreaterThan(
+        0,
+      );
+    },
+  );
 });

@@ -1,10 +1,8 @@
 /** What release d4b97d6e stored for the cluster `deployed-by/d4b97d6e/applications.json`: this version reads all of it. */
-import { copyFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { ClusterSecrets, clusterPrefix, Journal } from '../../../src/main/cluster/index.js';
-import { parseStateFile } from '../../../src/main/cluster/state-file.js';
-import { listSnapshots, readSnapshot, recordOf } from '../../../src/main/features/snapshots/store/index.js';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { ClusterSecrets } from '../../../src/main/cluster/index.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { settingsReader } from '../../../src/registrar/files.js';
 import { Mapper } from '../../../src/registrar/mapper.js';
@@ -17,41 +15,32 @@ import { changeCount, isStillValid, planApply } from '../../../src/shared/plan/i
 import { temporaryFolder } from '../../temporary.js';
 import { raftyard } from '../cli/fake-io.js';
 import { FIXTURES, recordedCluster } from '../plan/recorded.js';
+import {
+  digestsIn,
+  expectWholeJournal,
+  expectWholeSnapshot,
+  expectWholeState,
+  PASSPHRASE,
+  storedBy,
+} from './stored-by.js';
 
 const RELEASE = 'd4b97d6e';
-const STORED = join(FIXTURES, 'stored-by', RELEASE);
-const PASSPHRASE = 'the passphrase of a test fixture';
-
-const text = (name: string): string => readFileSync(join(STORED, name), 'utf8');
+const { folder: STORED, home, text } = storedBy(RELEASE);
 const { topology, facts } = recordedCluster('applications', 'unchanged', RELEASE);
 
-/** A copy of the release's data directory, so that nothing can change the fixture. */
-let home: string;
 let secrets: ClusterSecrets;
 
 beforeAll(async () => {
-  home = temporaryFolder('raftyard-stored-');
-  cpSync(join(STORED, 'home'), home, { recursive: true });
-  vi.stubEnv('RAFTYARD_HOME', home);
   secrets = await ClusterSecrets.of(topology, await Vault.open(join(home, 'vault.json'), PASSPHRASE));
-});
-afterAll(() => {
-  vi.unstubAllEnvs();
 });
 
 const planWith = (found: Facts, known = secrets) => planApply(topology, found, { secrets: known.forPlan() });
-
-/** Returns the SHA-256 of each of the cluster's entries in a vault. */
-async function digestsIn(vault: Vault): Promise<Record<string, string>> {
-  const entries = Object.entries(await vault.read(clusterPrefix(topology.id)));
-  return Object.fromEntries(entries.map(([name, value]) => [name, sha256Hex(value)]));
-}
 
 describe(`the secrets that ${RELEASE} stored`, () => {
   const digests = JSON.parse(text('secret-digests.json'));
 
   it('are all in the vault, and the cluster needs no change', async () => {
-    expect(await digestsIn(await Vault.open(join(home, 'vault.json'), PASSPHRASE))).toMatchObject(digests);
+    expect(await digestsIn(join(home, 'vault.json'))).toMatchObject(digests);
     expect(changeCount(planWith(facts))).toBe(0);
   });
 
@@ -64,7 +53,7 @@ describe(`the secrets that ${RELEASE} stored`, () => {
     const { code, stderr } = await raftyard(['secrets', 'restore', kit, '--vault', vault, ...unlock]);
     expect(code, stderr).toBe(0);
     const restored = await Vault.open(vault, PASSPHRASE);
-    expect(await digestsIn(restored)).toMatchObject(digests);
+    expect(await digestsIn(vault)).toMatchObject(digests);
     expect(changeCount(planWith(facts, await ClusterSecrets.of(topology, restored)))).toBe(0);
   });
 });
@@ -85,10 +74,7 @@ describe(`the files that ${RELEASE} wrote on the hosts`, () => {
   });
 
   it.each(['state-server.json', 'state-client.json'])('include %s, which is read whole', (name) => {
-    const { history, ...recorded } = JSON.parse(text(name));
-    const { state, runs } = parseStateFile(Buffer.from(text(name)).toString('base64'));
-    expect(state).toEqual(recorded);
-    expect(runs).toEqual(history);
+    expectWholeState(text(name));
   });
 });
 
@@ -124,20 +110,11 @@ describe(`the registrar of ${RELEASE}`, () => {
 
 describe(`the records of ${RELEASE} on the computer`, () => {
   it('include every run of the journal', () => {
-    const entries = text(`home/journal/${topology.id}.jsonl`).trimEnd().split('\n');
-    const ended = entries.map((line) => JSON.parse(line)).filter(({ run }) => run?.end !== undefined);
-    const journal = new Journal(join(home, 'journal'), topology.id);
-    expect(ended).toHaveLength(2);
-    expect(journal.runs().filter(({ end }) => end !== undefined)).toEqual(ended.map(({ run }) => run));
-    expect(journal.interrupted()).toBeNull();
+    expectWholeJournal(home, topology.id, 2);
   });
 
   it('include the snapshot with its whole record', async () => {
-    const [snapshot, ...others] = await listSnapshots(topology.id);
-    if (snapshot === undefined) throw new Error('the snapshot is not listed');
-    expect(others).toEqual([]);
-    expect(recordOf(snapshot.path)).toEqual(JSON.parse(readFileSync(`${snapshot.path}.json`, 'utf8')));
-    expect((await readSnapshot(snapshot.path)).index).toBe(snapshot.index);
+    await expectWholeSnapshot(topology.id);
   });
 });
 

@@ -1,0 +1,55 @@
+/** The files of tests/fixtures/stored-by, and checks that apply to every release. */
+import { cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, vi } from 'vitest';
+import { Journal } from '../../../src/main/cluster/index.js';
+import { parseStateFile } from '../../../src/main/cluster/state-file.js';
+import { listSnapshots, readSnapshot, recordOf } from '../../../src/main/features/snapshots/store/index.js';
+import { Vault } from '../../../src/main/store/secrets/vault.js';
+import { sha256Hex } from '../../../src/shared/digest.js';
+import { temporaryFolder } from '../../temporary.js';
+import { FIXTURES } from '../plan/recorded.js';
+
+export const PASSPHRASE = 'the passphrase of a test fixture';
+
+/** Copies a release's files, so that nothing can change the fixture. Its `home` is the data directory during the calling file. */
+export function storedBy(release: string) {
+  const folder = temporaryFolder('raftyard-stored-');
+  cpSync(join(FIXTURES, 'stored-by', release), folder, { recursive: true });
+  const home = join(folder, 'home');
+  beforeAll(() => void vi.stubEnv('RAFTYARD_HOME', home));
+  afterAll(() => void vi.unstubAllEnvs());
+  const text = (name: string): string => readFileSync(join(folder, name), 'utf8');
+  return { folder, home, text, json: (name: string) => JSON.parse(text(name)) };
+}
+
+/** Returns the SHA-256 of each entry of a vault or secrets file. */
+export async function digestsIn(file: string): Promise<Record<string, string>> {
+  const entries = Object.entries(await (await Vault.open(file, PASSPHRASE)).read(''));
+  return Object.fromEntries(entries.map(([name, value]) => [name, sha256Hex(value)]));
+}
+
+export function expectWholeState(text: string): void {
+  const { state, runs, identity } = parseStateFile(Buffer.from(text).toString('base64'));
+  expect({ ...state, ...identity, history: runs }).toEqual(JSON.parse(text));
+}
+
+export function expectWholeJournal(home: string, id: string, runs: number): void {
+  const entries = readFileSync(join(home, 'journal', `${id}.jsonl`), 'utf8')
+    .trimEnd()
+    .split('\n');
+  const ended = entries.map((line) => JSON.parse(line)).filter(({ run }) => run?.end !== undefined);
+  const journal = new Journal(join(home, 'journal'), id);
+  expect(ended).toHaveLength(runs);
+  expect(journal.runs().filter(({ end }) => end !== undefined)).toEqual(ended.map(({ run }) => run));
+  expect(journal.interrupted()).toBeNull();
+}
+
+/** Checks a cluster's only snapshot and its record. */
+export async function expectWholeSnapshot(id: string): Promise<void> {
+  const [snapshot, ...others] = await listSnapshots(id);
+  if (snapshot === undefined) throw new Error('the snapshot is not listed');
+  expect(others).toEqual([]);
+  expect(recordOf(snapshot.path)).toEqual(JSON.parse(readFileSync(`${snapshot.path}.json`, 'utf8')));
+  expect((await readSnapshot(snapshot.path)).index).toBe(snapshot.index);
+}
