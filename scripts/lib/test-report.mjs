@@ -1,4 +1,4 @@
-/** Runs the parts of a test run, and records what passed, failed or needed a retry. */
+/** Runs the parts of a test run, and records what passed, failed or was not run. */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,7 +13,7 @@ const LAST_LINES = 16;
 
 const SLOWEST_FILES = 10;
 const PLAIN_REPORTER = fileURLToPath(new URL('./test-plain.mjs', import.meta.url));
-const DURATIONS_REPORTER = fileURLToPath(new URL('./test-durations.mjs', import.meta.url));
+const DETAILS_REPORTER = fileURLToPath(new URL('./test-details.mjs', import.meta.url));
 
 /** Ends a run early; the failed part has already printed the reason. */
 class PartFailed extends Error {}
@@ -25,11 +25,10 @@ export class TestReport {
   #failed = 0;
   /** Repeated at the end, where a reader of a long log looks first. */
   #failures = [];
-  /** Tests that passed only on retry, which indicates a bug in the product or the test. */
-  #secondTries = [];
   /** `{ file, took }` of every test file, slowest first. */
   #files = [];
-  #unsupported = [];
+  /** Files that this computer cannot run, and tests that skipped themselves, each with its reason. */
+  #notRun = [];
 
   /**
    * Runs one part and records its duration. An exception counts as one failure: a Stop prints its message, anything else its stack.
@@ -71,20 +70,24 @@ export class TestReport {
   async vitest(project, { args = [], env = {}, unsupported = [], live = true } = {}) {
     const folder = mkdtempSync(join(tmpdir(), 'raftyard-test-'));
     const output = join(folder, 'report.json');
-    const durations = join(folder, 'durations.json');
+    const details = join(folder, 'details.json');
     const argv = [
       ...['node_modules/vitest/vitest.mjs', 'run', '--project', project, ...args],
-      ...[live ? 'default' : PLAIN_REPORTER, 'json', DURATIONS_REPORTER].map(
+      ...[live ? 'default' : PLAIN_REPORTER, 'json', DETAILS_REPORTER].map(
         (reporter) => `--reporter=${reporter}`,
       ),
       `--outputFile.json=${output}`,
-      `--outputFile.durations=${durations}`,
+      `--outputFile.details=${details}`,
       ...unsupported.map(({ file }) => `--exclude=${file}`),
     ];
-    this.#unsupported.push(...unsupported);
+    this.#notRun.push(...unsupported.map(({ file, needs }) => `${file} needs ${needs}`));
     try {
       const code = await run(process.execPath, argv, { env: { ...process.env, ...env } });
-      if (existsSync(durations)) this.addDurations(JSON.parse(readFileSync(durations, 'utf8')));
+      if (existsSync(details)) {
+        const { files, skipped } = JSON.parse(readFileSync(details, 'utf8'));
+        this.addDurations(files);
+        this.#notRun.push(...skipped);
+      }
       const failed = this.#count(output);
       // Without a failed test it is, for example, an error outside of any test.
       this.#failed += failed === 0 && code !== 0 ? 1 : failed;
@@ -118,8 +121,6 @@ export class TestReport {
       for (const test of file.assertionResults) {
         const messages = test.failureMessages ?? [];
         if (test.status === 'failed') this.#failures.push(failureEntry(file.name, test.fullName, messages));
-        else if (test.status === 'passed' && messages.length > 0)
-          this.#secondTries.push(failureEntry(file.name, test.fullName, messages));
       }
     }
     return result.numFailedTests + broken.length;
@@ -141,16 +142,12 @@ export class TestReport {
       'Slowest files',
       this.#files.slice(0, SLOWEST_FILES).map(({ file, took }) => `${seconds(took).padStart(11)}  ${file}`),
     );
-    list(
-      'Not run on this computer',
-      this.#unsupported.map(({ file, needs }) => `${file} needs ${needs}`),
-    );
+    list('Not run on this computer', this.#notRun);
     list('Failures', this.#failures);
     const took = Date.now() - started;
     heading(`Summary of ${name}`);
     for (const part of [...this.#parts, { title: 'All', good: this.#failed === 0, took }])
       console.log(`${part.good ? 'passed' : 'FAILED'}  ${part.title.padEnd(28)} ${seconds(part.took)}`);
-    list('Passed on retry', this.#secondTries);
     try {
       this.#keep(name, took);
     } catch (error) {
@@ -172,7 +169,7 @@ export class TestReport {
       seconds: Math.round(took / 1000),
       parts: Object.fromEntries(this.#parts.map((part) => [part.title, Math.round(part.took / 1000)])),
       files: Object.fromEntries(this.#files.map(({ file, took }) => [file, Math.round(took / 1000)])),
-      secondTries: this.#secondTries.map((test) => test.split('\n')[0]),
+      notRun: this.#notRun,
       failures: this.#failures.map((failure) => failure.split('\n')[0]),
     };
     appendFileSync(file, `${JSON.stringify(line)}\n`);
@@ -195,7 +192,7 @@ function summaryOf(message, file) {
     : [...all.slice(0, FIRST_LINES), '…', ...all.slice(-LAST_LINES)];
 }
 
-/** Returns a test's name and the error of each attempt: a retry can fail for another reason. */
+/** Returns a test's name and each of its errors: its cleanup can fail too. */
 export function failureEntry(file, test, messages) {
   const lines = [...new Set(messages)].flatMap((message) => summaryOf(message, file));
   return [`${relative(root, file)}: ${test}`, ...lines.map((line) => `    ${line}`)].join('\n');

@@ -1,6 +1,9 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Stop } from '../../../scripts/lib/run.mjs';
 import { failureEntry, TestReport } from '../../../scripts/lib/test-report.mjs';
+import { temporaryFolder } from '../../temporary.js';
 
 let output: string[];
 let complained: unknown[];
@@ -67,7 +70,35 @@ describe('the report of a test run', () => {
   });
 });
 
-it('summarizes a failure with the error of each attempt and its place in the test', () => {
+it('names the tests that skip themselves with a reason, and does not count them as passed', async () => {
+  vi.stubEnv('RAFTYARD_TEST_TIMES', '');
+  const folder = temporaryFolder('raftyard-report-');
+  writeFileSync(
+    join(folder, 'vitest.config.mjs'),
+    "export default { test: { name: 'sample', globals: true } };",
+  );
+  writeFileSync(
+    join(folder, 'sample.test.js'),
+    `it('runs', ({ skip }) => skip(false, 'needs nothing'));
+    it.runIf(false)('is left out', () => {});
+    it('keeps the log', ({ skip }) => skip(true, 'needs Consul 1.15'));
+    describe('a cluster', () => {
+      beforeEach(({ skip }) => skip('needs micromamba'));
+      it('upgrades', () => {});
+    });`,
+  );
+  const report = new TestReport();
+  await report.run('all', () =>
+    report.part('one', () => report.vitest('sample', { args: ['--root', folder], live: false })),
+  );
+  expect(output.filter((line) => line.startsWith('sample.test.js: '))).toEqual([
+    'sample.test.js: keeps the log (needs Consul 1.15)',
+    'sample.test.js: a cluster > upgrades (needs micromamba)',
+  ]);
+  expect(output.at(-1)).toBe('1 passed, 0 failed');
+});
+
+it('summarizes a failure with each error and its place in the test', () => {
   const file = '/tests/a.test.ts';
   const first = `Error: refused\n    at apply (/src/apply.ts:1:1)\n    at ${file}:5:3\n    at ${file}:4:1`;
   expect(failureEntry(file, 'applies', [first, 'Error: timed out']).split('\n').slice(1)).toEqual([

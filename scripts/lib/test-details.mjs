@@ -1,0 +1,27 @@
+/**
+ * A Vitest reporter for what the JSON reporter omits: each file's duration including `beforeAll`, where most clusters are deployed, and the
+ * reasons that tests give to `skip`.
+ */
+import { writeFileSync } from 'node:fs';
+
+export default class Details {
+  #output;
+
+  onInit({ config }) {
+    this.#output = config.outputFile.details;
+  }
+
+  onTestRunEnd(modules) {
+    const files = modules.map((module) => {
+      const { collectDuration, duration } = module.diagnostic();
+      return { file: module.relativeModuleId, took: collectDuration + duration };
+    });
+    const skipped = modules.flatMap((module) =>
+      [...module.children.allTests('skipped')].flatMap((test) => {
+        const { note } = test.result();
+        return note ? [`${module.relativeModuleId}: ${test.fullName} (${note})`] : [];
+      }),
+    );
+    writeFileSync(this.#output, JSON.stringify({ files, skipped }));
+  }
+}
