@@ -9,12 +9,11 @@ const NAME = 'web.service.consul';
 const PORT = 8080;
 const REACH_MS = 60_000;
 
-/** The hosts may have no registry, so the containers use the BusyBox in the range's own Consul image. */
+/** The hosts may have no registry, so the containers use the registrar's Node.js image. */
 const serve = (image, host) =>
   `docker run -d --init --restart always --name web -p ${PORT}:80 -l SERVICE_NAME=web -l SERVICE_CHECK_HTTP=/ -l SERVICE_CHECK_INTERVAL=2s ` +
-  `--entrypoint sh ${image} -c 'echo "Hello from ${host}" > /tmp/index.html; exec httpd -f -p 80 -h /tmp'`;
+  `${image} node -e 'require("http").createServer((_, page) => page.end("Hello from ${host}\\n")).listen(80)'`;
 
-/** The client, a Node.js program: the range's BusyBox cannot resolve names. */
 const FETCH = `require("dns").lookup("${NAME}", { all: true, family: 4 }, (error, found = []) => {
   if (error) console.log(error.message);
   for (const { address } of found) require("http").get({ host: address, port: ${PORT} }, (page) => page.pipe(process.stdout));
@@ -23,10 +22,9 @@ const FETCH = `require("dns").lookup("${NAME}", { all: true, family: 4 }, (error
 /** Connects to the hosts of a range. The build must exist. */
 async function practiceHosts(name) {
   const { rangeConsole, rangeStatus } = await import('../../dist/main/range/index.js');
-  const { DEBIAN_CONSUL } = await import('../../dist/main/range/consul-images.js');
   const { run } = await rangeConsole(name);
   const hosts = (await rangeStatus(name)).hosts.slice(0, 3).map((host) => host.name);
-  return { run, hosts, image: DEBIAN_CONSUL };
+  return { run, hosts };
 }
 
 /**
@@ -50,14 +48,14 @@ export async function waitUntilApplied(range, signal) {
  * @throws {Stop} if a container does not start, or is not reached within a minute
  */
 export async function showContainers(range) {
-  const { run, hosts, image } = await practiceHosts(range);
+  const { run, hosts } = await practiceHosts(range);
   const { REGISTRAR_IMAGE } = await import('../../dist/shared/capabilities/registrar/desired/image.js');
   const [first, second, client] = hosts;
   for (const host of [first, second]) {
     console.log(`${host}: docker run -p ${PORT}:80 -l SERVICE_NAME=web …`);
     const { code, output } = await run(
       host,
-      `docker rm -f web >/dev/null 2>&1 || true; ${serve(image, host)}`,
+      `docker rm -f web >/dev/null 2>&1 || true; ${serve(REGISTRAR_IMAGE, host)}`,
     );
     if (code !== 0) throw new Stop(`The web container on ${host} did not start: ${output}`);
   }

@@ -1,8 +1,8 @@
 #!/bin/sh
 # Makes the layers of the practice hosts' Consul images: build.sh ROOT ASSETS OUT
-#   ROOT    a directory with Debian's consul, haproxy, busybox-static and libcap2-bin unpacked
+#   ROOT    a directory with Debian's busybox-static and libcap2-bin unpacked, and optionally consul and haproxy
 #   ASSETS  the directory of this script
-#   OUT     gets base.tar (shell, libraries, consul), hashicorp.tar and progrium.tar
+#   OUT     gets base.tar (shell, libraries, consul), hashicorp.tar and, with consul, progrium.tar
 # Needs no root: owners are given to tar, times are fixed, so that the same input gives the same digest.
 set -eu
 root=$1 assets=$2 out=$3
@@ -37,7 +37,7 @@ pack() { # pack TREE TAR [DIRECTORY]
 base=$work/base
 mkdir -p "$base/bin" "$base/etc" "$base/tmp" "$base/root"
 chmod 1777 "$base/tmp"
-take "$base" "$root/usr/bin/consul" bin/consul
+[ ! -e "$root/usr/bin/consul" ] || take "$base" "$root/usr/bin/consul" bin/consul
 # The loader is asked for by the name that is compiled into the programs.
 (cd "$root" && find lib lib64 -maxdepth 1 -name 'ld-linux*' 2>/dev/null) | while read -r name; do
   mkdir -p "$base/$(dirname "$name")"
@@ -54,7 +54,7 @@ consul:x:100:1000:consul:/home/consul:/bin/sh
 PASSWD
 printf 'root:x:0:\nnogroup:x:65534:\nconsul:x:1000:\n' >"$base/etc/group"
 printf 'hosts: files dns\n' >"$base/etc/nsswitch.conf"
-for name in $(cd "$root" && find lib/*-linux-gnu* usr/lib/*-linux-gnu* -name 'libnss_files.so.2' -o -name 'libnss_dns.so.2' -o -name 'libresolv.so.2' 2>/dev/null); do
+for name in $(cd "$root" && find lib/*-linux-gnu* usr/lib/*-linux-gnu* -name 'libnss_files.so.2' -o -name 'libnss_dns.so.2' -o -name 'libresolv.so.2' -o -name 'libpthread.so.0' -o -name 'libdl.so.2' 2>/dev/null); do
   mkdir -p "$base/lib"
   cp -L "$root/$name" "$base/lib/$(basename "$name")"
 done
@@ -66,6 +66,7 @@ install -m 0755 "$assets/docker-entrypoint.sh" "$hashicorp/usr/local/bin/docker-
 take "$hashicorp" "$root/sbin/setcap" bin/setcap
 pack "$hashicorp" "$out/hashicorp.tar" consul
 
+[ -e "$root/usr/bin/consul" ] || exit 0
 progrium=$work/progrium
 mkdir -p "$progrium/bin" "$progrium/etc" "$progrium/config" "$progrium/data"
 install -m 0755 "$assets/progrium-start.sh" "$progrium/bin/start"

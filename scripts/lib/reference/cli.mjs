@@ -84,6 +84,7 @@ export const ENVIRONMENT = [
   ['RAFTYARD_FALLBACK_RUNTIME', 'Set by `npm start` when the app runs on the fallback build of Electron'],
   ['XDG_CACHE_HOME', 'Parent of the image cache for practice hosts. Default: `~/.cache`'],
   ['RAFTYARD_DEBIAN_MIRROR', 'Debian mirror for building practice hosts. Default: the one that apt uses'],
+  ['RAFTYARD_DEBIAN_ARCHIVE', 'Mirror to try if that one fails. Default: Debian’s archive of old releases'],
   ['RAFTYARD_RANGE_REGISTRY', '`off` treats registries as unreachable when preparing practice hosts'],
   [
     'RAFTYARD_RANGE_STRICT',

@@ -3,7 +3,7 @@ import type Docker from 'dockerode';
 import { RaftyardError, toEnvelope } from '../../shared/errors.js';
 import type { RangeAvailability } from '../../shared/ipc/range.js';
 import { msg } from '../../shared/text/index.js';
-import { hasDebianConsul } from './consul-images.js';
+import { takesBinaries } from './consul-images.js';
 import { findRunningEngine, ownEngineProblem, requireLinuxEngine } from './engine.js';
 import { BASE_IMAGE, hasHostImage, hasImage, registryHas } from './images.js';
 import { canProvide, IMAGE_NEEDS } from './packages.js';
@@ -36,7 +36,7 @@ export async function rangeAvailability(): Promise<RangeAvailability> {
       await requireLinuxEngine(engine.docker);
       if (!builds) await requireImageSource(engine.docker);
     }
-    return { available: true, binaries: await hasDebianConsul() };
+    return { available: true, binaries: await takesBinaries() };
   } catch (error) {
     return { available: false, problem: toEnvelope(error) };
   }

@@ -1,15 +1,17 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import { withLock } from '../store/file-lock.js';
 import { type ImageSpec, writeImageArchive } from './archive.js';
+import { bootstrap } from './bootstrap.js';
 import { ARCHITECTURE } from './given-files.js';
 import { type BuildOptions, dropOthers, recipeDigest } from './images.js';
-import { debianMirror } from './mirror.js';
 import { canProvide, ensurePrograms, IMAGE_NEEDS } from './packages.js';
 import { assetPath, cachePath } from './paths.js';
 import { runOrThrow } from './process.js';
+import { DEFAULT_SUITE } from './suites.js';
 
 const CONSUL_ASSETS = [
   'build.sh',
@@ -19,7 +21,6 @@ const CONSUL_ASSETS = [
   'progrium-haproxy.cfg',
   'haproxy-503.http',
 ];
-const CONSUL_SUITE = 'bullseye';
 /** The version in Debian's bullseye; part of the image's name. */
 export const DEBIAN_CONSUL_VERSION = '1.8.7';
 export const DEBIAN_CONSUL = `hashicorp/consul:${DEBIAN_CONSUL_VERSION}`;
@@ -30,67 +31,111 @@ export interface ConsulArchive {
   readonly references: readonly string[];
 }
 
-const recipe = (): Promise<string> => recipeDigest('consul', CONSUL_ASSETS, `${CONSUL_SUITE} 1`);
-const archivePath = (digest: string): string => join(cachePath(), `consul-${digest}.tar`);
+/** An archive of images that build.sh makes from Debian's packages. */
+interface Recipe {
+  /** Starts the names of its files in the cache. */
+  readonly name: string;
+  readonly release: string;
+  readonly packages: readonly string[];
+  /** @param layers the directory with the output of build.sh */
+  images(layers: string): ImageSpec[];
+}
 
-/** Returns whether Debian's Consul is cached or can be built on this computer. */
-export const hasDebianConsul = async (): Promise<boolean> =>
-  existsSync(archivePath(await recipe())) || (await canProvide(IMAGE_NEEDS));
+const TOOLS = ['busybox-static', 'libcap2-bin'];
 
-/**
- * Returns the archive of Consul images that every host loads; builds it from Debian's package if it is not cached.
- * @throws RaftyardError blocked, command-failed
- */
+/** Debian 11 is the last release with a consul package. */
+const CONSUL: Recipe = {
+  name: 'consul',
+  release: 'bullseye',
+  packages: ['consul', 'haproxy', ...TOOLS],
+  images: consulImages,
+};
+
+/** The shell and entrypoint for a Consul binary that the user gives. */
+const BASE: Recipe = {
+  name: 'entrypoint',
+  release: DEFAULT_SUITE,
+  packages: TOOLS,
+  images: (layers) => [
+    {
+      reference: 'raftyard/entrypoint:latest',
+      layers: hashicorpLayers(layers),
+      architecture: ARCHITECTURE,
+      config: {},
+    },
+  ],
+};
+
+const hashicorpLayers = (layers: string): string[] => [
+  join(layers, 'base.tar'),
+  join(layers, 'hashicorp.tar'),
+];
+
+const archivePath = async ({ name, release }: Recipe): Promise<string> =>
+  join(cachePath(), `${name}-${await recipeDigest('consul', CONSUL_ASSETS, `${release} 1`)}.tar`);
+
+const isAvailable = async (recipe: Recipe): Promise<boolean> =>
+  existsSync(await archivePath(recipe)) || (await canProvide(IMAGE_NEEDS));
+
+/** Returns whether Debian's Consul is cached, or this computer has the means to build it. */
+export const hasDebianConsul = (): Promise<boolean> => isAvailable(CONSUL);
+
+/** Returns whether this computer can make an image from a Consul binary. */
+export const takesBinaries = (): Promise<boolean> => isAvailable(BASE);
+
+/** Returns the archive of Debian's Consul images; builds it if it is not cached. @throws RaftyardError blocked, command-failed */
 export async function ensureConsulArchive(options: BuildOptions): Promise<ConsulArchive> {
-  const digest = await recipe();
-  const file = archivePath(digest);
-  const archive = { file, references: [DEBIAN_CONSUL, PROGRIUM_CONSUL] };
-  if (existsSync(file)) return archive;
+  return { file: await ensureArchive(CONSUL, options), references: [DEBIAN_CONSUL, PROGRIUM_CONSUL] };
+}
+
+/** Returns the archive of the image that a Consul binary is added to. @throws RaftyardError blocked, command-failed */
+export async function ensureBaseArchive(options: BuildOptions): Promise<string> {
+  if (await takesBinaries()) return await ensureArchive(BASE, options);
+  throw new RaftyardError(
+    'blocked',
+    msg`making an image from a Consul binary needs mmdebstrap, which this computer does not have`,
+    { hint: msg`Use an image from a registry, or a \`docker save\` archive.` },
+  );
+}
+
+async function ensureArchive(recipe: Recipe, options: BuildOptions): Promise<string> {
+  const file = await archivePath(recipe);
+  if (existsSync(file)) return file;
   await mkdir(cachePath(), { recursive: true });
   await withLock(
-    join(cachePath(), 'consul-image.lock'),
+    join(cachePath(), `${recipe.name}-image.lock`),
     async () => {
       if (existsSync(file)) return;
       const work = `${file}.work`;
       await rm(work, { recursive: true, force: true });
       await mkdir(join(work, 'layers'), { recursive: true });
       try {
-        await makeConsul(work, file, options);
-        await dropOthers('consul-', `consul-${digest}`);
+        await writeImageArchive(file, recipe.images(await makeLayers(recipe, work, options)));
+        await dropOthers(`${recipe.name}-`, basename(file));
       } finally {
         await rm(work, { recursive: true, force: true });
       }
     },
     { signal: options.signal },
   );
-  return archive;
+  return file;
 }
 
-async function makeConsul(work: string, file: string, options: BuildOptions): Promise<void> {
+async function makeLayers(
+  { release, packages }: Recipe,
+  work: string,
+  options: BuildOptions,
+): Promise<string> {
   const lines = { signal: options.signal, onLine: options.onDetail };
-  await ensurePrograms(IMAGE_NEEDS, msg`building the Consul images`, lines);
+  const what = msg`building the Consul images`;
+  await ensurePrograms(IMAGE_NEEDS, what, lines);
   const root = join(work, 'root');
   const layers = join(work, 'layers');
   // Unpacked, never installed: no maintainer script runs.
-  await runOrThrow(
-    msg`downloading Debian’s consul package`,
-    'mmdebstrap',
-    [
-      '--variant=extract',
-      '--include=consul,haproxy,busybox-static,libcap2-bin',
-      CONSUL_SUITE,
-      root,
-      ...(await debianMirror()),
-    ],
-    { ...lines, env: { LC_ALL: 'C' } },
-  );
-  await runOrThrow(
-    msg`building the Consul images`,
-    'sh',
-    [assetPath('consul', 'build.sh'), root, assetPath('consul'), layers],
-    lines,
-  );
-  await writeImageArchive(file, consulImages(layers));
+  const flags = ['--variant=extract', `--include=${packages.join(',')}`];
+  await bootstrap({ what, releases: [release], target: root, flags }, options);
+  await runOrThrow(what, 'sh', [assetPath('consul', 'build.sh'), root, assetPath('consul'), layers], lines);
+  return layers;
 }
 
 const PATH = 'PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin';
@@ -142,7 +187,7 @@ function consulImages(layers: string): ImageSpec[] {
   const base = join(layers, 'base.tar');
   const about = `built from Debian’s consul ${DEBIAN_CONSUL_VERSION} package for practice hosts`;
   return [
-    hashicorpImage(DEBIAN_CONSUL, DEBIAN_CONSUL_VERSION, [base, join(layers, 'hashicorp.tar')], about),
+    hashicorpImage(DEBIAN_CONSUL, DEBIAN_CONSUL_VERSION, hashicorpLayers(layers), about),
     {
       reference: PROGRIUM_CONSUL,
       layers: [base, join(layers, 'progrium.tar')],

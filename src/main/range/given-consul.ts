@@ -13,7 +13,7 @@ import { msg, type Text } from '../../shared/text/index.js';
 import { type ArchiveImage, readArchive, withEntry, writeRenamed } from '../host/index.js';
 import { withLock } from '../store/file-lock.js';
 import { fileDigest, tarStream, writeImageArchive } from './archive.js';
-import { type ConsulArchive, DEBIAN_CONSUL, hashicorpImage } from './consul-images.js';
+import { type ConsulArchive, ensureBaseArchive, hashicorpImage } from './consul-images.js';
 import { consulVersion, inEmptyContainer, tagOf, versionedName } from './consul-version.js';
 import type { GivenFile } from './given-files.js';
 import type { BuildOptions } from './images.js';
@@ -30,8 +30,6 @@ export interface GivenTo {
   readonly range: string;
   /** The practice hosts' image: the version of a given Consul is read in an empty container of it. */
   readonly hostImage: string;
-  /** Debian's Consul: a given program replaces its program. null if this computer cannot build it. */
-  readonly debian: ConsulArchive | null;
 }
 
 /** An empty directory in the hosts' image. */
@@ -50,24 +48,6 @@ const notConsul = (what: Text, printed: Text): RaftyardError =>
   new RaftyardError('usage', msg`${what} is not Consul, or does not run on the practice hosts: ${printed}`, {
     hint: msg`\`consul version\` must print a version.`,
   });
-
-/** Returns the archive that a given program is added to. @throws RaftyardError blocked */
-function baseOf({ debian }: GivenTo): ConsulArchive {
-  if (debian !== null) return debian;
-  throw new RaftyardError(
-    'blocked',
-    msg`making an image from a Consul binary needs mmdebstrap, which this computer does not have`,
-    { hint: msg`Use an image from a registry, or a \`docker save\` archive.` },
-  );
-}
-
-/** Returns the layers of Debian's Consul, the base of a given program; lowest first. */
-async function debianLayers(debian: ConsulArchive): Promise<readonly string[]> {
-  const images = (await readArchive(debian.file)) ?? [];
-  const layers = images.find((image) => image.names.includes(DEBIAN_CONSUL))?.layers ?? [];
-  if (layers.length === 0) throw new RaftyardError('internal', msg`${debian.file} has no ${DEBIAN_CONSUL}`);
-  return layers.map((layer) => layer.path);
-}
 
 /** Decompresses gzip content; returns any other content unchanged. */
 async function unpacked(content: Readable): Promise<Readable> {
@@ -173,7 +153,7 @@ for file in /lib/ld-linux* /lib64/ld-linux*; do
   [ ! -e "$file" ] || { mkdir -p "${ROOT}\${file%/*}"; cp -L "$file" "${ROOT}$file"; }
 done`;
 
-/** Creates a layer with the hosts' C library, which is newer than that of Debian's Consul. */
+/** Creates a layer with the hosts' C library, which is complete, and may be newer than the base image's. */
 async function libraryLayer(to: GivenTo, target: string, signal?: AbortSignal): Promise<void> {
   await inEmptyContainer(
     to.docker,
@@ -186,16 +166,24 @@ async function libraryLayer(to: GivenTo, target: string, signal?: AbortSignal): 
   );
 }
 
-async function makeImage(to: GivenTo, file: string, kept: string, options: BuildOptions): Promise<void> {
-  const debian = baseOf(to);
+/** Writes an archive, `kept`, with the image of a Consul binary. @throws RaftyardError usage if it is not Consul */
+export async function makeImage(
+  to: GivenTo,
+  file: string,
+  kept: string,
+  options: BuildOptions,
+): Promise<void> {
+  const archive = await ensureBaseArchive(options);
+  const [image] = (await readArchive(archive)) ?? [];
+  if (image === undefined) throw new RaftyardError('io', msg`cannot read ${archive}`);
   const work = `${kept}.work`;
   await rm(work, { recursive: true, force: true });
   await mkdir(work, { recursive: true });
   try {
     const base: string[] = [];
-    for (const [index, layer] of (await debianLayers(debian)).entries()) {
+    for (const [index, layer] of image.layers.entries()) {
       const target = join(work, `${index}.tar`);
-      await withEntry(debian.file, layer, (content) => pipeline(content, createWriteStream(target)));
+      await withEntry(archive, layer.path, (content) => pipeline(content, createWriteStream(target)));
       base.push(target);
     }
     const own = join(work, 'program.tar');
@@ -203,7 +191,7 @@ async function makeImage(to: GivenTo, file: string, kept: string, options: Build
     let layers = [...base, own];
     let reported = await versionOfProgram(to, layers, options.signal);
     if (reported.version === null) {
-      // HashiCorp's programs need no library; a distribution's program may need a newer one than Debian's Consul has.
+      // HashiCorp's programs need no library; a distribution's program may need one that the base image lacks.
       const library = join(work, 'library.tar');
       await libraryLayer(to, library, options.signal);
       layers = [...base, library, own];
@@ -252,7 +240,7 @@ export async function givenArchive(
   given: GivenFile,
   options: BuildOptions,
 ): Promise<ConsulArchive> {
-  const recipe = given.kind === 'program' ? basename(baseOf(to).file) : 'full versions';
+  const recipe = given.kind === 'program' ? basename(await ensureBaseArchive(options)) : 'full versions';
   const key = createHash('sha256')
     .update(`${recipe}\n${await fileDigest(given.file)}`)
     .digest('hex')

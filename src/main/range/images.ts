@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
@@ -11,10 +11,9 @@ import { progressOf } from '../host/index.js';
 import { inTime } from '../lib/wait.js';
 import { withLock } from '../store/file-lock.js';
 import { tarStream } from './archive.js';
-import { debianMirror } from './mirror.js';
+import { bootstrap } from './bootstrap.js';
 import { canProvide, ensurePrograms, IMAGE_NEEDS } from './packages.js';
 import { assetPath, cachePath } from './paths.js';
-import { runOrThrow } from './process.js';
 import { DEFAULT_SUITE, SUITES, type Suite, type SuiteName } from './suites.js';
 
 export interface BuildOptions {
@@ -39,9 +38,11 @@ export async function recipeDigest(folder: string, files: readonly string[], ext
   return hash.digest('hex').slice(0, 16);
 }
 
+export const registriesAreOff = (): boolean => process.env['RAFTYARD_RANGE_REGISTRY'] === 'off';
+
 /** Returns whether the engine finds an image in a registry within a few seconds, according to its own API. */
 export async function registryHas(docker: Docker, reference: string, withinMs = 4_000): Promise<boolean> {
-  if (process.env['RAFTYARD_RANGE_REGISTRY'] === 'off') return false;
+  if (registriesAreOff()) return false;
   const asked = docker
     .getImage(reference)
     .distribution()
@@ -52,18 +53,24 @@ export async function registryHas(docker: Docker, reference: string, withinMs = 
   return (await inTime(withinMs, asked)) === true;
 }
 
-/** Deletes the cached files of old recipes. */
+const RECENT_MS = 24 * 60 * 60_000;
+
+/** Deletes the cached files of other recipes, except recent ones: another version of Raftyard may be using them. */
 export async function dropOthers(prefix: string, keep: string): Promise<void> {
   for (const name of await readdir(cachePath())) {
     if (name.startsWith(prefix) && !name.startsWith(keep) && !name.endsWith('.lock')) {
-      await rm(join(cachePath(), name), { recursive: true, force: true });
+      const path = join(cachePath(), name);
+      if (Date.now() - (await stat(path)).mtimeMs > RECENT_MS)
+        await rm(path, { recursive: true, force: true });
     }
   }
 }
 
 async function hostImageNames(name: SuiteName) {
   const isDefault = name === DEFAULT_SUITE;
-  const digest = await recipeDigest('host', HOST_ASSETS, isDefault ? name : JSON.stringify(SUITES[name]));
+  const suite: Suite = SUITES[name];
+  const assets = [...HOST_ASSETS, ...(suite.scripts ?? [])];
+  const digest = await recipeDigest('host', assets, isDefault ? name : JSON.stringify(suite));
   const prefix = isDefault ? 'host-' : `${name}-host-`;
   const rootfs = join(cachePath(), `${prefix}${digest}.tar`);
   return { prefix, digest, rootfs, reference: `raftyard/range-host:${digest}` };
@@ -145,14 +152,6 @@ async function writeAdditions(folder: string, { systemdOf, files = {} }: Suite):
   }
 }
 
-/** Returns mmdebstrap's arguments for the package sources. */
-async function sourcesOf({ release, systemdOf }: Suite): Promise<string[]> {
-  const mirror = await debianMirror();
-  if (systemdOf === undefined) return mirror;
-  const [uri = 'http://deb.debian.org/debian'] = mirror;
-  return [release, systemdOf].map((name) => `deb ${uri} ${name} main`);
-}
-
 async function makeRootfs(suite: Suite, rootfs: string, options: BuildOptions): Promise<void> {
   const lines = { signal: options.signal, onLine: options.onDetail };
   await ensurePrograms(
@@ -163,40 +162,35 @@ async function makeRootfs(suite: Suite, rootfs: string, options: BuildOptions): 
     lines,
   );
   const common = (await readFile(assetPath('host', 'packages.txt'), 'utf8')).trim().split(/\s+/);
-  const sources = await sourcesOf(suite);
   const part = `${rootfs}.part`;
   const additions = `${rootfs}.files`;
   try {
     await writeAdditions(additions, suite);
-    await runOrThrow(
-      msg`building the host image`,
-      'mmdebstrap',
-      [
-        '--variant=minbase',
-        '--format=tar',
-        `--include=${[...common, ...suite.packages].join(',')}`,
-        // A mirror's copy of an unreleased suite may be past its date.
-        ...(suite.systemdOf === undefined ? [] : ['--aptopt=Acquire::Check-Valid-Until "false"']),
-        // The shell that mmdebstrap starts expands the variables.
-        // biome-ignore lint/suspicious/noTemplateCurlyInString: see above
-        '--setup-hook=cp -r "${RAFTYARD_ADDITIONS}/first/." "$1/"',
-        // biome-ignore lint/suspicious/noTemplateCurlyInString: see above
-        '--customize-hook=chroot "$1" sh -s < "${RAFTYARD_CUSTOMIZE}"',
-        // biome-ignore lint/suspicious/noTemplateCurlyInString: see above
-        '--customize-hook=cp -r "${RAFTYARD_ADDITIONS}/last/." "$1/"',
-        suite.release,
-        part,
-        ...sources,
-      ],
+    await bootstrap(
       {
-        ...lines,
+        what: msg`building the host image`,
+        releases: suite.systemdOf === undefined ? [suite.release] : [suite.release, suite.systemdOf],
+        target: part,
+        flags: [
+          '--variant=minbase',
+          '--format=tar',
+          `--include=${[...common, ...suite.packages].join(',')}`,
+          // A mirror's copy of an unreleased suite may be past its date.
+          ...(suite.systemdOf === undefined ? [] : ['--aptopt=Acquire::Check-Valid-Until "false"']),
+          // An interrupted build is discarded, so dpkg need not sync each file.
+          '--dpkgopt=force-unsafe-io',
+          // The shell that mmdebstrap starts expands the variables.
+          '--setup-hook=cp -r "$RAFTYARD_ADDITIONS/first/." "$1/"',
+          ...['customize.sh', ...(suite.scripts ?? [])].map(
+            (script) => `--customize-hook=chroot "$1" sh -s < "$RAFTYARD_ASSETS/${script}"`,
+          ),
+          '--customize-hook=cp -r "$RAFTYARD_ADDITIONS/last/." "$1/"',
+          '--customize-hook=rm -f "$1/etc/dpkg/dpkg.cfg.d/99mmdebstrap"',
+        ],
         timeoutMs: BUILD_MS,
-        env: {
-          RAFTYARD_CUSTOMIZE: assetPath('host', 'customize.sh'),
-          RAFTYARD_ADDITIONS: additions,
-          LC_ALL: 'C',
-        },
+        env: { RAFTYARD_ASSETS: assetPath('host'), RAFTYARD_ADDITIONS: additions },
       },
+      options,
     );
     await rename(part, rootfs);
   } finally {

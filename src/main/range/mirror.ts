@@ -14,7 +14,13 @@ export async function debianMirror(): Promise<string[]> {
   return mirror === null ? [] : [mirror];
 }
 
-/** Returns the archive of Debian's releases in `apt-get indextargets` lines, not -security or a third party's; null if absent. */
+/** Returns the mirror to build from, and the archive of releases that have left the mirrors. */
+export async function debianSources(): Promise<{ readonly mirror: string; readonly archive: string }> {
+  const [mirror = 'http://deb.debian.org/debian'] = await debianMirror();
+  return { mirror, archive: process.env['RAFTYARD_DEBIAN_ARCHIVE'] || 'http://archive.debian.org/debian' };
+}
+
+/** Returns the mirror of Debian's releases in `apt-get indextargets` lines, not -security or a third party's; null if absent. */
 export function pickMirror(lines: string): string | null {
   for (const line of lines.split('\n')) {
     const [uri = '', origin, label, component, release = ''] = line.split('|');

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RaftyardError } from '../../shared/errors.js';
@@ -6,18 +7,21 @@ import { withLock } from '../store/file-lock.js';
 import { cachePath } from './paths.js';
 import { run, runOrThrow, which } from './process.js';
 
-/** A program that the range needs, and the Debian package that contains it. */
-export interface Need {
-  readonly program: string;
-  readonly package: string;
-}
+/** A program or file that the range needs, and the Debian package that contains it. */
+export type Need = ({ readonly program: string } | { readonly file: string }) & { readonly package: string };
+
+/** Ubuntu does not install it by default, and its apt does not trust Debian's keys. */
+export const DEBIAN_KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
 export const ENGINE_NEEDS: readonly Need[] = [
   { program: 'dockerd', package: 'docker.io' },
   { program: 'iptables', package: 'iptables' },
   { program: 'ip', package: 'iproute2' },
 ];
-export const IMAGE_NEEDS: readonly Need[] = [{ program: 'mmdebstrap', package: 'mmdebstrap' }];
+export const IMAGE_NEEDS: readonly Need[] = [
+  { program: 'mmdebstrap', package: 'mmdebstrap' },
+  { file: DEBIAN_KEYRING, package: 'debian-archive-keyring' },
+];
 
 /** Returns whether an os-release file describes Debian or a derivative (Ubuntu …). */
 export function isDebianLike(osRelease: string): boolean {
@@ -27,8 +31,12 @@ export function isDebianLike(osRelease: string): boolean {
 }
 
 async function missingOf(needs: readonly Need[]): Promise<string[]> {
-  const found = await Promise.all(needs.map((need) => which(need.program)));
-  return needs.filter((_, index) => found[index] === null).map((need) => need.package);
+  const found = await Promise.all(
+    needs.map(async (need) =>
+      'file' in need ? existsSync(need.file) : (await which(need.program)) !== null,
+    ),
+  );
+  return needs.filter((_, index) => !found[index]).map((need) => need.package);
 }
 
 const hasApt = async (): Promise<boolean> =>

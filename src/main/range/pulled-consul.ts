@@ -10,9 +10,9 @@ import { msg } from '../../shared/text/index.js';
 import { parseImage } from '../../shared/values/index.js';
 import { readArchive } from '../host/index.js';
 import { withLock } from '../store/file-lock.js';
-import { type ConsulArchive, hasDebianConsul } from './consul-images.js';
+import type { ConsulArchive } from './consul-images.js';
 import { consulVersion, versionedName } from './consul-version.js';
-import { type BuildOptions, follow, hasImage, registryHas } from './images.js';
+import { type BuildOptions, follow, hasImage, registriesAreOff, registryHas } from './images.js';
 import { cachePath } from './paths.js';
 
 export interface PullTo {
@@ -20,6 +20,8 @@ export interface PullTo {
   readonly range: string;
   /** Prefix of the archive's name in the cache. */
   readonly prefix: string;
+  /** Whether the range has Debian's Consul. */
+  readonly hasFallback: boolean;
 }
 
 /** Pulls an image. @param had the engine has a copy, which is used if the pull fails */
@@ -97,7 +99,7 @@ export async function pulledArchive(
       if (existsSync(file)) return;
       const had = await hasImage(to.docker, reference);
       // Without Debian's build to fall back on, the pull itself decides: an engine's quick check may not use its registry mirrors.
-      const worthTrying = !(await hasDebianConsul()) || (await registryHas(to.docker, reference));
+      const worthTrying = to.hasFallback ? await registryHas(to.docker, reference) : !registriesAreOff();
       if (worthTrying) await pull(to.docker, reference, had, options);
       else if (!had)
         throw new RaftyardError(

@@ -7,6 +7,8 @@ export interface Suite {
   readonly packages: readonly string[];
   /** Release with an older systemd to install; absent: its own. */
   readonly systemdOf?: string;
+  /** Scripts in assets/range/host that run after customize.sh. */
+  readonly scripts?: readonly string[];
   /** Files of the hosts, by path. */
   readonly files?: Readonly<Record<string, string>>;
 }
@@ -25,8 +27,14 @@ export const SUITES = {
   bullseye: { release: 'bullseye', packages: [] },
   bookworm: { release: 'bookworm', packages: [] },
   trixie: { release: 'trixie', packages: [DOCKER_PROGRAM] },
-  // sid, whose systemd no longer starts on cgroup v1.
-  newest: { release: 'sid', packages: [DOCKER_PROGRAM], systemdOf: 'trixie', files: CONTAINERD_STORE },
+  // sid, whose systemd no longer starts on cgroup v1. As in Ubuntu, ufw is inactive until it is enabled.
+  newest: {
+    release: 'sid',
+    packages: [DOCKER_PROGRAM, 'sudo-rs', 'rust-coreutils', 'ufw'],
+    scripts: ['rust-tools.sh'],
+    systemdOf: 'trixie',
+    files: CONTAINERD_STORE,
+  },
 } as const satisfies Readonly<Record<string, Suite>>;
 
 export type SuiteName = keyof typeof SUITES;

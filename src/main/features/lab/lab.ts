@@ -1,5 +1,6 @@
 /** The lab: three isolated practice hosts on which experiments run their commands and verify the output. */
 import { readFile } from 'node:fs/promises';
+import { imageFamily } from '../../../shared/consul/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { LogLine } from '../../../shared/ipc/types.js';
 import {
@@ -55,6 +56,15 @@ export class Lab {
   async setUp(experiment: Experiment, signal: AbortSignal): Promise<ExperimentSession> {
     const plain: Topology = { ...this.twin.topology, firewall: 'leave' };
     const topology = { ...plain, ...experiment.cluster?.(plain) };
+    const { image } = topology;
+    if (imageFamily(this.twin.imageFor(image)).family !== imageFamily(image).family)
+      throw new RaftyardError(
+        'image-unavailable',
+        msg`this experiment needs ${image}, which the practice hosts do not have`,
+        {
+          hint: msg`It is built from Debian 11, which needs mmdebstrap and a mirror. The other experiments work without it.`,
+        },
+      );
     const asset = (name: string): Promise<string> => readFile(assetPath('lab', name), 'utf8');
     const command = `${await asset('reset.sh')}
 printf %s ${quote(await asset('slow-proxy'))} | install /dev/stdin /usr/local/bin/slow-proxy
