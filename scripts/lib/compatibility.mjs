@@ -19,6 +19,7 @@ export const STORIES = [
   ['adopt-upgrade', 'Adopt such containers, and upgrade them', { second: true }],
   ['long-downtime', 'Start servers whose last-seen time is set back by eight days'],
   ['firewalls', 'Deploy, reboot and destroy with iptables, nftables and ufw'],
+  ['sudo-ufw', 'Deploy a secured cluster, back up and destroy through sudo with a password, behind ufw'],
   ['image-archive', 'Send an image archive to a host without a registry'],
   ['traefik', 'Route to containers on two hosts, and lose no request when some stop'],
   ['spring', 'Register a Spring Cloud application and reload its configuration'],
@@ -58,7 +59,7 @@ export const SUITES = {
   bookworm: 'Debian 12: Docker 20.10, OpenSSH 9.2, firewalld 1.3',
   trixie: 'Debian 13: Docker 26.1, OpenSSH 10.0, firewalld 2.3',
   newest:
-    'Debian sid with the systemd of 13: Docker 28.5 with containerd’s image store, OpenSSH 10.6, firewalld 2.5',
+    'Debian sid with the systemd of 13: Docker 28.5 with containerd’s image store, OpenSSH 10.6, firewalld 2.5, and sudo-rs and uutils as in Ubuntu 26.04',
 };
 
 export const DEFAULT_SUITE = 'bookworm';

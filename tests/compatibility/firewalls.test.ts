@@ -1,2 +1,9 @@
-// Every other story runs with firewalld.
-import '../integration/packet-filter.test.js';
+import { beforeAll } from 'vitest';
+import { rangeDocument, rootScript } from '../integration/support.js';
+
+// The suite `newest` has ufw, whose package conflicts with the iptables-persistent that this host gets.
+beforeAll(async () => {
+  await rootScript(await rangeDocument(), 'docker01', 'dpkg --purge ufw');
+});
+
+await import('../integration/packet-filter.test.js');
