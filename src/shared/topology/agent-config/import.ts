@@ -9,12 +9,12 @@ import { type ConfigValue, type ConsulConfig, isMapping } from './values.js';
 const EXPRESSED =
   /^(datacenter|node_name|server|bootstrap|bootstrap_expect|(retry|start)_join(_wan)?|retry_(interval|max)(_wan)?|advertise_addr(_wan)?|data_dir|client_addr|telemetry\.prometheus_retention_time)$/;
 
-/** Lists of mappings, which HCL writes as a block if they have one entry. */
-const LISTS: ReadonlySet<string> = new Set(['services', 'checks', 'watches', 'bootstrap', 'add_headers']);
+/** Paths of lists of mappings, which HCL writes as a block if they have one entry. */
+const LISTS = /^\.(services|checks|watches|config_entries\.bootstrap|ui_config\.metrics_proxy\.add_headers)$/;
 
 /** Mappings, which are read as a list if a file repeats their block. */
 const BLOCKS =
-  /^(acl|tokens|addresses|ports|tls|defaults|https|internal_rpc|connect|autopilot|auto_encrypt|dns_config|http_config|ui_config|limits|node_meta|performance|telemetry)$/;
+  /\.(acl|tokens|addresses|ports|tls|defaults|https|internal_rpc|connect|autopilot|auto_encrypt|dns_config|http_config|ui_config|limits|node_meta|performance|telemetry|raft_logstore|feature_gates(\.bootstrap)?)$/;
 
 /** Depth that a node's `config` may have in a document. */
 const MAX_DEPTH = 12;
@@ -26,15 +26,15 @@ const isTooDeep = (value: unknown, depth = 0): boolean =>
     Object.values(value).some((item) => isTooDeep(item, depth + 1)));
 
 /** Returns a value as Consul merges it into an earlier one: mappings key by key, and lists appended. */
-function merged(before: ConfigValue | undefined, value: ConfigValue, key = ''): ConfigValue {
-  if (LISTS.has(key) && isMapping(value)) return merged(before, [value]);
-  if (BLOCKS.test(key) && Array.isArray(value) && value.every(isMapping))
-    return value.reduce<ConfigValue>((sum, block) => merged(sum, block), before ?? {});
+function merged(before: ConfigValue | undefined, value: ConfigValue, path = ''): ConfigValue {
+  if (LISTS.test(path) && isMapping(value)) return merged(before, [value]);
+  if (BLOCKS.test(path) && Array.isArray(value) && value.every(isMapping))
+    return value.reduce<ConfigValue>((sum, block) => merged(sum, block, path), before ?? {});
   if (Array.isArray(value)) return [...(Array.isArray(before) ? before : []), ...value];
   if (!isMapping(value)) return value;
   const all = new Map(Object.entries(isMapping(before) ? before : {}));
   for (const [name, item] of Object.entries(value))
-    if (item !== null) all.set(name, merged(all.get(name), item, name));
+    if (item !== null) all.set(name, merged(all.get(name), item, `${path}.${name}`));
   return Object.fromEntries(all);
 }
 

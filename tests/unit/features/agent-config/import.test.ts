@@ -1,7 +1,11 @@
 /** The configuration files of an imported agent, as `config` of a document. */
 import { describe, expect, it } from 'vitest';
 import { parseConsulFile } from '../../../../src/shared/topology/agent-config/hcl.js';
-import { carriedConfig, sharedConfigs } from '../../../../src/shared/topology/agent-config/import.js';
+import {
+  carriedConfig,
+  mergedFiles,
+  sharedConfigs,
+} from '../../../../src/shared/topology/agent-config/import.js';
 import { isMapping } from '../../../../src/shared/topology/agent-config/values.js';
 import { documentOf, errorsOf } from './support.js';
 
@@ -20,6 +24,19 @@ watches = [{ type = "nodes", args = ["/bin/true",] }]
 `;
 
 describe('configuration files', () => {
+  it('have a list only where Consul expects one, whatever a key is called', () => {
+    const files = [
+      'feature_gates { bootstrap = { a = "enabled" } } config_entries { bootstrap { kind = "mesh" } }',
+      'feature_gates { bootstrap { b = "enabled" } bootstrap { a = "disabled" } }',
+      'ui_config { metrics_proxy { add_headers { name = "X-Team", value = "a" } } } ui_config { enabled = true }',
+    ];
+    expect(mergedFiles(files.map(parseConsulFile).filter(isMapping))).toEqual({
+      feature_gates: { bootstrap: { a: 'disabled', b: 'enabled' } },
+      config_entries: { bootstrap: [{ kind: 'mesh' }] },
+      ui_config: { enabled: true, metrics_proxy: { add_headers: [{ name: 'X-Team', value: 'a' }] } },
+    });
+  });
+
   it('are imported without secrets, commands or keys that Raftyard sets', () => {
     const json =
       '{"Limits": {"rpc_rate": 9}, "checks": [{"name": "disk", "args": ["df"], "interval": "1m"}]}';
