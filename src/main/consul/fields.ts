@@ -91,6 +91,7 @@ export const SELF = {
   ),
 
   lastContact: field(text, stats('raft.last_contact')),
+  term: field(index, stats('raft.term')),
   lastIndex: field(index, stats('raft.last_log_index')),
   appliedIndex: field(index, stats('raft.applied_index')),
 

@@ -23,6 +23,7 @@ export function parseRaftInfo(text: string): Self['raft'] {
     lastContactMs: measuredMs(values.get('last_contact') ?? ''),
     lastIndex,
     appliedIndex,
+    term: index('term'),
   };
 }
 

@@ -31,7 +31,12 @@ function raftOf(read: ReadField, optional: ReadField) {
   const lastIndex = read(SELF.lastIndex);
   const appliedIndex = read(SELF.appliedIndex);
   if (lastIndex === null || appliedIndex === null) return null;
-  return { lastContactMs: measuredMs(optional(SELF.lastContact) ?? ''), lastIndex, appliedIndex };
+  return {
+    lastContactMs: measuredMs(optional(SELF.lastContact) ?? ''),
+    lastIndex,
+    appliedIndex,
+    term: optional(SELF.term),
+  };
 }
 
 /** Returns an agent's gossip encryption settings; null if its version does not report them. */

@@ -18,6 +18,8 @@ export interface DiscoveredSettings {
    * Set if the image has hashicorp/consul's entrypoint, regardless of its name: the entrypoint variables that its container may be given.
    */
   readonly entrypoint?: readonly string[];
+  /** Its server was started with the WAL selected, so its Raft log may be there. */
+  readonly wal?: true;
 }
 
 /** By host name; without it, defaults apply to every host. */

@@ -24,6 +24,7 @@ import { desiredImage } from './image.js';
 import { keptAtStart } from './kept-security.js';
 import { CLUSTER_LABEL, CONFIG_LABEL, FILES_LABEL, NODE_LABEL } from './labels.js';
 import { agentListeners } from './listeners.js';
+import { logStoreOptions } from './log-store.js';
 import { startScript } from './script.js';
 import { hasSecrets, secretDirectory, secretFileOf } from './secrets.js';
 import { checkConsent, DOCKER_SOCKET, desiredServices, needsDockerSocket } from './services.js';
@@ -233,6 +234,7 @@ function desiredContainer(
         ...updateCheck(topology),
         ...rejoinAgeOption(topology, node, family),
         ...telemetryOptions(topology, family.version),
+        ...logStoreOptions(node, family.version, context.found?.get(node.host)),
         ...listeners.options,
         ...topology.agentOptions,
         ...node.agentOptions,

@@ -10,6 +10,7 @@ import {
   KEEP_USER,
   LOW_PORTS,
 } from '../desired/index.js';
+import { WAL_OPTION } from '../desired/log-store.js';
 import type { DesiredNode } from '../desired/types.js';
 import { oncePer } from '../memo.js';
 import type { Topology } from '../topology/types.js';
@@ -89,6 +90,9 @@ export function discoveredSettings(topology: Topology, facts: Facts): Discovered
   return new Map(
     inspected.map(({ found, running, version = shared }): [string, DiscoveredSettings] => {
       const entrypoint = entrypointOf(topology, found, running);
+      const wal = found.containers.some(
+        ({ labels, command }) => labels['raftyard.cluster'] === topology.id && command.includes(WAL_OPTION),
+      );
       return [
         found.host,
         {
@@ -96,6 +100,7 @@ export function discoveredSettings(topology: Topology, facts: Facts): Discovered
           ...combined(hooks(PLAN_PARTS, 'discover').map((discover) => discover(topology, found))),
           ...(version === undefined ? {} : { version }),
           ...(entrypoint.length === 0 ? {} : { entrypoint }),
+          ...(wal ? { wal } : {}),
         },
       ];
     }),

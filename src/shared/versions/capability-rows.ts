@@ -132,6 +132,7 @@ const KEYS: readonly Capability[] = [
   }),
   ...rows('key', '1.12.0', 'auto_reload_config'),
   { kind: 'key', name: 'ports.grpc_tls', since: '1.14.0' },
+  { kind: 'key', name: 'raft_logstore', since: '1.15.0' },
   ...moved('1.15.0', { start_join: 'retry_join', start_join_wan: 'retry_join_wan' }),
   {
     kind: 'key',
@@ -191,7 +192,7 @@ const DATA: readonly Capability[] = [
     kind: 'data',
     name: 'raft/wal',
     since: '1.20.0',
-    note: 'the Raft log of new data directories; older versions ignore it and start with an empty log',
+    note: 'the Raft log of new data directories; older versions start with an empty log unless raft_logstore selects it',
   },
 ];
 

@@ -257,6 +257,19 @@ describe.each(['1.8.7', '1.12.9', '1.21.4'])('a restarted agent of Consul %s', (
       );
   });
 
+  it('fails without waiting if it is the only server and its term has not risen', async () => {
+    expect(await missing(version, 'node2', { sole: { lastIndex: 1, term: 1 }, replaced: true })).toBeNull();
+    expect(await missing(version, 'node2', { sole: { lastIndex: 1, term: 99 } })).toMatch(
+      /^node2 is the only server, and started without its Raft log: it was elected in term \d+,/,
+    );
+  });
+
+  it('is not taken for the only server if it has peers', async () => {
+    expect(await prepareToStop(recorded(version, 'node2').context, 'node2')).toEqual({
+      index: expect.any(Number),
+    });
+  });
+
   it('has not recovered while its log is behind its earlier position', async () => {
     expect(await missing(version, 'node2', { index: 5_000 })).toMatch(
       /^waiting: node2 is at Raft index \d+, but was at 5000 before$/,

@@ -29,7 +29,8 @@ function docker(
         return archive();
       },
       infoArchive: async ({ path }: { path: string }) => {
-        if (!logs.some((name) => path === `/consul/data/raft/${name}`)) throw new Error('no such path');
+        if (!logs.some((name) => path === `/consul/data/raft/${name}`))
+          throw Object.assign(new Error('no such path'), { statusCode: 404 });
       },
     }),
   } as unknown as Docker;

@@ -10,6 +10,7 @@ import { Absent } from '../../consul/refusals.js';
 import { agentApi, errorText, type NodeLocation } from '../sessions/servers.js';
 import { verifiedAgent } from '../sessions/verified-agent.js';
 import { type GateContext, pollInStep } from './context.js';
+import { type LogPosition, LostLog, lossEvidence } from './raft-log.js';
 import {
   MAX_TRAILING_LOGS,
   raftOf,
@@ -77,6 +78,8 @@ export async function transferLeadership(
 export interface StateBeforeStop {
   /** Index of the last entry in its Raft log; null for clients and if unknown. */
   readonly index: number | null;
+  /** Present if Raft has no other server. */
+  readonly sole?: LogPosition | undefined;
 }
 
 /**
@@ -163,24 +166,27 @@ export async function prepareToStop(
   if (place?.role !== 'server') return { index: null };
   await waitUntilSafeToStop(context, node, withinMs);
   const api = agentApi(context.connection, place.container);
-  const [index] = await Promise.all([
+  const [raft, peers] = await Promise.all([
     api
       .self()
       .then((own) => raftOf(context.connection, place.container, own))
-      .then(
-        (raft) => raft?.lastIndex ?? null,
-        // The server may be down, which is why it is recreated.
-        () => null,
-      ),
+      // The server may be down, which is why it is recreated.
+      .catch(() => null),
+    api.peers().catch(() => []),
     serversOf(context, node).length > 1 ? transferLeadership(context, api, place) : undefined,
   ]);
-  return { index };
+  if (raft === null) return { index: null };
+  const { lastIndex, term } = raft;
+  const isSole = peers.map(addressOf).join() === place.address;
+  return { index: lastIndex, ...(isSole ? { sole: { lastIndex, term } } : {}) };
 }
 
 /** Expected state of an agent after its restart. */
 export interface Expected extends StateBeforeStop {
   /** Consul version; undefined if unknown. */
   readonly version?: string | undefined;
+  /** Another process has taken the agent's place. */
+  readonly replaced?: boolean;
 }
 
 /** Returns whether both are versions and differ; a floating tag such as 1.22 matches all of its patch releases. */
@@ -189,11 +195,11 @@ function differ(reported: string, wanted: string): boolean {
   return a !== undefined && b !== undefined && compareVersions(a, b) !== 0;
 }
 
-/** Returns why an agent has not recovered yet; null if it has. @throws RaftyardError conflict if it runs another Consul version */
+/** Returns why an agent has not recovered yet; null if it has. @throws RaftyardError conflict if it runs another Consul version; LostLog */
 async function unhealthyReason(
   context: GateContext,
   node: string,
-  { index, version }: Expected,
+  { index, version, sole, replaced = false }: Expected,
 ): Promise<Text | null> {
   const place = context.nodes.get(node);
   if (place === undefined) return null;
@@ -211,6 +217,8 @@ async function unhealthyReason(
     );
   if (place.role !== 'server') return null;
   const raft = own === null ? null : await raftOf(context.connection, place.container, own);
+  const loss = sole === undefined || raft === null ? null : lossEvidence(sole, raft, replaced);
+  if (loss !== null) throw new LostLog(context.connection.host.name, node, loss);
   const applied = raft?.appliedIndex ?? null;
   if (index !== null && applied !== null && applied < index - MAX_TRAILING_LOGS)
     return msg`${node} is at Raft index ${applied}, but was at ${index} before`;
@@ -229,7 +237,7 @@ export const isAgentHealthy = async (context: GateContext, node: string): Promis
  * Waits until a restarted agent has recovered: it knows a leader and runs the Consul version of the plan; a server is also a healthy voter,
  * and its Raft log has caught up with the state before the stop.
  * @param alive called after each failed check; throws if the container has exited
- * @throws RaftyardError quorum-not-reached; conflict if it runs another version; or what `alive` throws
+ * @throws RaftyardError quorum-not-reached; conflict if it runs another version; LostLog; or what `alive` throws
  */
 export async function waitForAgentHealthy(
   context: GateContext,

@@ -3,12 +3,14 @@
  * Consul versions ignore. Consul 1.15.3 and later writes the time once an hour, and refuses to start if it is too old. Source:
  * https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#server_rejoin_age_max
  */
+
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import { z } from 'zod';
 import { imageFamily } from '../../../shared/consul/index.js';
 import { SERVER_METADATA } from '../../../shared/plan/cluster/rejoin-age.js';
 import type { ContainerFacts, ReachableFacts } from '../../../shared/plan/facts.js';
+import { orNull } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 import { fileIn } from './file-in.js';
 
@@ -39,18 +41,15 @@ async function lastSeenIn(docker: Docker, { id, image }: ContainerFacts): Promis
 /** Consul uses the WAL only if there is no BoltDB file: https://github.com/hashicorp/consul/blob/main/agent/consul/server.go */
 const [WAL, BOLT] = ['wal', 'raft.db'];
 
-/** Returns whether a stopped container has its Raft log in `raft/wal`; checks only the names, since the log is large. */
-async function walIn(docker: Docker, { id, image }: ContainerFacts): Promise<boolean> {
+/** Returns whether a container has its Raft log in `raft/wal`; checks only the names, since the log is large. @throws Docker's error */
+export async function walIn(
+  docker: Docker,
+  { id, image }: Pick<ContainerFacts, 'id' | 'image'>,
+): Promise<boolean> {
   const has = async (name: string): Promise<boolean> => {
     const path = `${imageFamily(image).dataDir}/raft/${name}`;
     const abortSignal = AbortSignal.timeout(TIMEOUT_MS);
-    return await docker
-      .getContainer(id)
-      .infoArchive({ path, abortSignal })
-      .then(
-        () => true,
-        () => false,
-      );
+    return (await orNull(docker.getContainer(id).infoArchive({ path, abortSignal }))) !== null;
   };
   return (await has(WAL)) && !(await has(BOLT));
 }
@@ -103,7 +102,11 @@ export async function withLastSeen(
   const [seen, left] = await Promise.all([
     Promise.all(
       containers.map(async (container) => {
-        const [last, wal] = await Promise.all([lastSeenIn(docker, container), walIn(docker, container)]);
+        // If the log is unknown now, the check before a new container starts decides.
+        const [last, wal] = await Promise.all([
+          lastSeenIn(docker, container),
+          walIn(docker, container).catch(() => false),
+        ]);
         return { ...container, ...offFor(last), ...log(wal) };
       }),
     ),

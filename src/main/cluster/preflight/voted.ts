@@ -3,14 +3,14 @@
  * election on; a server that still waits for the others during the first bootstrap has never voted, however often it was restarted.
  * Source: https://github.com/hashicorp/raft (`keyLastVoteTerm`), https://github.com/hashicorp/raft-wal (`wal-meta.db`)
  */
+
 import type Docker from 'dockerode';
 import { imageFamily } from '../../../shared/consul/index.js';
+import { LOG_FILES } from '../../../shared/desired/log-store.js';
 import type { ContainerFacts } from '../../../shared/plan/facts.js';
 import { pollUntil } from '../../lib/wait.js';
 import { fileIn } from './file-in.js';
 
-/** Paths in the data directory: BoltDB, and the write-ahead log that is the default for new servers since 1.20. */
-const STORES = ['raft/raft.db', 'raft/wal/wal-meta.db'];
 const VOTE = 'LastVoteTerm';
 /** A store without a vote has only a few pages; a larger one contains a log. */
 const LIMIT = 1024 * 1024;
@@ -23,7 +23,7 @@ const TRY_AGAIN = { everyMs: 200, withinMs: 2000 };
 async function votedIn(docker: Docker, { id, image }: ContainerFacts): Promise<boolean | undefined> {
   const { dataDir } = imageFamily(image);
   const votes = await Promise.all(
-    STORES.map(async (store): Promise<boolean | undefined> => {
+    Object.values(LOG_FILES).map(async (store): Promise<boolean | undefined> => {
       const path = `${dataDir}/${store}`;
       const file = await pollUntil(
         TRY_AGAIN,

@@ -52,16 +52,29 @@ async function copy(site: Site, from: string, to: string, owner: string): Promis
   await runOn(site, COPY_DATA, [from, to, owner, nodeId], msg`cannot copy the data of ${node}`);
 }
 
-const pathOf = async ({ connection }: Site, volume: string): Promise<string> =>
+export const volumePath = async ({ connection }: Site, volume: string): Promise<string> =>
   (await (await connection.docker()).getVolume(volume).inspect()).Mountpoint;
 
 /** Both agents must be stopped. */
 export const copyToVolume = async (site: Site, volume: string, owner: string): Promise<void> =>
-  await copy(site, site.record.agent.dataDir, await pathOf(site, volume), owner);
+  await copy(site, site.record.agent.dataDir, await volumePath(site, volume), owner);
 
 /** Both agents must be stopped. */
 export const copyFromVolume = async (site: Site, volume: string): Promise<void> =>
-  await copy(site, await pathOf(site, volume), site.record.agent.dataDir, '');
+  await copy(site, await volumePath(site, volume), site.record.agent.dataDir, '');
+
+const KEEP_COPY = `mkdir -p -m 700 -- "$2"
+cp -a -- "$1/." "$2/"
+chown -hR "$(stat -L -c %u:%g "$2/../serf")" "$2"
+chmod 700 -- "$2"
+sync
+`;
+
+/** Copies a whole volume to a directory that no agent uses. */
+export async function keepCopy(site: Site, volume: string, directory: string): Promise<void> {
+  const failure = msg`cannot copy the data of ${site.record.agent.node}`;
+  await runOn(site, KEEP_COPY, [await volumePath(site, volume), directory], failure);
+}
 
 /** Returns `uid:gid` of the user that runs Consul in an image. Its entrypoint changes the owner of the data directory, but not of the files. */
 export async function ownerIn(docker: Docker, image: string): Promise<string> {

@@ -1,6 +1,8 @@
 /** Describes a running agent for its adoption, and names everything that its container would not keep. Changes nothing. */
+
 import { posix } from 'node:path';
 import { imageFamily, isEnterprise } from '../../../shared/consul/index.js';
+import { readsWal } from '../../../shared/desired/log-store.js';
 import type { OldAgent } from '../../../shared/plan/adoption/types.js';
 import { statePath } from '../../../shared/plan/index.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
@@ -11,6 +13,7 @@ import type { ConsulApi, Self, Setup } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
 import type { RunningAgent } from '../import/discovery.js';
 import { DATA_ENTRIES } from './data.js';
+import { logStoreOf, refuseSplitData } from './log-store.js';
 import { originOf, pathOnHost } from './origin.js';
 import { impossible, Refusal } from './refusal.js';
 import { publishedListeners, type Runtime, readRuntime, registeredCommands } from './runtime.js';
@@ -115,12 +118,21 @@ export async function describeAgent(
   const own =
     setup.dataDir === '' || agent.dataDir === undefined ? undefined : posix.resolve(agent.cwd, setup.dataDir);
   const dataDir = container === undefined || own === undefined ? own : pathOnHost(container.info, own);
-  if (dataDir === undefined)
+  if (own === undefined || dataDir === undefined)
     throw impossible(msg`its data is in memory, or in storage that Raftyard cannot copy`);
+  const { Mounts, HostConfig } = container?.info ?? {};
+  refuseSplitData(
+    [...(Mounts ?? []).map(({ Destination }) => Destination), ...Object.keys(HostConfig?.Tmpfs ?? {})],
+    own,
+  );
   const found = await originOf(connection, agent);
   const moves = await checkDisk(inspected, topology, dataDir);
+  const store =
+    self.server && (await logStoreOf(connection, { config: agent.config, version: self.version, dataDir }));
+  const log = store === 'wal' && !readsWal(self.version, undefined) ? { wal: true as const } : {};
   const { dropped, losses, clusterKeys, ...kept } = compareSettings(topology, node, agent, {
     ...runtime,
+    ...log,
     commands: await registeredCommands(connection, dataDir),
   });
   const { listen, lost } =
@@ -146,6 +158,7 @@ export async function describeAgent(
       secured: SECURE_PARTS.filter((part) => isOn[part] === true),
       origin: found.origin,
       dataDir,
+      ...log,
       leaves: runtime.leaves,
       listen,
       clusterKeys: { ...clusterKeys, ...(moves ? { workdir: OTHER_WORKDIR } : {}) },

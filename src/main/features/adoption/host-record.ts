@@ -26,7 +26,20 @@ const origin = z.discriminatedUnion('form', [
   z.object({ form: z.literal('unit'), unit: z.string(), enabled: z.boolean() }),
   z.object({ form: z.literal('process'), pid: z.int().min(2) }),
 ]);
+const soleLog = z.object({
+  lastIndex: z.number(),
+  term: z.number().nullable(),
+  /** Identifies the log in the volume, once it is copied. */
+  file: z.string().exactOptional(),
+  /** Set when the new agent has lost that log: the directory that keeps its data. */
+  damaged: z.string().startsWith('/').exactOptional(),
+});
+
+/** The log of a datacenter's only server; recorded until a new agent has shown that it continues it. */
+export type SoleLog = z.output<typeof soleLog>;
+
 const stored = z.object({
+  sole: soleLog.exactOptional(),
   stage: z.enum(['original', 'copied', 'adopted']).exactOptional(),
   record: z.object({
     agent: z.object({
@@ -39,6 +52,7 @@ const stored = z.object({
       secured: z.array(z.enum(SECURE_PARTS)),
       origin,
       dataDir: z.string().startsWith('/'),
+      wal: z.literal(true).exactOptional(),
       leaves: z.boolean(),
       listen: listenShape.unwrap(),
       options: z.array(z.string()),
@@ -57,7 +71,7 @@ export const parseRecord = (text: string): AdoptedHost['record'] =>
 export async function readRecord(
   connection: HostConnection,
   cluster: string,
-): Promise<AdoptedHost | undefined> {
+): Promise<(AdoptedHost & { readonly sole?: SoleLog }) | undefined> {
   const path = `${directoryOf(cluster)}/record.json`;
   const file = await connection.readFile(path);
   try {
@@ -117,7 +131,11 @@ sync . 2>/dev/null || sync
 `;
 
 /** Records durably which data is current. Without a stage, the old agent runs as before. */
-export async function writeStage(site: Site, stage: AdoptionStage | undefined): Promise<void> {
-  const text = JSON.stringify({ stage, record: site.record }, null, 2);
+export async function writeStage(
+  site: Site,
+  stage: AdoptionStage | undefined,
+  sole?: SoleLog,
+): Promise<void> {
+  const text = JSON.stringify({ stage, sole, record: site.record }, null, 2);
   await runOn(site, `record=${quote(text)}\n${WRITE}`, [], msg`cannot record the adoption`);
 }

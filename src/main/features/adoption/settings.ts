@@ -5,6 +5,7 @@ import { HOST_ONLY } from '../../../shared/plan/adoption/document.js';
 import type { DocumentKeys, OldAgent } from '../../../shared/plan/adoption/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { effectiveConfig, isFilled } from '../../../shared/topology/agent-config/keys.js';
+import { mergeConfigs } from '../../../shared/topology/agent-config/values.js';
 import { agentOption } from '../../../shared/topology/fields.js';
 import { hostOf, type Node, type Topology } from '../../../shared/topology/index.js';
 import { fields, list, writtenAt } from '../../../shared/topology/lenient.js';
@@ -101,14 +102,16 @@ export function compareSettings(
   topology: Topology,
   node: Node,
   agent: RunningAgent,
-  runtime: Pick<Runtime, 'sockets'> & { readonly commands: readonly string[] },
+  runtime: Pick<Runtime, 'sockets'> & { readonly commands: readonly string[] } & Pick<OldAgent, 'wal'>,
 ): Compared {
   const imported = importConfig(agent);
   // A document in the classic style could not hold them.
   const added = topology.bootstrap === 'classic';
   const config = added ? imported.config : effectiveConfig(topology, node);
   const services = (added ? imported.services : node.services) ?? [];
-  const differs = (key: string): boolean => digestOf(config[key] ?? null) !== digestOf(imported.config[key]);
+  // The adopted document selects the WAL, whatever this one says.
+  const next = mergeConfigs([config, runtime.wal && { raft_logstore: { backend: 'wal' } }]);
+  const differs = (key: string): boolean => digestOf(next[key] ?? null) !== digestOf(imported.config[key]);
   const keptChecks = checksOf(config).map(idOf);
   const kept = (service: unknown) => services.find(({ id }) => id === idOf(service));
   const defined = list(agent.config['services']);

@@ -1,9 +1,8 @@
 /** The steps that hand a node from its old agent to a container, and back. Each continues from the stage that the host records. */
-import type Docker from 'dockerode';
-import { CLUSTER_LABEL, CONFIG_LABEL } from '../../../shared/desired/labels.js';
+
+import { CONFIG_LABEL } from '../../../shared/desired/labels.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import type { AdoptionAction } from '../../../shared/plan/adoption/types.js';
-import { english, msg, suggest } from '../../../shared/text/index.js';
+import { english, type Message, msg, suggest } from '../../../shared/text/index.js';
 import { type Action, agentOf, type StepContext, stopIfCancelled } from '../../cluster/apply/context.js';
 import {
   prepareToStop,
@@ -12,46 +11,19 @@ import {
   waitForAgentHealthy,
   waitForServersHealthy,
 } from '../../cluster/apply/gate.js';
+import { LostLog } from '../../cluster/apply/raft-log.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { assertRunning, createAndStart, inspectOrNull } from '../../cluster/apply/steps/containers.js';
+import { assertRunning, createAndStart } from '../../cluster/apply/steps/containers.js';
 import { errorText } from '../../cluster/sessions/servers.js';
 import { dockerError, orNull } from '../../host/docker/errors.js';
 import { copyFromVolume, copyToVolume, ownerIn } from './data.js';
-import { parseRecord, readRecord, type Site, writeStage } from './host-record.js';
-import { assertOldRuns, haltContainer, startOld, stopOld } from './old-agent.js';
-
-interface Handover extends Site {
-  readonly context: StepContext;
-  readonly docker: Docker;
-  readonly node: string;
-  readonly volume: string;
-}
+import { type Handover, handoverOf, ownContainer, progressOf, removeOwn } from './handover.js';
+import { type SoleLog, writeStage } from './host-record.js';
+import { blockBoltDb, unblockBoltDb } from './log-store.js';
+import { assertOldRuns, startOld, stopOld } from './old-agent.js';
+import { assertSameLog, logInVolume, setDamagedAside } from './sole-server.js';
 
 const UNKNOWN: StateBeforeStop = { index: null };
-
-async function handoverOf({ record: text, volume }: AdoptionAction, context: StepContext): Promise<Handover> {
-  const { connection, topology } = context;
-  const record = parseRecord(text);
-  const docker = await connection.docker();
-  return { connection, cluster: topology.id, record, context, docker, node: record.agent.node, volume };
-}
-
-const stageOf = async ({ connection, cluster }: Site) => (await readRecord(connection, cluster))?.stage;
-
-/** Returns Raftyard's container. The old one may have its name. */
-async function ownContainer({ docker, context, node, cluster }: Handover) {
-  const found = await inspectOrNull(docker, context.nodes.get(node)?.container ?? '');
-  return found?.Config.Labels?.[CLUSTER_LABEL] === cluster ? found : null;
-}
-
-/** Removes it, so that nothing can start it on data that is being copied or has become stale. */
-async function removeOwn(handover: Handover): Promise<void> {
-  const own = await ownContainer(handover);
-  if (own === null) return;
-  const container = handover.docker.getContainer(own.Id);
-  await haltContainer(container, !handover.record.agent.server);
-  await container.remove({ v: true });
-}
 
 /** Passes the gate, unless the agent is down already: the quorum may then be waiting for it. */
 async function passGate({ context, node }: Handover, mayBeDown: boolean): Promise<StateBeforeStop> {
@@ -68,19 +40,42 @@ async function passGate({ context, node }: Handover, mayBeDown: boolean): Promis
 /** Starts the old agent on the current data, and waits until it is healthy. */
 async function handBack(handover: Handover, before: StateBeforeStop): Promise<void> {
   const { context, node, volume } = handover;
-  const stage = await stageOf(handover);
-  if (stage === 'copied' || stage === 'adopted') {
+  const { stage } = await progressOf(handover);
+  const replaced = stage === 'copied' || stage === 'adopted';
+  if (replaced) {
     await writeStage(handover, 'copied');
     await removeOwn(handover);
     context.progress(undefined, msg`copying its data`);
     await copyFromVolume(handover, volume);
     await writeStage(handover, 'original');
   }
-  await startOld(handover);
-  await waitForAgentHealthy(context, node, before, () => assertOldRuns(handover));
+  const isWal = await blockBoltDb(handover);
+  try {
+    await startOld(handover);
+    await waitForAgentHealthy(context, node, { ...before, replaced }, () => assertOldRuns(handover));
+  } catch (error) {
+    if (!(error instanceof RaftyardError) || error.code === 'cancelled') throw error;
+    const adding = (note: Message) =>
+      new RaftyardError(error.code, msg`${error.text}; ${note}`, { cause: error });
+    if (error instanceof LostLog && replaced) {
+      // Otherwise the next run would find a healthy agent, and delete the volume.
+      await stopOld(handover);
+      await writeStage(handover, 'copied');
+      throw adding(
+        msg`it was stopped; the current data is in the volume ${volume}, and the damaged copy in ${handover.record.agent.dataDir}`,
+      );
+    }
+    throw isWal
+      ? adding(msg`if it cannot open raft.db, set raft_logstore.backend to wal in its configuration`)
+      : error;
+  }
+  if (isWal) await unblockBoltDb(handover);
   await orNull(handover.docker.getVolume(volume).remove());
   await writeStage(handover, undefined);
 }
+
+const damageText = (directory: string): Message =>
+  msg`The old agent has its original data. The damaged copy, with any writes that the new agent accepted, is kept in ${directory}`;
 
 /** Goes back after a failure, and returns the error that reports both. */
 async function afterFailure(
@@ -92,11 +87,17 @@ async function afterFailure(
   const { code, text } = dockerError(host, msg`cannot adopt ${handover.node}`, error);
   const hint = msg`Correct the cause and continue${suggest('adoption')}, or go back to the old agents${suggest('adoption-undo')}.`;
   handover.context.progress(undefined, msg`going back to the old agent`);
-  const outcome = await handBack(handover, before).then(
+  let damaged: string | undefined;
+  const goBack = async (): Promise<void> => {
+    damaged = await setDamagedAside(handover, error);
+    await handBack(handover, damaged === undefined ? before : UNKNOWN);
+  };
+  const outcome = await goBack().then(
     () => msg`the old agent is running again`,
     (second: unknown) => msg`the old agent has not recovered either: ${errorText(second)}`,
   );
-  return new RaftyardError(code, msg`${handover.node} was not adopted, and ${outcome}. The cause: ${text}`, {
+  const failure = msg`${handover.node} was not adopted, and ${outcome}. The cause: ${text}`;
+  return new RaftyardError(code, damaged === undefined ? failure : msg`${failure}. ${damageText(damaged)}`, {
     host,
     hint,
     cause: error,
@@ -108,7 +109,7 @@ export async function adoptAgent(action: Action<'agent-adopt'>, context: StepCon
   const { container, volume } = action;
   const handover = await handoverOf(action, context);
   const { docker, node, record } = handover;
-  const stage = await stageOf(handover);
+  const { stage, sole: recorded } = await progressOf(handover);
   const isCopied = stage === 'copied' || stage === 'adopted';
   const own = await ownContainer(handover);
   const stays =
@@ -119,25 +120,37 @@ export async function adoptAgent(action: Action<'agent-adopt'>, context: StepCon
   const servicesBack = await recordServices(context, node);
   const before = stays ? UNKNOWN : await passGate(handover, stage !== undefined);
   stopIfCancelled(context);
-  if (!isCopied) await writeStage(handover, 'original');
+  // The old agent of an interrupted run may be down, and the new one may have lost the log already.
+  let sole: SoleLog | undefined = isCopied
+    ? recorded
+    : (before.sole ??
+      (before === UNKNOWN && recorded !== undefined
+        ? { lastIndex: recorded.lastIndex, term: recorded.term }
+        : undefined));
+  if (!isCopied) await writeStage(handover, 'original', sole);
   try {
+    await assertSameLog(handover, sole);
     if (!stays) await removeOwn(handover);
     if (!isCopied) {
       context.progress(undefined, msg`stopping the old agent`);
       await stopOld(handover);
       context.progress(undefined, msg`copying its data`);
+      if (stage !== undefined) await unblockBoltDb(handover);
       await copyToVolume(handover, volume, owner);
-      await writeStage(handover, 'copied');
+      sole &&= { ...sole, file: await logInVolume(handover) };
+      await writeStage(handover, 'copied', sole);
     }
     context.progress(undefined, msg`starting the new agent`);
     const successor = docker.getContainer(container.name);
     // An interrupted return has turned its restart policy off.
     if (stays) await successor.update({ RestartPolicy: { Name: container.restart } });
     else await createAndStart(context, container);
-    const expected = { ...before, version: record.agent.version };
-    await waitForAgentHealthy(context, node, expected, () =>
-      assertRunning(context, successor, container.name),
-    );
+    const expected = { ...before, sole: sole ?? before.sole, replaced: true, version: record.agent.version };
+    await waitForAgentHealthy(context, node, expected, async () => {
+      await assertRunning(context, successor, container.name);
+      await assertSameLog(handover, sole);
+    });
+    await assertSameLog(handover, sole);
   } catch (error) {
     // The new agent keeps running, and the next run verifies it.
     if (error instanceof RaftyardError && error.code === 'cancelled') throw error;
@@ -155,18 +168,28 @@ export async function returnAgent(action: Action<'agent-return'>, context: StepC
   const handover = await handoverOf(action, context);
   const { node } = handover;
   const servicesBack = await recordServices(context, node);
+  const damaged = await setDamagedAside(handover);
   const state = (await ownContainer(handover))?.State;
   const runs = state?.Running === true && !state.Restarting;
-  const before = runs ? await passGate(handover, (await stageOf(handover)) !== 'adopted') : UNKNOWN;
-  stopIfCancelled(context);
+  const before = runs ? await passGate(handover, (await progressOf(handover)).stage !== 'adopted') : UNKNOWN;
+  const host = context.connection.host.name;
+  if (damaged === undefined) stopIfCancelled(context);
   try {
     await handBack(handover, before);
   } catch (error) {
-    const host = context.connection.host.name;
     const { code, text } = dockerError(host, msg`cannot go back to the old agent of ${node}`, error);
     const hint = msg`Correct the cause and try again${suggest('adoption-undo')}, or run the agent in a container again${suggest('adoption')}.`;
     throw new RaftyardError(code, text, { host, hint, cause: error });
   }
+  if (damaged !== undefined)
+    throw new RaftyardError(
+      'conflict',
+      msg`The new agent of ${node} had lost its Raft log. ${damageText(damaged)}`,
+      {
+        host,
+        hint: msg`The old agent is running again. Finish going back${suggest('adoption-undo')}.`,
+      },
+    );
   await waitForServersHealthy(context, node);
   await servicesBack();
   return 'done';

@@ -1,7 +1,9 @@
 /** Turns an imported document into that of the adopted cluster, and back. */
+
 import { API_PORT } from '../../consul/index.js';
 import { HTTPS_PORT } from '../../desired/index.js';
-import { CONFIG_KEYS } from '../../topology/agent-config/keys.js';
+import { backendIn } from '../../desired/log-store.js';
+import { CONFIG_KEYS, effectiveConfig } from '../../topology/agent-config/keys.js';
 import { edit } from '../../topology/document.js';
 import {
   type DocumentPath,
@@ -121,6 +123,8 @@ export function managedDocument(text: string, topology: Topology, records: Recor
       const own = lacking[index]?.filter((option) => !common.includes(option)) ?? [];
       if (own.length > 0) document.set([...nodeAt, 'agentOptions'], [...node.agentOptions, ...own]);
       addMissing(document, nodeAt, record.agent.nodeKeys);
+      if (record.agent.wal === true && backendIn(effectiveConfig(topology, node)) !== 'wal')
+        document.set([...nodeAt, 'config', 'raft_logstore', 'backend'], 'wal');
       const listen = unusualListeners(record.agent, exposed ? '0.0.0.0' : '127.0.0.1');
       if (Object.keys(listen).length > 0) addMissing(document, hostAt, { listen });
       dropHostOnly(document, nodeAt, ['config']);

@@ -36,6 +36,8 @@ export interface OldAgent {
   readonly origin: Origin;
   /** Path on the host. */
   readonly dataDir: string;
+  /** Its Raft log is in `raft/wal`, which its version reads only if configured to. */
+  readonly wal?: true;
   /** It would leave the cluster on SIGTERM. */
   readonly leaves: boolean;
   /** Where the host's applications reach it. */

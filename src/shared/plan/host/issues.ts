@@ -3,6 +3,7 @@
 import { hooks } from '../../capabilities/contract/index.js';
 import { imageFamily, isEnterprise, parseAgentCommand, versionOfImage } from '../../consul/index.js';
 import { backupContainerName, CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
+import { commandReadsWal, readsWal, SELECT_WAL } from '../../desired/log-store.js';
 import { wantsPrometheus } from '../../desired/telemetry.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
@@ -327,7 +328,7 @@ export function upgradeBlocker(
 }
 
 /**
- * Returns a blocker for an older Consul on the Raft log of a newer one, otherwise null: it would start with an empty log, without an error.
+ * Returns a blocker for a server that would ignore its log in `raft/wal`, otherwise null: it would start with an empty log, without an error.
  * Applies to servers that do not answer: data that `destroy --keep-data` left, or that another image is to take over.
  */
 export function emptyLogBlocker(
@@ -336,17 +337,21 @@ export function emptyLogBlocker(
   existing: ContainerFacts | undefined,
 ): PlanIssue | null {
   const name = (existing && dataVolumeOf(existing)) ?? node.volume?.name;
-  if (node.role !== 'server' || name === undefined || has(node.version, 'data', 'raft/wal')) return null;
+  if (node.role !== 'server' || name === undefined || commandReadsWal(node.version, node.container.command))
+    return null;
   // The same image continues with the log that it created, whatever its configuration.
   const left =
     existing === undefined ? volume : existing.image === node.container.image ? undefined : existing;
   if (left?.wal !== true) return null;
   const wal = firstWith('data', 'raft/wal');
+  const newer = msg`Use Consul ${wal} or later in the document. To downgrade, remove the volume ${name} yourself, and restore a snapshot that the older Consul created.`;
   return {
     severity: 'blocker',
     code: 'data-of-newer',
     host: node.host,
-    message: msg`${node.node} would lose its data: Consul ${wal} or later created it, and Consul ${node.version ?? ''} would start with an empty Raft log, without an error`,
-    hint: msg`Use Consul ${wal} or later in the document. To downgrade, remove the volume ${name} yourself, and restore a snapshot that the older Consul created.`,
+    message: msg`${node.node} would lose its data: its Raft log is in raft/wal, and Consul ${node.version ?? ''} would start with an empty one, without an error`,
+    hint: readsWal(node.version, 'wal')
+      ? msg`${SELECT_WAL} Otherwise a newer Consul created the data. ${newer}`
+      : newer,
   };
 }

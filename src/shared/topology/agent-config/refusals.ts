@@ -87,6 +87,8 @@ const ALLOWED: readonly (readonly [keys: string, (value: unknown) => boolean])[]
     isPort,
   ],
   ['addresses.grpc addresses.grpc_tls', (value) => value === '127.0.0.1'],
+  // Consul ignores it where raft.db exists, whereas `boltdb` would hide an existing WAL.
+  ['raft_logstore.backend', (value) => value === 'wal'],
   ['disable_remote_exec', (value) => value === true],
   [
     'enable_script_checks disable_http_unprintable_char_filter disable_keyring_file auto_reload_config read_replica non_voting_server',

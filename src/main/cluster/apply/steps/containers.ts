@@ -9,6 +9,7 @@ import { allInOrder } from '../../../lib/concurrent.js';
 import { whyExited } from '../../sessions/last-log-lines.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
 import { isAgentHealthy, rollingRestart, waitForAgentHealthy } from '../gate.js';
+import { assertReadsLog } from '../raft-log.js';
 import type { StepResult } from '../scheduler.js';
 import { removeAnonymous, removeCopied } from './carry-data.js';
 
@@ -131,7 +132,7 @@ async function optionsOnHost(
 /**
  * Creates a container and starts it.
  * @param known its options, if they have been looked up
- * @throws RaftyardError docker-failed if it does not keep running
+ * @throws RaftyardError docker-failed if it does not keep running; blocked if it would ignore its Raft log
  */
 export async function createAndStart(
   context: StepContext,
@@ -141,6 +142,10 @@ export async function createAndStart(
   const docker = await context.connection.docker();
   clockStart(context);
   const container = await docker.createContainer(known ?? (await optionsOnHost(context, desired)));
+  await assertReadsLog(context, desired, container).catch(async (error: unknown) => {
+    await container.remove();
+    throw error;
+  });
   await container.start();
   await assertRunning(context, container, desired.name);
 }

@@ -4,8 +4,9 @@ import type Docker from 'dockerode';
 import { backupContainerName, CLUSTER_LABEL, NODE_LABEL } from '../../../../shared/desired/labels.js';
 import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
+import { nextVolume } from '../../../../shared/plan/host/data-move.js';
 import { english, msg, type Text } from '../../../../shared/text/index.js';
-import { dockerError, dockerStatus } from '../../../host/docker/errors.js';
+import { dockerError, dockerStatus, orNull } from '../../../host/docker/errors.js';
 import { pollUntil } from '../../../lib/wait.js';
 import type { Action, StepContext } from '../context.js';
 import {
@@ -16,6 +17,7 @@ import {
   waitForServersHealthy,
   withRollingGate,
 } from '../gate.js';
+import { assertReadsLog, LostLog } from '../raft-log.js';
 import type { StepResult } from '../scheduler.js';
 import { carryData, needsCopy, removeCopied, volumeOf } from './carry-data.js';
 import {
@@ -80,6 +82,10 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
     const old = docker.getContainer(oldId);
     const was = await old.inspect();
     const before = nameOf(was);
+    // Docker cannot read a container while it restarts it. The new one is checked in any case, before it starts.
+    await assertReadsLog(context, desired, old, version).catch((error: unknown) =>
+      error instanceof RaftyardError ? restoreOldFiles(context, error) : undefined,
+    );
     const kept = await backupContainer(context, docker, action, was);
     const servicesBack = live ? await recordServices(context, node) : undefined;
     const beforeStop = live
@@ -107,10 +113,15 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
     const up = (): Promise<void> => assertRunning(context, successor, desired.name);
     try {
       await createAndStart(context, await carryData(context, last.was, desired));
-      if (beforeStop !== undefined) await waitForAgentHealthy(context, node, { ...beforeStop, version }, up);
+      // The plan has asked before it gives up data that is on no volume.
+      const sole = volumeOf(last.was) === undefined ? undefined : beforeStop?.sole;
+      if (beforeStop !== undefined)
+        await waitForAgentHealthy(context, node, { ...beforeStop, sole, version, replaced: true }, up);
     } catch (error) {
       const kind = { ...last, tried: kept === null ? [] : [was], desired };
-      throw failed(context, desired.name, error, await undo(() => keepOrRollBack(context, kind)));
+      const end =
+        error instanceof LostLog && needsCopy(last.was, desired) ? returnToOriginal : keepOrRollBack;
+      throw failed(context, desired.name, error, await undo(() => end(context, kind)));
     }
     const copied = needsCopy(last.was, desired);
     // With an unverified successor, a container that has the original data or was left by an earlier recreation is removed by a later step.
@@ -224,18 +235,26 @@ async function keepOrRollBack(
       what: msg`it was not rolled back because the newer Consul may have changed the data; the old container is kept as ${backupContainerName(desired.name)}`,
       hint: msg`Fix the problem shown in its log, then apply again. An older Consul may silently ignore this data: to downgrade, restore a snapshot.`,
     };
-  await docker
-    .getContainer(desired.name)
-    .remove({ force: true })
-    .catch((error: unknown) => {
-      if (dockerStatus(error) !== 404) throw error;
-    });
+  await orNull(docker.getContainer(desired.name).remove({ force: true }));
   const kept = await restartOldContainer(context, { old, was, desired });
   return {
     rolledBack: true,
     what: kept
       ? msg`the old container is running again`
       : msg`the old container is running again, with the new files, because the old ones could not be restored`,
+  };
+}
+
+/** Restarts a sole server's old container on its own volume, after the successor has lost the log of its copy. */
+async function returnToOriginal(context: StepContext, { old, was, desired }: Failed): Promise<Outcome> {
+  const docker = await context.connection.docker();
+  const successor = await inspectOrNull(docker, desired.name);
+  if (successor !== null && successor.Id !== was.Id)
+    await docker.getContainer(successor.Id).remove({ force: true });
+  await restartOldContainer(context, { old, was, desired });
+  return {
+    what: msg`the old container is running again on the original data, and the damaged copy is kept in the volume ${nextVolume(volumeOf(was) ?? '', desired)}`,
+    hint: msg`Writes that the new agent accepted are only in that copy. Check what the image does to its data directory, and apply again.`,
   };
 }
 
