@@ -26,7 +26,7 @@ export class AdoptionStory {
   readonly file = join(this.folder, 'shop.raftyard');
   readonly passphraseFile = this.save('passphrase', 'a passphrase for the story');
   readonly application: Writer;
-  readonly #computer: Computer;
+  #computer: Computer;
   readonly #management: string;
   readonly #original: readonly Machine[];
   #before: unknown;
@@ -47,6 +47,11 @@ export class AdoptionStory {
     return [...this.servers, ...this.clients];
   }
 
+  /** Continues on a computer that has only the document. */
+  changeComputer(): void {
+    this.#computer = new Computer('colleague', this.file, this);
+  }
+
   log(text: string): void {
     appendFileSync(join(this.folder, 'commands.log'), text);
   }
@@ -64,6 +69,14 @@ export class AdoptionStory {
   /** Runs a command on the document, and returns its output. @throws Error unless it exits with `code` */
   run(code: number, command: string, ...options: readonly string[]): Promise<string> {
     return this.#computer.expect(code, ...this.#words(command, options));
+  }
+
+  /** Runs a command with --yes, and returns all of its output on one line. @throws Error unless it exits with 1 */
+  async fail(command: string, ...options: readonly string[]): Promise<string> {
+    const words = this.#words(command, ['--yes', ...options]);
+    const ended = await this.#computer.attempt(...words);
+    if (ended.code !== 1) throw this.#computer.failure(words, `exited with ${ended.code}, not 1`, ended);
+    return (ended.stdout + ended.stderr).replace(/\s+/g, ' ');
   }
 
   /** Runs `adopt`, and kills it at the first event that matches. @throws Error if it ends before that */
