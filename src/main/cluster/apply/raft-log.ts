@@ -8,6 +8,9 @@ import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import { walIn } from '../preflight/last-seen.js';
 import type { GateContext } from './context.js';
 
+/** Longer than in preflight: here a timeout fails the step. */
+const READ_MS = 60_000;
+
 /** Where a datacenter's only server stood before it was stopped. */
 export interface LogPosition {
   readonly lastIndex: number;
@@ -58,7 +61,7 @@ export async function assertReadsLog(
   version?: string,
 ): Promise<void> {
   if (!command.includes('-server') || commandReadsWal(version ?? (await versionIn(holder)), command)) return;
-  if (await walIn(await connection.docker(), { id: holder.id, image }))
+  if (await walIn(await connection.docker(), { id: holder.id, image }, READ_MS))
     throw new RaftyardError(
       'blocked',
       msg`${hostname} has its Raft log in raft/wal, and its new container is not configured to read it`,

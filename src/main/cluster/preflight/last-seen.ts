@@ -45,10 +45,11 @@ const [WAL, BOLT] = ['wal', 'raft.db'];
 export async function walIn(
   docker: Docker,
   { id, image }: Pick<ContainerFacts, 'id' | 'image'>,
+  timeoutMs = TIMEOUT_MS,
 ): Promise<boolean> {
   const has = async (name: string): Promise<boolean> => {
     const path = `${imageFamily(image).dataDir}/raft/${name}`;
-    const abortSignal = AbortSignal.timeout(TIMEOUT_MS);
+    const abortSignal = AbortSignal.timeout(timeoutMs);
     return (await orNull(docker.getContainer(id).infoArchive({ path, abortSignal }))) !== null;
   };
   return (await has(WAL)) && !(await has(BOLT));
