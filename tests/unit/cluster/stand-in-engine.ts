@@ -124,6 +124,7 @@ export class StandInEngine {
         };
       },
       logs: async () => Buffer.from('it cannot start'),
+      infoArchive: () => Promise.reject(refusal(404, 'no such file')),
       start: async () => this.start(key),
       stop: async () => {
         const held = this.#find(key);
