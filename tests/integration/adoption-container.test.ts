@@ -126,6 +126,15 @@ describe('a sole server in a container', { timeout: 600_000, retry: 0 }, () => {
     expect(await refusalOfWal(apply)).toContain('is not configured to read it');
   });
 
+  more.it('starts again after a new container has crashed and left its metadata empty', async () => {
+    await inRaft(': >../server_metadata.json');
+    const output = await withEdit({ agentOptions: ['-no-such-option'] }, () =>
+      story.fail('apply', '--expose-api'),
+    );
+    expect(output).toContain('the old container is running again');
+    await story.judge();
+  });
+
   more.it('returns to its volume if it loses the log while its data moves', async () => {
     const image = await imageThatRuns(server, CONSUL, DELETE_LOG);
     const output = await withEdit({ image, data: 'anonymous' }, () => story.fail('apply', '--expose-api'));

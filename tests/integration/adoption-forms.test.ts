@@ -155,7 +155,8 @@ more.describe('a single server on a bridge, and a process with its own ports', L
     expect(
       await second.run('cd /proc/$(cat /srv/agent/pid); stat -c %U .; grep -az ^NOTE environ'),
     ).toContain("nobody\nNOTE=it's kept");
-    await exits(0, 'status');
+    // Gossip may need a round to tell the restarted server of its client.
+    await until('status is healthy', 90_000, async () => (await exits(0, 'status')) !== '');
   });
 });
 

@@ -13,7 +13,8 @@ export const DATA_ENTRIES = 'raft serf services checks node-id server_metadata.j
 
 /**
  * Arguments: source, destination, owner (empty: that of the destination's data) and node ID. What the destination has is set aside, never
- * deleted. Its directories stay in place, since they may be links or mount points.
+ * deleted. Its directories stay in place, since they may be links or mount points. Empty files are left out: a server that crashes at its
+ * start can leave `server_metadata.json` empty, and no server starts with that.
  */
 export const COPY_DATA = `[ -d "$1/serf" ] || { echo "$1 has no Consul data" >&2; exit 1; }
 cd -- "$2"
@@ -35,7 +36,7 @@ for entry in ${DATA_ENTRIES}; do
     mkdir -p "$entry"
     cp -pR "$1/$entry/." "$entry/"
     entry=$entry/
-  elif [ -e "$1/$entry" ]; then
+  elif [ -s "$1/$entry" ]; then
     cp -pR "$1/$entry" "$entry"
   else
     continue

@@ -20,6 +20,12 @@ describe.runIf(process.platform === 'linux')('copying an agent’s data', () => 
     expect(sh('find to -name raft.db -exec cat {} +')).toBe('old\n');
   });
 
+  it('leaves out the empty metadata of a server that crashed', () => {
+    sh('mkdir -p crashed/serf old/serf; : >crashed/server_metadata.json; echo {} >old/server_metadata.json');
+    sh(COPY_DATA, `${cwd}/crashed`, `${cwd}/old`, '', 'the-id');
+    expect(sh('ls old')).toMatch(/^node-id\nraftyard-replaced-.*\nserf\n$/);
+  });
+
   it('changes nothing if the source has no data', () => {
     sh('mkdir -p empty full/serf; echo id >full/node-id');
     expect(() => sh(COPY_DATA, `${cwd}/empty`, `${cwd}/full`, '', 'other')).toThrow(

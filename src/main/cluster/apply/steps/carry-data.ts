@@ -1,9 +1,11 @@
 /** Gives a new container the data of the one that it replaces, and deletes volumes that have served their purpose. */
+
 import type Docker from 'dockerode';
 import { imageFamily } from '../../../../shared/consul/index.js';
 import { CLUSTER_LABEL, COPIED_FROM_LABEL, NODE_LABEL } from '../../../../shared/desired/labels.js';
 import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
+import { SERVER_METADATA } from '../../../../shared/plan/cluster/rejoin-age.js';
 import { anonymousCopyOf, nextVolume, REPLACED_DATA } from '../../../../shared/plan/host/data-move.js';
 import { isAnonymousVolume } from '../../../../shared/plan/server-data.js';
 import { msg } from '../../../../shared/text/index.js';
@@ -92,6 +94,16 @@ export async function carryData(
       { host: connection.host.name },
     );
   return { ...desired, mounts, labels: { ...desired.labels, [COPIED_FROM_LABEL]: from } };
+}
+
+/** Removes the empty metadata file that a server can leave if it crashes at its start. No server starts with that file. */
+export async function removeEmptyMetadata({ connection }: StepContext, container: Info): Promise<void> {
+  const volume = volumeOf(container);
+  if (volume === undefined) return;
+  const { Mountpoint } = await (await connection.docker()).getVolume(volume).inspect();
+  await connection.script('[ -s "$1" ] || rm -f -- "$1"', [`${Mountpoint}/${SERVER_METADATA}`], {
+    root: true,
+  });
 }
 
 /** Deletes a volume, unless a container uses it. */

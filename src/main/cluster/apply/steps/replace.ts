@@ -19,7 +19,7 @@ import {
 } from '../gate.js';
 import { assertReadsLog, LostLog } from '../raft-log.js';
 import type { StepResult } from '../scheduler.js';
-import { carryData, needsCopy, removeCopied, volumeOf } from './carry-data.js';
+import { carryData, needsCopy, removeCopied, removeEmptyMetadata, volumeOf } from './carry-data.js';
 import {
   assertRunning,
   createAndStart,
@@ -236,6 +236,8 @@ async function keepOrRollBack(
       hint: msg`Fix the problem shown in its log, then apply again. An older Consul may silently ignore this data: to downgrade, restore a snapshot.`,
     };
   await orNull(docker.getContainer(desired.name).remove({ force: true }));
+  // The old container is started in any case.
+  await removeEmptyMetadata(context, was).catch(() => undefined);
   const kept = await restartOldContainer(context, { old, was, desired });
   return {
     rolledBack: true,
