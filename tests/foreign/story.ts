@@ -133,7 +133,11 @@ export class AdoptionStory {
   /** Registers the application with every agent, and imports the cluster. */
   async begin(): Promise<void> {
     for (const machine of this.machines) {
-      await this.application.on(machine).put('agent/service/register', { Name: SERVICE, Port: 80 });
+      // A follower may not have the application's new token yet.
+      await until(`${machine.name} registers the application`, START_MS, async () => {
+        await this.application.on(machine).put('agent/service/register', { Name: SERVICE, Port: 80 });
+        return true;
+      });
       await this.application.write(machine);
     }
     // Before 1.11, a new follower stays in legacy ACL mode for a while.
