@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * npm run test:repeat -- N: runs the full test suite N times in sequence. Each run appends a line of JSON to test-times.jsonl: commit,
- * duration of each part, failures and tests that were not run.
+ * duration of each part, failures, retries and tests that were not run.
  */
 import { join } from 'node:path';
 import { heading, main, root, run, Stop } from './lib/run.mjs';

@@ -1,4 +1,4 @@
-/** Runs the parts of a test run, and records what passed, failed or was not run. */
+/** Runs the parts of a test run, and records what passed, failed, needed a retry or was not run. */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,6 +25,8 @@ export class TestReport {
   #failed = 0;
   /** Repeated at the end, where a reader of a long log looks first. */
   #failures = [];
+  /** Tests that passed only on retry, which indicates a bug in the product or the test. */
+  #secondTries = [];
   /** `{ file, took }` of every test file, slowest first. */
   #files = [];
   /** Files that this computer cannot run, and tests that skipped themselves, each with its reason. */
@@ -121,6 +123,8 @@ export class TestReport {
       for (const test of file.assertionResults) {
         const messages = test.failureMessages ?? [];
         if (test.status === 'failed') this.#failures.push(failureEntry(file.name, test.fullName, messages));
+        else if (test.status === 'passed' && messages.length > 0)
+          this.#secondTries.push(failureEntry(file.name, test.fullName, messages));
       }
     }
     return result.numFailedTests + broken.length;
@@ -148,6 +152,7 @@ export class TestReport {
     heading(`Summary of ${name}`);
     for (const part of [...this.#parts, { title: 'All', good: this.#failed === 0, took }])
       console.log(`${part.good ? 'passed' : 'FAILED'}  ${part.title.padEnd(28)} ${seconds(part.took)}`);
+    list('Passed on retry', this.#secondTries);
     try {
       this.#keep(name, took);
     } catch (error) {
@@ -169,6 +174,7 @@ export class TestReport {
       seconds: Math.round(took / 1000),
       parts: Object.fromEntries(this.#parts.map((part) => [part.title, Math.round(part.took / 1000)])),
       files: Object.fromEntries(this.#files.map(({ file, took }) => [file, Math.round(took / 1000)])),
+      secondTries: this.#secondTries.map((test) => test.split('\n')[0]),
       notRun: this.#notRun,
       failures: this.#failures.map((failure) => failure.split('\n')[0]),
     };
@@ -192,7 +198,7 @@ function summaryOf(message, file) {
     : [...all.slice(0, FIRST_LINES), '…', ...all.slice(-LAST_LINES)];
 }
 
-/** Returns a test's name and each of its errors: its cleanup can fail too. */
+/** Returns a test's name and the error of each attempt: a retry can fail for another reason. */
 export function failureEntry(file, test, messages) {
   const lines = [...new Set(messages)].flatMap((message) => summaryOf(message, file));
   return [`${relative(root, file)}: ${test}`, ...lines.map((line) => `    ${line}`)].join('\n');
