@@ -86,7 +86,7 @@ async function planDelete(keys: Keys, paths: readonly string[]): Promise<Draft> 
 export function refuseOddName(path: string): void {
   if (addressable(path) === path) return;
   throw new RaftyardError('usage', msg`applications could not read a key named ${JSON.stringify(path)}`, {
-    hint: msg`Use a name without a leading or double slash, a . or .. segment, or unprintable characters.`,
+    hint: msg`Use a name without a leading or double slash, a . or .. segment, outer spaces, or unprintable characters.`,
   });
 }
 
