@@ -95,7 +95,8 @@ describe('a secured cluster', () => {
     const set = await time(guard.unit, 'ActiveEnter');
     expect(set).toBeGreaterThan(0);
     expect(set).toBeLessThanOrEqual(await time('docker', 'InactiveExit'));
-    expect(await isSet()).toBe(true);
+    // firewalld counts as started before it flushes iptables, so the service may have to set the rule again.
+    await until('the rule', 30_000, isSet);
     expect(await changesLeft(topology, secrets)).toBe(0);
   });
 
@@ -207,6 +208,8 @@ more.describe.each(FIREWALLS)('with the firewall $name', ({ change, packages, st
     await at('ip link add br-ex type bridge');
     await until('a rule for br-ex', 30_000, isSet);
     expect(await guardTraces(hosts, HOST).finally(() => at('ip link del br-ex'))).toMatch(/br-ex.* drop/i);
+    // The rule changes once more, which would outdate the next plan.
+    await until('the rule without br-ex', 30_000, isSet);
   });
 
   it('leaves nothing after destroy', async () => {

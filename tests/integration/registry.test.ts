@@ -16,6 +16,8 @@ import { english } from '../../src/shared/text/index.js';
 import { readTopology, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { withoutTag } from '../../src/shared/values/index.js';
+import { rangeUp } from '../../src/main/range/index.js';
+import { givenConsul } from './given.js';
 import { temporaryFolder } from '../temporary.js';
 import { loadInto, saveImage } from './own-engine.js';
 import { LOGIN, MIRROR, push, registryHere, removeRegistry, startRegistry } from './registry.js';
@@ -118,6 +120,10 @@ afterAll(async () => {
       name,
       `${others} | sort -u | xargs -r docker rmi -f >/dev/null 2>&1; docker image prune -f >/dev/null`,
     );
+  });
+  // With --consul, the hosts have also lost Debian's Consul.
+  await rangeUp({ name: range.name, consul: givenConsul(), pull: false });
+  await everywhere(async (name) => {
     const there = await rootScript(topology, name, "docker images -a --format '{{.Repository}}:{{.Tag}}'");
     expect(there.split('\n').sort()).toEqual([...range.images].sort());
   });
