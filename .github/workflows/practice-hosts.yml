@@ -50,7 +50,6 @@ jobs:
           chmod o+x "$HOME"
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Install micromamba
-        if: inputs.script != 'test:all'
         run: |
           "$CONDA/bin/conda" create -y -q -p "$RUNNER_TEMP/micromamba" --override-channels -c conda-forge micromamba
           sudo ln -s "$RUNNER_TEMP/micromamba/bin/micromamba" /usr/local/bin/

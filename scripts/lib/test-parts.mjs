@@ -30,7 +30,7 @@ const PARTS = [
     title: 'Integration tests',
     suite: 'all',
     project: 'integration',
-    lanes: 5,
+    lanes: 6,
     programs: {
       ssh: 'openssh-client',
       'docker-compose': 'docker-compose',
