@@ -1,6 +1,8 @@
 /** An agent that validates key names, imitated after https://github.com/hashicorp/consul/pull/23185 and pull/22939. */
+
 import { expect, it } from 'vitest';
 import { consulApi } from '../../../src/main/consul/client.js';
+import { refuseOddName } from '../../../src/main/features/kv/plan.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../../../src/main/host/types.js';
 
 const KEYS = ['/root', ' first', 'a/last ', 'a/../up', 'a/..%2Fup'];
@@ -40,4 +42,11 @@ it('names the setting that allows changing such a key', async () => {
     retryable: false,
     hint: { template: expect.stringContaining('disable_kv_key_validation') },
   });
+});
+
+it('refuses a new name with outer spaces only where Consul rejects them', async () => {
+  const on = (rejects: boolean) => ({ rejectsOuterSpaces: async () => rejects });
+  await expect(refuseOddName(on(false), '  a/b  ')).resolves.toBeUndefined();
+  await expect(refuseOddName(on(true), 'a/b ')).rejects.toThrow('could not read a key');
+  await expect(refuseOddName(on(false), 'a//b ')).rejects.toThrow('could not read a key');
 });

@@ -1,4 +1,5 @@
 /** Reads and changes the keys of a datacenter: compares first, and writes only keys that are unchanged since they were shown. */
+
 import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import {
@@ -13,6 +14,7 @@ import { isFolder, pathOf } from '../../../shared/live/key-paths.js';
 import { inTransactions, type KeyTransaction } from '../../../shared/live/key-transactions.js';
 import { type Message, msg, nameList, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { reaches } from '../../../shared/values/index.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
 import { permissionsOf } from '../../cluster/sessions/connected-agent.js';
 import { queryAgent } from '../../cluster/sessions/query-agent.js';
@@ -95,6 +97,11 @@ export class Keys {
       });
       return { scope, stored, warnings };
     });
+  }
+
+  /** Returns whether Consul is known to reject names with outer spaces. A token for keys may not read the version; Consul then decides. */
+  rejectsOuterSpaces(): Promise<boolean> {
+    return this.#ask(async (api) => reaches(await api.version().catch(() => undefined), '1.22.0') === true);
   }
 
   /** Returns the names of all keys in the folders. */

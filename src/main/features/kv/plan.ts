@@ -83,8 +83,10 @@ async function planDelete(keys: Keys, paths: readonly string[]): Promise<Draft> 
 }
 
 /** Refuses a new name that only transactions can reach. @throws RaftyardError usage */
-export function refuseOddName(path: string): void {
+export async function refuseOddName(keys: Pick<Keys, 'rejectsOuterSpaces'>, path: string): Promise<void> {
   if (addressable(path) === path) return;
+  const covered = path.replace(/^ | $/g, '_');
+  if (addressable(covered) === covered && !(await keys.rejectsOuterSpaces())) return;
   throw new RaftyardError('usage', msg`applications could not read a key named ${JSON.stringify(path)}`, {
     hint: msg`Use a name without a leading or double slash, a . or .. segment, outer spaces, or unprintable characters.`,
   });
@@ -113,7 +115,7 @@ function targetsOf(pairs: readonly KeyPair[], { stored }: KeyReading) {
 async function planCopy(keys: Keys, given: readonly KeyPair[], move: boolean): Promise<Draft> {
   const pairs = given.map(likePair);
   const [whole, places] = [pairs.map(({ from }) => from), pairs.map(({ to }) => to)];
-  for (const { to } of given) refuseOddName(to);
+  for (const { to } of given) await refuseOddName(keys, to);
   const reading = await keys.read(scopeOf([...whole, ...places]));
   const targets = targetsOf(pairs, reading);
   // The empty key that stands for a folder has no counterpart at the root.

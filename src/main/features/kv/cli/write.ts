@@ -108,9 +108,9 @@ export async function put(
   options: KvOptions,
 ): Promise<number> {
   const key = keyFrom(word);
-  refuseOddName(key);
   const bytes = await readBytes(input, input === '-' ? app.io.raw.stdin() : undefined);
   const keys = await keysOf(app, file, options);
+  await refuseOddName(keys, key);
   const plan = await planEdit(keys, { key, after: { base64: bytes.toString('base64') } });
   // A script's log should not receive the value unasked.
   const verbose = options.verbose ?? (app.io.interactive && options.yes !== true);
