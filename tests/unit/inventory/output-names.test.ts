@@ -65,3 +65,7 @@ it('warns if names leave open whether two outputs list the same machines', () =>
   expect(hosts(text)).toHaveLength(6);
   expect(said(text)).toContain('read "consul_front" and "consul_back" as different hosts');
 });
+
+it('does not take the positions in a map for host names', () => {
+  expect(hosts(output({ public_ips: { ...OUTER }, private_ips: { ...INNER } }))).toEqual(JOINED);
+});

@@ -136,10 +136,18 @@ function hostsIn(value: unknown, place: Place, lineOf: LineOf): Found<Item>[] {
       item,
       isKind
         ? { key: `${key}_${field}`, variables: shared, groups: within }
-        : { name: field, groups: within, path: [...path, field], variables: shared },
+        : {
+            name: isIndex(field) ? undefined : field,
+            groups: within,
+            path: [...path, field],
+            variables: shared,
+          },
     );
   });
 }
+
+/** `for_each` over the positions of a list gives such keys, which name no machine. */
+const isIndex = (key: string): boolean => /^\d+$/.test(key);
 
 const notHosts = (name: string, lineOf: LineOf): Item =>
   warning(lineOf(name), msg`skipped "${show(name)}": not a list of cluster hosts`);
