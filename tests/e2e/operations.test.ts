@@ -266,7 +266,12 @@ describe('Consul’s own UI', () => {
     expect((await visit(new URL('/ui/', address).href)).status).toBe(403);
     // Chromium as an external browser: a separate session without the app's restrictions.
     const shown = await app.electron.evaluate(async ({ BrowserWindow }, url) => {
-      const browser = new BrowserWindow({ show: false, webPreferences: { partition: 'a-browser' } });
+      // In a narrow window, newer versions of the UI hide their navigation.
+      const browser = new BrowserWindow({
+        show: false,
+        width: 1400,
+        webPreferences: { partition: 'a-browser' },
+      });
       const output: string[] = [];
       browser.webContents.on('console-message', ({ message }) => output.push(message));
       await browser.loadURL(url);
@@ -274,7 +279,7 @@ describe('Consul’s own UI', () => {
       const deadline = Date.now() + 30_000;
       while (Date.now() < deadline && !/node[123]/.test(String(await run('document.body.innerText'))))
         await run(
-          `[...document.querySelectorAll('a')].find((link) => /^\\s*Nodes/.test(link.innerText))?.click()`,
+          `location.pathname.includes('/nodes') || [...document.querySelectorAll('a')].find((link) => /^\\s*Nodes/.test(link.innerText))?.click()`,
         );
       const result = {
         text: String(await run('document.body.innerText')),
