@@ -250,11 +250,8 @@ it('guards an open document, whose permission, plans and edits do not pass to an
   expect(JSON.parse(await production.http('GET', 'kv/?keys'))).toEqual(['owner']);
 });
 
-it.each([
-  ['operator = "read"', 1],
-  ['node_prefix "" { policy = "read" }', 1],
-  ['', 0],
-])('reads the IDs with the rule “%s”, or else warns', async (rule, code) => {
+/** Sets LIMITED_TOKEN to a token of the secured cluster that may write keys. */
+async function useLimitedToken(rule: string): Promise<void> {
   const [Name, SecretID] = [randomUUID(), randomUUID()];
   await secured.http(
     'PUT',
@@ -263,11 +260,32 @@ it.each([
   );
   await secured.http('PUT', 'acl/token', JSON.stringify({ SecretID, Policies: [{ Name }] }));
   vi.stubEnv('LIMITED_TOKEN', SecretID);
+}
+
+it.each([
+  ['operator = "read"', 1],
+  ['node_prefix "" { policy = "read" }', 1],
+  ['', 0],
+])('reads the IDs with the rule “%s”, or else warns', async (rule, code) => {
+  await useLimitedToken(rule);
   const { file, leadTo } = await connect(staging, '--token', 'env:LIMITED_TOKEN');
   leadTo(secured);
   const expected = code === 0 ? 'cannot read the servers’ node IDs' : OTHER;
   expect(await ran(code, 'kv', 'delete', file, 'owner', '--yes')).toContain(expected);
   expect(await ran(1, 'status', file)).toContain(expected);
+});
+
+it('recognizes another cluster by its snapshot if the token may only back up', async () => {
+  await useLimitedToken('acl = "write"');
+  const { file, name, leadTo, save, marks } = await connect(staging, '--token', 'env:LIMITED_TOKEN');
+  const archive = await save();
+  await secured.http('PUT', 'kv/owner', 'secured');
+  leadTo(secured);
+  expect(await ran(1, 'snapshot', 'save', file, '--yes')).toContain(ACCEPT);
+  expect(await ran(1, 'snapshot', 'restore', file, archive, '--replace', name)).toContain(ACCEPT);
+  expect([await ownerOf(secured), await marks()]).toEqual(['secured', ['own']]);
+  await save(ACCEPT);
+  expect(await marks()).toEqual(['own', 'other']);
 });
 
 it('follows the servers as they are replaced', async () => {

@@ -1,9 +1,11 @@
 /** Host interfaces: the only access that use cases have to SSH and Docker. */
+
 import type { IncomingMessage } from 'node:http';
 import type { Duplex, Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import type { AddressConsent } from '../../shared/features/connect/consent.js';
 import type { ConsentHost } from '../../shared/ipc/types.js';
+import type { IdentifiedServer } from '../../shared/live/identity.js';
 import type { RootAccess } from '../../shared/plan/facts.js';
 import type { Text } from '../../shared/text/index.js';
 import type { Connection } from '../../shared/topology/connection.js';
@@ -138,6 +140,8 @@ export interface HostLease {
 }
 
 export interface HostConnector {
+  /** By address: verifies the cluster by servers that its answer named. @throws RaftyardError blocked if it is another one */
+  verifyServers?(connection: HostConnection, servers: readonly IdentifiedServer[]): Promise<void>;
   /** @throws RaftyardError host-unreachable, host-key-unknown, host-key-changed, auth-failed, timeout … */
   connect(host: Host, signal?: AbortSignal): Promise<HostLease>;
   /** Absent: no registry password is requested. */

@@ -131,6 +131,7 @@ describe('a name that snapshots of two clusters have', () => {
     ]) {
       const { code, stderr } = await say(...argv, one.name, '--yes');
       expect([code > 0, stderr]).toEqual([true, expect.stringContaining('several snapshots are named')]);
+      expect(stderr).toContain(two.path);
     }
     expect([restores, existsSync(one.path), existsSync(two.path)]).toEqual([[], true, true]);
   });

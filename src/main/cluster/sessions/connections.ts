@@ -99,7 +99,7 @@ export class Connections {
     }
   }
 
-  /** Runs the check that precedes each change by address, for an operation that keeps records before its first one. @throws RaftyardError blocked */
+  /** Runs the check that precedes each change by address, for an operation that asks or keeps records before its first one. @throws RaftyardError blocked */
   async verifyCluster(of: HostsOf, signal: AbortSignal): Promise<void> {
     const guard = this.#guardOf(of);
     if (guard === undefined) return;

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import {
+  type IdentifiedServer,
   type NewClusterQuestion,
   OTHER_CLUSTER_HINT,
   otherClusterText,
@@ -13,7 +14,14 @@ import { Denials } from '../../consul/denials.js';
 import { delegateTo } from '../../host/delegate.js';
 import type { HostConnection, HostConnector, HttpRequest } from '../../host/types.js';
 import { shareServer } from '../../store/cluster-identities.js';
-import { type AddressDocument, acceptCluster, type FoundCluster, findCluster, idsOf } from './identity.js';
+import {
+  type AddressDocument,
+  acceptCluster,
+  type FoundCluster,
+  findCluster,
+  followServers,
+  idsOf,
+} from './identity.js';
 
 /** How a single command deals with another cluster. The app has none: its live view reports one, and the user accepts it there. */
 export interface IdentityPrompts {
@@ -34,6 +42,9 @@ function needsVerifying({ method, path, body }: HttpRequest): boolean {
   if (endpoint === '/v1/txn') return !readTransaction.safeParse(JSON.parse(body ?? 'null')).success;
   return endpoint !== '/v1/internal/acl/authorize';
 }
+
+const otherCluster = (address: string): RaftyardError =>
+  new RaftyardError('blocked', otherClusterText(address), { hint: OTHER_CLUSTER_HINT });
 
 const changedMeanwhile = (address: string): RaftyardError =>
   new RaftyardError('blocked', msg`the cluster at ${address} changed during this operation`, {
@@ -83,6 +94,9 @@ export class ClusterGuard {
         const lease = await connector.connect(host, signal);
         return { connection: guarded(lease.connection), release: () => lease.release() };
       },
+      verifyServers: async (link, servers) => {
+        if (await this.#acceptServers(link, servers)) pinned = undefined;
+      },
       close: () => connector.close(),
     };
   }
@@ -104,7 +118,22 @@ export class ClusterGuard {
     // The address can change again while the question is open.
     if (prompts !== undefined && (await acceptCluster(document, api, found, prompts.confirm)))
       return await this.verify(link, signal);
-    throw new RaftyardError('blocked', otherClusterText(address), { hint: OTHER_CLUSTER_HINT });
+    throw otherCluster(address);
+  }
+
+  /** Returns whether these servers were accepted as a new cluster. @throws RaftyardError blocked if they are another one's, and were not */
+  async #acceptServers(link: HostConnection, servers: readonly IdentifiedServer[]): Promise<boolean> {
+    const { document, prompts } = this;
+    const { address } = document.connection;
+    const found = { ...(await followServers(document, idsOf(servers))), servers };
+    if (found.match !== 'other') return false;
+    if (((await this.#first)?.match ?? 'unknown') !== 'unknown') throw changedMeanwhile(address);
+    const confirm = async (question: NewClusterQuestion): Promise<boolean> =>
+      prompts !== undefined && (prompts.accepts || (await prompts.confirm(question)));
+    if (!(await acceptCluster(document, this.#api(link, undefined), found, confirm)))
+      throw otherCluster(address);
+    prompts?.note(msg`Accepted the new cluster at ${address}.`);
+    return true;
   }
 
   /** Identifies the cluster once for each command, so that one that only reads also reports another. */

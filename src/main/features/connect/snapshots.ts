@@ -24,7 +24,7 @@ import type { restoreSnapshot } from '../snapshots/restore.js';
 import type { SnapshotRequest } from '../snapshots/save.js';
 import { keepSnapshot, newSnapshotPath, readSnapshot, recordOf } from '../snapshots/store/index.js';
 import { NotSent } from './guard.js';
-import { findCluster, followServers, idsOf } from './identity.js';
+import { findCluster, idsOf } from './identity.js';
 
 const FOR_LEADER = { everyMs: 500, withinMs: 120_000 };
 const MAX_TWIN_SERVERS = 3;
@@ -64,17 +64,11 @@ function describe(topology: Topology, wanted: string | undefined, context: HostC
   );
 }
 
-/** Records the servers in a new archive, which names them even to a token that cannot read them otherwise. */
-async function recordServers(
-  { id, name, connection }: Topology,
-  ids: readonly string[],
-  isOwn: boolean,
-): Promise<readonly string[]> {
+/** Records the servers of another datacenter as a part of the document's cluster. */
+async function recordFederated({ id }: Topology, ids: readonly string[]): Promise<void> {
   const known = acceptedCluster(id);
-  if (isOwn && connection !== undefined) await followServers({ id, name, connection }, ids);
-  else if (known !== null && ids.some((one) => !known.federated.includes(one)))
+  if (known !== null && ids.some((one) => !known.federated.includes(one)))
     await recordCluster(id, { servers: known.servers, federated: ids });
-  return ids;
 }
 
 /** Returns whether an archive is of another cluster than the one that answers; nothing if their servers do not show that. */
@@ -101,7 +95,7 @@ export async function saveByAddress(
   { datacenter: wanted, stale = false, reason = 'manual', out }: SnapshotRequest,
   context: HostContext,
 ): Promise<SavedSnapshot> {
-  const { api, datacenter, isOwn, leader, consul, nodes, accessor } = await describe(
+  const { api, link, datacenter, isOwn, leader, consul, nodes, accessor } = await describe(
     topology,
     wanted,
     context,
@@ -124,7 +118,14 @@ export async function saveByAddress(
   const content = await api.snapshot({ stale, from: { datacenter } });
   return await keepSnapshot(out ?? newSnapshotPath(record, false), content, record, {
     signal: context.signal,
-    identify: ({ servers }) => recordServers(topology, idsOf(servers), isOwn),
+    // An archive names its servers even to a token that cannot read them otherwise.
+    identify: async ({ servers }) => {
+      const unnamed = servers.map((server) => ({ ...server, name: '' }));
+      await (isOwn
+        ? context.connector.verifyServers?.(link, unnamed)
+        : recordFederated(topology, idsOf(servers)));
+      return idsOf(servers);
+    },
   });
 }
 

@@ -245,7 +245,11 @@ export async function verifySnapshots(
     results.push(result);
     if (app.json) continue;
     if (result.good) app.out.line(msg`${one} is valid: index ${result.index}`);
-    else app.err.line(`${app.errStyle('red', msg`error:`)} ${app.errStyle.say(result.error.message)}`);
+    else {
+      const { message, hint } = result.error;
+      app.err.line(`${app.errStyle('red', msg`error:`)} ${app.errStyle.say(message)}`);
+      if (hint !== undefined) app.err.line(hint);
+    }
   }
   if (app.json) app.result<'snapshot verify'>(results);
   return results.every(({ good }) => good) ? EXIT.good : EXIT.failed;

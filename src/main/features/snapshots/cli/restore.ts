@@ -53,6 +53,7 @@ export async function restoreSnapshot(
   await snapshots.open(cluster, wanted, topology, signal, async (archive) => {
     const planned = await snapshots.planRestore(cluster, topology, archive, options.datacenter, signal);
     show(app, topology, planned);
+    await cluster.connections.verifyCluster(topology, signal);
     await confirm(app, topology, options.replace);
     const restored = await snapshots.restore(cluster, topology, planned, {
       signal,
