@@ -1,4 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { mkdir, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
@@ -316,7 +317,9 @@ export async function rangeDown(
     }
     for (const host of state?.hosts ?? []) await forgetKeys(host);
     await rm(rangePath(name), { recursive: true, force: true });
-    await dropGiven(await givenInUse());
+    // A range that is starting has archives that its state does not name yet.
+    if (!(await rangeNames()).some((other) => existsSync(rangeLock(other))))
+      await dropGiven(await givenInUse());
     if ((await rangeNames()).length === 0) await restoreInotify(inotifyNote());
     if (options.engine !== false) {
       await stopOwnEngine(async () => (await rangeNames()).length > 0);
