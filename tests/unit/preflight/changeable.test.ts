@@ -152,5 +152,3 @@ describe('a directory that root creates', () => {
     expect([closed, join(closed, 'config'), file].map(modeOf)).toEqual([0o700, 0o755, 0o644]);
   });
 });
-
-describe('a record that somebody else wrote', () => {});
