@@ -44,10 +44,18 @@ ${RESTORE_DOCKER_RULES}
 `;
 
 const RESET_FIREWALLD = `
-systemctl is-active -q firewalld || systemctl enable --now firewalld >/dev/null 2>&1
+${BUS_FUNCTIONS}
+# systemd reports firewalld as started before it has flushed Docker's rules.
+start_firewalld() {
+  systemctl reset-failed firewalld 2>/dev/null
+  systemctl restart firewalld || exit 1
+  until [ "$(firewalld_state)" = running ]; do sleep 0.1; done
+  ${RESTART_DOCKER}
+}
+systemctl is-active -q firewalld || start_firewalld
 systemctl is-enabled -q firewalld || systemctl enable firewalld >/dev/null 2>&1
-${RESTORE_DOCKER_RULES}
 ${ZONE_RULES}
+${RESTORE_DOCKER_RULES}
 is_bare() { [ "$(zone_rules)" = "$(printf 'as 0\\nas 0\\naas 0\\na(ss) 0')" ]; }
 if ! is_bare; then
   bus '' .zone setZoneSettings2 'sa{sv}' public 2 rules_str as 0 ports 'a(ss)' 0
@@ -55,8 +63,7 @@ if ! is_bare; then
   # If firewalld cannot remove a rule, it starts again without its zone file.
   if ! is_bare; then
     rm -f /etc/firewalld/zones/public.xml /etc/firewalld/zones/public.xml.old
-    systemctl restart firewalld
-    ${RESTART_DOCKER}
+    start_firewalld
   fi
 fi
 firewalld_state
