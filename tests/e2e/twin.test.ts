@@ -1,12 +1,16 @@
 /** Rehearsals and drills in the window. */
 import { beforeEach, expect } from 'vitest';
+import { DEBIAN_CONSUL } from '../../src/main/range/consul-images.js';
 import { rangeTopology } from '../../src/main/range/index.js';
 import { afterEarlierTests } from '../integration/steps.js';
 import { range, rangeDocument, rootScript } from '../integration/support.js';
 import { appOnRange } from './fixture.js';
 import { BackupsPage } from './pages/backups.js';
 
-const it = appOnRange(() => ({ change: () => rangeTopology(range.name, { servers: 1 }) }));
+// Without a registry, the app's twin has only Debian's Consul, which cannot restore a newer one's snapshot.
+const it = appOnRange(() => ({
+  change: () => rangeTopology(range.name, { servers: 1, image: DEBIAN_CONSUL }),
+}));
 const onServer = async (script: string): Promise<string> =>
   await rootScript(await rangeDocument(), 'docker01', script);
 const LONG = { timeout: 170_000 };
