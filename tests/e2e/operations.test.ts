@@ -229,6 +229,15 @@ describe('Consul’s own UI', () => {
     const others = ['1', '2', '3'].filter((number) => number !== node);
     await rootScript(topology, `docker0${node}`, `docker stop consul0${node} >/dev/null`);
     try {
+      // The stopped server may have led, and a page that loads during the election gets errors from Consul.
+      for (const other of others)
+        await expect
+          .poll(
+            () =>
+              rootScript(topology, `docker0${other}`, 'curl -s 127.0.0.1:8500/v1/catalog/nodes?consistent'),
+            { timeout: 60_000, interval: 500 },
+          )
+          .toContain(`"node${others[0]}"`);
       await page.getByRole('button', { name: 'Start page' }).click();
       await expect
         .poll(() => chooser.inputValue(), { timeout: 60_000 })
