@@ -256,12 +256,10 @@ describe('two datacenters', () => {
     );
 
   beforeAll(async () => {
-    // Its failing check would be a second problem.
-    await rootScript(
-      topology,
-      'docker02',
-      'curl -fsS -X PUT 127.0.0.1:8500/v1/agent/service/deregister/web-2',
-    );
+    // The failing check of web-2 would be a second problem.
+    topology = withEast(await rangeDocument());
+    expect((await applyTo(topology)).summary.failed).toEqual([]);
+    await until('no problem is left', 120_000, async () => (await statusOf(topology)).healthy);
     watch = watchCluster(topology, context, {
       onState: () => undefined,
       onEvents: (list) => events.push(...list),
