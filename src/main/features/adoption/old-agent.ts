@@ -3,6 +3,7 @@ import type Docker from 'dockerode';
 import { originText, retiredName } from '../../../shared/plan/adoption/steps.js';
 import { msg } from '../../../shared/text/index.js';
 import { assertRunning, ignoreNotModified, STOP_SECONDS } from '../../cluster/apply/steps/containers.js';
+import { setRestartPolicy } from '../../host/docker/restart-policy.js';
 import { pollUntil } from '../../lib/wait.js';
 import { runOn, type Site } from './host-record.js';
 
@@ -105,7 +106,7 @@ const PROCESS_RUNS = `${FIND_PROCESS}[ ! -s program ] || [ -n "$(agents)" ] || {
  */
 export async function haltContainer(container: Docker.Container, leaves: boolean): Promise<void> {
   const isStopped = async (): Promise<boolean> => !(await container.inspect()).State.Running;
-  await container.update({ RestartPolicy: { Name: 'no' } });
+  await setRestartPolicy(container, { Name: 'no' });
   // Not `stop`, which sends the container's own stop signal. It may have exited already; the `stop` below reports other errors.
   await container.kill({ signal: leaves ? 'SIGKILL' : 'SIGTERM' }).catch(() => undefined);
   await pollUntil({ everyMs: 50, withinMs: STOP_SECONDS * 1000 }, isStopped, Boolean);
@@ -139,7 +140,7 @@ export async function startOld(site: Site): Promise<void> {
   else {
     const container = (await site.connection.docker()).getContainer(origin.id);
     await rename(container, origin.name);
-    await container.update({ RestartPolicy: origin.restart });
+    await setRestartPolicy(container, origin.restart);
     await container.start().catch(ignoreNotModified);
   }
 }

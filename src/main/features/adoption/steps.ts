@@ -16,6 +16,7 @@ import type { StepResult } from '../../cluster/apply/scheduler.js';
 import { assertRunning, createAndStart } from '../../cluster/apply/steps/containers.js';
 import { errorText } from '../../cluster/sessions/servers.js';
 import { dockerError, orNull } from '../../host/docker/errors.js';
+import { setRestartPolicy } from '../../host/docker/restart-policy.js';
 import { copyFromVolume, copyToVolume, ownerIn } from './data.js';
 import { type Handover, handoverOf, ownContainer, progressOf, removeOwn } from './handover.js';
 import { type SoleLog, writeStage } from './host-record.js';
@@ -143,7 +144,7 @@ export async function adoptAgent(action: Action<'agent-adopt'>, context: StepCon
     context.progress(undefined, msg`starting the new agent`);
     const successor = docker.getContainer(container.name);
     // An interrupted return has turned its restart policy off.
-    if (stays) await successor.update({ RestartPolicy: { Name: container.restart } });
+    if (stays) await setRestartPolicy(successor, { Name: container.restart });
     else await createAndStart(context, container);
     const expected = { ...before, sole: sole ?? before.sole, replaced: true, version: record.agent.version };
     await waitForAgentHealthy(context, node, expected, async () => {

@@ -9,6 +9,7 @@ import type { ConsulApi } from '../../../consul/client.js';
 import { runInContainer } from '../../../consul/exec-http.js';
 import { Absent } from '../../../consul/refusals.js';
 import { dockerError } from '../../../host/docker/errors.js';
+import { setRestartPolicy } from '../../../host/docker/restart-policy.js';
 import { agentApi, errorText, joinReasons, type NodeLocation } from '../../sessions/servers.js';
 import { verifiedAgent } from '../../sessions/verified-agent.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
@@ -27,7 +28,7 @@ const PAUSE_MS = 250;
 const AGAIN_MS = 3_000;
 
 /** Otherwise Docker would restart an agent that has left, and `retry_join` would rejoin it. */
-const NEVER = { RestartPolicy: { Name: 'no' } };
+const NEVER = { Name: 'no' };
 
 /**
  * Requests a graceful leave; before Consul 0.7 only the CLI supports this. The connection often closes when the agent exits, so the other
@@ -65,7 +66,7 @@ async function leaveAndStop(
   const was = await inspectOrNull(docker, id);
   if (was === null) return;
   const container = docker.getContainer(id);
-  await container.update(NEVER);
+  await setRestartPolicy(container, NEVER);
   if (was.State.Running && (await askToLeave(action, name, context)))
     await pollInStep(
       context,

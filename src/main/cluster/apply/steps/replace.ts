@@ -7,6 +7,7 @@ import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
 import { nextVolume } from '../../../../shared/plan/host/data-move.js';
 import { english, msg, type Text } from '../../../../shared/text/index.js';
 import { dockerError, dockerStatus, orNull } from '../../../host/docker/errors.js';
+import { setRestartPolicy } from '../../../host/docker/restart-policy.js';
 import { pollUntil } from '../../../lib/wait.js';
 import type { Action, StepContext } from '../context.js';
 import {
@@ -34,7 +35,7 @@ import { discardBackups, restoreBackups } from './former-files.js';
 const nameOf = (container: Docker.ContainerInspectInfo): string => container.Name.replace(/^\//, '');
 
 /** Restart policy of the renamed old container; otherwise a reboot would start two agents on the same data. */
-const NEVER = { RestartPolicy: { Name: 'no' } };
+const NEVER = { Name: 'no' };
 
 /**
  * Returns the container that an earlier recreation renamed, if its successor never recovered: it has the last healthy data. Returns null if
@@ -92,7 +93,7 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
       ? await prepareToStop(context, node).catch((error) => restoreOldFiles(context, error))
       : undefined;
     try {
-      await old.update(NEVER);
+      await setRestartPolicy(old, NEVER);
       await ensureStopped(old);
       if (kept !== null) await old.remove({ v: false });
       // An interrupted run may have renamed it already.
@@ -272,7 +273,7 @@ async function restartOldContainer(
   const before = nameOf(was);
   const name = before === backupContainerName(desired.name) ? desired.name : before;
   if (nameOf(await old.inspect()) !== name) await old.rename({ name });
-  await old.update({ RestartPolicy: policyOf(was, desired) });
+  await setRestartPolicy(old, policyOf(was, desired));
   const kept = await restoreBackups(context).then(
     () => true,
     () => false,
