@@ -86,7 +86,8 @@ describe('a cluster that is secured by one switch', () => {
       .poll(() => page.getByTestId('live-facts').textContent(), { timeout: 30_000 })
       .toMatch(/gossip and RPC encrypted[\s\S]*Certificate expires/);
     // Before any token exists, the apply itself polls for the quorum and the ACL system, and asks each agent about its gossip.
-    const polls = /url=\/v1\/(agent\/members|operator\/raft\/configuration|acl\/bootstrap)/;
+    // It also repeats setting a follower's token until that server has received the management token.
+    const polls = /url=\/v1\/(agent\/members|agent\/token\/|operator\/raft\/configuration|acl\/bootstrap)/;
     const denied = (await deniedRequests()).filter((line) => !polls.test(line));
     expect(denied.length, denied.join('\n')).toBeLessThan(7);
   }, 240_000);
