@@ -352,7 +352,8 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     '%s rejects a response of an unexpected shape',
     async ([, [ask, path, field]], { skip }) => {
       const output = answer(version, form, { method: 'GET', path });
-      skip(output.status !== 200, 'the recorded agent has no keyring, no ACLs, or no metrics yet');
+      // The recorded agent has no keyring, no ACLs, or no metrics yet. With a reason, the summary would list each case.
+      skip(output.status !== 200);
       for (const instead of [undefined, { unlike: 'any' }]) {
         const body = JSON.stringify(without(JSON.parse(output.body), field, instead));
         // An empty list is `null` in Go.
