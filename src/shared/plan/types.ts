@@ -358,6 +358,8 @@ export interface Step {
 export interface PlanIssue {
   readonly severity: 'blocker' | 'conflict' | 'confirm' | 'warning' | 'note';
   readonly code: IssueCode;
+  /** The name by which `adopt --accept-loss` accepts it. */
+  readonly loss?: string;
   readonly host?: string;
   readonly node?: string;
   /** Address of a member that the plan cannot make leave. */

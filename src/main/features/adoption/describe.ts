@@ -4,9 +4,11 @@ import { posix } from 'node:path';
 import { imageFamily, isEnterprise } from '../../../shared/consul/index.js';
 import { readsWal } from '../../../shared/desired/log-store.js';
 import { statePath } from '../../../shared/desired/paths.js';
+import { lossIssue } from '../../../shared/plan/adoption/losses.js';
 import type { OldAgent } from '../../../shared/plan/adoption/types.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
+import { isMapping, mergeConfigs } from '../../../shared/topology/agent-config/values.js';
 import { type Node, SECURE_PARTS, SETTINGS, type Topology } from '../../../shared/topology/index.js';
 import { reaches, sameAddress } from '../../../shared/values/index.js';
 import { DATA_ENTRIES } from '../../cluster/adoption/data.js';
@@ -18,6 +20,7 @@ import type { HostConnection } from '../../host/types.js';
 import { originOf, pathOnHost } from './origin.js';
 import { publishedListeners, type Runtime, readRuntime, registeredCommands } from './runtime.js';
 import { compareSettings } from './settings.js';
+import { surroundingsOf } from './surroundings.js';
 
 /** The first version that reports its listeners, and takes `-hcl`. */
 const OLDEST = '1.0.0';
@@ -145,31 +148,40 @@ export async function describeAgent(
     host: node.host,
     message: msg`${node.name}: ${text}`,
   });
-  const settings = [...dropped, ...found.dropped];
   const isOn = { gossip: self.gossip?.encrypted, tls: self.tls?.configured, acl: self.acl?.enabled };
+  const described: OldAgent = {
+    node: self.nodeName,
+    nodeId: self.tags['id'] ?? '',
+    datacenter: self.datacenter,
+    server: self.server,
+    advertise: setup.advertise,
+    version: self.version,
+    secured: SECURE_PARTS.filter((part) => isOn[part] === true),
+    origin: found.origin,
+    dataDir,
+    ...log,
+    leaves: runtime.leaves,
+    listen,
+    clusterKeys: { ...clusterKeys, ...(moves ? { workdir: OTHER_WORKDIR } : {}) },
+    ...kept,
+  };
+  const around = await surroundingsOf(topology, inspected, described);
+  const settings = [...dropped, ...found.dropped].filter((name) => !around.kept?.includes(name));
   return {
     agent: {
-      node: self.nodeName,
-      nodeId: self.tags['id'] ?? '',
-      datacenter: self.datacenter,
-      server: self.server,
-      advertise: setup.advertise,
-      version: self.version,
-      secured: SECURE_PARTS.filter((part) => isOn[part] === true),
-      origin: found.origin,
-      dataDir,
-      ...log,
-      leaves: runtime.leaves,
-      listen,
-      clusterKeys: { ...clusterKeys, ...(moves ? { workdir: OTHER_WORKDIR } : {}) },
-      ...kept,
+      ...described,
+      ...around.record,
+      nodeKeys: mergeConfigs([described.nodeKeys, around.nodeKeys].filter(isMapping)),
+      clusterKeys: { ...described.clusterKeys, ...around.clusterKeys },
     },
     issues: [
+      ...(around.issues ?? []),
       ...[
         ...losses,
         ...found.losses,
+        ...(around.losses ?? []),
         ...(lost.length === 0 ? [] : [msg`it no longer listens on ${lost}`]),
-      ].map((text) => confirm('adoption-loses', text)),
+      ].map((loss) => lossIssue(node, 'name' in loss ? loss : { name: 'other', text: loss })),
       ...[
         ...(settings.length === 0 ? [] : [msg`these settings are not kept: ${settings}`]),
         ...(listen.http === undefined

@@ -48,6 +48,8 @@ export interface OldAgent {
   readonly nodeKeys: DocumentKeys;
   /** Top-level keys that the document gets unless it has them. */
   readonly clusterKeys: DocumentKeys;
+  /** The changes that its plan named, as `KIND:SUBJECT`. Absent in the records of earlier releases. */
+  readonly announced?: readonly string[];
 }
 
 /** Kept on the host, to resume an adoption and to undo it. */
