@@ -67,7 +67,7 @@ function isAgent(info: Docker.ContainerInspectInfo): boolean {
   );
 }
 
-function agentContainer(info: Docker.ContainerInspectInfo): AgentContainer {
+export function agentContainer(info: Docker.ContainerInspectInfo): AgentContainer {
   const { Config, HostConfig } = info;
   const networks = Object.values(info.NetworkSettings?.Networks ?? {});
   const address = networks.map(({ IPAddress }) => IPAddress).find((text) => text !== '');
