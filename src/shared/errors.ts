@@ -25,6 +25,7 @@ export const ERROR_CODES = [
   'lock-held',
   'plan-outdated',
   'quorum-not-reached',
+  'regression',
   'consul-api',
   'secrets-needed',
   'io',

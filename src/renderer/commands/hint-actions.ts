@@ -36,6 +36,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'app-rotate': applications,
   apply: plan,
   'break-lock': null,
+  'continue-past': null,
   'drill-consul': null,
   'fetch-image': null,
   gone: null,

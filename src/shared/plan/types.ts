@@ -367,6 +367,18 @@ export interface PlanIssue {
   readonly message: Message;
   /** Suggested action, or the available options. */
   readonly hint?: Message;
+  /** What the issue announces will stop working on `node`, or without one on every node. The run does not stop for it. */
+  readonly affects?: Affected;
+}
+
+export interface Affected {
+  /** IDs of checks. */
+  readonly checks?: readonly string[];
+  /** IDs of services, with their checks. */
+  readonly services?: readonly string[];
+  /** The agent's ability to update the catalog. */
+  readonly catalog?: true;
+  readonly dns?: true;
 }
 
 export interface Plan {

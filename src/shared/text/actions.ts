@@ -16,6 +16,7 @@ const COMMANDS = {
   'app-rotate': 'raftyard app rotate FILE *',
   apply: 'raftyard apply',
   'break-lock': '--break-lock',
+  'continue-past': '--continue-past ID',
   'drill-consul': '--consul FILE, --consul-image REFERENCE',
   'fetch-image': 'raftyard fetch-image',
   gone: '--gone',

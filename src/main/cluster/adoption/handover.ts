@@ -4,8 +4,8 @@ import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { AdoptionAction } from '../../../shared/plan/adoption/types.js';
 import type { StepContext } from '../apply/context.js';
 import { inspectOrNull } from '../apply/steps/containers.js';
+import { haltContainer } from '../apply/steps/halt.js';
 import { parseRecord, readRecord, type Site } from './host-record.js';
-import { haltContainer } from './old-agent.js';
 
 export interface Handover extends Site {
   readonly context: StepContext;

@@ -3,8 +3,8 @@ import type Docker from 'dockerode';
 import { originText, retiredName } from '../../../shared/plan/adoption/steps.js';
 import { msg } from '../../../shared/text/index.js';
 import { setRestartPolicy } from '../../host/docker/restart-policy.js';
-import { pollUntil } from '../../lib/wait.js';
-import { assertRunning, ignoreNotModified, STOP_SECONDS } from '../apply/steps/containers.js';
+import { assertRunning } from '../apply/steps/containers.js';
+import { haltContainer, ignoreNotModified, STOP_SECONDS } from '../apply/steps/halt.js';
 import { runOn, type Site } from './host-record.js';
 
 const DROP_IN = 'dropin=/etc/systemd/system/$1.d/zz-raftyard-adopted.conf\n';
@@ -99,19 +99,6 @@ sleep 1
 
 const PROCESS_RUNS = `${FIND_PROCESS}[ ! -s program ] || [ -n "$(agents)" ] || { echo "see $(cat output)" >&2; exit 1; }
 `;
-
-/**
- * Stops a container and keeps it from starting at boot.
- * @param leaves its agent would leave on SIGTERM, which ends its sessions and removes its services or its vote. It is killed instead.
- */
-export async function haltContainer(container: Docker.Container, leaves: boolean): Promise<void> {
-  const isStopped = async (): Promise<boolean> => !(await container.inspect()).State.Running;
-  await setRestartPolicy(container, { Name: 'no' });
-  // Not `stop`, which sends the container's own stop signal. It may have exited already; the `stop` below reports other errors.
-  await container.kill({ signal: leaves ? 'SIGKILL' : 'SIGTERM' }).catch(() => undefined);
-  await pollUntil({ everyMs: 50, withinMs: STOP_SECONDS * 1000 }, isStopped, Boolean);
-  await container.stop({ t: 0 }).catch(ignoreNotModified);
-}
 
 async function rename(container: Docker.Container, name: string): Promise<void> {
   if ((await container.inspect()).Name !== `/${name}`) await container.rename({ name });

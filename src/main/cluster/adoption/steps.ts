@@ -2,13 +2,13 @@
 
 import { CONFIG_LABEL } from '../../../shared/desired/labels.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { english, type Message, msg, suggest } from '../../../shared/text/index.js';
+import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import { dockerError, orNull } from '../../host/docker/errors.js';
 import { setRestartPolicy } from '../../host/docker/restart-policy.js';
+import { type ApplicationCheck, withApplicationCheck } from '../apply/applications/index.js';
 import { type Action, agentOf, type StepContext, stopIfCancelled } from '../apply/context.js';
 import {
   prepareToStop,
-  recordServices,
   type StateBeforeStop,
   waitForAgentHealthy,
   waitForServersHealthy,
@@ -106,7 +106,16 @@ async function afterFailure(
 }
 
 /** Replaces the old agent with a container; goes back if that does not become healthy. */
-export async function adoptAgent(action: Action<'agent-adopt'>, context: StepContext): Promise<StepResult> {
+export const adoptAgent = (action: Action<'agent-adopt'>, context: StepContext): Promise<StepResult> =>
+  withApplicationCheck(context, context.step.node ?? '', (applications) =>
+    adopt(action, context, applications),
+  );
+
+async function adopt(
+  action: Action<'agent-adopt'>,
+  context: StepContext,
+  applications: ApplicationCheck,
+): Promise<StepResult> {
   const { container, volume } = action;
   const handover = await handoverOf(action, context);
   const { docker, node, record } = handover;
@@ -118,8 +127,8 @@ export async function adoptAgent(action: Action<'agent-adopt'>, context: StepCon
     own?.State.Running === true &&
     own.Config.Labels[CONFIG_LABEL] === container.labels[CONFIG_LABEL];
   const owner = await ownerIn(docker, container.image);
-  const servicesBack = await recordServices(context, node);
   const before = stays ? UNKNOWN : await passGate(handover, stage !== undefined);
+  await applications.refresh();
   stopIfCancelled(context);
   // The old agent of an interrupted run may be down, and the new one may have lost the log already.
   let sole: SoleLog | undefined = isCopied
@@ -152,6 +161,7 @@ export async function adoptAgent(action: Action<'agent-adopt'>, context: StepCon
       await assertSameLog(handover, sole);
     });
     await assertSameLog(handover, sole);
+    await applications.verify();
   } catch (error) {
     // The new agent keeps running, and the next run verifies it.
     if (error instanceof RaftyardError && error.code === 'cancelled') throw error;
@@ -159,16 +169,22 @@ export async function adoptAgent(action: Action<'agent-adopt'>, context: StepCon
   }
   await writeStage(handover, 'adopted');
   await waitForServersHealthy(context, node);
-  const late = await servicesBack();
-  if (late !== null) context.output(`${english(late)}\n`);
   return 'done';
 }
 
 /** Replaces the container with the old agent. */
-export async function returnAgent(action: Action<'agent-return'>, context: StepContext): Promise<StepResult> {
+export const returnAgent = (action: Action<'agent-return'>, context: StepContext): Promise<StepResult> =>
+  withApplicationCheck(context, context.step.node ?? '', (applications) =>
+    giveBack(action, context, applications),
+  );
+
+async function giveBack(
+  action: Action<'agent-return'>,
+  context: StepContext,
+  applications: ApplicationCheck,
+): Promise<StepResult> {
   const handover = await handoverOf(action, context);
   const { node } = handover;
-  const servicesBack = await recordServices(context, node);
   const damaged = await setDamagedAside(handover);
   const state = (await ownContainer(handover))?.State;
   const runs = state?.Running === true && !state.Restarting;
@@ -192,6 +208,6 @@ export async function returnAgent(action: Action<'agent-return'>, context: StepC
       },
     );
   await waitForServersHealthy(context, node);
-  await servicesBack();
+  await applications.verify();
   return 'done';
 }

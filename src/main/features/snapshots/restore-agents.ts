@@ -6,7 +6,7 @@ import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import { retryUntilReady } from '../../cluster/apply/context.js';
-import { STOP_SECONDS } from '../../cluster/apply/steps/containers.js';
+import { STOP_SECONDS } from '../../cluster/apply/steps/halt.js';
 import { syncNow } from '../../cluster/apply/steps/register.js';
 import { MAIN_PARTS } from '../../cluster/capabilities.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';

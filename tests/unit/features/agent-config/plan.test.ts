@@ -1,6 +1,6 @@
 /** Plans of `config` and `logLimit`: validation first, then a reload or a rolling restart. */
 import { describe, expect, it } from 'vitest';
-import { createOptions } from '../../../../src/main/cluster/apply/steps/containers.js';
+import { createOptions } from '../../../../src/main/cluster/apply/steps/create-options.js';
 import { refusalOf } from '../../../../src/main/consul/refusals.js';
 import { logStateOf } from '../../../../src/shared/desired/agent-config/log.js';
 import { reloadDuePath, settingsPath } from '../../../../src/shared/desired/agent-config/settings.js';

@@ -1,6 +1,5 @@
 import type Docker from 'dockerode';
-import { FILE_LOG_DRIVERS } from '../../../../shared/desired/agent-config/log.js';
-import { CONFIG_LABEL, DOCKER_SOCKET, mountText } from '../../../../shared/desired/index.js';
+import { CONFIG_LABEL } from '../../../../shared/desired/index.js';
 import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
@@ -12,51 +11,15 @@ import { isAgentHealthy, rollingRestart, waitForAgentHealthy } from '../gate.js'
 import { assertReadsLog } from '../raft-log.js';
 import type { StepResult } from '../scheduler.js';
 import { removeAnonymous, removeCopied } from './carry-data.js';
-
-/** Seconds that Docker waits for an agent to stop before it kills it. */
-export const STOP_SECONDS = 20;
+import { optionsOnHost } from './create-options.js';
+import { ignoreNotModified, STOP_SECONDS } from './halt.js';
 
 /** How long a client has to reconnect by itself before it is restarted. */
 const RECONNECT = { everyMs: 500, withinMs: 5000 };
 
-/** Ignores Docker's error for a container that is already started or stopped, and rethrows others. */
-export function ignoreNotModified(error: unknown): void {
-  if (dockerStatus(error) !== 304) throw error;
-}
-
 /** Stops a container, and kills it after 20 seconds; does nothing if it is already stopped. */
 export const ensureStopped = async (container: Docker.Container): Promise<void> =>
   await container.stop({ t: STOP_SECONDS }).catch(ignoreNotModified);
-
-/** Returns the Engine API's options for the desired container, equivalent to the start script's `docker run`. */
-export function createOptions(
-  container: DesiredContainer,
-  /** Group ID of the host's Docker socket, for a container that needs it. */
-  dockerGroup?: string,
-  /** The engine's log driver, for a container whose log is to be limited. */
-  logDriver = '',
-): Docker.ContainerCreateOptions {
-  return {
-    name: container.name,
-    ...(container.dockerUser === undefined || dockerGroup === undefined
-      ? {}
-      : { User: `${container.dockerUser}:${dockerGroup}` }),
-    Hostname: container.hostname,
-    Image: container.image,
-    Cmd: [...container.command],
-    Env: [...container.env],
-    Labels: { ...container.labels },
-    HostConfig: {
-      NetworkMode: container.networkMode,
-      UsernsMode: container.usernsMode,
-      RestartPolicy: { Name: container.restart, MaximumRetryCount: 0 },
-      ...(container.logOptions !== undefined && FILE_LOG_DRIVERS.includes(logDriver)
-        ? { LogConfig: { Type: logDriver, Config: { ...container.logOptions } } }
-        : {}),
-      Binds: container.mounts.map((mount) => mountText(mount)),
-    },
-  };
-}
 
 /** Returns the result of `docker inspect`; null if there is no container of that name. */
 export async function inspectOrNull(
@@ -99,29 +62,6 @@ function clockStart(context: StepContext): void {
   const datacenter = context.nodes.get(context.step.node ?? '')?.datacenter ?? '';
   if (!context.apply.firstCreate.has(datacenter))
     context.apply.firstCreate.set(datacenter, performance.now());
-}
-
-/** Returns the numeric group ID of the host's Docker socket: the image does not know the host's group names. */
-async function dockerGroup({ connection }: StepContext): Promise<string> {
-  const { stdout } = await connection.exec(['stat', '-c', '%g', DOCKER_SOCKET], { root: true });
-  const group = stdout.trim();
-  if (/^\d+$/.test(group)) return group;
-  throw new RaftyardError('command-failed', msg`there is no Docker socket at ${DOCKER_SOCKET}`, {
-    host: connection.host.name,
-    hint: msg`Docker checks need it; use http, tcp or ttl checks on this host.`,
-  });
-}
-
-/** Returns the options for the desired container on the step's host. */
-async function optionsOnHost(
-  context: StepContext,
-  desired: DesiredContainer,
-): Promise<Docker.ContainerCreateOptions> {
-  const docker = await context.connection.docker();
-  const group = desired.dockerUser === undefined ? undefined : await dockerGroup(context);
-  const engine: { readonly LoggingDriver?: string } =
-    desired.logOptions === undefined ? {} : await docker.info();
-  return createOptions(desired, group, engine.LoggingDriver);
 }
 
 /**

@@ -7,7 +7,7 @@ import { SERVER_METADATA } from '../../../../shared/plan/cluster/rejoin-age.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { Action, StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
-import { STOP_SECONDS } from './containers.js';
+import { STOP_SECONDS } from './halt.js';
 
 type Data = Action<'rejoin'>['data'];
 

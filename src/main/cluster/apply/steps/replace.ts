@@ -25,11 +25,11 @@ import {
   assertRunning,
   createAndStart,
   ensureStopped,
-  ignoreNotModified,
   inspectOrNull,
   UnexplainedExit,
 } from './containers.js';
 import { discardBackups, restoreBackups } from './former-files.js';
+import { ignoreNotModified } from './halt.js';
 
 /** Returns a container's name without Docker's leading slash. */
 const nameOf = (container: Docker.ContainerInspectInfo): string => container.Name.replace(/^\//, '');

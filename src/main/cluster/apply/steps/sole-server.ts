@@ -10,7 +10,8 @@ import { agentApi, errorText } from '../../sessions/servers.js';
 import { verifiedAgent } from '../../sessions/verified-agent.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
-import { ensureStopped, ignoreNotModified } from './containers.js';
+import { ensureStopped } from './containers.js';
+import { ignoreNotModified } from './halt.js';
 import { directoryOf } from './rejoin.js';
 
 /** The server waits `leave_drain_time` (5 s) before it exits. */

@@ -1,0 +1,38 @@
+/** Stops and restarts an agent's container so that the agent stays a member of its cluster. */
+import type Docker from 'dockerode';
+import { dockerStatus } from '../../../host/docker/errors.js';
+import { setRestartPolicy } from '../../../host/docker/restart-policy.js';
+import { pollUntil } from '../../../lib/wait.js';
+
+/** Seconds that Docker waits for an agent to stop before it kills it. */
+export const STOP_SECONDS = 20;
+
+/** Ignores Docker's error for a container that is already started or stopped, and rethrows others. */
+export function ignoreNotModified(error: unknown): void {
+  if (dockerStatus(error) !== 304) throw error;
+}
+
+/** @param leaves its agent would leave on SIGTERM, which ends its sessions and removes its services or its vote. It is killed instead. */
+export async function stopWithoutLeaving(container: Docker.Container, leaves: boolean): Promise<void> {
+  const isStopped = async (): Promise<boolean> => {
+    const { Running, Restarting } = (await container.inspect()).State;
+    return !Running || Restarting;
+  };
+  // Not `stop`, which sends the container's own stop signal. It may have exited already; the `stop` below reports other errors.
+  await container.kill({ signal: leaves ? 'SIGKILL' : 'SIGTERM' }).catch(() => undefined);
+  await pollUntil({ everyMs: 50, withinMs: STOP_SECONDS * 1000 }, isStopped, Boolean);
+  await container.stop({ t: 0 }).catch(ignoreNotModified);
+}
+
+/** {@link stopWithoutLeaving}, and keeps the container from starting at boot. */
+export async function haltContainer(container: Docker.Container, leaves: boolean): Promise<void> {
+  await setRestartPolicy(container, { Name: 'no' });
+  await stopWithoutLeaving(container, leaves);
+}
+
+/** @param leaves its agent would leave on the container's stop signal */
+export async function restartWithoutLeaving(container: Docker.Container, leaves: boolean): Promise<void> {
+  // A restart accepts a signal only since Docker 23.
+  if (leaves) await stopWithoutLeaving(container, true);
+  await container.restart({ t: STOP_SECONDS });
+}
