@@ -8,6 +8,7 @@ import { type DiscoveryApi, discoveryMethods } from './discovery.js';
 import { type InstancesApi, instanceMethods } from './instances.js';
 import { type KeyringApi, keyringMethods } from './keyring.js';
 import { type KvApi, kvMethods } from './kv.js';
+import { type LocksApi, lockMethods } from './locks.js';
 import { type LookupApi, lookupMethods } from './lookup.js';
 import { type MembershipApi, membershipMethods } from './membership.js';
 import { type Metrics, metricsAnswer } from './metrics.js';
@@ -62,6 +63,7 @@ export interface ConsulApi
     InstancesApi,
     KeyringApi,
     KvApi,
+    LocksApi,
     LookupApi,
     MembershipApi,
     SnapshotApi {
@@ -195,6 +197,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
     ...discoveryMethods(requester, host),
     ...instanceMethods(requester),
     ...keyringMethods(requester, host),
+    ...lockMethods(requester),
     ...lookupMethods(requester),
     ...membershipMethods(requester),
     ...snapshotMethods(requester, { host, signal: options.signal }),

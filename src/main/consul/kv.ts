@@ -76,7 +76,7 @@ const sessionsAnswer = z
   .array(z.object({ ID: text, Name: text, Node: text, TTL: text.default('') }))
   .nullable();
 
-const keyPath = (key: string): string => `/v1/kv/${key.split('/').map(encodeURIComponent).join('/')}`;
+export const keyPath = (key: string): string => `/v1/kv/${key.split('/').map(encodeURIComponent).join('/')}`;
 
 /** Flags have 64 bits, beyond the 53 of a JavaScript number. Within a string this does not match: its quotes are escaped. */
 const withBareFlags = (json: string): string => json.replace(/([{,]\s*"flags": ?)"(\d+)"/gi, '$1$2');

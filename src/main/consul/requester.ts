@@ -71,6 +71,8 @@ interface SendOptions {
   readonly wait?: Wait | undefined;
   /** The body contains a secret. */
   readonly secret?: boolean;
+  /** Replaces the usual size limit of the response. */
+  readonly maxBytes?: number;
 }
 
 /** The only POST that changes nothing. */
@@ -158,10 +160,10 @@ export function requesterFor(connection: HostConnection, options: ConsulApiOptio
     method: Method,
     path: string,
     body?: string,
-    { wait, secret = false }: SendOptions = {},
+    { wait, secret = false, ...limit }: SendOptions = {},
   ): Promise<HttpResponse> {
     const timeoutMs = wait === undefined ? options.timeoutMs : wait.waitMs + wait.waitMs / 16 + WAIT_SLACK_MS;
-    const plain = await requestOf(method, path, timeoutMs);
+    const plain = { ...(await requestOf(method, path, timeoutMs)), ...limit };
     const request = body === undefined ? plain : { ...plain, body };
     const sending = () => deliver(request, secret);
     const response = await (options.denials?.unlessPaused(path, sending) ?? sending());

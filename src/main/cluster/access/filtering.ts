@@ -18,6 +18,8 @@ const HIDDEN = msg`A deny rule hides some of them. Use a token that has no such 
 const UNREPORTED = msg`Consul reports what a deny rule hides only from version 1.11 on, and only to requests with a token. Use a management token to be certain.`;
 const OWN_TOKEN = msg`Check that this computer has the cluster’s secrets, that they are unlocked, and that the policy raftyard-read is unchanged.`;
 
+export type ListingAgent = Pick<Agent, 'datacenter' | 'apiWith'>;
+
 interface Subject {
   readonly of: keyof typeof RESOURCES;
   /** Prefixes of keys, or names of nodes or services; default: all. */
@@ -28,7 +30,7 @@ interface Subject {
 }
 
 /** Returns whether the servers report filtering. A token that may not read their versions is told that the members were filtered. */
-async function serversReport(agent: Agent): Promise<boolean> {
+async function serversReport(agent: ListingAgent): Promise<boolean> {
   let filtered = false;
   const members = await agent.apiWith({ onFiltered: () => (filtered = true) }).members();
   const servers = members.filter(({ server, status }) => server && status === 'alive');
@@ -37,7 +39,7 @@ async function serversReport(agent: Agent): Promise<boolean> {
 
 /** Returns why a list that Consul has not marked may still be filtered; null if it is complete. */
 async function doubtOf(
-  agent: Agent,
+  agent: ListingAgent,
   api: ConsulApi,
   { of, names = [''] }: Subject,
 ): Promise<Omit<Gap, 'reason'> | null> {
@@ -66,8 +68,8 @@ async function doubtOf(
  * @throws errors of `read`
  */
 export async function readListed<T>(
-  { topology }: ClusterAccess,
-  agent: Agent,
+  { topology }: Pick<ClusterAccess, 'topology'>,
+  agent: ListingAgent,
   subject: Subject,
   read: (api: ConsulApi) => Promise<T>,
 ): Promise<Listed<T>> {
