@@ -26,6 +26,7 @@ import { keptAtStart } from './kept-security.js';
 import { CLUSTER_LABEL, CONFIG_LABEL, FILES_LABEL, NODE_LABEL } from './labels.js';
 import { agentListeners } from './listeners.js';
 import { logStoreOptions } from './log-store.js';
+import { runtimeLabel, withRuntime } from './runtime.js';
 import { startScript } from './script.js';
 import { hasSecrets, secretDirectory, secretFileOf } from './secrets.js';
 import { checkConsent, DOCKER_SOCKET, desiredServices, needsDockerSocket } from './services.js';
@@ -215,7 +216,7 @@ function desiredContainer(
       : [{ type: 'bind' as const, source: secretDir, target: secretDir, readOnly: true }]),
     ...docker.mounts,
   ];
-  const made = {
+  const usual = {
     image: runReference(topology.image),
     hostname: node.name,
     command: agentArguments({
@@ -246,6 +247,7 @@ function desiredContainer(
     ...defined({ dockerUser: docker.dockerUser }),
     ...(topology.logLimit === undefined ? {} : { logOptions: logOptions(topology.logLimit) }),
   };
+  const made = withRuntime(usual, host.runtime);
   const settings = settingsLabels({ ...node.config, ...keptAtStart(keptSettingsOf(topology, node)) });
   assertCarriable(made);
   const contents = files.map(({ path, content }) => ({ path, content }));
@@ -258,6 +260,7 @@ function desiredContainer(
       [CONFIG_LABEL]: digestOf({ ...made, files: contents, ...settings }),
       ...(contents.length === 0 ? {} : { [FILES_LABEL]: digestOf(contents) }),
       ...settings,
+      ...runtimeLabel(made),
       ...(topology.logLimit === undefined ? {} : { [LOG_LABEL]: topology.logLimit }),
     },
     networkMode: 'host',

@@ -1,12 +1,14 @@
 /** consul-start.sh: the manual equivalent of an apply, for the host's working directory and for the export. */
 
-import { quote } from '../shell/quote.js';
+import { commandLine, quote } from '../shell/quote.js';
 import { FILE_LOG_DRIVERS, logArguments } from './agent-config/log.js';
 import { getImage } from './image.js';
 import { backupContainerName, CLUSTER_LABEL } from './labels.js';
 import { mountText } from './mounts.js';
 import { parent } from './paths.js';
+import { runtimeArguments } from './runtime.js';
 import { askOthers, awaitOthers } from './script-gate.js';
+import { ownVolume, prepareRuntime } from './script-runtime.js';
 import { writeSecrets } from './script-secrets.js';
 import { DOCKER_SOCKET } from './services.js';
 import type { DesiredContainer, DesiredFile, DesiredNode } from './types.js';
@@ -61,6 +63,8 @@ function runCommand(container: DesiredContainer): string {
     ...(container.logOptions === undefined
       ? []
       : [`\${limit_log:+${logArguments(container.logOptions).map(quote).join(' ')}}`]),
+    ...runtimeArguments(container).map(commandLine),
+    ...(container.runtime?.openFiles === undefined ? [] : [`\${open_files:+--ulimit "nofile=$open_files"}`]),
     `--name ${quote(container.name)} ${quote(container.image)}`,
     ...(container.command.length === 0 ? [] : [container.command.map(quote).join(' ')]),
   ];
@@ -71,7 +75,7 @@ function runCommand(container: DesiredContainer): string {
 function literalNote(input: ScriptInput): string[] {
   // JSON's own escapes are not part of the values; a backslash in a value is doubled by JSON, and remains.
   const values = JSON.stringify(input).replace(/\\["nrtbf]/g, '');
-  if (!/[$`\\]/.test(values)) return [];
+  if (!/[$`\\]/.test(values) && input.container.runtime?.openFiles === undefined) return [];
   return ['#', '# Values in single quotes are meant literally.', '# shellcheck disable=SC1003,SC2016'];
 }
 
@@ -199,6 +203,7 @@ function replaceAndRun({ clusterName, node, role, container, volume }: ScriptInp
   return [
     '# Pull the image first, so that a failed pull leaves the current container running.',
     'get_image',
+    ...prepareRuntime(container),
     '',
     '# Restore the old container if this script exits before the new one runs.',
     'aside=no',
@@ -229,6 +234,7 @@ function replaceAndRun({ clusterName, node, role, container, volume }: ScriptInp
     'fi',
     '',
     `say ${quote(`Starting ${container.name}: ${role} ${node} of ${clusterName}`)}`,
+    ...ownVolume(container),
     runCommand(container),
     'trap - EXIT HUP INT PIPE TERM',
     '[ -z "$existing" ] || docker rm "$existing" >/dev/null',

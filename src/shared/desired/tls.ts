@@ -3,6 +3,7 @@
 import { type ImageFamily, parseAgentCommand } from '../consul/index.js';
 import { wanAddress } from '../topology/create.js';
 import { type KeptSettings, keptSettingsOf } from '../topology/kept-security.js';
+import type { HostRuntime } from '../topology/runtime.js';
 import type { ApiExposure, Role, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
 import type { Settings, Stage } from './types.js';
@@ -37,6 +38,8 @@ export interface TlsAgent {
   readonly options: readonly string[];
   /** Present in an adopted cluster. */
   readonly kept?: KeptSettings;
+  /** Files of its host that another program renews. */
+  readonly renewed?: HostRuntime['tls'];
 }
 
 /** A certificate that Raftyard issues for an agent. */
@@ -69,12 +72,13 @@ function domainOf(options: readonly string[]): string {
 }
 
 /**
- * Returns the certificate that an agent needs from the cluster's CA; undefined if it gets one from the servers by auto-encrypt.
+ * Returns the certificate that an agent needs from the cluster's CA; undefined if it gets one from the servers by auto-encrypt, or from its host.
  * `verify_server_hostname` checks the name of a server.
  * Source: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/tls#tls_internal_rpc_verify_server_hostname
  */
 export function certificateOf(agent: TlsAgent): CertificateSpec | undefined {
   const { node, role, datacenter, advertise, wanAddress, kept } = agent;
+  if (agent.renewed !== undefined) return undefined;
   if (role === 'client' && (hasAutoEncrypt(agent) || kept?.certificate === false)) return undefined;
   const name = `${role}.${datacenter}.${domainOf(agent.options)}`;
   return {
@@ -103,11 +107,12 @@ export const tlsPaths = (
  * options; auto_encrypt: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/encryption#auto_encrypt
  */
 export function tlsSettings(agent: TlsAgent, stage: Stage, directory: string): Settings {
-  const { role, family, api, kept = {} } = agent;
+  const { role, family, api, kept = {}, renewed } = agent;
   const server = role === 'server';
   const paths = tlsPaths(directory);
   const files = {
-    ca_file: paths.ca,
+    ca_file: renewed?.ca ?? paths.ca,
+    ...(renewed && { cert_file: renewed.certificate, key_file: renewed.key }),
     ...(certificateOf(agent) === undefined ? {} : { cert_file: paths.certificate, key_file: paths.key }),
   };
   const {
@@ -162,7 +167,7 @@ export function tlsAgents(topology: Topology, familyOn: (host: string) => ImageF
   const hosts = new Map(topology.hosts.map((host) => [host.name, host]));
   return topology.datacenters.flatMap((datacenter) =>
     datacenter.nodes.map((node) => {
-      const host = hosts.get(node.host) ?? { advertise: '' };
+      const host = hosts.get(node.host) ?? { advertise: '', runtime: undefined };
       return {
         node: node.name,
         role: node.role,
@@ -172,6 +177,7 @@ export function tlsAgents(topology: Topology, familyOn: (host: string) => ImageF
         family: familyOn(node.host),
         api: topology.api,
         options: [...topology.agentOptions, ...node.agentOptions],
+        ...(host.runtime?.tls && { renewed: host.runtime.tls }),
         ...(topology.keptSecurity && { kept: keptSettingsOf(topology, node) }),
       };
     }),

@@ -2,6 +2,7 @@
 
 import type { ConsulConfig } from '../topology/agent-config/values.js';
 import type { KeptSettings } from '../topology/kept-security.js';
+import type { HostRuntime } from '../topology/runtime.js';
 import type { SecurePart } from '../topology/secure-parts.js';
 import type { FirewallMode, Role } from '../topology/types.js';
 import type { FileSettings } from './file-settings.js';
@@ -82,6 +83,8 @@ export interface DesiredContainer {
   readonly mounts: readonly DesiredMount[];
   /** Log size options, for engines whose log driver supports them; absent: the engine's defaults. */
   readonly logOptions?: Readonly<Record<string, string>>;
+  /** The host's `runtime`, whose variables and mounts are also in `env` and `mounts`. */
+  readonly runtime?: HostRuntime;
   readonly networkMode: 'host';
   /** With `userns-remap`, Docker allows host networking only for containers in the host's user namespace. */
   readonly usernsMode: 'host';

@@ -1,7 +1,10 @@
 import { DOCKER_SOCKET, mountText, parent } from '../desired/index.js';
+import { ownerOf, runtimeLists } from '../desired/runtime.js';
+import { ownVolume } from '../desired/script-runtime.js';
 import { testSecret } from '../desired/script-secrets.js';
 import type { DesiredMount, DesiredNode, SecretFile } from '../desired/types.js';
 import { commandLine, quote } from '../shell/quote.js';
+import { defined } from '../values/defined.js';
 import { capabilitySections } from './capabilities.js';
 import { hostFolders } from './host-folders.js';
 import { imageCommands, imageSection } from './image.js';
@@ -44,8 +47,12 @@ function service({ container, secret }: DesiredNode): Record<string, unknown> {
     ...(container.logOptions === undefined
       ? {}
       : { logging: { driver: 'json-file', options: container.logOptions } }),
-    ...(container.dockerUser === undefined
+    ...(container.runtime?.openFiles === undefined
       ? {}
+      : { ulimits: { nofile: container.runtime.openFiles } }),
+    ...Object.fromEntries(runtimeLists(container).map(({ compose, values }) => [compose, values])),
+    ...(container.dockerUser === undefined
+      ? defined({ user: ownerOf(container) })
       : { user: `${dollar(container.dockerUser)}:\${${DOCKER_GROUP}}` }),
     ...(container.env.length === 0 ? {} : { environment: container.env.map(dollar) }),
     ...(container.mounts.length === 0 ? {} : { volumes: container.mounts.map(volumeEntry) }),
@@ -129,6 +136,7 @@ function install(node: DesiredNode): string[] {
     ...(node.container.dockerUser === undefined
       ? []
       : [`echo "${DOCKER_GROUP}=$(stat -c %g ${DOCKER_SOCKET})" >> .env`]),
+    ...ownVolume(node.container).flatMap((command) => ['docker compose up --no-start', command]),
     'docker compose up -d        # or: docker-compose up -d',
   ];
 }

@@ -44,7 +44,7 @@ export function placedNodes({ datacenters, hosts }: Topology) {
   return datacenters.flatMap(({ name: datacenter, nodes }) =>
     nodes.map(({ services = [], ...node }) => {
       const host = byName.get(node.host);
-      return { services, node, place: [datacenter, host?.advertise, host?.advertiseWan] };
+      return { services, node, place: [datacenter, host?.advertise, host?.advertiseWan, host?.runtime] };
     }),
   );
 }

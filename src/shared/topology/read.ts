@@ -67,12 +67,12 @@ export function defaultAdvertise(address: string): string {
 }
 
 function hostFrom(written: WrittenHost, shared: WrittenDocument['ssh']): Host {
-  const { name, address, advertiseWan, httpApi, token, unmanaged, listen } = written;
+  const { name, address, advertiseWan, httpApi, token, unmanaged, listen, runtime } = written;
   return {
     name,
     address,
     advertise: written.advertise ?? defaultAdvertise(address),
-    ...defined({ advertiseWan, httpApi, token, unmanaged, listen }),
+    ...defined({ advertiseWan, httpApi, token, unmanaged, listen, runtime }),
     ssh: sshSettings(inheritedSsh(shared, written)),
   };
 }

@@ -12,6 +12,7 @@ import { writtenAt } from './lenient.js';
 import { listenShape } from './listen.js';
 import { registrarOptions } from './register-containers.js';
 import type { Path, Report } from './report.js';
+import { runtimeShape } from './runtime.js';
 import { check, service } from './services-shape.js';
 import { shapeOf } from './setting-kinds.js';
 import { SETTINGS } from './settings.js';
@@ -54,6 +55,7 @@ const host = z.strictObject({
     .optional()
     .describe('An imported agent that is only watched until it is adopted.'),
   listen: listenShape,
+  runtime: runtimeShape,
   ssh: ssh.optional().describe('How to log in. Each key overrides the top-level `ssh`.'),
 });
 
@@ -144,6 +146,7 @@ export function knownKeys(path: Path): readonly string[] {
     'hosts/#': host.shape,
     'hosts/#/ssh': ssh.shape,
     'hosts/#/listen': listenShape.unwrap().shape,
+    'hosts/#/runtime': runtimeShape.unwrap().shape,
     'hosts/#/unmanaged': unmanagedAgent.shape,
   };
   const pattern = path.map((s) => (typeof s === 'number' ? '#' : s)).join('/');

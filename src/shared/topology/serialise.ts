@@ -54,6 +54,7 @@ export function writeHost(host: Host): Record<string, unknown> {
       httpApi: host.httpApi,
       token: host.token,
       listen: host.listen,
+      runtime: host.runtime,
       unmanaged: host.unmanaged,
     }),
     ...unless(Object.keys(ssh).length === 0, 'ssh', ssh),

@@ -5,6 +5,7 @@ import type { ConsulConfig } from './agent-config/values.js';
 import type { Connection } from './connection.js';
 import type { Listen } from './listen.js';
 import type { Finding } from './report.js';
+import type { HostRuntime } from './runtime.js';
 import type { Values } from './setting-kinds.js';
 import type { SETTINGS } from './settings.js';
 import type { UnmanagedAgent } from './unmanaged.js';
@@ -98,6 +99,8 @@ export interface Host {
   readonly httpApi?: string;
   /** Where the agent listens, if not where `api` implies. */
   readonly listen?: Listen;
+  /** What the agent's container takes from the host. */
+  readonly runtime?: HostRuntime;
   /** Set if Raftyard only watches the host's agent, until it is adopted. */
   readonly unmanaged?: UnmanagedAgent;
   /** Reference to an ACL token for an adopted agent: `env:NAME`, `file:PATH` or `prompt`, never the token itself. */

@@ -118,6 +118,15 @@ export function suppliedEntries(
 ): SecretValues {
   const needed = certificatesFor(topology);
   const spec = needed.find((one) => one.node === node);
+  const renewed = agentsOf(topology).find((agent) => agent.node === node)?.renewed;
+  if (renewed !== undefined)
+    throw new RaftyardError(
+      'usage',
+      msg`${node} reads its certificate from ${renewed.certificate} on its host`,
+      {
+        hint: msg`Replace that file and reload the agent, or remove runtime.tls from the document first.`,
+      },
+    );
   if (spec === undefined)
     throw new RaftyardError('usage', msg`the document has no node ${node} that needs a certificate`, {
       hint: msg`Add the node first. Clients with auto-encrypt get their certificates from the servers.`,

@@ -1,7 +1,10 @@
 /** Facts, steps and issue codes of an adoption. None of them contains a secret. */
+
 import type { DesiredContainer } from '../../desired/types.js';
 import type { DocumentPath, SecurePart } from '../../topology/index.js';
 import type { Listen } from '../../topology/listen.js';
+import type { HostRuntime } from '../../topology/runtime.js';
+import type { OldFiles } from './old-files.js';
 
 /** What runs an agent that Raftyard did not create. */
 export type Origin =
@@ -42,6 +45,10 @@ export interface OldAgent {
   readonly leaves: boolean;
   /** Where the host's applications reach it. */
   readonly listen: Listen;
+  /** What it takes from its host. */
+  readonly runtime?: HostRuntime;
+  /** Absent in the records of earlier releases. */
+  readonly oldFiles?: OldFiles;
   /** Agent options for those of its settings that `config` cannot hold. */
   readonly options: readonly string[];
   /** Keys that its node gets unless the document has them. */
@@ -99,4 +106,6 @@ export type AdoptionIssueCode =
   | 'adoption-undo'
   | 'adoption-unfinished'
   | 'listen-exposed'
+  | 'runtime-conflict'
+  | 'runtime-mounts'
   | 'not-managed';

@@ -3,6 +3,7 @@
 import { bootstrapOnlyDifference } from '../../consul/index.js';
 import { settingsPath } from '../../desired/agent-config/settings.js';
 import { CLUSTER_LABEL, FILES_LABEL, NODE_LABEL } from '../../desired/labels.js';
+import { RUNTIME_LABEL } from '../../desired/runtime.js';
 import { DOCKER_SOCKET } from '../../desired/services.js';
 import type { DesiredContainer, DesiredNode } from '../../desired/types.js';
 import { sha256Hex } from '../../digest.js';
@@ -75,6 +76,7 @@ export function containerDifference(
   if (existing.restart !== desired.restart) now.push(msg`restart policy ${existing.restart} → always`);
   if (desired.env.some((entry) => !existing.env.includes(entry))) now.push(msg`environment`);
   if (mountsDiffer(existing, desired)) now.push(msg`mounts`);
+  if (existing.labels[RUNTIME_LABEL] !== desired.labels[RUNTIME_LABEL]) now.push(msg`runtime settings`);
   if (staleConfiguration) now.push(msg`configuration file`);
   const sameCommand =
     existing.command.length === desired.command.length &&

@@ -42,8 +42,8 @@ function keysOf({ hosts, datacenters, ...settings }: Topology): Keys {
   const byName = new Map(hosts.map((host) => [host.name, host]));
   const nodes = datacenters.flatMap(({ name: datacenter, nodes: own }) =>
     own.map(({ host, ...node }) => {
-      const { advertise, advertiseWan } = byName.get(host) ?? {};
-      return { ...node, datacenter, advertise, advertiseWan };
+      const { advertise, advertiseWan, runtime } = byName.get(host) ?? {};
+      return { ...node, datacenter, advertise, advertiseWan, runtime };
     }),
   );
   const keys = new Map<string, string>();
