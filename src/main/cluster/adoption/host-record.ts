@@ -56,6 +56,7 @@ const stored = z.object({
       leaves: z.boolean(),
       listen: listenShape.unwrap(),
       options: z.array(z.string()),
+      announced: z.array(z.string()).exactOptional(),
       nodeKeys: keys,
       clusterKeys: keys,
     }),

@@ -22,6 +22,7 @@ import { type Handover, handoverOf, ownContainer, progressOf, removeOwn } from '
 import { type SoleLog, writeStage } from './host-record.js';
 import { blockBoltDb, unblockBoltDb } from './log-store.js';
 import { assertOldRuns, startOld, stopOld } from './old-agent.js';
+import { recordSettings } from './same-settings.js';
 import { assertSameLog, logInVolume, setDamagedAside } from './sole-server.js';
 
 const UNKNOWN: StateBeforeStop = { index: null };
@@ -128,6 +129,7 @@ async function adopt(
     own.Config.Labels[CONFIG_LABEL] === container.labels[CONFIG_LABEL];
   const owner = await ownerIn(docker, container.image);
   const before = stays ? UNKNOWN : await passGate(handover, stage !== undefined);
+  const assertSameSettings = await recordSettings(handover);
   await applications.refresh();
   stopIfCancelled(context);
   // The old agent of an interrupted run may be down, and the new one may have lost the log already.
@@ -161,6 +163,7 @@ async function adopt(
       await assertSameLog(handover, sole);
     });
     await assertSameLog(handover, sole);
+    await assertSameSettings();
     await applications.verify();
   } catch (error) {
     // The new agent keeps running, and the next run verifies it.

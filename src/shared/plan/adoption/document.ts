@@ -4,6 +4,7 @@ import { API_PORT } from '../../consul/index.js';
 import { HTTPS_PORT } from '../../desired/index.js';
 import { backendIn } from '../../desired/log-store.js';
 import { CONFIG_KEYS, effectiveConfig } from '../../topology/agent-config/keys.js';
+import { isMapping } from '../../topology/agent-config/values.js';
 import { edit } from '../../topology/document.js';
 import {
   type DocumentPath,
@@ -69,6 +70,8 @@ const placesOf = ({ datacenters, hosts }: Topology, records: Records) =>
 function addMissing(document: TopologyDocument, at: DocumentPath, keys: DocumentKeys): void {
   for (const [key, value] of Object.entries(keys))
     if (document.get([...at, key]) === undefined) document.set([...at, key], value as DocumentValue);
+    else if ([...at, key].includes('config') && isMapping(value) && isMapping(document.get([...at, key])))
+      addMissing(document, [...at, key], value);
 }
 
 const hasDefault = (topology: Topology, key: string): boolean =>
