@@ -2,6 +2,7 @@
 import type Docker from 'dockerode';
 import { type AgentOption, consulCommand, versionOfImage } from '../../../shared/consul/index.js';
 import { dockerStatus } from '../../host/docker/errors.js';
+import type { HostConnection } from '../../host/types.js';
 import { looksLikeConsul } from '../preflight/docker.js';
 import { eachContainer } from '../preflight/each-container.js';
 import { agentOptionsOf } from '../preflight/run-options.js';
@@ -109,4 +110,21 @@ export async function agentContainers(
     }
   });
   return found.filter((one) => one !== null);
+}
+
+/** Prints the systemd services whose main process is a Docker client that names the container. */
+const ATTACHED_UNITS = `for file in $(grep -lx docker /proc/[0-9]*/comm); do
+  dir=\${file%/comm}
+  tr '\\0=' '\\n\\n' <"$dir/cmdline" | grep -qxF -- "$1" || continue
+  tr '\\0' '\\n' <"$dir/cmdline" | grep -qxE 'run|start' || continue
+  sed -n -e '/ssh/d' -e 's|^.*/\\([^/]*\\.service\\)$|\\1|p' "$dir/cgroup" | tail -n 1
+done 2>/dev/null`;
+
+/** Returns the systemd service or the orchestrator that would replace a container when it stops. */
+export async function supervisorOf(
+  connection: HostConnection,
+  { name, manager }: AgentContainer,
+): Promise<string | undefined> {
+  const unit = (await connection.script(ATTACHED_UNITS, [name], { root: true })).stdout.trim();
+  return unit || (manager === 'Docker Compose' ? undefined : manager);
 }
