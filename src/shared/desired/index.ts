@@ -9,6 +9,7 @@ import { msg } from '../text/message.js';
 import { configOf } from '../topology/agent-config/keys.js';
 import { wanAddress } from '../topology/create.js';
 import { keptSettingsOf } from '../topology/kept-security.js';
+import { writtenAt } from '../topology/lenient.js';
 import { httpApiOf } from '../topology/listen.js';
 import { show } from '../topology/text.js';
 import type { Datacenter, Host, Node, Topology } from '../topology/types.js';
@@ -105,15 +106,16 @@ function configuration(context: Context, node: Node): string {
   const family = context.familyOn(node.host);
   const server = node.role === 'server';
   const value = {
-    // A stopped server is expected to return and must stay a Raft peer. A stopped client leaves the cluster.
-    leave_on_terminate: !server,
+    // A stopped server is expected to return and must stay a Raft peer. A stopped client leaves, unless its `config` turns that off.
+    leave_on_terminate: !server && node.config?.['leave_on_terminate'] !== false,
     ...(server && family.readsPerformance
       ? { performance: { raft_multiplier: topology.raftMultiplier } }
       : {}),
     ...(family.readsPerformance && hasWanAddresses(topology) ? { translate_wan_addrs: true } : {}),
     ...(topology.disableUpdateCheck === true ? { disable_update_check: true } : {}),
     ...rejoinAge(topology, node, family),
-    ...telemetrySettings(topology, family.version),
+    ...(writtenAt(node.config, ['telemetry', 'prometheus_retention_time']) === undefined &&
+      telemetrySettings(topology, family.version)),
     ...checkConsent(node),
     ...agentListeners({ topology, node, host: hostOf(context, node), family, found }).settings,
   };

@@ -240,6 +240,14 @@ export const agentOption: Rule = (v) => {
     return problem(SECRET_VALUE, msg`-atlas-token would write a token into the document`);
   // The only way to turn off the web UI: the servers' -ui overrides configuration files.
   if (name === 'ui' && match[2] === '=false') return undefined;
+  // The classic style has no `config`. Clients leave by default, and a server that left would lose its vote.
+  if (name === 'hcl' && /^= *leave_on_terminate\b/.test(match[2] ?? ''))
+    return /^= *leave_on_terminate *= *false *$/.test(match[2] ?? '')
+      ? undefined
+      : problem(
+          'owned-option',
+          msg`-hcl accepts only leave_on_terminate=false: clients leave by default, and servers must not`,
+        );
   if (OWNED.has(name)) return problem('owned-option', msg`-${name} is set by Raftyard from the document`);
   return undefined;
 };

@@ -9,8 +9,9 @@ import type { Disk, HostHealth } from '../../../shared/live/survey.js';
 import type { ListenerFacts } from '../../../shared/plan/facts.js';
 import { complete, gapOf, partial, type Reading, unavailable, visibleIn } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
+import { portOf } from '../../../shared/topology/listen.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { isLoopback, isUnspecified, sameAddress } from '../../../shared/values/index.js';
+import { addressOf, isLoopback, isUnspecified, sameAddress } from '../../../shared/values/index.js';
 import { type Sections, sections } from '../../host/firewall/sections.js';
 import type { HostConnection } from '../../host/types.js';
 import { clockOffset, parseDisk, parseListeners } from '../preflight/parse.js';
@@ -104,7 +105,10 @@ export async function readHostHealth(
   const saved = Number(all.get('snapshots')?.[0]);
   if (offset === null || disk === undefined)
     throw new RaftyardError('command-failed', msg`the host’s response cannot be read`);
-  const hidden = topology.api !== 'exposed' && own.httpApi === undefined;
+  const isListed = [...(own.listen?.http ?? []), ...(own.listen?.https ?? [])].some(
+    (place) => portOf(place) === API_PORT && !isLoopback(addressOf(place)),
+  );
+  const hidden = topology.api !== 'exposed' && own.httpApi === undefined && !isListed;
   // With `api: containers` the API also listens on Docker's bridge, whose address is not known here.
   const isForContainers = ({ port, address }: ListenerFacts): boolean =>
     topology.api === 'containers' &&

@@ -30,7 +30,7 @@ export function settingsFiles(workdir: string, config: ConsulConfig = {}) {
  * Settings that `consul reload` applies, with the first version that does. Sources: `reloadConfigInternal` in Consul's agent/agent.go, and
  * its change log. Where a setting was backported, the later release line is listed: a restart is never wrong.
  */
-const RELOADABLE: ReadonlyMap<string, string> = new Map(
+export const RELOADABLE: ReadonlyMap<string, string> = new Map(
   Object.entries({
     '0.8.5': 'log_level watches node_meta',
     '1.0.0': 'discard_check_output telemetry.prefix_filter',
