@@ -63,6 +63,7 @@ const hostState = z.looseObject({
     .exactOptional(),
   madeWorkdir: z.boolean(),
   adopted: z.boolean().exactOptional(),
+  returning: z.literal(true).exactOptional(),
   adopting: z.literal(true).exactOptional(),
   beyond: texts.exactOptional(),
   dataIn: z.string().exactOptional(),

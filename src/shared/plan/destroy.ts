@@ -1,3 +1,6 @@
+import { dropInPath, retiredName } from './adoption/steps.js';
+import type { StoppedAgent } from './adoption/types.js';
+import type { PlanIssue } from './types.js';
 import { hooks } from '../capabilities/contract/index.js';
 import { desiredNodes } from '../desired/index.js';
 import { msg } from '../text/index.js';
@@ -15,6 +18,18 @@ import { finishPlan } from './plan.js';
 import { type SnapshotOptions, withSafetySnapshots } from './safety-snapshots.js';
 import { certificateValidity } from './security/certificate-dates.js';
 import type { Plan } from './types.js';
+
+function leftFromAdoption(old: StoppedAgent): Pick<PlanIssue, 'message' | 'hint'> {
+  if ('unread' in old) return { message: msg`It is unknown whether an agent from before an adoption remains: ${old.unread}` };
+  const { origin, dataDir } = old;
+  const data = msg`The old agent’s files are kept, with its data from before the adoption in ${dataDir}`;
+  if (origin.form === 'process') return { message: data };
+  if (origin.form === 'container') return { message: msg`${data}. The container ${retiredName(origin.name)} stays stopped` };
+  return {
+    message: msg`${data}. ${origin.unit} stays blocked, and starts no agent`,
+    hint: msg`To use the unit again afterwards, remove ${dropInPath(origin.unit)}, run systemctl daemon-reload, and restart it.`,
+  };
+}
 
 /**
  * Plans the removal of a cluster: only what Raftyard labeled or recorded. A firewall is restored only if it is still as Raftyard left it.
@@ -52,6 +67,8 @@ export function planDestroy(
       });
       continue;
     }
+    if (found.oldAgent !== undefined)
+      builder.issue({ severity: 'warning', code: 'data-kept', host: node.host, ...leftFromAdoption(found.oldAgent) });
     reportOtherNode(builder, node, found, membership);
     const there = asFound(node, found);
     removeNode(

@@ -1,5 +1,6 @@
 /** Plan issues caused by choices in the document. Pure. */
 
+import type { Facts } from './facts.js';
 import { imageFamily, listensOn, takesOption } from '../consul/index.js';
 import { HTTPS_PORT } from '../desired/index.js';
 import { hasPrometheus } from '../desired/telemetry.js';
@@ -14,8 +15,16 @@ import { unsentAge } from './cluster/rejoin-age.js';
 import type { IssueCode } from './issue-codes.js';
 import type { PlanIssue } from './types.js';
 
+/** Returns whether all agents deny anonymous requests. An imported document has no `secure` to say so. */
+const haveOwnAcls = (nodes: readonly DesiredNode[], facts: Facts): boolean =>
+  nodes.every(({ host }) => {
+    const found = facts[host];
+    if (found?.reachable !== true) return false;
+    return (found.agent?.acl?.enabled && found.agent.acl.deny) ?? found.unread?.agent?.cause === 'denied';
+  });
+
 /** Reports the exposed API; the severity depends on whether ACLs and TLS protect it. */
-function exposedIssue({ secure }: Topology, builder: PlanBuilder): void {
+function exposedIssue(secure: Topology['secure'], builder: PlanBuilder): void {
   const port = secure.tls ? HTTPS_PORT : 8500;
   const [severity, message] = !secure.acl
     ? ([
@@ -54,16 +63,18 @@ function exposedWithIt({ dns, firewall }: Topology, server: DesiredNode, builder
 export function documentIssues(
   topology: Topology,
   nodes: readonly DesiredNode[],
+  facts: Facts,
   builder: PlanBuilder,
 ): void {
+  const secure = { ...topology.secure, acl: topology.secure.acl || haveOwnAcls(nodes, facts) };
   const confirm = (code: IssueCode, message: Message): void =>
     builder.issue({ severity: 'confirm', code, message });
   if (topology.api === 'exposed') {
-    exposedIssue(topology, builder);
+    exposedIssue(secure, builder);
     const server = nodes.find(({ role }) => role === 'server');
     if (server !== undefined) exposedWithIt(topology, server, builder);
   }
-  if (topology.api === 'containers' && !topology.secure.acl)
+  if (topology.api === 'containers' && !secure.acl)
     confirm(
       'api-exposed',
       msg`The API is open to every container on these hosts: without ACLs, each of them controls the cluster.`,

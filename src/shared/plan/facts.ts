@@ -1,5 +1,6 @@
 /** Facts that preflight collects from a host. Serializable; a plan is a pure function of these facts and the document. */
 
+import type { StoppedAgent } from './adoption/types.js';
 import type { AutopilotValues } from '../consul/index.js';
 import type { Unreported } from '../consul/unreported.js';
 import type { LogState } from '../desired/agent-config/log.js';
@@ -254,6 +255,8 @@ export interface ReachableFacts extends ObstacleFacts {
   readonly containerApi?: ContainerApiFacts;
   /** Reported by the running agent on this host, if it is ours or the one to adopt. */
   readonly agent?: AgentFacts;
+  /** Read only for a destroy. */
+  readonly oldAgent?: StoppedAgent;
   /** Certificate that the server presents on its HTTPS port, with the digest of its PEM form; absent if it presents none. */
   readonly certificate?: { readonly sha256: string; readonly ends: string; readonly expired: boolean };
   /** Gossip keys of the cluster's agent on this host, even if it is stopped; absent if it has none, or they are unknown. */

@@ -50,6 +50,8 @@ export interface HostState {
   readonly adopted?: boolean;
   /** `raftyard adopt` has begun and not finished. */
   readonly adopting?: true;
+  /** It began as the undo of a finished adoption, so the document is newer than the recorded settings. */
+  readonly returning?: true;
   /** Options of the adopted container that a document cannot represent. Raftyard does not replace the container without them. */
   readonly beyond?: readonly string[];
   /** Named volume or directory of the host with the data of the adopted container. */

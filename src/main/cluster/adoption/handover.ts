@@ -1,8 +1,10 @@
 /** What the handover of a node needs in both directions. */
+import { RaftyardError } from '../../../shared/errors.js';
+import { prepareToStop, type StateBeforeStop } from '../apply/gate.js';
 import type Docker from 'dockerode';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { AdoptionAction } from '../../../shared/plan/adoption/types.js';
-import type { StepContext } from '../apply/context.js';
+import { agentOf, type StepContext } from '../apply/context.js';
 import { inspectOrNull } from '../apply/steps/containers.js';
 import { haltContainer } from '../apply/steps/halt.js';
 import { parseRecord, readRecord, type Site } from './host-record.js';
@@ -43,4 +45,25 @@ export async function removeOwn(handover: Handover): Promise<void> {
   const container = handover.docker.getContainer(own.Id);
   await haltContainer(container, !handover.record.agent.server);
   await container.remove({ v: true });
+}
+
+export const UNKNOWN: StateBeforeStop = { index: null };
+
+/** Passes the gate, unless the agent is down already: the quorum may then be waiting for it. */
+export async function passGate({ context, node }: Handover, mayBeDown: boolean): Promise<StateBeforeStop> {
+  if (
+    mayBeDown &&
+    (await agentOf(context)
+      .leader()
+      .catch(() => '')) === ''
+  )
+    return UNKNOWN;
+  return await prepareToStop(context, node);
+}
+
+export const isCancelled = (error: unknown): boolean => error instanceof RaftyardError && error.code === 'cancelled';
+
+export async function ownRuns(handover: Handover): Promise<boolean> {
+  const state = (await ownContainer(handover))?.State;
+  return state?.Running === true && !state.Restarting;
 }

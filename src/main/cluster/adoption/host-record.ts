@@ -11,7 +11,7 @@ import { SECURE_PARTS } from '../../../shared/topology/index.js';
 import { listenShape } from '../../../shared/topology/listen.js';
 import type { HostConnection } from '../../host/types.js';
 
-const directoryOf = (cluster: string): string => `/var/lib/raftyard-adoption-${cluster.slice(0, 8)}`;
+export const directoryOf = (cluster: string): string => `/var/lib/raftyard-adoption-${cluster.slice(0, 8)}`;
 
 const value = z.json();
 const keys = z.record(z.string(), value);

@@ -1,4 +1,6 @@
 /** Stops and starts the agent that an adoption replaces, in each of its forms. Every function can be repeated. */
+import { oldProcess } from './old-start.js';
+import { ACTIVATE_STAND_IN, RELEASE_UNIT, RETIRE_UNIT, START_UNIT, STOP_UNIT, UNIT_RUNS } from './stand-in.js';
 import type Docker from 'dockerode';
 import { originText, retiredName } from '../../../shared/plan/adoption/steps.js';
 import { msg } from '../../../shared/text/index.js';
@@ -7,69 +9,34 @@ import { assertRunning } from '../apply/steps/containers.js';
 import { haltContainer, ignoreNotModified, STOP_SECONDS } from '../apply/steps/halt.js';
 import { runOn, type Site } from './host-record.js';
 
-const DROP_IN = 'dropin=/etc/systemd/system/$1.d/zz-raftyard-adopted.conf\n';
-
 /**
- * Arguments: unit and signal. A disabled unit still starts if another unit or a tool asks for it; with a failed condition it is skipped, and
- * units that require it start anyway. `ExecStop` is often `consul leave`.
+ * Defines `agents`, which prints the processes that have the saved arguments and program. A PID does not survive a restart.
+ * Linux marks the path of a file that was replaced as deleted.
  */
-const STOP_UNIT = `${DROP_IN}mkdir -p -m 755 "\${dropin%/*}"
-cat >"$dropin" <<UNIT
-# Raftyard runs this agent in a container. The data of this unit is stale: go back with raftyard adopt --undo.
-# Remove this file yourself only after the cluster was destroyed.
-[Unit]
-ConditionPathExists=!$dropin
-
-[Service]
-ExecStop=
-ExecStopPost=
-Restart=no
-KillMode=control-group
-KillSignal=SIG$2
-SendSIGKILL=yes
-TimeoutStopSec=${STOP_SECONDS}
-UNIT
-chmod 644 "$dropin"
-sync "$dropin" "\${dropin%/*}" 2>/dev/null || sync
-[ "$3" = false ] || systemctl --no-reload -q disable -- "$1"
-systemctl daemon-reload
-systemctl --job-mode=ignore-dependencies stop -- "$1"
-systemctl reset-failed -- "$1" 2>/dev/null || true
-`;
-
-/** Does not wait: with `Type=notify`, a single server never reports that it is ready. */
-const START_UNIT = `${DROP_IN}rm -f "$dropin"
-rmdir "\${dropin%/*}" 2>/dev/null || true
-[ "$2" = false ] || systemctl --no-reload -q enable -- "$1"
-systemctl daemon-reload
-systemctl reset-failed -- "$1" 2>/dev/null || true
-systemctl --no-block start -- "$1"
-`;
-
-const UNIT_RUNS = `case $(systemctl is-active -- "$1" || true) in failed) journalctl -q -o cat -n 3 -u "$1" >&2; exit 1 ;; esac
-`;
-
-/** Defines `agents`, which prints the processes that have the saved arguments and program. A PID does not survive a restart. */
 const FIND_PROCESS = `cd -- "$home"
 arguments() { tr '\\0' '\\n' <"$1" | sed 1d; }
+path() { sed 's/ (deleted)$//'; }
 agents() {
   for file in $(grep -l agent /proc/[0-9]*/cmdline); do
     dir=\${file%/cmdline}
-    [ "$(readlink "$dir/exe")" = "$(cat program)" ] && [ "$(arguments "$file")" = "$(arguments cmdline)" ] || continue
+    [ "$(readlink "$dir/exe" | path)" = "$(path <program)" ] && [ "$(arguments "$file")" = "$(arguments cmdline)" ] || continue
     echo "\${dir#/proc/}"
   done 2>/dev/null
 }
 `;
 
-/** Arguments: PID and signal. Saves how the process was started; that may contain secrets, and stays on the host. */
-const STOP_PROCESS = `${FIND_PROCESS}proc=/proc/$1
+/** Argument: PID. Saves how the process was started; that may contain secrets, and stays on the host. */
+const SAVE_PROCESS = `${FIND_PROCESS}proc=/proc/$1
 if [ "$(arguments "$proc/cmdline" 2>/dev/null | sed -n 1p)" = agent ] && [ "$(readlink "$proc/ns/pid")" = "$(readlink /proc/self/ns/pid)" ]; then
   for name in cmdline environ status; do cat "$proc/$name" >"$name"; done
   readlink "$proc/exe" >program
   readlink "$proc/cwd" >cwd
   if [ -f "$proc/fd/1" ]; then readlink "$proc/fd/1"; else echo /dev/null; fi >output
 fi
-[ -s program ]
+`;
+
+/** Arguments: PID and signal. */
+const STOP_PROCESS = `${SAVE_PROCESS}[ -s program ]
 for pid in $(agents); do kill -s "$2" "$pid"; done
 tries=0
 while pids=$(agents) && [ -n "$pids" ]; do
@@ -84,7 +51,7 @@ done
 const START_PROCESS = `${FIND_PROCESS}[ -s program ] && [ -z "$(agents)" ] || exit 0
 ids() { sed -n "s/^$1:[[:space:]]*//p" status; }
 quoted() { sed -z "s/'/'\\\\\\\\''/g; s/^/'/; s/\\$/' /" | tr -d '\\0'; }
-word() { tr '\\n' '\\0' <"$1" | quoted; }
+word() { path <"$1" | tr '\\n' '\\0' | quoted; }
 cat >start <<START
 export PATH $(grep -z '^[A-Za-z_][A-Za-z0-9_]*=' environ | quoted)
 cd $(word cwd)
@@ -97,19 +64,38 @@ setsid env -i "$(command -v chroot)" --userspec="$user" --groups="$groups" / /bi
 sleep 1
 `;
 
-const PROCESS_RUNS = `${FIND_PROCESS}[ ! -s program ] || [ -n "$(agents)" ] || { echo "see $(cat output)" >&2; exit 1; }
+const PROCESS_RUNS = `${FIND_PROCESS}[ ! -s program ] || [ -n "$(agents)" ] || { tail -n 3 -- "$(path <output)" >&2 || true; echo "see $(path <output)" >&2; exit 1; }
 `;
 
 async function rename(container: Docker.Container, name: string): Promise<void> {
   if ((await container.inspect()).Name !== `/${name}`) await container.rename({ name });
 }
 
-/** Stops and disables the old agent. It stays a member of the cluster. */
-export async function stopOld(site: Site): Promise<void> {
-  const { origin, leaves } = site.record.agent;
-  const [signal, failure] = [leaves ? 'KILL' : 'TERM', msg`cannot stop ${originText(origin)}`];
+async function changeUnit(site: Site, script: string): Promise<void> {
+  const { origin } = site.record.agent;
   if (origin.form === 'unit')
-    await runOn(site, STOP_UNIT, [origin.unit, signal, String(origin.enabled)], failure);
+    await runOn(site, script, [origin.unit, String(origin.enabled)], msg`cannot change ${originText(origin)}`);
+}
+
+/** Keeps the stopped agent from starting at boot. Call it before the volume becomes current. */
+export const retireOld = (site: Site): Promise<void> => changeUnit(site, RETIRE_UNIT);
+
+/** Call it once the container runs. */
+export const activateStandIn = (site: Site): Promise<void> => changeUnit(site, ACTIVATE_STAND_IN);
+
+/** Call it after {@link startOld}, once the old agent is to stay. */
+export const releaseOld = (site: Site): Promise<void> => changeUnit(site, RELEASE_UNIT);
+
+/** Stops the old agent. It stays a member of the cluster. */
+export async function stopOld(site: Site, leaves = site.record.agent.leaves): Promise<void> {
+  const { origin } = site.record.agent;
+  const [signal, failure] = [leaves ? 'KILL' : 'TERM', msg`cannot stop ${originText(origin)}`];
+  if (origin.form === 'unit') {
+    // If a script starts the agent, only its process shows what to validate before going back.
+    const running = await oldProcess(site);
+    if (running !== undefined) await runOn(site, SAVE_PROCESS, [String(running.pid)], failure);
+    await runOn(site, STOP_UNIT, [origin.unit, String(origin.enabled), signal, site.cluster], failure);
+  }
   else if (origin.form === 'process') await runOn(site, STOP_PROCESS, [String(origin.pid), signal], failure);
   else {
     const container = (await site.connection.docker()).getContainer(origin.id);

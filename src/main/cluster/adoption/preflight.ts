@@ -1,4 +1,6 @@
 /** Completes the hosts' facts with those of the old agents, which preflight does not query. */
+import type { Topology } from '../../../shared/topology/index.js';
+import { toEnvelope } from '../../../shared/errors.js';
 import PQueue from 'p-queue';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Facts, HostFacts } from '../../../shared/plan/facts.js';
@@ -40,4 +42,24 @@ export async function withOldAgents(
   return topology.secure.acl && aclSeen(all) === undefined
     ? await withAclFacts(topology, all, context, secrets ?? null, true)
     : all;
+}
+
+/** Adds the agents that an adoption has stopped, which a destroy leaves behind. */
+export async function withStoppedAgents(topology: Topology, facts: Facts, context: HostContext): Promise<Facts> {
+  const completed = async (found: HostFacts): Promise<HostFacts> => {
+    if (!found.reachable || found.workdir.state?.clusterId !== topology.id) return found;
+    try {
+      const known = await withHost(hostOf(topology, found.host), context, (connection) => readRecord(connection, topology.id));
+      if (known?.stage === undefined) return found;
+      const { origin, dataDir } = known.record.agent;
+      return { ...found, oldAgent: { origin, dataDir } };
+    } catch (error) {
+      context.signal?.throwIfAborted();
+      return { ...found, oldAgent: { unread: toEnvelope(error).message } };
+    }
+  };
+  const each = await new PQueue({ concurrency: hostsAtOnce(topology) }).addAll(
+    Object.values(facts).map((found) => () => completed(found)),
+  );
+  return Object.fromEntries(each.map((found) => [found.host, found]));
 }

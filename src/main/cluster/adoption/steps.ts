@@ -1,5 +1,10 @@
 /** The steps that hand a node from its old agent to a container, and back. Each continues from the stage that the host records. */
 
+import { Regression } from '../apply/applications/index.js';
+import { handBack } from './hand-back.js';
+import { isCancelled, ownRuns, passGate, UNKNOWN } from './handover.js';
+import { activateStandIn, retireOld } from './old-agent.js';
+import { checkOldStart } from './old-start.js';
 import { CONFIG_LABEL } from '../../../shared/desired/labels.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
@@ -25,80 +30,50 @@ import { assertOldRuns, startOld, stopOld } from './old-agent.js';
 import { recordSettings } from './same-settings.js';
 import { assertSameLog, logInVolume, setDamagedAside } from './sole-server.js';
 
-const UNKNOWN: StateBeforeStop = { index: null };
-
-/** Passes the gate, unless the agent is down already: the quorum may then be waiting for it. */
-async function passGate({ context, node }: Handover, mayBeDown: boolean): Promise<StateBeforeStop> {
-  if (
-    mayBeDown &&
-    (await agentOf(context)
-      .leader()
-      .catch(() => '')) === ''
-  )
-    return UNKNOWN;
-  return await prepareToStop(context, node);
-}
-
-/** Starts the old agent on the current data, and waits until it is healthy. */
-async function handBack(handover: Handover, before: StateBeforeStop): Promise<void> {
-  const { context, node, volume } = handover;
-  const { stage } = await progressOf(handover);
-  const replaced = stage === 'copied' || stage === 'adopted';
-  if (replaced) {
-    await writeStage(handover, 'copied');
-    await removeOwn(handover);
-    context.progress(undefined, msg`copying its data`);
-    await copyFromVolume(handover, volume);
-    await writeStage(handover, 'original');
-  }
-  const isWal = await blockBoltDb(handover);
-  try {
-    await startOld(handover);
-    await waitForAgentHealthy(context, node, { ...before, replaced }, () => assertOldRuns(handover));
-  } catch (error) {
-    if (!(error instanceof RaftyardError) || error.code === 'cancelled') throw error;
-    const adding = (note: Message) =>
-      new RaftyardError(error.code, msg`${error.text}; ${note}`, { cause: error });
-    if (error instanceof LostLog && replaced) {
-      // Otherwise the next run would find a healthy agent, and delete the volume.
-      await stopOld(handover);
-      await writeStage(handover, 'copied');
-      throw adding(
-        msg`it was stopped; the current data is in the volume ${volume}, and the damaged copy in ${handover.record.agent.dataDir}`,
-      );
-    }
-    throw isWal
-      ? adding(msg`if it cannot open raft.db, set raft_logstore.backend to wal in its configuration`)
-      : error;
-  }
-  if (isWal) await unblockBoltDb(handover);
-  await orNull(handover.docker.getVolume(volume).remove());
-  await writeStage(handover, undefined);
-}
+const DAMAGED = { before: UNKNOWN, container: 'damaged' } as const;
 
 const damageText = (directory: string): Message =>
   msg`The old agent has its original data. The damaged copy, with any writes that the new agent accepted, is kept in ${directory}`;
+
+/** Adds what has not recovered after going back. */
+async function withRemaining(text: Message, applications: ApplicationCheck): Promise<Message> {
+  const remaining = await applications.afterRollback().catch(errorText);
+  return remaining === null ? text : msg`${text}. Still not recovered: ${remaining}`;
+}
 
 /** Goes back after a failure, and returns the error that reports both. */
 async function afterFailure(
   handover: Handover,
   before: StateBeforeStop,
   error: unknown,
+  applications: ApplicationCheck,
 ): Promise<RaftyardError> {
   const host = handover.connection.host.name;
   const { code, text } = dockerError(host, msg`cannot adopt ${handover.node}`, error);
-  const hint = msg`Correct the cause and continue${suggest('adoption')}, or go back to the old agents${suggest('adoption-undo')}.`;
+  const hint =
+    error instanceof Regression
+      ? msg`${error.hint ?? ''} You can also go back to the old agents${suggest('adoption-undo')}.`
+      : msg`Correct the cause and continue${suggest('adoption')}, or go back to the old agents${suggest('adoption-undo')}.`;
   handover.context.progress(undefined, msg`going back to the old agent`);
   let damaged: string | undefined;
-  const goBack = async (): Promise<void> => {
+  const report = (outcome: Message): Message =>
+    msg`${handover.node} was not adopted, and ${outcome}. The cause: ${text}`;
+  const goBack = async (): Promise<Message> => {
     damaged = await setDamagedAside(handover, error);
-    await handBack(handover, damaged === undefined ? before : UNKNOWN);
+    if (await ownRuns(handover))
+      try {
+        await checkOldStart(handover);
+        // The new agent is a healthy member by now.
+        if (error instanceof Regression) await passGate(handover, true);
+      } catch (obstacle) {
+        return report(msg`its container keeps running, because ${errorText(obstacle)}`);
+      }
+    await handBack(handover, damaged === undefined ? { before, container: 'failed' } : DAMAGED);
+    return await withRemaining(report(msg`the old agent is running again`), applications);
   };
-  const outcome = await goBack().then(
-    () => msg`the old agent is running again`,
-    (second: unknown) => msg`the old agent has not recovered either: ${errorText(second)}`,
+  const failure = await goBack().catch((second: unknown) =>
+    report(msg`the old agent has not recovered either: ${errorText(second)}`),
   );
-  const failure = msg`${handover.node} was not adopted, and ${outcome}. The cause: ${text}`;
   return new RaftyardError(code, damaged === undefined ? failure : msg`${failure}. ${damageText(damaged)}`, {
     host,
     hint,
@@ -128,6 +103,8 @@ async function adopt(
     own?.State.Running === true &&
     own.Config.Labels[CONFIG_LABEL] === container.labels[CONFIG_LABEL];
   const owner = await ownerIn(docker, container.image);
+  // After an interruption the old agent may be down, and only the container can then bring the node back.
+  if (stage === undefined) await checkOldStart(handover);
   const before = stays ? UNKNOWN : await passGate(handover, stage !== undefined);
   const assertSameSettings = await recordSettings(handover);
   await applications.refresh();
@@ -150,6 +127,7 @@ async function adopt(
       if (stage !== undefined) await unblockBoltDb(handover);
       await copyToVolume(handover, volume, owner);
       sole &&= { ...sole, file: await logInVolume(handover) };
+      await retireOld(handover);
       await writeStage(handover, 'copied', sole);
     }
     context.progress(undefined, msg`starting the new agent`);
@@ -157,6 +135,7 @@ async function adopt(
     // An interrupted return has turned its restart policy off.
     if (stays) await setRestartPolicy(successor, { Name: container.restart });
     else await createAndStart(context, container);
+    await activateStandIn(handover);
     const expected = { ...before, sole: sole ?? before.sole, replaced: true, version: record.agent.version };
     await waitForAgentHealthy(context, node, expected, async () => {
       await assertRunning(context, successor, container.name);
@@ -167,15 +146,15 @@ async function adopt(
     await applications.verify();
   } catch (error) {
     // The new agent keeps running, and the next run verifies it.
-    if (error instanceof RaftyardError && error.code === 'cancelled') throw error;
-    throw await afterFailure(handover, before, error);
+    if (isCancelled(error)) throw error;
+    throw await afterFailure(handover, before, error, applications);
   }
   await writeStage(handover, 'adopted');
   await waitForServersHealthy(context, node);
   return 'done';
 }
 
-/** Replaces the container with the old agent. */
+/** Replaces the container with the old agent; restores it if that fails. */
 export const returnAgent = (action: Action<'agent-return'>, context: StepContext): Promise<StepResult> =>
   withApplicationCheck(context, context.step.node ?? '', (applications) =>
     giveBack(action, context, applications),
@@ -188,18 +167,24 @@ async function giveBack(
 ): Promise<StepResult> {
   const handover = await handoverOf(action, context);
   const { node } = handover;
+  await checkOldStart(handover);
   const damaged = await setDamagedAside(handover);
-  const state = (await ownContainer(handover))?.State;
-  const runs = state?.Running === true && !state.Restarting;
+  const runs = await ownRuns(handover);
   const before = runs ? await passGate(handover, (await progressOf(handover)).stage !== 'adopted') : UNKNOWN;
   const host = context.connection.host.name;
-  if (damaged === undefined) stopIfCancelled(context);
+  if (damaged === undefined) {
+    await applications.refresh();
+    stopIfCancelled(context);
+  }
   try {
-    await handBack(handover, before);
+    const verify = () => applications.verify();
+    await handBack(handover, damaged === undefined ? { before, container: runs ? 'works' : 'failed', verify } : DAMAGED);
   } catch (error) {
-    const { code, text } = dockerError(host, msg`cannot go back to the old agent of ${node}`, error);
-    const hint = msg`Correct the cause and try again${suggest('adoption-undo')}, or run the agent in a container again${suggest('adoption')}.`;
-    throw new RaftyardError(code, text, { host, hint, cause: error });
+    const { code, text, cause } = dockerError(host, msg`cannot go back to the old agent of ${node}`, error);
+    const retry = [error, cause].find((one) => one instanceof Regression)?.hint ?? msg`Correct the cause and try again${suggest('adoption-undo')}.`;
+    const hint = msg`${retry} To keep the containers instead, finish the adoption${suggest('adoption')}.`;
+    const isBack = await ownRuns(handover).catch(() => false);
+    throw new RaftyardError(code, isBack ? await withRemaining(msg`${text}`, applications) : text, { host, hint, cause: error });
   }
   if (damaged !== undefined)
     throw new RaftyardError(
@@ -211,6 +196,5 @@ async function giveBack(
       },
     );
   await waitForServersHealthy(context, node);
-  await applications.verify();
   return 'done';
 }

@@ -19,7 +19,7 @@ import { NoPassphrase } from '../../store/secrets/no-passphrase.js';
 import { requireManagementToken } from '../access/management.js';
 import { datacenterOf } from '../access/ssh.js';
 import { legacyTokens, unsupportedTokens } from '../acl/legacy.js';
-import { withOldAgents } from '../adoption/preflight.js';
+import { withOldAgents, withStoppedAgents } from '../adoption/preflight.js';
 import { ArchiveSource } from '../apply/archive-source.js';
 import { Journal } from '../apply/journal.js';
 import { checkRevision } from '../lineage/check.js';
@@ -96,7 +96,7 @@ export class Planner {
     const facts =
       change.kind === 'adopt'
         ? await withOldAgents(change.adoption, found, withReadToken(context, secrets), secrets)
-        : found;
+        : change.kind === 'destroy' ? await withStoppedAgents(topology, found, context) : found;
     const legacy = await unsupportedTokens(topology, facts, () => legacyTokens(topology, context, secrets));
     const journal = new Journal(context.journalDir, topology.id);
     const runs = mergedRuns([journal.runs()]);

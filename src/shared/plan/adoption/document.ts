@@ -90,8 +90,19 @@ function dropHostOnly(document: TopologyDocument, at: DocumentPath, configs: rea
   else document.set([...at, 'agentOptions'], kept);
 }
 
+/** Returns whether a document has been through {@link managedDocument}. Its owner may have changed any recorded setting since. */
+function isConverted({ hosts, secure, bootstrap }: Topology, records: readonly AdoptionRecord[]): boolean {
+  return (
+    bootstrap === 'robust' &&
+    hosts.every((host) => IMPORTED_KEYS.every((key) => host[key] === undefined)) &&
+    records.every(({ agent }) => agent.secured.every((part) => secure[part])) &&
+    records.some(({ agent, imported }) => agent.secured.length > 0 || Object.keys(imported).length > 0)
+  );
+}
+
 /** Returns the document under which Raftyard manages these agents, with its comments. */
 export function managedDocument(text: string, topology: Topology, records: Records): string {
+  if (isConverted(topology, Object.values(records))) return text;
   const places = placesOf(topology, records);
   // `exposed` must not open an agent that was closed. With TLS it would close plain HTTP.
   const exposed =
@@ -141,6 +152,7 @@ export const importedDocument = (text: string, topology: Topology, records: Reco
   edit(text, (document) => {
     for (const { record, hostAt } of placesOf(topology, records)) {
       for (const { path } of record.security) document.delete(path);
+      document.delete(['keptSecurity']);
       document.delete([...hostAt, 'listen']);
       addMissing(document, hostAt, record.imported);
     }

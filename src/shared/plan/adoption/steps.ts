@@ -22,6 +22,11 @@ export interface AdoptionOptions extends PlanOptions {
 /** Returns the name of an old container while the new one has its own. */
 export const retiredName = (name: string): string => `${name}-before-adoption`;
 
+/** The drop-in that makes an old unit a stand-in for the container. */
+export const DROP_IN_NAME = 'zz-raftyard-adopted.conf';
+
+export const dropInPath = (unit: string): string => `/etc/systemd/system/${unit}.d/${DROP_IN_NAME}`;
+
 export function originText(origin: Origin): Message {
   if (origin.form === 'container') return msg`the container ${origin.name}`;
   return origin.form === 'unit' ? msg`the systemd unit ${origin.unit}` : msg`a process without a unit`;
@@ -40,6 +45,7 @@ export function stateOn({ workdir }: ReachableFacts): RecordedState | undefined 
     updated: _updated,
     lastPlan: _plan,
     adopting: _adopting,
+    returning: _returning,
     adopted: _adopted,
     ...state
   } = workdir.state;

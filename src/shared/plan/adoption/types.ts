@@ -1,5 +1,6 @@
 /** Facts, steps and issue codes of an adoption. None of them contains a secret. */
 
+import type { Text } from '../../text/index.js';
 import type { DesiredContainer } from '../../desired/types.js';
 import type { DocumentPath, SecurePart } from '../../topology/index.js';
 import type { Listen } from '../../topology/listen.js';
@@ -58,6 +59,9 @@ export interface OldAgent {
   /** The changes that its plan named, as `KIND:SUBJECT`. Absent in the records of earlier releases. */
   readonly announced?: readonly string[];
 }
+
+/** An old agent that stays on its host, stopped; or why its record could not be read. */
+export type StoppedAgent = Pick<OldAgent, 'origin' | 'dataDir'> | { readonly unread: Text };
 
 /** Kept on the host, to resume an adoption and to undo it. */
 export interface AdoptionRecord {
