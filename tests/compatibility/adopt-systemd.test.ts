@@ -51,7 +51,7 @@ it('adopts secured systemd agents, adds a server and rotates the gossip key', LO
   expect(await story.change('adopt', '--ca-key', story.save('ca-key.pem', caKey))).toBeLessThan(
     ONE_ELECTION_MS,
   );
-  expect(await unitStates(story.machines)).toEqual(['inactive disabled']);
+  expect(await unitStates(story.machines)).toEqual(['exited enabled']);
   await story.judgeManaged();
 
   await story.addServer(spare);
@@ -86,7 +86,7 @@ it('resumes after a kill in each phase, and grows with a supplied certificate', 
     await story.run(0, 'adopt', '--yes');
   });
   expect(pause).toBeLessThan(ONE_ELECTION_MS);
-  expect(await unitStates(story.machines)).toEqual(['inactive disabled']);
+  expect(await unitStates(story.machines)).toEqual(['exited enabled']);
   await story.judgeManaged();
 
   await story.addServer(spare);

@@ -41,7 +41,7 @@ export async function formed(
 
 const REMOVE_UNIT = `if [ -e /usr/local/bin/consul ]; then
   systemctl disable -q --now consul
-  rm -rf /etc/systemd/system/consul.service* /etc/consul.d /usr/local/bin/consul
+  rm -rf /etc/systemd/system/consul.service* /run/systemd/system/consul.service.d /etc/consul.d /usr/local/bin/consul
   systemctl daemon-reload
 fi`;
 

@@ -157,9 +157,9 @@ export async function startUnderSystemd(options: SystemdOptions): Promise<System
   return { gossipKey, caKey, managementToken: tokens.management, applicationToken: tokens.shop };
 }
 
-/** Returns the distinct states of consul.service on these hosts, such as `active enabled`. */
+/** Returns the distinct states of consul.service on these hosts, such as `running enabled`. */
 export async function unitStates(machines: readonly Machine[]): Promise<string[]> {
-  const script = 'echo $(systemctl is-active consul; systemctl is-enabled consul)';
+  const script = 'echo $(systemctl show --value -p SubState consul; systemctl is-enabled consul)';
   return [...new Set(await Promise.all(machines.map((machine) => machine.run(script))))];
 }
 

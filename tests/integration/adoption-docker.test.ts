@@ -38,5 +38,7 @@ more.it('installs Docker beside a running unit, and adopts it', { timeout: 900_0
     const ran = await raftyard(...words);
     expect([ran.code, ran.stdout + ran.stderr]).toEqual([code, expect.stringContaining(text)]);
   }
-  expect(await machine.run('systemctl is-active consul; consul kv get key')).toBe('inactive\nkept');
+  expect(await machine.run('systemctl show --value -p SubState consul; consul kv get key')).toBe(
+    'exited\nkept',
+  );
 });

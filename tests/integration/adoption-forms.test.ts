@@ -187,7 +187,7 @@ more.describe('a secured systemd server that serves only HTTPS, on port 8500', L
     await exits(0, 'adopt', '--yes', ...secrets);
     await exits(0, 'plan', '--detailed-exitcode', ...secrets);
     expect(await first.run('systemctl start consul; systemctl is-active consul dependent')).toBe(
-      'inactive\nactive',
+      'active\nactive',
     );
     await ask('kv/key', '-X PUT -d 2');
 

@@ -45,7 +45,7 @@ const forgetStore = (story: AdoptionStory): void =>
 async function expectWal(story: AdoptionStory): Promise<void> {
   await story.judge();
   const list =
-    'if systemctl -q is-active consul; then ls /opt/consul/raft; else docker exec $(docker ps -q) ls /consul/data/raft; fi';
+    'if [ -z "$(docker ps -q)" ]; then ls /opt/consul/raft; else docker exec $(docker ps -q) ls /consul/data/raft; fi';
   for (const machine of story.machines) expect(await machine.run(list)).toBe('peers.info\nsnapshots\nwal');
 }
 

@@ -17,12 +17,12 @@ it('adopts a secured systemd server, rotates its key, and goes back with every w
   await story.begin();
 
   await story.change('adopt', '--ca-key', story.save('ca-key.pem', cluster.caKey));
-  expect(await unitStates(servers)).toEqual(['inactive disabled']);
+  expect(await unitStates(servers)).toEqual(['exited enabled']);
   await story.judgeManaged();
   await story.change('rotate');
 
   await story.change('adopt', '--undo');
-  expect(await unitStates(servers)).toEqual(['active enabled']);
+  expect(await unitStates(servers)).toEqual(['running enabled']);
   await story.judge();
   expect(await story.gossipKeys()).not.toContain(cluster.gossipKey);
 });

@@ -1,10 +1,9 @@
-import { dropInPath, retiredName } from './adoption/steps.js';
-import type { StoppedAgent } from './adoption/types.js';
-import type { PlanIssue } from './types.js';
 import { hooks } from '../capabilities/contract/index.js';
 import { desiredNodes } from '../desired/index.js';
 import { msg } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
+import { dropInPath, retiredName } from './adoption/steps.js';
+import type { StoppedAgent } from './adoption/types.js';
 import { PlanBuilder } from './builder.js';
 import { PLAN_PARTS } from './capabilities.js';
 import { formerHosts } from './cluster/former-hosts.js';
@@ -17,14 +16,16 @@ import { asFound, reportOtherNode, reportRemaining } from './outdated-destroy.js
 import { finishPlan } from './plan.js';
 import { type SnapshotOptions, withSafetySnapshots } from './safety-snapshots.js';
 import { certificateValidity } from './security/certificate-dates.js';
-import type { Plan } from './types.js';
+import type { Plan, PlanIssue } from './types.js';
 
 function leftFromAdoption(old: StoppedAgent): Pick<PlanIssue, 'message' | 'hint'> {
-  if ('unread' in old) return { message: msg`It is unknown whether an agent from before an adoption remains: ${old.unread}` };
+  if ('unread' in old)
+    return { message: msg`It is unknown whether an agent from before an adoption remains: ${old.unread}` };
   const { origin, dataDir } = old;
   const data = msg`The old agent’s files are kept, with its data from before the adoption in ${dataDir}`;
   if (origin.form === 'process') return { message: data };
-  if (origin.form === 'container') return { message: msg`${data}. The container ${retiredName(origin.name)} stays stopped` };
+  if (origin.form === 'container')
+    return { message: msg`${data}. The container ${retiredName(origin.name)} stays stopped` };
   return {
     message: msg`${data}. ${origin.unit} stays blocked, and starts no agent`,
     hint: msg`To use the unit again afterwards, remove ${dropInPath(origin.unit)}, run systemctl daemon-reload, and restart it.`,
@@ -68,7 +69,12 @@ export function planDestroy(
       continue;
     }
     if (found.oldAgent !== undefined)
-      builder.issue({ severity: 'warning', code: 'data-kept', host: node.host, ...leftFromAdoption(found.oldAgent) });
+      builder.issue({
+        severity: 'warning',
+        code: 'data-kept',
+        host: node.host,
+        ...leftFromAdoption(found.oldAgent),
+      });
     reportOtherNode(builder, node, found, membership);
     const there = asFound(node, found);
     removeNode(

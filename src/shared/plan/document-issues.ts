@@ -1,6 +1,5 @@
 /** Plan issues caused by choices in the document. Pure. */
 
-import type { Facts } from './facts.js';
 import { imageFamily, listensOn, takesOption } from '../consul/index.js';
 import { HTTPS_PORT } from '../desired/index.js';
 import { hasPrometheus } from '../desired/telemetry.js';
@@ -12,6 +11,7 @@ import { canonicalAddress } from '../values/index.js';
 import { capability, firstWith, flagName, knowsFlag } from '../versions/index.js';
 import type { PlanBuilder } from './builder.js';
 import { unsentAge } from './cluster/rejoin-age.js';
+import type { Facts } from './facts.js';
 import type { IssueCode } from './issue-codes.js';
 import type { PlanIssue } from './types.js';
 

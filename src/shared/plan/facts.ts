@@ -1,6 +1,5 @@
 /** Facts that preflight collects from a host. Serializable; a plan is a pure function of these facts and the document. */
 
-import type { StoppedAgent } from './adoption/types.js';
 import type { AutopilotValues } from '../consul/index.js';
 import type { Unreported } from '../consul/unreported.js';
 import type { LogState } from '../desired/agent-config/log.js';
@@ -11,6 +10,7 @@ import type { OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
 import type { SecurePart } from '../topology/index.js';
 import type { AclFacts } from './acl-facts.js';
+import type { StoppedAgent } from './adoption/types.js';
 import type { ApplicationFacts } from './capability-data/applications.js';
 import type { ContainerApiFacts } from './capability-data/container-api.js';
 import type { DnsFacts } from './capability-data/dns.js';

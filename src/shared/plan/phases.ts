@@ -48,7 +48,9 @@ import { reportUnread } from './unread.js';
 import { checkUnreported } from './unreported.js';
 
 /** Reports risky choices in the document. */
-const checkDocument = phase((builder, { topology, nodes, facts }) => documentIssues(topology, nodes, facts, builder));
+const checkDocument = phase((builder, { topology, nodes, facts }) =>
+  documentIssues(topology, nodes, facts, builder),
+);
 
 /** Reports settings that have no effect, and logs without a limit. */
 const checkSettings = phase((builder, { topology, nodes, facts }) => {

@@ -24,7 +24,12 @@ async function saveContainer(handover: Handover, isAdopted: boolean): Promise<vo
   if (own === null || (!isAdopted && own.HostConfig.RestartPolicy?.Name === 'no')) return;
   const { Config, HostConfig, Image, Name } = own;
   const tagged = await orNull(handover.docker.getImage(Config.Image).inspect());
-  const options = { ...Config, Image: tagged?.Id === Image ? Config.Image : Image, HostConfig, name: Name.slice(1) };
+  const options = {
+    ...Config,
+    Image: tagged?.Id === Image ? Config.Image : Image,
+    HostConfig,
+    name: Name.slice(1),
+  };
   await handover.connection.writeFile(savedPath(handover), JSON.stringify(options), 0o600);
 }
 
@@ -58,7 +63,12 @@ const adding = (error: RaftyardError, note: Message): RaftyardError =>
   new RaftyardError(error.code, msg`${error.text}; ${note}`, { cause: error });
 
 /** @param replaced the volume has the same data @param onExit called if the agent does not run */
-async function runOld(handover: Handover, before: StateBeforeStop, replaced: boolean, onExit: () => void): Promise<void> {
+async function runOld(
+  handover: Handover,
+  before: StateBeforeStop,
+  replaced: boolean,
+  onExit: () => void,
+): Promise<void> {
   const { context, node, volume, record } = handover;
   const { dataDir } = record.agent;
   const log = replaced && before.sole !== undefined ? await logIdentity(handover, dataDir) : undefined;
@@ -69,10 +79,16 @@ async function runOld(handover: Handover, before: StateBeforeStop, replaced: boo
   };
   try {
     await startOld(handover).catch(exited);
-    await waitForAgentHealthy(context, node, { ...before, replaced }, () => assertOldRuns(handover).catch(exited));
+    await waitForAgentHealthy(context, node, { ...before, replaced }, () =>
+      assertOldRuns(handover).catch(exited),
+    );
   } catch (error) {
     if (!(error instanceof RaftyardError) || isCancelled(error)) throw error;
-    if (error instanceof LostLog ? replaced : log !== undefined && log !== (await logIdentity(handover, dataDir))) {
+    if (
+      error instanceof LostLog
+        ? replaced
+        : log !== undefined && log !== (await logIdentity(handover, dataDir))
+    ) {
       // Otherwise the next run would find a healthy agent, and delete the volume.
       await takeDataBack(handover, true);
       throw adding(

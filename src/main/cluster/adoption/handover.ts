@@ -1,10 +1,11 @@
 /** What the handover of a node needs in both directions. */
-import { RaftyardError } from '../../../shared/errors.js';
-import { prepareToStop, type StateBeforeStop } from '../apply/gate.js';
+
 import type Docker from 'dockerode';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
+import { RaftyardError } from '../../../shared/errors.js';
 import type { AdoptionAction } from '../../../shared/plan/adoption/types.js';
 import { agentOf, type StepContext } from '../apply/context.js';
+import { prepareToStop, type StateBeforeStop } from '../apply/gate.js';
 import { inspectOrNull } from '../apply/steps/containers.js';
 import { haltContainer } from '../apply/steps/halt.js';
 import { parseRecord, readRecord, type Site } from './host-record.js';
@@ -61,7 +62,8 @@ export async function passGate({ context, node }: Handover, mayBeDown: boolean):
   return await prepareToStop(context, node);
 }
 
-export const isCancelled = (error: unknown): boolean => error instanceof RaftyardError && error.code === 'cancelled';
+export const isCancelled = (error: unknown): boolean =>
+  error instanceof RaftyardError && error.code === 'cancelled';
 
 export async function ownRuns(handover: Handover): Promise<boolean> {
   const state = (await ownContainer(handover))?.State;

@@ -2,13 +2,16 @@
  * The record of an adoption on a host. It is outside the working directory, which can move or be destroyed while the old agent is still
  * disabled.
  */
+
 import { z } from 'zod';
 import { RaftyardError } from '../../../shared/errors.js';
+import { oldFilesShape } from '../../../shared/plan/adoption/old-files.js';
 import type { AdoptedHost, AdoptionStage } from '../../../shared/plan/adoption/types.js';
 import { quote } from '../../../shared/shell/quote.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { SECURE_PARTS } from '../../../shared/topology/index.js';
 import { listenShape } from '../../../shared/topology/listen.js';
+import { runtimeShape } from '../../../shared/topology/runtime.js';
 import type { HostConnection } from '../../host/types.js';
 
 export const directoryOf = (cluster: string): string => `/var/lib/raftyard-adoption-${cluster.slice(0, 8)}`;
@@ -38,7 +41,7 @@ const soleLog = z.object({
 /** The log of a datacenter's only server; recorded until a new agent has shown that it continues it. */
 export type SoleLog = z.output<typeof soleLog>;
 
-const stored = z.object({
+export const stored = z.object({
   sole: soleLog.exactOptional(),
   stage: z.enum(['original', 'copied', 'adopted']).exactOptional(),
   record: z.object({
@@ -57,6 +60,8 @@ const stored = z.object({
       listen: listenShape.unwrap(),
       options: z.array(z.string()),
       announced: z.array(z.string()).exactOptional(),
+      runtime: runtimeShape.unwrap().exactOptional(),
+      oldFiles: oldFilesShape.exactOptional(),
       nodeKeys: keys,
       clusterKeys: keys,
     }),

@@ -1,6 +1,5 @@
 /** Stops and starts the agent that an adoption replaces, in each of its forms. Every function can be repeated. */
-import { oldProcess } from './old-start.js';
-import { ACTIVATE_STAND_IN, RELEASE_UNIT, RETIRE_UNIT, START_UNIT, STOP_UNIT, UNIT_RUNS } from './stand-in.js';
+
 import type Docker from 'dockerode';
 import { originText, retiredName } from '../../../shared/plan/adoption/steps.js';
 import { msg } from '../../../shared/text/index.js';
@@ -8,6 +7,15 @@ import { setRestartPolicy } from '../../host/docker/restart-policy.js';
 import { assertRunning } from '../apply/steps/containers.js';
 import { haltContainer, ignoreNotModified, STOP_SECONDS } from '../apply/steps/halt.js';
 import { runOn, type Site } from './host-record.js';
+import { oldProcess } from './old-start.js';
+import {
+  ACTIVATE_STAND_IN,
+  RELEASE_UNIT,
+  RETIRE_UNIT,
+  START_UNIT,
+  STOP_UNIT,
+  UNIT_RUNS,
+} from './stand-in.js';
 
 /**
  * Defines `agents`, which prints the processes that have the saved arguments and program. A PID does not survive a restart.
@@ -74,7 +82,12 @@ async function rename(container: Docker.Container, name: string): Promise<void> 
 async function changeUnit(site: Site, script: string): Promise<void> {
   const { origin } = site.record.agent;
   if (origin.form === 'unit')
-    await runOn(site, script, [origin.unit, String(origin.enabled)], msg`cannot change ${originText(origin)}`);
+    await runOn(
+      site,
+      script,
+      [origin.unit, String(origin.enabled)],
+      msg`cannot change ${originText(origin)}`,
+    );
 }
 
 /** Keeps the stopped agent from starting at boot. Call it before the volume becomes current. */
@@ -95,8 +108,8 @@ export async function stopOld(site: Site, leaves = site.record.agent.leaves): Pr
     const running = await oldProcess(site);
     if (running !== undefined) await runOn(site, SAVE_PROCESS, [String(running.pid)], failure);
     await runOn(site, STOP_UNIT, [origin.unit, String(origin.enabled), signal, site.cluster], failure);
-  }
-  else if (origin.form === 'process') await runOn(site, STOP_PROCESS, [String(origin.pid), signal], failure);
+  } else if (origin.form === 'process')
+    await runOn(site, STOP_PROCESS, [String(origin.pid), signal], failure);
   else {
     const container = (await site.connection.docker()).getContainer(origin.id);
     await haltContainer(container, leaves);

@@ -31,7 +31,8 @@ async function savedCommand({ connection, cluster }: Site): Promise<HostCommand 
         .replace(/( \(deleted\))?[\n\0]$/, ''),
     ),
   );
-  const ids = (name: string): string[] => new RegExp(`^${name}:.*`, 'm').exec(status)?.[0].match(/\d+/g) ?? [];
+  const ids = (name: string): string[] =>
+    new RegExp(`^${name}:.*`, 'm').exec(status)?.[0].match(/\d+/g) ?? [];
   const [[, uid], [, gid]] = [ids('Uid'), ids('Gid')];
   if (program === '' || uid === undefined) return undefined;
   const user = { uid, gid, groups: ids('Groups') };
@@ -58,7 +59,9 @@ function otherIdentity(agent: OldAgent, config: ConsulConfig, cwd: string | unde
     ['datacenter', datacenter?.toString().toLowerCase(), agent.datacenter],
     ['server', typeof server === 'boolean' ? server : undefined, agent.server],
     ['data_dir', dataDir, agent.dataDir],
-  ].flatMap(([key, now, was]) => (now === undefined || now === was ? [] : `${key} ${was} → ${show(String(now))}`));
+  ].flatMap(([key, now, was]) =>
+    now === undefined || now === was ? [] : `${key} ${was} → ${show(String(now))}`,
+  );
 }
 
 async function configurationOf(
@@ -69,7 +72,12 @@ async function configurationOf(
     return await configOfProcess(connection, parseAgentCommand(command.argv.slice(2)), command.cwd);
   const docker = await connection.docker();
   const container = agentContainer(await docker.getContainer(command.container).inspect());
-  return await configOfContainer(docker, container, container.options, container.info.Config.WorkingDir || '/');
+  return await configOfContainer(
+    docker,
+    container,
+    container.options,
+    container.info.Config.WorkingDir || '/',
+  );
 }
 
 /** @throws Refusal, with Consul's own reason; errors of the connection */
@@ -83,7 +91,9 @@ export async function checkOldStart(site: Site): Promise<OldStart> {
     );
   const ofUnit = (unit: string) =>
     unitCommand(connection, unit, DROP_IN_NAME).catch((error: unknown) => {
-      throw error instanceof RaftyardError && error.code === 'command-failed' ? refusal(msg`${error.text}`) : error;
+      throw error instanceof RaftyardError && error.code === 'command-failed'
+        ? refusal(msg`${error.text}`)
+        : error;
     });
   const command =
     origin.form === 'container'
@@ -91,7 +101,8 @@ export async function checkOldStart(site: Site): Promise<OldStart> {
       : ((origin.form === 'unit' ? await ofUnit(origin.unit) : undefined) ??
         (await oldProcess(site)) ??
         (await savedCommand(site)));
-  if (command === undefined) return { unverified: msg`a script starts the agent, so its flags are not known` };
+  if (command === undefined)
+    return { unverified: msg`a script starts the agent, so its flags are not known` };
   const [found, { config, unread }] = await Promise.all([
     validateAgent(connection, command),
     configurationOf(site, command),
@@ -99,7 +110,10 @@ export async function checkOldStart(site: Site): Promise<OldStart> {
   if (found.version !== undefined && release(found.version) !== release(version))
     throw refusal(msg`its program is now Consul ${found.version}, but the data is from ${version}`);
   if (found.state === 'invalid') throw refusal(found.reason);
-  const changes = unread.length > 0 ? [] : otherIdentity(record.agent, config, 'cwd' in command ? command.cwd : undefined);
+  const changes =
+    unread.length > 0 ? [] : otherIdentity(record.agent, config, 'cwd' in command ? command.cwd : undefined);
   if (changes.length > 0) throw refusal(msg`its configuration has changed: ${changes}`);
-  return found.state === 'valid' ? { config: unread.length > 0 ? undefined : config } : { unverified: found.reason };
+  return found.state === 'valid'
+    ? { config: unread.length > 0 ? undefined : config }
+    : { unverified: found.reason };
 }

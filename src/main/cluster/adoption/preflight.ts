@@ -1,12 +1,12 @@
 /** Completes the hosts' facts with those of the old agents, which preflight does not query. */
-import type { Topology } from '../../../shared/topology/index.js';
-import { toEnvelope } from '../../../shared/errors.js';
+
 import PQueue from 'p-queue';
-import { RaftyardError } from '../../../shared/errors.js';
+import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import type { Facts, HostFacts } from '../../../shared/plan/facts.js';
 import { hostsAtOnce } from '../../../shared/plan/scale.js';
 import { aclSeen } from '../../../shared/plan/security/seen.js';
 import { msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/index.js';
 import { hostOf } from '../../../shared/topology/index.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { withAclFacts } from '../preflight/acl.js';
@@ -45,11 +45,17 @@ export async function withOldAgents(
 }
 
 /** Adds the agents that an adoption has stopped, which a destroy leaves behind. */
-export async function withStoppedAgents(topology: Topology, facts: Facts, context: HostContext): Promise<Facts> {
+export async function withStoppedAgents(
+  topology: Topology,
+  facts: Facts,
+  context: HostContext,
+): Promise<Facts> {
   const completed = async (found: HostFacts): Promise<HostFacts> => {
     if (!found.reachable || found.workdir.state?.clusterId !== topology.id) return found;
     try {
-      const known = await withHost(hostOf(topology, found.host), context, (connection) => readRecord(connection, topology.id));
+      const known = await withHost(hostOf(topology, found.host), context, (connection) =>
+        readRecord(connection, topology.id),
+      );
       if (known?.stage === undefined) return found;
       const { origin, dataDir } = known.record.agent;
       return { ...found, oldAgent: { origin, dataDir } };

@@ -1,32 +1,33 @@
 /** The steps that hand a node from its old agent to a container, and back. Each continues from the stage that the host records. */
 
-import { Regression } from '../apply/applications/index.js';
-import { handBack } from './hand-back.js';
-import { isCancelled, ownRuns, passGate, UNKNOWN } from './handover.js';
-import { activateStandIn, retireOld } from './old-agent.js';
-import { checkOldStart } from './old-start.js';
 import { CONFIG_LABEL } from '../../../shared/desired/labels.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
-import { dockerError, orNull } from '../../host/docker/errors.js';
+import { dockerError } from '../../host/docker/errors.js';
 import { setRestartPolicy } from '../../host/docker/restart-policy.js';
-import { type ApplicationCheck, withApplicationCheck } from '../apply/applications/index.js';
-import { type Action, agentOf, type StepContext, stopIfCancelled } from '../apply/context.js';
-import {
-  prepareToStop,
-  type StateBeforeStop,
-  waitForAgentHealthy,
-  waitForServersHealthy,
-} from '../apply/gate.js';
-import { LostLog } from '../apply/raft-log.js';
+import { type ApplicationCheck, Regression, withApplicationCheck } from '../apply/applications/index.js';
+import { type Action, type StepContext, stopIfCancelled } from '../apply/context.js';
+import { type StateBeforeStop, waitForAgentHealthy, waitForServersHealthy } from '../apply/gate.js';
 import type { StepResult } from '../apply/scheduler.js';
 import { assertRunning, createAndStart } from '../apply/steps/containers.js';
 import { errorText } from '../sessions/servers.js';
-import { copyFromVolume, copyToVolume, ownerIn } from './data.js';
-import { type Handover, handoverOf, ownContainer, progressOf, removeOwn } from './handover.js';
+import { copyToVolume, ownerIn } from './data.js';
+import { handBack } from './hand-back.js';
+import {
+  type Handover,
+  handoverOf,
+  isCancelled,
+  ownContainer,
+  ownRuns,
+  passGate,
+  progressOf,
+  removeOwn,
+  UNKNOWN,
+} from './handover.js';
 import { type SoleLog, writeStage } from './host-record.js';
-import { blockBoltDb, unblockBoltDb } from './log-store.js';
-import { assertOldRuns, startOld, stopOld } from './old-agent.js';
+import { unblockBoltDb } from './log-store.js';
+import { activateStandIn, retireOld, stopOld } from './old-agent.js';
+import { checkOldStart } from './old-start.js';
 import { recordSettings } from './same-settings.js';
 import { assertSameLog, logInVolume, setDamagedAside } from './sole-server.js';
 
@@ -178,13 +179,22 @@ async function giveBack(
   }
   try {
     const verify = () => applications.verify();
-    await handBack(handover, damaged === undefined ? { before, container: runs ? 'works' : 'failed', verify } : DAMAGED);
+    await handBack(
+      handover,
+      damaged === undefined ? { before, container: runs ? 'works' : 'failed', verify } : DAMAGED,
+    );
   } catch (error) {
     const { code, text, cause } = dockerError(host, msg`cannot go back to the old agent of ${node}`, error);
-    const retry = [error, cause].find((one) => one instanceof Regression)?.hint ?? msg`Correct the cause and try again${suggest('adoption-undo')}.`;
+    const retry =
+      [error, cause].find((one) => one instanceof Regression)?.hint ??
+      msg`Correct the cause and try again${suggest('adoption-undo')}.`;
     const hint = msg`${retry} To keep the containers instead, finish the adoption${suggest('adoption')}.`;
     const isBack = await ownRuns(handover).catch(() => false);
-    throw new RaftyardError(code, isBack ? await withRemaining(msg`${text}`, applications) : text, { host, hint, cause: error });
+    throw new RaftyardError(code, isBack ? await withRemaining(msg`${text}`, applications) : text, {
+      host,
+      hint,
+      cause: error,
+    });
   }
   if (damaged !== undefined)
     throw new RaftyardError(

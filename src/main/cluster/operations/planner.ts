@@ -96,7 +96,9 @@ export class Planner {
     const facts =
       change.kind === 'adopt'
         ? await withOldAgents(change.adoption, found, withReadToken(context, secrets), secrets)
-        : change.kind === 'destroy' ? await withStoppedAgents(topology, found, context) : found;
+        : change.kind === 'destroy'
+          ? await withStoppedAgents(topology, found, context)
+          : found;
     const legacy = await unsupportedTokens(topology, facts, () => legacyTokens(topology, context, secrets));
     const journal = new Journal(context.journalDir, topology.id);
     const runs = mergedRuns([journal.runs()]);

@@ -120,7 +120,10 @@ export async function describeAgent(
   // The agent knows best: its files may have changed since it started.
   const own =
     setup.dataDir === '' || agent.dataDir === undefined ? undefined : posix.resolve(agent.cwd, setup.dataDir);
-  const dataDir = container === undefined || own === undefined ? own : pathOnHost(container.info, own);
+  const dataDir =
+    container === undefined || own === undefined
+      ? own
+      : await pathOnHost(await connection.docker(), container.info, own);
   if (own === undefined || dataDir === undefined)
     throw impossible(msg`its data is in memory, or in storage that Raftyard cannot copy`);
   const { Mounts, HostConfig } = container?.info ?? {};

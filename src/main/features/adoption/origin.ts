@@ -1,9 +1,11 @@
 /** Finds out how an old agent can be stopped and started again, and where its data is on the host. */
+
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
+import type { Loss } from '../../../shared/plan/adoption/losses.js';
 import { retiredName } from '../../../shared/plan/adoption/steps.js';
 import type { Origin } from '../../../shared/plan/adoption/types.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { impossible, Refusal } from '../../cluster/adoption/refusal.js';
 import { inspectOrNull } from '../../cluster/apply/steps/containers.js';
 import type { AgentContainer } from '../../cluster/discovery/containers.js';
@@ -15,7 +17,7 @@ interface Found {
   readonly origin: Origin;
   /** Options of its container that the new one does not have. */
   readonly dropped: readonly string[];
-  readonly losses: readonly Message[];
+  readonly losses: readonly Loss[];
 }
 
 const supervised = (name: string): Refusal =>
@@ -24,20 +26,30 @@ const supervised = (name: string): Refusal =>
     msg`Run the agent from its own systemd unit or with a plain docker run, then import it again.`,
   );
 
+/** Docker mounts a volume with a `device` only while its container runs. */
+async function volumeOnHost(docker: Docker, name: string): Promise<string | undefined> {
+  const { Mountpoint, Options } = await docker.getVolume(name).inspect();
+  const { device, o = '' } = Options ?? {};
+  if (device === undefined) return Mountpoint;
+  return /(^|,)r?bind(,|$)/.test(o) && device.startsWith('/') ? device : undefined;
+}
+
 /** Returns the host's path of a directory in a container; undefined if it does not outlive a stop, or the storage driver hides it. */
-export function pathOnHost(
+export async function pathOnHost(
+  docker: Docker,
   { Mounts, GraphDriver, HostConfig }: Docker.ContainerInspectInfo,
   path: string,
-): string | undefined {
+): Promise<string | undefined> {
   const isIn = (parent: string): boolean => !posix.relative(parent, path).startsWith('..');
   const [mount] = (Mounts ?? [])
     .filter(({ Destination }) => isIn(Destination))
     .sort((a, b) => b.Destination.length - a.Destination.length);
   if (Object.keys(HostConfig.Tmpfs ?? {}).some(isIn)) return undefined;
-  if (mount !== undefined)
-    return mount.Type === 'bind' || mount.Driver === 'local'
-      ? posix.join(mount.Source, posix.relative(mount.Destination, path))
-      : undefined;
+  if (mount !== undefined) {
+    if (mount.Type !== 'bind' && mount.Driver !== 'local') return undefined;
+    const source = mount.Type === 'bind' ? mount.Source : await volumeOnHost(docker, mount.Name ?? '');
+    return source && posix.join(source, posix.relative(mount.Destination, path));
+  }
   const { UpperDir: layer } = (GraphDriver?.Data ?? {}) as { readonly UpperDir?: string };
   return layer === undefined ? undefined : posix.join(layer, path);
 }
@@ -85,13 +97,16 @@ async function ofContainer(
       address === undefined
         ? []
         : [
-            msg`it moves to the host’s network: other containers no longer reach it at ${address} or by name, its checks cannot use their names, and the host’s firewall applies to its ports`,
+            {
+              name: 'container-network',
+              text: msg`it moves to the host’s network: other containers no longer reach it at ${address} or by name, its checks cannot use their names, and the host’s firewall applies to its ports`,
+            },
           ],
   };
 }
 
 async function ofUnit(connection: HostConnection, unit: string): Promise<Found> {
-  const { stdout } = await connection.exec(['systemctl', 'show', '-p', 'UnitFileState,BoundBy', '--', unit], {
+  const { stdout } = await connection.exec(['systemctl', 'show', '-p', 'UnitFileState', '--', unit], {
     root: true,
   });
   const value = (key: string): string => new RegExp(`^${key}=(.*)$`, 'm').exec(stdout)?.[1] ?? '';
@@ -100,10 +115,7 @@ async function ofUnit(connection: HostConnection, unit: string): Promise<Found> 
   return {
     origin: { form: 'unit', unit, enabled: value('UnitFileState') === 'enabled' },
     dropped: [],
-    losses:
-      value('BoundBy') === ''
-        ? []
-        : [msg`units that are bound to ${unit} stop with it: ${value('BoundBy').split(' ')}`],
+    losses: [],
   };
 }
 
@@ -119,7 +131,10 @@ export async function originOf(
     origin: { form: 'process', pid },
     dropped: [],
     losses: [
-      msg`Raftyard cannot disable a process: remove whatever starts it at boot, or it would start with stale data`,
+      {
+        name: 'process-at-boot',
+        text: msg`Raftyard cannot disable a process: remove whatever starts it at boot, or it would start with stale data`,
+      },
     ],
   };
 }

@@ -1,4 +1,5 @@
 /** Inspects the old agents, and derives the document of the adopted cluster. Changes nothing. */
+
 import PQueue from 'p-queue';
 import { statePath } from '../../../shared/desired/paths.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
@@ -9,6 +10,7 @@ import type { AdoptedHost, DocumentKeys } from '../../../shared/plan/adoption/ty
 import { hostsAtOnce } from '../../../shared/plan/scale.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
 import { msg, suggest } from '../../../shared/text/index.js';
+import type { ConsulConfig } from '../../../shared/topology/agent-config/values.js';
 import { allNodes, type Host, isSecured, type Node, type Topology } from '../../../shared/topology/index.js';
 import { isSecretReference } from '../../../shared/values/index.js';
 import { readRecord } from '../../cluster/adoption/host-record.js';
@@ -26,6 +28,7 @@ import { type ConnectionOf, withHosts } from '../../host/with-host.js';
 import { describeAgent, type Inspected } from './describe.js';
 import { isStillThere } from './origin.js';
 import { inheritSecurity } from './security.js';
+import { handoverIssues, replayBlockers, undoIssues } from './way-back.js';
 
 interface Seen {
   /** Absent for a node that Raftyard created. */
@@ -35,6 +38,10 @@ interface Seen {
   readonly issues?: readonly PlanIssue[];
   /** A run has finished here with this document's working directory. */
   readonly settled?: boolean;
+  /** An undo of the finished adoption has begun. */
+  readonly returning?: boolean;
+  /** Of its container, if that runs. */
+  readonly config?: ConsulConfig | undefined;
 }
 
 const importedKeys = (host: Host): DocumentKeys =>
@@ -64,7 +71,12 @@ async function inspect(
         msg`${originText(origin)} or its data directory ${dataDir} was removed`,
         msg`To run Consul without Raftyard, set up a new cluster and restore a snapshot into it.`,
       );
-    if (undo || isOurs || isInterrupted(recorded)) return { adopted: recorded, settled };
+    const config = agents.find(
+      ({ cluster, unread }) => cluster === topology.id && unread.length === 0,
+    )?.config;
+    const issues = undo ? await undoIssues({ topology, node, connection }, recorded, config) : [];
+    if (undo || isOurs || isInterrupted(recorded))
+      return { adopted: recorded, settled, returning: state?.returning === true, config, issues };
   }
   if (isOurs) return { settled };
   // After an interrupted return, the document no longer says how to reach this agent.
@@ -93,10 +105,13 @@ async function inspect(
   const api = consulApi(connection, { container: agent.container?.name ?? node.container });
   const running = { node, connection, api, agent };
   const described = await describeAgent(topology, running);
+  const adopted = { record: { agent: described.agent, imported: importedKeys(host), security: [] } };
   return {
-    adopted: { record: { agent: described.agent, imported: importedKeys(host), security: [] } },
+    adopted,
     running,
-    issues: undo ? [] : described.issues,
+    issues: undo
+      ? []
+      : [...described.issues, ...(await handoverIssues({ topology, node, connection }, adopted))],
   };
 }
 
@@ -120,7 +135,7 @@ const isBlocked = (issues: readonly PlanIssue[]): boolean =>
 const isManaged = ({ hosts, secure, bootstrap }: Topology, seen: readonly Seen[]): boolean =>
   seen.every(
     ({ adopted, settled }) =>
-      settled === true &&
+      (settled === true || seen.some(({ returning }) => returning)) &&
       (adopted === undefined ||
         (bootstrap === 'robust' && adopted.record.agent.secured.every((part) => secure[part]))),
   ) && hosts.every((host) => Object.keys(importedKeys(host)).length === 0);
@@ -167,6 +182,10 @@ async function prepareWith(
   );
   const records = Object.fromEntries(Object.entries(hosts).map(([name, { record }]) => [name, record]));
   const managed = isManaged(written, seen) ? text : managedDocument(text, written, records);
+  if (!undo && managed !== text)
+    issues.push(
+      ...replayBlockers(topologyOf(managed), new Map(seen.map(({ host, config }) => [host.name, config]))),
+    );
   const document = undo ? importedDocument(text, written, records) : managed;
   // An invalid result must fail now, not after the agents have changed.
   topologyOf(document);

@@ -1,9 +1,10 @@
 /** What a plan says about an old agent's files: whether it could start with them, and what they lack. Changes nothing. */
+import { RaftyardError } from '../../../shared/errors.js';
 import { lossIssue } from '../../../shared/plan/adoption/losses.js';
 import { protectionsIn, protectionsOf, weakened } from '../../../shared/plan/adoption/protections.js';
 import type { AdoptedHost } from '../../../shared/plan/adoption/types.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
-import { msg, suggest } from '../../../shared/text/index.js';
+import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import { type ConsulConfig, isMapping } from '../../../shared/topology/agent-config/values.js';
 import { allNodes, isSecured, type Node, type Topology } from '../../../shared/topology/index.js';
 import { addressOf } from '../../../shared/values/index.js';
@@ -31,13 +32,22 @@ function lostDefinitions({ name, host }: Node, now: ConsulConfig, old: ConsulCon
   const affects = { services: lost('services'), checks: lost('checks') };
   const ids = [...affects.services, ...affects.checks];
   const message = msg`${name}: its old files do not define these services and checks: ${ids}`;
-  return ids.length === 0 ? [] : [{ severity: 'confirm', code: 'adoption-undo', host, node: name, message, affects }];
+  return ids.length === 0
+    ? []
+    : [{ severity: 'confirm', code: 'adoption-undo', host, node: name, message, affects }];
 }
 
 const unverifiedIssues = ({ name, host }: Node, { unverified }: OldStart): PlanIssue[] =>
   unverified === undefined
     ? []
-    : [{ severity: 'warning', code: 'not-checked', host, message: msg`${name}: it is unknown whether the old agent can start again: ${unverified}` }];
+    : [
+        {
+          severity: 'warning',
+          code: 'not-checked',
+          host,
+          message: msg`${name}: it is unknown whether the old agent can start again: ${unverified}`,
+        },
+      ];
 
 interface Place {
   readonly topology: Topology;
@@ -45,15 +55,63 @@ interface Place {
   readonly connection: HostConnection;
 }
 
-/** @throws Refusal if a failed adoption could not go back */
-export const rollbackIssues = async ({ topology, node, connection }: Place, { record }: AdoptedHost): Promise<PlanIssue[]> =>
-  unverifiedIssues(node, await checkOldStart({ connection, cluster: topology.id, record }));
+const DEPENDENTS = ['WantedBy', 'RequiredBy', 'RequisiteOf', 'BoundBy', 'ConsistsOf', 'Before'];
 
-/**
- * @param now the configuration of the node's container; undefined if it does not run
- * @throws Refusal if the old agent could not take over
- */
-export async function undoIssues(
+/** @throws RaftyardError command-failed */
+async function dependentsOf(connection: HostConnection, unit: string): Promise<string[]> {
+  const { code, stdout, stderr } = await connection.exec(
+    ['systemctl', 'show', '-p', DEPENDENTS.join(), '--', unit],
+    { root: true },
+  );
+  if (code !== 0)
+    throw new RaftyardError('command-failed', msg`cannot read the files of ${unit}: ${stderr.trim()}`);
+  return [...new Set(stdout.replace(/^\w+=/gm, '').match(/\S+/g))]
+    .filter((name) => !name.endsWith('.target'))
+    .sort();
+}
+
+async function unitIssues(
+  { node, connection }: Place,
+  { record }: AdoptedHost,
+  undo: boolean,
+): Promise<PlanIssue[]> {
+  const { origin } = record.agent;
+  if (origin.form !== 'unit') return [];
+  const [{ name, host }, { unit }] = [node, origin];
+  const dependents = await dependentsOf(connection, unit);
+  const note = (message: Message): PlanIssue => ({
+    severity: 'note',
+    code: undo ? 'adoption-undo' : 'adoption',
+    host,
+    message,
+  });
+  const early = {
+    name: 'boot-order',
+    text: msg`Docker starts after ${unit}, so at boot these units start before Consul does: ${dependents}`,
+  };
+  return [
+    ...(undo
+      ? []
+      : [
+          note(
+            msg`${name}: ${unit} stays as a stand-in that waits for the container at boot. systemctl reload and restart reload the agent; systemctl stop leaves it running`,
+          ),
+        ]),
+    ...(dependents.length === 0
+      ? []
+      : [note(msg`${name}: these units depend on ${unit}, and keep running: ${dependents}`)]),
+    ...(!undo && dependents.includes('docker.service') ? [lossIssue(node, early)] : []),
+  ];
+}
+
+/** @throws Refusal if a failed adoption could not go back */
+export async function handoverIssues(place: Place, host: AdoptedHost): Promise<PlanIssue[]> {
+  const { topology, node, connection } = place;
+  const start = await checkOldStart({ connection, cluster: topology.id, record: host.record });
+  return [...unverifiedIssues(node, start), ...(await unitIssues(place, host, false))];
+}
+
+async function oldFileIssues(
   { topology, node, connection }: Place,
   { record }: AdoptedHost,
   now: ConsulConfig | undefined,
@@ -62,7 +120,8 @@ export async function undoIssues(
   const { config } = start;
   if (config === undefined) {
     const text = msg`its old configuration cannot be read completely, and may be less secure than the current one`;
-    const unknown = record.agent.secured.length > 0 ? [lossIssue(node, { name: 'security:unknown', text })] : [];
+    const unknown =
+      record.agent.secured.length > 0 ? [lossIssue(node, { name: 'security:unknown', text })] : [];
     return [...unverifiedIssues(node, start), ...unknown];
   }
   const written = isSecured(topology.secure) ? protectionsOf(topology, node) : {};
@@ -72,7 +131,9 @@ export async function undoIssues(
       ? (await (await connection.docker()).getContainer(origin.id).inspect()).HostConfig.NetworkMode
       : 'host';
   // In a network of its own, the published ports decide.
-  const published = { addresses: { http: (record.agent.listen.http ?? []).map(addressOf).join(' ') || '127.0.0.1' } };
+  const published = {
+    addresses: { http: (record.agent.listen.http ?? []).map(addressOf).join(' ') || '127.0.0.1' },
+  };
   const old = protectionsIn(network === 'host' ? config : { ...config, ...published });
   return [
     ...weakened(now === undefined ? written : protectionsIn(now), old).map((key) =>
@@ -87,10 +148,26 @@ export async function undoIssues(
 }
 
 /**
+ * @param now the configuration of the node's container; undefined if it does not run
+ * @throws Refusal if the old agent could not take over
+ */
+export const undoIssues = async (
+  place: Place,
+  host: AdoptedHost,
+  now: ConsulConfig | undefined,
+): Promise<PlanIssue[]> => [
+  ...(await oldFileIssues(place, host, now)),
+  ...(await unitIssues(place, host, true)),
+];
+
+/**
  * Blocks an adoption with an outdated document, whose recorded settings would replace stricter ones.
  * @param now the configuration of each host's container
  */
-export const replayBlockers = (managed: Topology, now: ReadonlyMap<string, ConsulConfig | undefined>): PlanIssue[] =>
+export const replayBlockers = (
+  managed: Topology,
+  now: ReadonlyMap<string, ConsulConfig | undefined>,
+): PlanIssue[] =>
   allNodes(managed).flatMap(({ node }): PlanIssue[] => {
     const config = now.get(node.host);
     const keys = config === undefined ? [] : weakened(protectionsIn(config), protectionsOf(managed, node));

@@ -15,7 +15,10 @@ for record in "$prefix"*/record.json; do
 done`;
 
 /** Returns whether one of these working directories still has the files of an adoption that was undone, which belong to its document. */
-export async function hasUndoneAdoption(connection: HostConnection, workdirs: readonly string[]): Promise<boolean> {
+export async function hasUndoneAdoption(
+  connection: HostConnection,
+  workdirs: readonly string[],
+): Promise<boolean> {
   const args = [directoryOf(''), ...workdirs.map((workdir) => statePath(workdir))];
   return (await connection.script(UNDONE, args, { root: 'if-possible' })).stdout !== '';
 }
@@ -24,15 +27,20 @@ function obstacleOf({ found: { running, agent }, advertise = '', server }: Descr
   const { container } = running;
   if (container?.address !== undefined && sameAddress(container.address, advertise))
     return msg`it advertises ${advertise}, an address in a Docker network`;
-  if (container?.temporary) return msg`${container.name} was started with --rm, so stopping it would delete it`;
+  if (container?.temporary)
+    return msg`${container.name} was started with --rm, so stopping it would delete it`;
   if (imageFamily(container?.image ?? '').family === 'progrium') return msg`it runs ${'progrium/consul'}`;
   const supervisor = container === undefined ? running.process?.supervisor : container.manager;
   if (supervisor !== undefined && supervisor !== 'Docker Compose')
     return msg`${supervisor} runs this agent, and would start it again`;
   if (!answers(agent)) return undefined;
   const { gossipPort, serverPort, dataDir } = agent.setup;
-  const ports = [...(gossipPort === 8301 ? [] : [gossipPort]), ...(!server || serverPort === 8300 ? [] : [serverPort])];
-  if (ports.length > 0) return msg`it uses ${ports.map(String)} for RPC or gossip, and Raftyard’s agents use 8300 to 8302`;
+  const ports = [
+    ...(gossipPort === 8301 ? [] : [gossipPort]),
+    ...(!server || serverPort === 8300 ? [] : [serverPort]),
+  ];
+  if (ports.length > 0)
+    return msg`it uses ${ports.map(String)} for RPC or gossip, and Raftyard’s agents use 8300 to 8302`;
   return dataDir === '' ? msg`its data is in memory, or in storage that Raftyard cannot copy` : undefined;
 }
 

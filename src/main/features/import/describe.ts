@@ -22,6 +22,8 @@ export interface Found {
   readonly running: RunningAgent;
   /** Its machine also runs other agents. */
   readonly shared: boolean;
+  /** The usual working directory belongs to another document, whose adoption was undone. */
+  readonly undone?: boolean;
   readonly agent: AgentAnswers | NoAnswer;
   /** Settings from its configuration files. */
   readonly settings: ImportedConfig;

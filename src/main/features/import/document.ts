@@ -3,7 +3,7 @@ import { groupBy } from '../../../shared/group-by.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { sharedConfigs } from '../../../shared/topology/agent-config/import.js';
 import { configOf } from '../../../shared/topology/agent-config/keys.js';
-import { newTopology, serialiseTopology } from '../../../shared/topology/index.js';
+import { newTopology, SETTINGS, serialiseTopology } from '../../../shared/topology/index.js';
 import type { Datacenter, Node, Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
 import { clusterSettings } from './cluster-settings.js';
@@ -13,6 +13,8 @@ import { imageOf } from './settings.js';
 
 /** Consul's packages keep their data in /opt/consul, the default `workdir`. */
 const SEPARATE_WORKDIR = '/opt/raftyard';
+
+export const USUAL_WORKDIRS = [SETTINGS.workdir.default, SEPARATE_WORKDIR];
 
 /** Returns the values in order, each once. */
 export const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];
@@ -107,6 +109,9 @@ export function documentOf(agents: readonly Described[]): string {
     ...base,
     ...clusterSettings(agents).settings,
     ...(agents.some(({ unmanaged }) => unmanaged !== undefined) ? { workdir: SEPARATE_WORKDIR } : {}),
+    ...(agents.some(({ found }) => found.undone)
+      ? { workdir: `${SEPARATE_WORKDIR}-${base.id.slice(0, 8)}` }
+      : {}),
     // Enable it if any agent has it, so that no recreated agent loses its metrics.
     ...(agents.some(({ prometheus }) => prometheus) ? { prometheus: true } : {}),
     agentOptions: [...common],

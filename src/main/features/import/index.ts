@@ -10,10 +10,11 @@ import { discoverAgents, type RunningAgent } from '../../cluster/discovery/disco
 import { imageOfContainer, unsupportedOptions } from '../../cluster/preflight/run-options.js';
 import type { HostConnection } from '../../host/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
+import { hasUndoneAdoption, whyNotAdoptable } from './adoption.js';
 import { askAgent } from './agent.js';
 import { servesBridgeOnly } from './bridge.js';
 import { answers, type Described, describe, type Found } from './describe.js';
-import { documentOf, imageNote } from './document.js';
+import { documentOf, imageNote, USUAL_WORKDIRS } from './document.js';
 import { notesOn } from './notes.js';
 import { imageOf, importConfig } from './settings.js';
 
@@ -26,6 +27,8 @@ export interface Imported {
   readonly errors: readonly Text[];
   /** Nodes that are only watched until they are adopted. */
   readonly unmanaged?: readonly string[];
+  /** Why adoption would be refused, if the import can tell. */
+  readonly notAdoptable?: Text;
 }
 
 /** Options of a binary that name its files and ports, which other notes cover. */
@@ -75,6 +78,7 @@ async function findOn(
             ? msg`Connect to the cluster by its address instead.`
             : msg`Start it first, or leave this host out.`,
       });
+    const undone = await hasUndoneAdoption(connection, USUAL_WORKDIRS);
     const shared = agents.length > 1;
     const found = agents.map(async (running, index): Promise<Found> => {
       const named = `${host.name}-${running.nodeName}`;
@@ -82,6 +86,7 @@ async function findOn(
       return {
         host: shared ? { ...host, name } : host,
         shared,
+        undone,
         ...(await examine(connection, running, context.signal)),
       };
     });
@@ -130,8 +135,10 @@ export async function importCluster(hosts: readonly Host[], context: HostContext
   refuseTwoClusters(agents);
   const text = documentOf(agents);
   const { findings } = readTopology(text);
+  const notAdoptable = whyNotAdoptable(agents);
   return {
     text,
+    ...(notAdoptable && { notAdoptable }),
     notes: [...imageNote(agents), ...notesOn(agents), ...machines.flatMap(({ notes }) => notes)],
     unmanaged: agents.flatMap(({ name, unmanaged }) => (unmanaged === undefined ? [] : name)),
     errors: findings.flatMap(({ severity, message }) => (severity === 'error' ? [message] : [])),

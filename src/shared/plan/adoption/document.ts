@@ -141,6 +141,7 @@ export function managedDocument(text: string, topology: Topology, records: Recor
         document.set([...nodeAt, 'config', 'raft_logstore', 'backend'], 'wal');
       const listen = unusualListeners(record.agent, exposed ? '0.0.0.0' : '127.0.0.1');
       if (Object.keys(listen).length > 0) addMissing(document, hostAt, { listen });
+      if (record.agent.runtime) document.set([...hostAt, 'runtime'], record.agent.runtime as DocumentValue);
       dropHostOnly(document, nodeAt, ['config']);
     }
     dropHostOnly(document, [], CONFIG_KEYS);
@@ -153,7 +154,7 @@ export const importedDocument = (text: string, topology: Topology, records: Reco
     for (const { record, hostAt } of placesOf(topology, records)) {
       for (const { path } of record.security) document.delete(path);
       document.delete(['keptSecurity']);
-      document.delete([...hostAt, 'listen']);
+      for (const key of ['listen', 'runtime']) document.delete([...hostAt, key]);
       addMissing(document, hostAt, record.imported);
     }
   });

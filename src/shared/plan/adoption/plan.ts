@@ -59,7 +59,11 @@ export const withoutOldAgents = ({ id }: Topology, facts: Facts, hosts: Adoption
   );
 
 function stopCommands(origin: Origin): string[][] {
-  if (origin.form === 'unit') return [['systemctl', 'disable', '--now', origin.unit]];
+  if (origin.form === 'unit')
+    return [
+      ['systemctl', 'edit', origin.unit],
+      ['systemctl', 'kill', origin.unit],
+    ];
   if (origin.form === 'process') return [['kill', String(origin.pid)]];
   return [
     ['docker', 'update', '--restart=no', origin.name],
@@ -146,10 +150,14 @@ const withTokens: Phase = (draft) => {
 
 /** Marks the hosts from their first record until all steps have succeeded. Meanwhile an old container is no conflict. */
 const markHosts: Phase = (draft) => {
+  const returning = nodeWorkOf(draft).some(({ facts }) => facts.workdir.state?.returning);
   const steps = draft.steps.map((step) =>
     step.action.kind === 'record'
       ? stepWith(step, {
-          action: { ...step.action, state: { ...step.action.state, adopting: true, adopted: true } },
+          action: {
+            ...step.action,
+            state: { ...step.action.state, adopting: true, adopted: true, ...(returning && { returning }) },
+          },
         })
       : step,
   );

@@ -10,7 +10,10 @@ type Protections = Readonly<Record<string, boolean>>;
 export function protectionsIn(config: ConsulConfig): Protections {
   const values = new Map(
     [...entriesOf(config)].map(({ path, value }) => [
-      path.filter((part) => typeof part === 'string').join('.').toLowerCase(),
+      path
+        .filter((part) => typeof part === 'string')
+        .join('.')
+        .toLowerCase(),
       String(value),
     ]),
   );

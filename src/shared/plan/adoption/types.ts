@@ -1,7 +1,7 @@
 /** Facts, steps and issue codes of an adoption. None of them contains a secret. */
 
-import type { Text } from '../../text/index.js';
 import type { DesiredContainer } from '../../desired/types.js';
+import type { Text } from '../../text/index.js';
 import type { DocumentPath, SecurePart } from '../../topology/index.js';
 import type { Listen } from '../../topology/listen.js';
 import type { HostRuntime } from '../../topology/runtime.js';

@@ -1,5 +1,5 @@
 /** Plans the return to the agents that an adoption replaced. Pure. */
-import { dropInPath } from './steps.js';
+
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, nameList, suggest } from '../../text/index.js';
@@ -19,6 +19,7 @@ import { identityChanges } from './readiness.js';
 import {
   type AdoptionOptions,
   addInTurn,
+  dropInPath,
   IN_TURN,
   isInterrupted,
   originText,
@@ -83,7 +84,11 @@ function obstacles(turn: Turn): PlanIssue[] {
 function startCommands(origin: Origin): string[][] {
   if (origin.form === 'process') return [];
   if (origin.form === 'unit')
-    return [['rm', dropInPath(origin.unit)], ['systemctl', 'daemon-reload'], ['systemctl', '--job-mode=ignore-dependencies', 'restart', origin.unit]];
+    return [
+      ['rm', dropInPath(origin.unit)],
+      ['systemctl', 'daemon-reload'],
+      ['systemctl', '--job-mode=ignore-dependencies', 'restart', origin.unit],
+    ];
   return [
     ['docker', 'rename', retiredName(origin.name), origin.name],
     ['docker', 'update', `--restart=${origin.restart.Name}`, origin.name],
@@ -169,8 +174,14 @@ export function planUndo(
     const state = stateOn(turn.facts);
     return state?.clusterId === topology.id ? [{ ...turn, state, lane: builder.lane(turn.node) }] : [];
   });
-  const wasFinished = recorded.every(({ facts: { workdir } }) => workdir.state?.adopting !== true || workdir.state.returning === true);
-  const marks = { adopting: true, adopted: true, ...(wasFinished && ({ returning: true } as const)) } as const;
+  const wasFinished = recorded.every(
+    ({ facts: { workdir } }) => workdir.state?.adopting !== true || workdir.state.returning === true,
+  );
+  const marks = {
+    adopting: true,
+    adopted: true,
+    ...(wasFinished && ({ returning: true } as const)),
+  } as const;
   if (turns.length > 0) for (const one of recorded) addRecord(one.lane, one, { ...one.state, ...marks });
   const last = addInTurn(builder, cluster, turns, {
     snapshot: snapshot !== false,

@@ -40,6 +40,7 @@ export async function importHosts(app: App, options: ImportCommandOptions): Prom
     notes,
     errors,
     unmanaged = [],
+    notAdoptable,
   } = await importDocument(await app.cluster(), hosts, app.signal);
   if (options.out !== undefined) await writeNew(options.out, text, options.force === true);
   const end = errors.length === 0 ? EXIT.good : EXIT.invalid;
@@ -66,7 +67,7 @@ export async function importHosts(app: App, options: ImportCommandOptions): Prom
   app.out.line(msg`Wrote ${file}. To check the cluster: raftyard status ${file}`);
   if (topology !== undefined && sharedMachines(topology).length > 0)
     app.out.line(notManaged(topology, unmanaged).hint);
-  else app.out.line(msg`To let Raftyard manage it: raftyard adopt ${file}`);
+  else app.out.line(notAdoptable ?? msg`To let Raftyard manage it: raftyard adopt ${file}`);
   if (unmanaged.length === 0)
     app.out.line(msg`To keep its containers as they are instead: raftyard apply ${file} --adopt`);
   return EXIT.good;
