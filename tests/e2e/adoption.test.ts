@@ -31,7 +31,7 @@ more.it('imports a systemd agent, adopts it, and goes back', { timeout: 900_000 
   });
   const application = new Agent(machine, cluster.applicationToken);
   await application.put('kv/shop/before', 1);
-  const unit = () => machine.run('systemctl is-active consul || true');
+  const unit = () => machine.run('systemctl show --value -p SubState consul');
 
   const home = temporaryFolder('raftyard-e2e-');
   const [file, caKey] = [join(home, 'shop.raftyard'), join(home, 'ca-key.pem')];
@@ -77,7 +77,7 @@ more.it('imports a systemd agent, adopts it, and goes back', { timeout: 900_000 
   expect(await plan.applyButton.isDisabled()).toBe(true);
   await app.answerSaveDialog(file);
   expect(await plan.apply(), String(await part('summary').textContent())).toBe('done');
-  expect(await unit()).not.toBe('active');
+  expect(await unit()).not.toBe('running');
   expect(readFileSync(file, 'utf8')).not.toContain('unmanaged:');
   await application.put('kv/shop/adopted', 2);
   await main.healthy();
@@ -87,7 +87,7 @@ more.it('imports a systemd agent, adopts it, and goes back', { timeout: 900_000 
   await (await main.search('Go back to the old agents')).first().click();
   await plan.issue('adoption-undo').waitFor(SLOW);
   expect(await plan.apply(), String(await part('summary').textContent())).toBe('done');
-  expect(await unit()).toBe('active');
+  expect(await unit()).toBe('running');
   expect(readFileSync(file, 'utf8')).toContain('unmanaged:');
   expect(await application.get('kv/shop/?keys')).toEqual(['shop/adopted', 'shop/before']);
   await part('adopt').waitFor();

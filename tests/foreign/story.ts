@@ -80,8 +80,8 @@ export class AdoptionStory {
   }
 
   /** Runs `adopt`, and kills it at the first event that matches. @throws Error if it ends before that */
-  async killAdoption(event: RegExp): Promise<void> {
-    const words = this.#words('adopt', ['--yes']);
+  async killAdoption(event: RegExp, ...options: readonly string[]): Promise<void> {
+    const words = this.#words('adopt', ['--yes', ...options]);
     const ended = await this.#computer.killAt(words, event);
     if (ended.code !== null) throw this.#computer.failure(words, `ended before ${event}`, ended);
   }
@@ -130,8 +130,8 @@ export class AdoptionStory {
     this.servers = [...this.servers, machine];
   }
 
-  /** Registers the application with every agent, and imports the cluster. */
-  async begin(): Promise<void> {
+  /** Registers the application with every agent, and imports the cluster. @param others more hosts to import */
+  async begin(others: readonly Machine[] = []): Promise<void> {
     for (const machine of this.machines) {
       // A follower may not have the application's new token yet.
       await until(`${machine.name} registers the application`, START_MS, async () => {
@@ -149,7 +149,7 @@ export class AdoptionStory {
     await this.#computer.expect(
       0,
       'import',
-      ...importArguments(this.machines),
+      ...importArguments([...this.machines, ...others]),
       ...token,
       '--out',
       this.file,

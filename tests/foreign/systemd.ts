@@ -11,6 +11,8 @@ interface SystemdOptions extends Partial<Secure> {
   readonly image: string;
   readonly servers: readonly Machine[];
   readonly clients?: readonly Machine[];
+  /** The only server of a second datacenter, dc2. */
+  readonly secondary?: Machine;
   /** More configuration for an agent, in a file that Consul reads last. */
   readonly hcl?: (machine: Machine) => string;
 }
@@ -61,7 +63,10 @@ ${file('/etc/systemd/system/consul.service', UNIT)}
 ${OPEN_PORTS}`;
 
 /** Issues the certificates with `consul tls`, and returns the CA's key, which stays on no host. Clients use auto-encrypt. */
-async function issueCertificates(first: Machine, { servers, clients = [] }: SystemdOptions): Promise<string> {
+async function issueCertificates(
+  first: Machine,
+  { servers, clients = [], secondary }: SystemdOptions,
+): Promise<string> {
   const folder = await first.run('mktemp -d');
   const create = 'consul tls cert create -server -additional-dnsname=consul.example.test';
   await first.run([`cd ${folder}`, 'consul tls ca create', ...servers.map(() => create)].join(' && '));
@@ -71,6 +76,12 @@ async function issueCertificates(first: Machine, { servers, clients = [] }: Syst
   for (const [index, machine] of servers.entries()) {
     await copy(`dc1-server-consul-${index}.pem`, machine, 'server.pem');
     await copy(`dc1-server-consul-${index}-key.pem`, machine, 'server-key.pem');
+  }
+  if (secondary !== undefined) {
+    await first.run(`cd ${folder} && ${create} -dc dc2`);
+    await copy('consul-agent-ca.pem', secondary, 'ca.pem');
+    await copy('dc2-server-consul-0.pem', secondary, 'server.pem');
+    await copy('dc2-server-consul-0-key.pem', secondary, 'server-key.pem');
   }
   return await first.run(`cat ${folder}/consul-agent-ca-key.pem && rm -r ${folder}`);
 }
@@ -113,6 +124,11 @@ ${servers.includes(machine) ? `server = true\nbootstrap_expect = ${servers.lengt
 performance { raft_multiplier = 2 }
 autopilot { server_stabilization_time = "1s" }`;
 
+const secondaryHcl = (primary: Machine, token: string): string => `datacenter = "dc2"
+primary_datacenter = "dc1"
+retry_join_wan = ["${primary.address}"]
+${token === '' ? '' : `acl { enable_token_replication = true, tokens { replication = "${token}" } }`}`;
+
 async function createTokens(server: Machine, tokens: Tokens): Promise<void> {
   const agent = new Agent(server, tokens.management);
   for (const name of ['agents', 'lookups', 'shop'] as const) {
@@ -126,19 +142,20 @@ async function createTokens(server: Machine, tokens: Tokens): Promise<void> {
 
 /** Starts the agents as consul.service, with their data in /opt/consul, and waits until they form a cluster. */
 export async function startUnderSystemd(options: SystemdOptions): Promise<SystemdCluster> {
-  const { image, servers, clients = [], gossip, tls, acl, hcl } = options;
+  const { image, servers, clients = [], secondary, gossip, tls, acl, hcl } = options;
   const [first] = servers;
   if (first === undefined) throw new Error('a cluster needs a server');
-  await Promise.all([...servers, ...clients].map((machine) => machine.run(install(image))));
+  await Promise.all(servers.concat(clients, secondary ?? []).map((machine) => machine.run(install(image))));
   const minor = Number(/:1\.(\d+)/.exec(image)?.[1] ?? Number.POSITIVE_INFINITY);
   const token = (): string => (acl ? randomUUID() : '');
   const tokens = { management: token(), agents: token(), lookups: token(), shop: token() };
   const gossipKey = gossip ? randomBytes(32).toString('base64') : '';
   const caKey = tls ? await issueCertificates(first, options) : '';
   const start = (machine: Machine): Promise<string> => {
-    const server = servers.includes(machine);
+    const server = !clients.includes(machine);
     const files = Object.entries({
-      consul: agentHcl(machine, servers),
+      consul: agentHcl(machine, machine === secondary ? [machine] : servers),
+      secondary: machine === secondary && secondaryHcl(first, tokens.management),
       gossip: gossip && `encrypt = "${gossipKey}"`,
       tls: tls && tlsHcl(server, minor),
       acl: acl && aclHcl(server, minor, tokens),
@@ -152,7 +169,8 @@ export async function startUnderSystemd(options: SystemdOptions): Promise<System
   };
   await Promise.all(servers.map(start));
   if (acl) await createTokens(first, tokens);
-  await Promise.all(clients.map(start));
+  await Promise.all(clients.concat(secondary ?? []).map(start));
+  if (secondary !== undefined) await formed([secondary], [], tokens.management);
   await formed(servers, clients, tokens.management);
   return { gossipKey, caKey, managementToken: tokens.management, applicationToken: tokens.shop };
 }

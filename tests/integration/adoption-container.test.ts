@@ -5,13 +5,13 @@ import { imageFamily } from '../../src/shared/consul/index.js';
 import type { Topology } from '../../src/shared/topology/index.js';
 import { has } from '../../src/shared/versions/index.js';
 import { imageThatRuns, startByHand } from '../foreign/containers.js';
-import { machinesOf, removeAgents } from '../foreign/hosts.js';
+import { machinesOf, removeAgents, START_MS } from '../foreign/hosts.js';
 import { AdoptionStory } from '../foreign/story.js';
 import type { Machine } from '../lifecycle/machine.js';
 import { afterEarlierSteps, more } from './steps.js';
-import { CONSUL, range } from './support.js';
+import { CONSUL, range, until } from './support.js';
 
-const [server] = machinesOf(range) as [Machine];
+const [server, client] = machinesOf(range) as [Machine, Machine];
 const ignoresWal = !has(imageFamily(CONSUL).version, 'data', 'raft/wal');
 const DELETE_LOG = 'rm -rf raft.db wal';
 /** The file stays the same, so only the agent's answers show the loss. */
@@ -154,4 +154,35 @@ describe('a sole server in a container', { timeout: 600_000, retry: 0 }, () => {
     await story.change('adopt', '--undo');
     await story.judge();
   });
+});
+
+it('goes back if a check fails in the container, and leaves the next agent untouched', {
+  timeout: 600_000,
+}, async (test) => {
+  await removeAgents([server, client]);
+  test.onTestFinished(() => removeAgents([server, client]));
+  await startByHand([server], CONSUL, `-hcl 'performance { raft_multiplier = 1 }'`);
+  // Only the old container knows the name that the check uses.
+  await client.run(`docker run -d --restart always -h node2 --net=host --name consul --add-host db.test:127.0.0.1 ${CONSUL} \\
+    agent -bind ${client.address} -retry-join ${server.address}`);
+  const two = new AdoptionStory(test.signal, [server], [client]);
+  await two.begin();
+  const agent = two.application.on(client);
+  await agent.put('agent/check/register', {
+    Name: 'database',
+    TCP: 'db.test:8500',
+    Interval: '1s',
+    Timeout: '1s',
+  });
+  const passes = async (): Promise<boolean> =>
+    (await agent.get<{ database: { Status: string } }>('agent/checks')).database.Status === 'passing';
+  await until('the check passes', START_MS, passes);
+  const untouched = (): Promise<string> =>
+    server.run(`docker inspect -f '{{.Id}} {{.State.StartedAt}}' $(docker ps -aq)`);
+  const before = await untouched();
+
+  const output = await two.fail('adopt', '--no-snapshot');
+  expect(output).toMatch(/node2 was not adopted, and the old agent is running again.*database.*dial tcp/);
+  expect(output).toContain('--continue-past');
+  expect([await passes(), await untouched()]).toEqual([true, before]);
 });

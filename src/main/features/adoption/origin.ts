@@ -8,7 +8,7 @@ import type { Origin } from '../../../shared/plan/adoption/types.js';
 import { msg } from '../../../shared/text/index.js';
 import { impossible, Refusal } from '../../cluster/adoption/refusal.js';
 import { inspectOrNull } from '../../cluster/apply/steps/containers.js';
-import type { AgentContainer } from '../../cluster/discovery/containers.js';
+import { type AgentContainer, supervisorOf } from '../../cluster/discovery/containers.js';
 import type { RunningAgent } from '../../cluster/discovery/discovery.js';
 import { imageOfContainer, unsupportedOptions } from '../../cluster/preflight/run-options.js';
 import type { HostConnection } from '../../host/types.js';
@@ -54,14 +54,6 @@ export async function pathOnHost(
   return layer === undefined ? undefined : posix.join(layer, path);
 }
 
-/** Prints the systemd services whose main process is a Docker client that names the container. */
-const ATTACHED_UNITS = `for file in $(grep -lx docker /proc/[0-9]*/comm); do
-  dir=\${file%/comm}
-  tr '\\0=' '\\n\\n' <"$dir/cmdline" | grep -qxF -- "$1" || continue
-  tr '\\0' '\\n' <"$dir/cmdline" | grep -qxE 'run|start' || continue
-  sed -n -e '/ssh/d' -e 's|^.*/\\([^/]*\\.service\\)$|\\1|p' "$dir/cgroup" | tail -n 1
-done 2>/dev/null`;
-
 /** Options whose effect is kept, or that are compared as settings. */
 const KEPT =
   /^(-p |--net |--restart |-e CONSUL_(LOCAL_CONFIG|ALLOW_PRIVILEGED_PORTS|(BIND|CLIENT)_INTERFACE)$|-(encrypt|hcl|config-|data-dir|http-port))/;
@@ -72,11 +64,10 @@ async function ofContainer(
   dataDir: string,
   uid = 0,
 ): Promise<Found> {
-  const { id, name, info, manager, temporary, address } = container;
+  const { id, name, info, temporary, address } = container;
   const docker = await connection.docker();
-  const unit = (await connection.script(ATTACHED_UNITS, [name], { root: true })).stdout.trim();
-  if (unit !== '') throw supervised(unit);
-  if (manager !== undefined && manager !== 'Docker Compose') throw supervised(manager);
+  const supervisor = await supervisorOf(connection, container);
+  if (supervisor !== undefined) throw supervised(supervisor);
   if (temporary) throw impossible(msg`${name} was started with --rm, so stopping it would delete it`);
   if ((await inspectOrNull(docker, retiredName(name))) !== null)
     throw new Refusal(

@@ -14,7 +14,7 @@ import { imageOf } from './settings.js';
 /** Consul's packages keep their data in /opt/consul, the default `workdir`. */
 const SEPARATE_WORKDIR = '/opt/raftyard';
 
-export const USUAL_WORKDIRS = [SETTINGS.workdir.default, SEPARATE_WORKDIR];
+export const USUAL_WORKDIRS = [String(SETTINGS.workdir.default), SEPARATE_WORKDIR];
 
 /** Returns the values in order, each once. */
 export const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];

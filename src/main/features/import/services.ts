@@ -56,7 +56,15 @@ function importService(written: unknown, image: string): ImportedServices {
       omissions.push(msg`check ${index + 1} of service ${name} is omitted (${reasonOf(read)})`);
     return isService(read);
   });
-  const read = asInDocument({ ...rest, checks }, image);
+  // Consul derives a check's ID from its position, which an omission would change.
+  const numbered =
+    checks.length === all.length
+      ? checks
+      : checks.map((check) => ({
+          id: `service:${rest['id'] ?? rest['name']}:${all.indexOf(check) + 1}`,
+          ...check,
+        }));
+  const read = asInDocument({ ...rest, checks: numbered }, image);
   return isService(read)
     ? { services: [read], omissions }
     : { services: [], omissions: [msg`service ${name} is omitted (${reasonOf(read)})`] };
