@@ -5,7 +5,14 @@ import type { HttpResponse } from '../host/types.js';
 import { datacenterQuery, type OtherDatacenter } from './other-datacenter.js';
 import { saysAclNotFound } from './refusals.js';
 import { OWN_TOKEN, type Requester } from './requester.js';
-import { bootstrapAnswer, IDENTITY_FIELDS, policiesAnswer, tokenAnswer, tokensAnswer } from './schemas.js';
+import {
+  bootstrapAnswer,
+  IDENTITY_FIELDS,
+  policiesAnswer,
+  roleAnswer,
+  tokenAnswer,
+  tokensAnswer,
+} from './schemas.js';
 
 export type AclBootstrapAnswer =
   | { readonly token: string }
@@ -27,6 +34,9 @@ export interface AclTokenAnswer {
     readonly value: Readonly<Record<string, unknown>>;
   }[];
 }
+
+/** What gives a token or a role its permissions. */
+export type AclLinks = Pick<AclTokenAnswer, 'policies' | 'roles' | 'identities'>;
 
 export interface AclTokenSpec extends Pick<AclTokenAnswer, 'roles' | 'identities'> {
   /** UUID, the token's public identifier. */
@@ -55,6 +65,7 @@ export interface AclApi {
   aclDeletePolicy(id: string): Promise<void>;
   /** Returns the names of the roles (since 1.5). */
   aclRoles(): Promise<readonly string[]>;
+  aclRole(name: string): Promise<AclLinks>;
   /** Reads a token by its accessor ID; null if there is none. `from` reads tokens that are local to another datacenter. */
   aclToken(accessor: string, from?: OtherDatacenter): Promise<AclTokenAnswer | null>;
   /** Reads the token used for the request; null if Consul does not know it. */
@@ -123,6 +134,7 @@ export function aclMethods({ send, get, put, write, read, refuse }: Requester): 
       await write('DELETE', `/v1/acl/policy/${id}`);
     },
     aclRoles: () => get(rolesAnswer, '/v1/acl/roles'),
+    aclRole: (name) => get(roleAnswer, `/v1/acl/role/name/${encodeURIComponent(name)}`),
     async aclToken(accessor, from) {
       const path = `/v1/acl/token/${accessor}${datacenterQuery(from)}`;
       const response = await send('GET', path);

@@ -257,34 +257,40 @@ const named = z.array(z.object({ Name: text })).nullish();
 const identityList = z.array(z.record(text, z.unknown())).nullish();
 /** A token's lists of service identities (since 1.5), node identities (1.8.1) and templated policies (1.17). */
 export const IDENTITY_FIELDS = ['ServiceIdentities', 'NodeIdentities', 'TemplatedPolicies'] as const;
-export const tokenAnswer = z
-  .object({
+const links = z.object({
+  Policies: named,
+  Roles: named,
+  ServiceIdentities: identityList,
+  NodeIdentities: identityList,
+  TemplatedPolicies: identityList,
+});
+function linksOf(owner: z.output<typeof links>) {
+  const roles = (owner.Roles ?? []).map(({ Name }) => Name);
+  const identities = IDENTITY_FIELDS.flatMap((field) =>
+    (owner[field] ?? []).map((value) => ({ field, value })),
+  );
+  return {
+    policies: (owner.Policies ?? []).map(({ Name }) => Name),
+    ...(roles.length === 0 ? {} : { roles }),
+    ...(identities.length === 0 ? {} : { identities }),
+  };
+}
+export const roleAnswer = links.extend({ ID: text }).transform(linksOf);
+export const tokenAnswer = links
+  .extend({
     AccessorID: text,
     SecretID: text,
     Description: words,
-    Policies: named,
-    Roles: named,
-    ServiceIdentities: identityList,
-    NodeIdentities: identityList,
-    TemplatedPolicies: identityList,
     Local: z.boolean().optional(),
     ExpirationTime: text.nullish(),
   })
-  .transform((token) => {
-    const roles = (token.Roles ?? []).map(({ Name }) => Name);
-    const identities = IDENTITY_FIELDS.flatMap((field) =>
-      (token[field] ?? []).map((value) => ({ field, value })),
-    );
-    return {
-      accessor: token.AccessorID,
-      secret: token.SecretID,
-      description: token.Description,
-      policies: (token.Policies ?? []).map(({ Name }) => Name),
-      ...(roles.length === 0 ? {} : { roles }),
-      ...(identities.length === 0 ? {} : { identities }),
-      ...((token.Local || token.ExpirationTime != null) && { limited: true }),
-    };
-  });
+  .transform((token) => ({
+    accessor: token.AccessorID,
+    secret: token.SecretID,
+    description: token.Description,
+    ...linksOf(token),
+    ...((token.Local || token.ExpirationTime != null) && { limited: true }),
+  }));
 /** Before 1.10 the list does not include secrets. */
 export const tokensAnswer = z.array(
   z

@@ -2,6 +2,7 @@
 import { releasedText } from '../desired/released-text.js';
 import { digestOf, sha256Hex } from '../digest.js';
 import { oncePer } from '../memo.js';
+import { EFFECT_CODES } from './applications/codes.js';
 import type { IssueCode } from './issue-codes.js';
 import { STEP_KINDS } from './step-kinds.js';
 import type { Plan, PlanIssue, Step } from './types.js';
@@ -15,8 +16,9 @@ export interface PlanContent extends Omit<Plan, 'id' | 'issues' | 'steps'> {
   >[];
 }
 
-/** Issues that depend on a timeout or on the computer that plans, and may be missing from the next plan although its steps are the same. */
+/** Issues that depend on a timeout, on applications or on the computer that plans, and may be missing from the next plan although its steps are the same. */
 const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
+  ...EFFECT_CODES,
   'host-unreachable',
   'image-unavailable',
   'not-checked',

@@ -2,6 +2,7 @@
 
 import type { ErrorCode } from '../errors.js';
 import type { AdoptionIssueCode } from './adoption/types.js';
+import type { EffectIssueCode } from './applications/codes.js';
 import type { ApplicationIssueCode } from './capability-data/applications.js';
 import type { ContainerApiIssueCode } from './capability-data/container-api.js';
 import type { RegistrarIssueCode } from './capability-data/registrar.js';
@@ -14,6 +15,7 @@ export type IssueCode =
   | AdoptionIssueCode
   | ContainerApiIssueCode
   | DockerInstallIssueCode
+  | EffectIssueCode
   | 'acl-off'
   | 'adopted-beyond'
   | 'adopted-data'

@@ -3,7 +3,6 @@
  * the token that registered it. Those tokens are compared here and never become facts.
  */
 import PQueue from 'p-queue';
-import { z } from 'zod';
 import {
   applicationRules,
   applicationToken,
@@ -12,34 +11,20 @@ import {
 } from '../../../shared/capabilities/applications/desired/acl.js';
 import { previousToken } from '../../../shared/capabilities/applications/plan/rotation.js';
 import { withdrawnServices } from '../../../shared/capabilities/applications/plan/tokens.js';
-import { imageFamily } from '../../../shared/consul/index.js';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { Registration, Registrations } from '../../../shared/plan/capability-data/applications.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import { hostOf } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { roleOfToken } from '../../cluster/acl/overlapping.js';
+import { type SavedService, savedRegistrations } from '../../cluster/preflight/registrations.js';
 import { type NodeLocation, nodeLocations } from '../../cluster/sessions/servers.js';
 import type { AclTokenAnswer } from '../../consul/acl.js';
-import { runInContainer } from '../../consul/exec-http.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
-import { jsonAs } from '../../lib/json.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import type { KnownTokens } from '../contract.js';
 
 const AT_ONCE = 16;
-const END = 'end';
-
-/** Argument: the agent's data directory. Each file is one line of JSON. */
-const PRINT_SAVED = `cd "$1" || exit; for file in services/*; do [ ! -f "$file" ] || { cat "$file"; echo; }; done; echo ${END}`;
-
-const saved = z
-  .object({ Token: z.string().default(''), Service: z.object({ ID: z.string(), Service: z.string() }) })
-  .transform(({ Token, Service }) => ({ token: Token, id: Service.ID, service: Service.Service }));
-type Saved = z.output<typeof saved>;
-
-/** An agent ignores a file that it cannot read, too. */
-const parseLine = (line: string) => jsonAs(saved, line) ?? [];
 
 /** Returns the instances that a node's agent has persisted: none before its first start, null if they cannot be read. */
 async function savedOn(
@@ -47,18 +32,16 @@ async function savedOn(
   facts: Facts,
   { host }: NodeLocation,
   context: HostContext,
-): Promise<readonly Saved[] | null> {
+): Promise<readonly SavedService[] | null> {
   const found = facts[host];
   if (found?.reachable !== true) return null;
   const own = found.containers.filter(({ labels }) => labels[CLUSTER_LABEL] === topology.id);
   const running = own.find((container) => container.running);
   if (running === undefined) return own.length === 0 && found.volume === undefined ? [] : null;
-  const argv = ['sh', '-c', PRINT_SAVED, 'sh', imageFamily(running.image).dataDir];
-  const output = await withHost(hostOf(topology, host), context, (connection) =>
-    runInContainer(connection, running.id, argv, context.signal),
+  const saved = await withHost(hostOf(topology, host), context, (connection) =>
+    savedRegistrations({ connection, container: running, signal: context.signal }),
   ).catch(() => void stopIfAborted(context));
-  const lines = output?.stdout.trim().split('\n') ?? [];
-  return lines.pop() === END ? lines.flatMap(parseLine) : null;
+  return saved?.services ?? null;
 }
 
 /**

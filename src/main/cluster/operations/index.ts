@@ -67,7 +67,7 @@ export class ClusterOperations {
     const planner = await this.#planner();
     const change = { kind: 'apply', options: { snapshot: false } } as const;
     return await this.connections.use(topology, signal, (context) =>
-      planner.planned(topology, change, context, secrets, undefined),
+      planner.withoutEffects(topology, change, context, secrets, undefined),
     );
   }
 

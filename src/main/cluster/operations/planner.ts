@@ -25,6 +25,7 @@ import { Journal } from '../apply/journal.js';
 import { checkRevision } from '../lineage/check.js';
 import { knownClusters } from '../lineage/known.js';
 import { LocalRecords } from '../lineage/local-records.js';
+import { withEffects } from '../preflight/effects/index.js';
 import { preflight } from '../preflight/index.js';
 import type { SecretAccess } from '../secrets/access.js';
 import {
@@ -82,8 +83,23 @@ export class Planner {
     return facts;
   }
 
-  /** Runs the preflight and plans a change, adding the journal's records of similar plans. */
+  /** Plans a change, and adds what it will do to the cluster's applications. */
   async planned(
+    topology: Topology,
+    change: Change,
+    context: UseCaseContext,
+    secrets: KeptSecrets,
+    imageArchive: string | undefined,
+  ): Promise<PlannedChange> {
+    const planned = await this.withoutEffects(topology, change, context, secrets, imageArchive);
+    // While ACLs are being enabled, the read token may not exist yet.
+    const orAnonymous = planned.plan.steps.some(({ action }) => action.kind === 'acl-bootstrap');
+    const reading = withReadToken(context, secrets, { orAnonymous });
+    return { ...planned, plan: await withEffects({ ...planned, context: reading }) };
+  }
+
+  /** Runs the preflight and plans a change, adding the journal's records of similar plans. */
+  async withoutEffects(
     topology: Topology,
     change: Change,
     context: UseCaseContext,

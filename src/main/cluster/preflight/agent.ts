@@ -1,9 +1,8 @@
 /** Reads the facts of a host's Consul agent for the plan. */
 
 import type { Abortable } from 'node:events';
-import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { toEnvelope } from '../../../shared/errors.js';
 import type { AgentFacts, ContainerFacts, ReachableFacts, Unread } from '../../../shared/plan/facts.js';
-import { msg } from '../../../shared/text/index.js';
 import { defined } from '../../../shared/values/defined.js';
 import { addressOf, sameAddress } from '../../../shared/values/index.js';
 import { has } from '../../../shared/versions/index.js';
@@ -18,7 +17,7 @@ import { gapFrom } from '../../consul/reading.js';
 import { UnknownToken } from '../../consul/refusals.js';
 import type { HostConnection } from '../../host/types.js';
 import { pollUntil, stopIfAborted } from '../../lib/wait.js';
-import { orUnread, retryingRateLimits } from './reads.js';
+import { orUnread, rejectFiltered, retryingRateLimits } from './reads.js';
 
 const TIMEOUT_MS = 5_000;
 /** Time to wait for an election, during which the cluster has no leader. */
@@ -26,9 +25,6 @@ const ELECTION_MS = 10_000;
 const PAUSE_MS = 250;
 /** The most concurrent requests of {@link agentFacts}. */
 export const AGENT_REQUESTS = 5;
-
-const filtered = (): RaftyardError =>
-  new RaftyardError('consul-api', msg`ACLs hide some entries from this token`);
 
 /** Returns autopilot's settings if this agent is the leader, else undefined: the others would only forward the request to the leader. */
 async function autopilotOf(
@@ -58,7 +54,7 @@ async function membersOf(
   // Consul lists members in random order, which would change the order of steps, and with it the plan's ID.
   const members = listed.toSorted((a, b) => a.name.localeCompare(b.name, 'en'));
   // Without a token that can read them, Consul omits members.
-  if (!members.some(({ address }) => sameAddress(address, advertise))) throw filtered();
+  if (!members.some(({ address }) => sameAddress(address, advertise))) rejectFiltered();
   const ids = new Map(catalog.map(({ name, id }) => [name, id]));
   const reserved = members.flatMap(({ name, status, tags: { id = '' } }) =>
     status === 'alive' && id !== '' && (ids.get(name) || id) !== id ? [{ name, id }] : [],
@@ -142,10 +138,7 @@ type Inspected = Pick<ReachableFacts, 'agent' | 'agentProblem' | 'unread'>;
 /** Returns the facts of a host's agent, and why any are absent. @throws RaftyardError cancelled */
 export async function readAgent(connection: HostConnection, options: ConsulApiOptions): Promise<Inspected> {
   const { name, advertise } = connection.host;
-  const onFiltered = (): never => {
-    throw filtered();
-  };
-  const api = retryingRateLimits(consulApi(connection, { ...options, onFiltered }));
+  const api = retryingRateLimits(consulApi(connection, { ...options, onFiltered: rejectFiltered }));
   const unread: Unread = {};
   try {
     return { agent: await agentFacts(api, advertise, unread), unread };

@@ -1,6 +1,7 @@
 /** Preflight's reads that may fail. A failure becomes a fact of the host, which the plan reports. */
 import { RaftyardError } from '../../../shared/errors.js';
 import type { ReachableFacts, Unread } from '../../../shared/plan/facts.js';
+import { msg } from '../../../shared/text/index.js';
 import { type ConsulApi, Unreadable } from '../../consul/client.js';
 import { gapFrom } from '../../consul/reading.js';
 import { retry } from '../../lib/wait.js';
@@ -40,3 +41,8 @@ export const retryingRateLimits = (api: ConsulApi): ConsulApi =>
       (...args: unknown[]) =>
         retry(RATE_LIMIT, () => Reflect.apply(api[name], api, args)),
   });
+
+/** Fails a read from which ACLs removed entries. */
+export function rejectFiltered(): never {
+  throw new RaftyardError('consul-api', msg`ACLs hide some entries from this token`);
+}

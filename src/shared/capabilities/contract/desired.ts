@@ -39,6 +39,8 @@ export interface DesiredPart {
   readonly image: ((topology: Topology) => Pick<Topology, 'image' | 'pull'> | undefined) | null;
   /** Label of its containers, whose value is the cluster's ID. */
   readonly containerLabel: string | null;
+  /** Meta key of the services that it registers, with a token of its own. */
+  readonly serviceMeta: string | null;
   /** Returns the policies and tokens that the document needs. */
   readonly acls: ((topology: Topology) => AclObjects) | null;
   /** Its token on a node's host. Core renews it when the node moves, and revokes it when the node leaves. */

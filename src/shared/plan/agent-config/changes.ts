@@ -89,6 +89,9 @@ export function settingsIssues(topology: Topology, nodes: readonly DesiredNode[]
       ...(currentKey(key) === UI_KEY
         ? { hint: msg`Servers start with -ui. To turn off the web UI, set agentOptions: [-ui=false].` }
         : {}),
+      ...(key === 'leave_on_terminate' && {
+        hint: msg`A server that leaves loses its vote, so servers always have false. Set it in clientConfig instead.`,
+      }),
     }),
   );
   if (adopted.length > 0)

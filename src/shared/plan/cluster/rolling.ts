@@ -133,7 +133,7 @@ export function addReplacements(
 }
 
 /** Returns whether a step stops the agent on its host and starts it again. */
-function stopsAgent(step: Step, facts: Facts): boolean {
+export function stopsAgent(step: Step, facts: Facts): boolean {
   const found = facts[step.host];
   const { agent } = traitsOf(step);
   const keeps = found?.reachable === true && found.docker?.liveRestore === true;

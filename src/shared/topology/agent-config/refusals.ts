@@ -38,7 +38,6 @@ const REFUSED: readonly (readonly [keys: string, Refusal])[] = [
   ['performance.raft_multiplier', owned('raftMultiplier')],
   ['disable_update_check', owned('disableUpdateCheck')],
   ['server_rejoin_age_max', owned('serverRejoinAgeMax')],
-  ['telemetry.prometheus_retention_time', owned('prometheus')],
   ['autopilot.min_quorum', owned('raftyard min-quorum')],
   [
     'autopilot.cleanup_dead_servers autopilot.last_contact_threshold autopilot.max_trailing_logs autopilot.server_stabilization_time',
@@ -56,7 +55,7 @@ const REFUSED: readonly (readonly [keys: string, Refusal])[] = [
     owned('secure.tls'),
   ],
   [
-    'ports bind_addr serf_lan serf_wan serf_lan_bind serf_wan_bind segments node_id leave_on_terminate auto_reload_config ' +
+    'ports bind_addr serf_lan serf_wan serf_lan_bind serf_wan_bind segments node_id auto_reload_config ' +
       'read_replica non_voting_server raft_logstore.backend pid_file ui_content_path ui_config.content_path consul version* revision',
     fixed,
   ],
@@ -122,6 +121,8 @@ export function refusalOf(entry: Entry): Problem | undefined {
   // A reload ignores an invalid level, but the agent would fail at its next start.
   if (name === 'loglevel' && !LOG_LEVELS.includes(String(value).toLowerCase()))
     return { code: 'bad-choice', message: msg`must be one of: ${LOG_LEVELS}` };
+  if (name === 'leaveonterminate' && typeof value !== 'boolean')
+    return { code: 'bad-choice', message: msg`must be one of: ${['true', 'false']}` };
   const problem = refused
     .find((row) => (row.open ? name.startsWith(row.name) : `${name}.`.startsWith(`${row.name}.`)))
     ?.refusal(show(path.filter((part) => typeof part === 'string').join('.')));

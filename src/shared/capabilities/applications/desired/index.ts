@@ -8,6 +8,7 @@ export const applicationsDesired: DesiredPart = {
   listeners: null,
   image: null,
   containerLabel: null,
+  serviceMeta: null,
   acls: applicationAcls,
   nodeToken: null,
   nodePolicyPrefix: null,

@@ -17,6 +17,7 @@ export const containerApiDesired: DesiredPart = {
   listeners: httpListeners,
   image: null,
   containerLabel: null,
+  serviceMeta: null,
   acls: null,
   nodeToken: null,
   nodePolicyPrefix: null,

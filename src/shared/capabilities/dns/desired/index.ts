@@ -67,6 +67,7 @@ export const dnsDesired: DesiredPart = {
   listeners: agentDns,
   image: null,
   containerLabel: null,
+  serviceMeta: null,
   acls: null,
   nodeToken: null,
   nodePolicyPrefix: null,

@@ -1,6 +1,7 @@
 /** The registrar in the desired state. */
 
 import type { DesiredPart } from '../../contract/desired.js';
+import { CONTAINER_META } from '../labels/ownership.js';
 import { REGISTRAR_POLICY_PREFIX, registrarAcls, registrarToken } from './acl.js';
 import { registrarImage } from './image.js';
 import { REGISTRAR_LABEL } from './paths.js';
@@ -10,6 +11,7 @@ export const registrarDesired: DesiredPart = {
   listeners: null,
   image: registrarImage,
   containerLabel: REGISTRAR_LABEL,
+  serviceMeta: CONTAINER_META,
   acls: registrarAcls,
   nodeToken: { nameOn: registrarToken, revokedBy: 'core' },
   nodePolicyPrefix: REGISTRAR_POLICY_PREFIX,

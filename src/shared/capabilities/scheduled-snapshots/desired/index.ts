@@ -12,6 +12,7 @@ export const scheduledSnapshotsDesired: DesiredPart = {
   listeners: null,
   image: null,
   containerLabel: null,
+  serviceMeta: null,
   acls: snapshotAcls,
   nodeToken: { nameOn: snapshotToken, revokedBy: 'phase' },
   nodePolicyPrefix: null,

@@ -1,0 +1,59 @@
+/** Finds the agents that a plan interrupts. */
+import { effectiveConfig } from '../../topology/agent-config/keys.js';
+import { allNodes } from '../../topology/index.js';
+import type { Node, Topology } from '../../topology/types.js';
+import { stopsAgent } from '../cluster/rolling.js';
+import type { Facts } from '../facts.js';
+import { traitsOf } from '../step-kinds.js';
+import type { Plan } from '../types.js';
+
+/** In ascending severity. `leaves-with-docker`: a restart of Docker sends it SIGTERM, on which it leaves. */
+const INTERRUPTIONS = ['restarts', 'leaves-with-docker', 'leaves'] as const;
+export type Interruption = (typeof INTERRUPTIONS)[number];
+
+/** By node name. */
+export type Interrupted = ReadonlyMap<string, Interruption>;
+
+const leavesOnTerminate = (topology: Topology, node: Node): boolean =>
+  node.role === 'client' &&
+  effectiveConfig(topology, node)['leave_on_terminate'] !== false &&
+  ![...topology.agentOptions, ...node.agentOptions].some((option) =>
+    /^--?hcl= *leave_on_terminate/.test(option),
+  );
+
+/** Returns the interrupted agents by datacenter; none for a plan that destroys the cluster. */
+export function interruptionsOf(
+  topology: Topology,
+  facts: Facts,
+  { kind, steps }: Pick<Plan, 'kind' | 'steps'>,
+): ReadonlyMap<string, Interrupted> {
+  const found = new Map<string, Map<string, Interruption>>();
+  if (kind === 'destroy') return found;
+  const add = (datacenter: string, node: string, how: Interruption): void => {
+    const nodes = found.get(datacenter) ?? new Map<string, Interruption>();
+    if (INTERRUPTIONS.indexOf(how) >= INTERRUPTIONS.indexOf(nodes.get(node) ?? how)) nodes.set(node, how);
+    found.set(datacenter, nodes);
+  };
+  const placed = new Map(allNodes(topology).map((place) => [place.host.name, place]));
+  for (const step of steps) {
+    const { action, host } = step;
+    if (action.kind === 'leave') add(action.datacenter, action.member, 'leaves');
+    if (!stopsAgent(step, facts) || (action.kind === 'container-replace' && !action.live)) continue;
+    const place = placed.get(host);
+    const agent = facts[host]?.reachable === true ? facts[host].agent : undefined;
+    const datacenter = agent?.datacenter ?? place?.datacenter.name;
+    const name = agent?.nodeName ?? place?.node.name;
+    if (datacenter === undefined || name === undefined) continue;
+    if (action.kind === 'server-rename') add(datacenter, action.from, 'leaves');
+    else if (action.kind === 'container-replace' && action.promoted) add(datacenter, name, 'leaves');
+    else if (traitsOf(step).agent !== 'engine') add(datacenter, name, 'restarts');
+    // Docker is also restarted on hosts that have no agent yet.
+    else if (agent !== undefined)
+      add(
+        datacenter,
+        name,
+        place && leavesOnTerminate(topology, place.node) ? 'leaves-with-docker' : 'restarts',
+      );
+  }
+  return found;
+}

@@ -1,0 +1,61 @@
+/** Finds the nodes on which a plan takes permissions from requests: by the default policy `deny`, or by removing an agent's kept token. */
+import { restartKeys } from '../../desired/agent-config/settings.js';
+import { allNodes } from '../../topology/index.js';
+import { keptSettingsOf } from '../../topology/kept-security.js';
+import type { Node, Topology } from '../../topology/types.js';
+import { stopsAgent } from '../cluster/rolling.js';
+import type { ContainerFacts, Facts } from '../facts.js';
+import type { Plan } from '../types.js';
+
+export interface TightenedNode {
+  readonly node: Node;
+  readonly datacenter: string;
+  readonly container: ContainerFacts;
+  /** The servers will deny by default. They decide on DNS answers and sessions; an agent decides only on requests about its registrations. */
+  readonly serversDeny: boolean;
+}
+
+const TOKEN_KEY = /^keptSecurity\.(default|dns)TokenOf$/;
+
+export function tightenedNodes(
+  topology: Topology,
+  facts: Facts,
+  { steps }: Pick<Plan, 'steps'>,
+): TightenedNode[] {
+  if (!topology.secure.acl) return [];
+  // A restart without a new file or container changes no setting.
+  const rewritten = new Set(steps.flatMap(({ host, action }) => (action.kind === 'secret-file' ? host : [])));
+  const restarted = new Set(steps.flatMap((step) => (stopsAgent(step, facts) ? step.host : [])));
+  const replacements = new Map(
+    steps.flatMap(({ host, action }) =>
+      action.kind === 'container-replace' ? [[host, action.container] as const] : [],
+    ),
+  );
+  const running = allNodes(topology).flatMap(({ node, datacenter }) => {
+    const found = facts[node.host];
+    if (found?.reachable !== true || found.agent === undefined) return [];
+    const container = found.containers.find((one) => one.running);
+    if (container === undefined) return [];
+    const { acl } = found.agent;
+    const next = replacements.get(node.host);
+    const denies = keptSettingsOf(topology, node).defaultPolicy === undefined;
+    const isReconfigured = rewritten.has(node.host) && restarted.has(node.host);
+    return {
+      node,
+      container,
+      denies,
+      datacenter: datacenter.name,
+      beginsToDeny: denies && isReconfigured && acl !== undefined && !(acl.enabled && acl.deny),
+      losesToken:
+        next !== undefined && restartKeys(container, next, undefined).some((key) => TOKEN_KEY.test(key)),
+    };
+  });
+  const servers = running.filter(({ node }) => node.role === 'server');
+  return running.flatMap(({ denies, beginsToDeny, losesToken, ...one }) => {
+    const own = servers.filter(({ datacenter }) => datacenter === one.datacenter);
+    const serversDeny = own.some((server) => server.denies);
+    const isTightened =
+      beginsToDeny || own.some((server) => server.beginsToDeny) || (losesToken && (denies || serversDeny));
+    return isTightened ? { ...one, serversDeny } : [];
+  });
+}
