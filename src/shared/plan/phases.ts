@@ -26,6 +26,7 @@ import { documentIssues } from './document-issues.js';
 import { type Draft, findingPhase, nodeWorkOf, type Phase, phase } from './draft.js';
 import { archiveBlocker, pullWarning } from './host/image.js';
 import { checkObstacles } from './host/obstacles.js';
+import { checkRuntime } from './host/runtime.js';
 import { addServices } from './host/services.js';
 import { addSnapshots, refuseLegacyTokens, upgradeNote, versionIssues } from './host/versions.js';
 import { moveWorkdirs } from './host/workdir-move.js';
@@ -278,6 +279,7 @@ export const APPLY = {
   checkAdoption,
   checkDocument,
   checkListen,
+  checkRuntime,
   checkSettings,
   checkVersions,
   checkImages,

@@ -7,6 +7,7 @@ import {
   imageFamily,
   parseAgentCommand,
 } from '../../../shared/consul/index.js';
+import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { ContainerFacts } from '../../../shared/plan/facts.js';
 import { orNull } from '../../host/docker/errors.js';
 import { type EngineDefaults, hostOptions } from './host-options.js';
@@ -144,7 +145,10 @@ export function unsupportedOptions(
     ...variables(info, image).sort(),
     ...labels(info, image),
     ...mounts(info, dataDir).sort(),
-    ...hostOptions(info.HostConfig, engine),
+    // Raftyard sets the limit of open files on its own containers.
+    ...hostOptions(info.HostConfig, engine).filter(
+      (option) => info.Config.Labels?.[CLUSTER_LABEL] === undefined || !option.startsWith('--ulimit nofile='),
+    ),
     ...processOptions(info.Config, image),
   ];
 }

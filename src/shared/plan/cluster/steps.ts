@@ -2,6 +2,7 @@
 import { joinAddress } from '../../consul/index.js';
 import { logArguments } from '../../desired/agent-config/log.js';
 import { DOCKER_SOCKET, mountText } from '../../desired/index.js';
+import { runtimeArguments } from '../../desired/runtime.js';
 import type { DesiredContainer, DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
@@ -31,6 +32,7 @@ export function dockerRun(container: DesiredContainer): string[] {
     ...container.env.flatMap((entry) => ['-e', entry]),
     ...container.mounts.flatMap((mount) => ['-v', mountText(mount)]),
     ...(container.dockerUser === undefined ? [] : ['--user', `${container.dockerUser}:DOCKER_GID`]),
+    ...runtimeArguments(container).flat(),
     ...logArguments(container.logOptions),
     container.image,
     ...container.command,

@@ -178,10 +178,13 @@ export function secretIssues(
     );
     return;
   }
-  if (topology.secure.tls) caIssue(builder, secrets.certificates);
+  const placed = new Set(nodes.map(({ host }) => host));
+  const usesStoredCa = topology.hosts.some(
+    ({ name, runtime }) => placed.has(name) && runtime?.tls === undefined,
+  );
+  if (topology.secure.tls && usesStoredCa) caIssue(builder, secrets.certificates);
   for (const node of nodes) missingSecrets(node, facts, secrets, block);
   keptSecurityIssues(builder, nodes, facts, (name) => isStored(secrets, name), secrets.certificates);
-  const placed = new Set(nodes.map(({ host }) => host));
   for (const { host, address, hostKey } of secrets.newcomers ?? [])
     if (placed.has(host))
       builder.issue({
