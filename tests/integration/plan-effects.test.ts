@@ -1,4 +1,5 @@
 /** What plans announce about services, locks and ACLs, compared with what then happens. */
+import { setMaxListeners } from 'node:events';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterSecrets } from '../../src/main/cluster/index.js';
 import { topologyOf } from '../../src/main/cluster/topology-of.js';
@@ -26,6 +27,9 @@ const [SERVER, CLIENT] = ['docker01', 'docker02'];
 const ACL = { secure: { ...NOT_SECURED, acl: true } };
 const TTL = { ttl: '1h', status: 'passing' };
 
+const { signal } = new AbortController();
+setMaxListeners(0, signal);
+
 let cluster: Topology;
 let secrets: ClusterSecrets | undefined;
 
@@ -35,13 +39,7 @@ async function http(path: string, body?: object, { host = CLIENT, token = '' } =
   return JSON.parse((await rootScript(cluster, host, script)) || 'null');
 }
 const planned = async (topology: Topology): Promise<Plan> =>
-  (
-    await operationsOn(topology, secrets).plan(
-      topology,
-      { kind: 'apply', options: {} },
-      { signal: new AbortController().signal },
-    )
-  ).plan;
+  (await operationsOn(topology, secrets).plan(topology, { kind: 'apply', options: {} }, { signal })).plan;
 const issues = (plan: Plan, wanted: IssueCode) => plan.issues.filter(({ code }) => code === wanted);
 /** Returns the lists at the ends of the messages. */
 const named = (plan: Plan, code: IssueCode) =>

@@ -15,7 +15,9 @@ const FOLDERS = { count: 40, bytes: 64 * KIB };
 const SINGLE_KEYS = { count: 100, bytes: 16 * KIB };
 
 /** Such as `.lock` of `consul lock`, Vault's `core/lock`, and Patroni's `service/NAME/leader` and `members`. */
-const LOCK_NAME = /(?<![bc])lock|leader|elect|master|primary|mutex|semaphore|members|(^|\/)(core|service)\//i;
+const LOCK_NAME = /(?<![bc])lock|leader|elect|master|primary|mutex|semaphore|members/i;
+/** The folders that lead to them. */
+const LOCK_FOLDER = /(^|\/)(vault|core|service|service\/[^/]+)\/$/;
 
 const text = z.string();
 const sessionsAnswer = list(
@@ -54,7 +56,8 @@ export interface LocksApi {
 
 /** Sorts the names of typical locks first, and then by depth. */
 function likeliestFirst(names: readonly string[]): string[] {
-  const rank = (name: string): number => (LOCK_NAME.test(name) ? 0 : 1000) + name.split('/').length;
+  const rank = (name: string): number =>
+    (LOCK_NAME.test(name) || LOCK_FOLDER.test(name) ? 0 : 1000) + name.split('/').length;
   return names.filter((name) => addressable(name) === name).sort((a, b) => rank(a) - rank(b));
 }
 

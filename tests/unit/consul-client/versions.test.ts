@@ -108,6 +108,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
       '/v1/coordinate/datacenters',
       [0, 'Coordinates', 0, 'Coord'],
     ],
+    ttlChecks: [(consul) => consul.ttlChecks('client1'), '/v1/health/node/client1', [0, 'CheckID']],
     kvKeys: [(consul) => consul.kvKeys(''), '/v1/kv/', [0]],
     kvRead: [(consul) => consul.kvRead('app/name'), '/v1/kv/app/name', [0, 'ModifyIndex']],
     kvReadMany: [(consul) => consul.kvReadMany(['app/name']), '/v1/kv/app/name', [0, 'ModifyIndex']],
@@ -124,6 +125,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
  */
 const OTHERS =
   'aclGrant aclPolicy connectRoots permissions allows ownToken monitor ' +
+  'aclRole findLocks sessionsWithChecks ' +
   'aclCreateExpiring aclDeletePolicy deregisterAtAgent deregisterInCatalog ' +
   'aclBootstrap aclDeleteToken aclPutPolicy aclPutToken aclRoles changeKeyring deregisterNode forceLeave join leave reload removePeer ' +
   'kvCommit sessions restoreSnapshot setAgentToken setAutopilot setMaintenance snapshot transferLeader verifyQueries';
