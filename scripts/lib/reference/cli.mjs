@@ -39,6 +39,7 @@ const ERRORS = {
   'image-unavailable': 'The image cannot be pulled, loaded or found',
   'lock-held': 'Another run holds the lock',
   'plan-outdated': 'The hosts or the document changed after planning',
+  regression: 'A service, check or DNS answer did not return after an agent was changed',
   'quorum-not-reached': 'The servers have no leader or no safe quorum',
   'consul-api': 'A request to Consul failed',
   'secrets-needed': 'A required secret is missing or locked',

@@ -16,6 +16,7 @@ import { ApplyProgress, summaryLines } from './print/progress.js';
 export interface ExecuteOptions {
   readonly yes?: boolean;
   readonly breakLock?: boolean;
+  readonly continuePast?: readonly string[];
   readonly imageArchive?: string;
   readonly verbose?: boolean;
 }
@@ -81,7 +82,12 @@ export async function runChange(
   const { signal } = app;
   const { imageArchive } = options;
   const run = new Run(app, () => cluster.interrupted(topology), options.verbose === true);
-  const running = { signal, onEvent: run.onEvent, breakLock: options.breakLock === true };
+  const running = {
+    signal,
+    onEvent: run.onEvent,
+    breakLock: options.breakLock === true,
+    continuePast: options.continuePast,
+  };
   const show = (planned: PlannedChange): boolean => {
     if (execution.hasNothingToDo?.(planned) === true) return false;
     showPlan(app, planned, options.verbose === true);

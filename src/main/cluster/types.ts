@@ -30,6 +30,10 @@ export interface ApplyOptions {
   readonly secrets?: ClusterSecrets | undefined;
   /** Break a lock left by another holder. */
   readonly breakLock?: boolean;
+  /** Regressions that do not stop the run: IDs of checks, IDs or names of services, `catalog` and `dns`. */
+  readonly continuePast?: readonly string[] | undefined;
+  /** The plan as the user approved it. What it says about applications may differ from the plan that was made under the lock. */
+  readonly shown?: Plan | undefined;
   /** The command, shown to other users who encounter the lock. */
   readonly why?: string;
   /** The requested operation, for the history; default: the kind of the plan. */

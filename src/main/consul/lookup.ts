@@ -39,7 +39,14 @@ const queryAnswer = z
   }));
 export type QueryAnswer = z.output<typeof queryAnswer>;
 
-const agentChecksAnswer = z.record(text, check).transform((value) => Object.values(value));
+/** Both are empty in older versions. */
+const schedule = z
+  .object({ Type: text.catch(''), Interval: text.catch('') })
+  .transform(({ Type, Interval }) => ({ type: Type, interval: Interval }));
+export type AgentCheck = HealthCheck & z.output<typeof schedule>;
+const agentChecksAnswer = z
+  .record(text, z.intersection(check, schedule))
+  .transform((value) => Object.values(value));
 
 export interface ServiceQuery {
   /** Absent: the agent's own datacenter. */
@@ -63,7 +70,7 @@ export interface LookupApi {
   executeQuery(name: string, datacenter?: string): Promise<QueryAnswer | null>;
   /** Returns the settings that affect this agent's DNS answers. */
   dnsSettings(): Promise<DnsSettings>;
-  agentChecks(): Promise<HealthCheck[]>;
+  agentChecks(): Promise<AgentCheck[]>;
   /**
    * Enables or disables maintenance mode for this agent's node, or for one of its services.
    * https://developer.hashicorp.com/consul/api-docs/agent#enable-maintenance-mode

@@ -44,6 +44,8 @@ export interface RunState {
   readonly destroy: DestroyOptions | null;
   /** Keys of the plan's confirmations that the user has given. */
   readonly confirmed: readonly string[];
+  /** Regressions that the user has chosen to continue past. A new plan forgets them. */
+  readonly continuePast: readonly string[];
   /** Steps of the current or last run, by step id. */
   readonly steps: Readonly<Record<string, StepRun>>;
   /** Task that runs these steps, or ran them last. */

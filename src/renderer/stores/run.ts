@@ -47,8 +47,9 @@ interface RunActions {
   /**
    * Plans what has not succeeded again, and applies it. The plan is only shown if it is destructive or needs a new confirmation, if the
    * document was edited, or if the user has left its page.
+   * @param continuePast regressions that no longer stop this operation
    */
-  retry(): Promise<void>;
+  retry(continuePast?: readonly string[]): Promise<void>;
   confirm(keys: string | readonly string[], on: boolean): void;
   cancel(): Promise<void>;
   reset(): void;
@@ -59,6 +60,7 @@ const notRun = {
   superseded: false,
   fileChanged: false,
   confirmed: [],
+  continuePast: [],
   steps: {},
   stepsOf: null,
   summary: null,
@@ -205,6 +207,7 @@ export const useRun = create<RunState & RunActions>((set, get) => {
           task,
           plan: view.plan.id,
           ...(breakLock === undefined ? {} : { breakLock }),
+          ...(get().continuePast.length > 0 && { continuePast: [...get().continuePast] }),
         });
         if (summary.result === 'done' && view.document !== undefined && useDocument.getState().key === key) {
           set({ text: view.document });
@@ -220,11 +223,13 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       if (view.operation === 'docker-install' && ended?.result === 'done') await get().plan(afterDocker);
       return ended;
     },
-    retry: async () => {
-      const { text, confirmed, planAgain, apply } = get();
+    retry: async (more = []) => {
+      const { text, confirmed, continuePast, planAgain, apply } = get();
       await planAgain();
       const next = get().view;
-      if (next === null || isDestructive(next) || get().text !== text) return;
+      if (next === null || get().text !== text) return;
+      set({ continuePast: [...continuePast, ...more] });
+      if (isDestructive(next)) return;
       set({ confirmed });
       if (canRunHere()) await apply();
     },

@@ -24,6 +24,7 @@ export const ERROR_TITLES = {
   'image-unavailable': msg`Image not available`,
   'lock-held': msg`Another run is changing this cluster`,
   'plan-outdated': msg`The plan is outdated`,
+  regression: msg`Applications are affected`,
   'quorum-not-reached': msg`No quorum`,
   'consul-api': msg`Consul returned an error`,
   'secrets-needed': msg`Secret not available`,

@@ -36,6 +36,11 @@ export const deployChannels = {
   'cluster:open-plan': ask(nothing).answers<OpenedPlan | null>(),
   /** Applies a plan held by main. */
   'cluster:apply': ask(
-    z.strictObject({ task, plan: name, breakLock: z.boolean().optional() }),
+    z.strictObject({
+      task,
+      plan: name,
+      breakLock: z.boolean().optional(),
+      continuePast: z.array(z.string().max(1024)).max(10_000).optional(),
+    }),
   ).answers<ApplySummary>(),
 };

@@ -23,6 +23,13 @@ export type ProgressEvent =
   | { readonly type: 'output'; readonly step: string; readonly host: string; readonly text: string }
   | { readonly type: 'summary'; readonly summary: ApplySummary };
 
+export interface ApplicationFinding {
+  readonly node: string;
+  /** The ID of a check, service or session, or `agent`, `catalog`, `dns` or `locks`. */
+  readonly id: string;
+  readonly message: Text;
+}
+
 export interface ApplySummary {
   readonly result: 'done' | 'partial' | 'failed' | 'cancelled';
   /** Number of steps that changed a host. */
@@ -44,6 +51,25 @@ export interface ApplySummary {
   readonly notes?: readonly Text[];
   /** Milliseconds from the first container creation until all servers agree on a leader, by datacenter that the run bootstrapped. */
   readonly quorumMs?: Readonly<Record<string, number>>;
+  /** The comparison of each changed agent's applications with their earlier state; absent if no running agent was changed. */
+  readonly applications?: {
+    /** Numbers of agents that were compared, and of what was seen to work on them again. */
+    readonly agents: number;
+    readonly services: number;
+    readonly checks: number;
+    readonly dnsNames: number;
+    /** Milliseconds during which the run waited for that. */
+    readonly waitedMs: number;
+    /** What stopped the run. */
+    readonly regressions: readonly ApplicationFinding[];
+    /** Regressions that the plan announced, or that the user continued past. */
+    readonly accepted: readonly ApplicationFinding[];
+    readonly unverified: readonly ApplicationFinding[];
+    /** Sessions that ended while their agent was changed. */
+    readonly lostLocks: readonly ApplicationFinding[];
+  };
+  /** The longest time in milliseconds for which a datacenter was seen without a leader; absent if no server was restarted. */
+  readonly leaderlessMs?: number;
   /** Node name of the leader at the end of the run, by datacenter. */
   readonly leader?: Readonly<Record<string, string>>;
 }

@@ -4,7 +4,6 @@ import type { StepContext } from '../../../src/main/cluster/apply/context.js';
 import {
   type Expected,
   prepareToStop,
-  recordServices,
   waitForAgentHealthy,
   waitForServersHealthy,
 } from '../../../src/main/cluster/apply/gate.js';
@@ -322,46 +321,5 @@ describe('a leader that is to be stopped', () => {
 
   it('is checked again at its turn, and transfers nothing if it no longer leads', async () => {
     expect((await handingOver('1.21.4', 'node2', '127.0.0.1')).asked).toEqual([]);
-  });
-});
-
-describe('the services of a re-created agent', () => {
-  const json = (value: unknown) => ({ status: 200, body: JSON.stringify(value) });
-  const web = { web: { ID: 'web', Service: 'web', Tags: [], Address: '', Port: 80 } };
-  const answers = (state: 'passing' | 'critical' | 'not synced' | 'removed' | 'unknown') => ({
-    'GET /v1/agent/services': json(state === 'removed' ? {} : web),
-    'GET /v1/catalog/node/client1': json({
-      Services: state === 'passing' || state === 'critical' ? web : {},
-    }),
-    'GET /v1/health/node/client1': json([
-      {
-        Node: 'client1',
-        CheckID: 'c',
-        Name: '',
-        Status: state,
-        ServiceID: 'web',
-        ServiceName: 'web',
-        Output: '',
-        Notes: '',
-      },
-    ]),
-    ...(state === 'unknown' ? { 'GET /v1/catalog/node/client1': { ...json(''), status: 500 } } : {}),
-  });
-
-  it.each([
-    ['unknown', 'not synced', true],
-    ['unknown', 'passing', false],
-    ['passing', 'not synced', true],
-    ['passing', 'critical', true],
-    ['passing', 'passing', false],
-    ['passing', 'removed', false],
-    ['critical', 'critical', false],
-  ] as const)('that were %s and are %s are waited for: %s', async (before, after, waits) => {
-    const instead = { client1: answers(before) };
-    const { context, output } = recorded('1.21.4', 'client1', instead);
-    const back = await recordServices(context, 'client1');
-    instead.client1 = answers(after);
-    await back().catch(() => undefined);
-    expect(output).toEqual(waits ? ['waiting: services on client1 have not recovered yet: web'] : []);
   });
 });

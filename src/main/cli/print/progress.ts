@@ -8,6 +8,7 @@ import { groupBy } from '../../../shared/group-by.js';
 import { PHASE_TITLES } from '../../../shared/plan/sections.js';
 import { changesHost } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
+import { applicationWarnings, verifiedLine } from '../../../shared/run/applications.js';
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
 import { tallyText } from '../../../shared/run/tally.js';
 import { changesIn, durationText, msg, nameList, type Text } from '../../../shared/text/index.js';
@@ -257,6 +258,10 @@ export function summaryLines(raw: ApplySummary, steps: Plan['steps'], style: Sty
     if (notBegun.length > 0) lines.push(`  ${say(NOT_STARTED)} ${say(notBegun).join('; ')}`);
   }
   if (causes.length > 0) lines.push(say(RETRY_HINT));
+  const verified = verifiedLine(raw);
+  if (verified !== undefined) lines.push(say(verified));
+  for (const warning of applicationWarnings(raw))
+    lines.push(`${style('yellow', msg`warning:`)} ${say(warning)}`);
   for (const note of new Set(summary.notes)) lines.push(`${style('yellow', msg`note:`)} ${note}`);
   for (const [datacenter, leader] of Object.entries(summary.leader ?? {})) {
     const ms = summary.quorumMs?.[datacenter];

@@ -31,6 +31,11 @@ export const BREAK_LOCK = [
   '--break-lock',
   msg`Remove locks left on the hosts by another run`.template,
 ] as const;
+export const CONTINUE_PAST = [
+  '--continue-past <id>',
+  msg`Continue even if this check or service, dns or catalog does not recover (repeatable)`.template,
+  (id: string, earlier: readonly string[] = []): string[] => [...earlier, id],
+] as const;
 export const ARCHIVE = [
   '--image-archive <tar>',
   msg`Load the image from this docker save archive instead of pulling it`.template,

@@ -15,6 +15,7 @@ import type { ClusterSecrets } from '../secrets/index.js';
 import type { Registry } from '../secrets/registry-login.js';
 import { agentApi, type NodeLocation } from '../sessions/servers.js';
 import { verifiedAgent } from '../sessions/verified-agent.js';
+import type { ApplicationRun } from './applications/run.js';
 import type { ArchiveSource } from './archive-source.js';
 import type { StepResult } from './scheduler.js';
 
@@ -68,7 +69,8 @@ export interface GateContext
   extends Pick<StepContext, 'connection' | 'connectionOf' | 'signal' | 'progress' | 'nodes'> {
   /** Undefined: leadership is transferred only where that needs no token. */
   readonly secrets?: ClusterSecrets | undefined;
-  readonly apply: Pick<ApplyClock, 'away' | 'restartQueues' | 'clients'>;
+  readonly topology?: Topology;
+  readonly apply: Pick<ApplyClock, 'away' | 'restartQueues' | 'clients' | 'applications'>;
 }
 
 /** Throws if the run is cancelled. @throws RaftyardError cancelled, with the host */
@@ -118,6 +120,7 @@ export type FormerFile = { readonly content: Buffer; readonly mode: number } | n
 
 /** State shared by the steps of one apply, and the times for the summary. */
 export interface ApplyClock {
+  readonly applications?: ApplicationRun;
   /** Nodes whose agent will not start: the step that starts it failed or was not run. */
   readonly absent: Set<string>;
   /** Servers of the document whose agents are still clients. */

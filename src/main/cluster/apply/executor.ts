@@ -8,6 +8,7 @@ import { adoptAgent, returnAgent } from '../adoption/steps.js';
 import { CAPABILITY_HANDLERS } from '../capabilities.js';
 import { backUpData } from '../snapshots/data-backup.js';
 import { saveRunSnapshot } from '../snapshots/steps.js';
+import { NotChanged } from './applications/turns.js';
 import type { Handler, StepContext, StepHandlers } from './context.js';
 import { recordFailure } from './failed-checks.js';
 import type { FileBatches } from './file-batches.js';
@@ -15,11 +16,11 @@ import { waitUntilSafeToStop } from './gate.js';
 import type { StepResult } from './scheduler.js';
 import { bootstrapAcl, giveAgentToken, makeTokens, removeTokens } from './steps/acl.js';
 import { setAutopilot } from './steps/autopilot.js';
-import { removeContainer, restartContainer, runContainer, startContainer } from './steps/containers.js';
+import { removeContainer, runContainer, startContainer } from './steps/containers.js';
 import { restoreChains } from './steps/engine.js';
 import { federate } from './steps/federation.js';
 import { removeFile, writeDirectory, writeFileStep, writeRecord } from './steps/files.js';
-import { backUpFile } from './steps/former-files.js';
+import { backUpFile, restoreBackups } from './steps/former-files.js';
 import { loadImage, pullImage } from './steps/images.js';
 import { installDocker } from './steps/install-docker.js';
 import { joinAgents } from './steps/join.js';
@@ -31,6 +32,7 @@ import { checkIndex, stopServer, writePeers } from './steps/recovery.js';
 import { registerNodes } from './steps/register.js';
 import { allowRejoin } from './steps/rejoin.js';
 import { replaceContainer } from './steps/replace.js';
+import { restartContainer } from './steps/restart.js';
 import {
   changeKeyring,
   promoteSecret,
@@ -133,5 +135,9 @@ export async function executeStep(context: StepContext, batches?: FileBatches): 
   if (turn === 'begins' && node !== undefined) await waitUntilSafeToStop(context, node);
   await backUpFile(context);
   const handler = HANDLERS[action.kind] as Handler<StepKind>;
-  return await handler(action, context).catch((error: unknown) => recordFailure(context, error));
+  return await handler(action, context).catch(async (error: unknown) => {
+    // Otherwise the agent would get the change at its next start.
+    if (error instanceof NotChanged) await restoreBackups(context).catch(() => undefined);
+    return await recordFailure(context, error);
+  });
 }

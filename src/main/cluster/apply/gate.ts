@@ -9,7 +9,10 @@ import type { ConsulApi, Self } from '../../consul/client.js';
 import { Absent } from '../../consul/refusals.js';
 import { agentApi, errorText, type NodeLocation } from '../sessions/servers.js';
 import { verifiedAgent } from '../sessions/verified-agent.js';
-import { type GateContext, isNotListening, pollInStep } from './context.js';
+import type { ChangeTraits } from './applications/differences.js';
+import { withApplicationCheck } from './applications/index.js';
+import { verifyOrRollBack } from './applications/rollback.js';
+import { type GateContext, pollInStep } from './context.js';
 import { type LogPosition, LostLog, lossEvidence } from './raft-log.js';
 import {
   MAX_TRAILING_LOGS,
@@ -27,8 +30,6 @@ const SAFE_TO_STOP_MS = 60_000;
 const SERVERS_HEALTHY_MS = 90_000;
 /** How long to wait until a restarted agent is healthy, in milliseconds: it may have to restore a large snapshot. */
 const AGENT_HEALTHY_MS = 180_000;
-/** How long to wait for the services of a recreated agent: its first checks come within their intervals. */
-const SERVING_MS = 30_000;
 const TRANSFER_MS = 10_000;
 const PAUSE_MS = 250;
 
@@ -263,45 +264,6 @@ export async function waitForAgentHealthy(
   });
 }
 
-/** Returns the IDs of a node's services that are in the catalog and have no critical check. */
-async function passingServices(api: ConsulApi, node: string): Promise<readonly string[]> {
-  const services = await api.registeredServices(node);
-  const critical =
-    services.length === 0 ? [] : (await api.health(node)).filter(({ status }) => status === 'critical');
-  return services
-    .map(({ id }) => id)
-    .filter((id) => !critical.some(({ serviceId }) => ['', id].includes(serviceId)));
-}
-
-/**
- * Records the services of an agent that is about to be stopped, so that the next agent is not stopped while they are missing.
- * @returns a function that waits until those that the new agent has are healthy again; it returns the missing ones on timeout, else null
- */
-export async function recordServices(
-  context: GateContext,
-  node: string,
-): Promise<() => Promise<Text | null>> {
-  const api = agentApi(context.connection, context.nodes.get(node)?.container ?? '');
-  // An agent that is down serves nothing. If it is unknown which services were healthy, all of them are waited for.
-  const before = await passingServices(api, node).catch((error: unknown): readonly string[] | null =>
-    isNotListening(error) ? [] : null,
-  );
-  const missing = async (): Promise<Text | null> => {
-    if (before?.length === 0) return null;
-    const own = (await api.agentServices())
-      .map(({ id }) => id)
-      .filter((id) => before?.includes(id) ?? id !== 'consul');
-    const now = own.length === 0 ? [] : await passingServices(api, node);
-    const late = own.filter((id) => !now.includes(id));
-    return late.length === 0 ? null : msg`services on ${node} have not recovered yet: ${late}`;
-  };
-  // Refused while ACLs are being enabled: see readAgentSelf.
-  return () =>
-    reportedWait(context, SERVING_MS, () =>
-      missing().catch((error: unknown) => (error instanceof Absent ? null : errorText(error))),
-    );
-}
-
 /**
  * Waits until all servers of an agent's datacenter are healthy, before the next one is stopped. Ignores clients, also those that become
  * servers later, and servers on unreachable hosts.
@@ -351,23 +313,47 @@ export async function withRollingGate<T>(
   return place?.role === 'server' ? await oneServerAtATime(context, place.datacenter, work) : await work();
 }
 
+interface RestartOptions extends Pick<Expected, 'version'>, Pick<ChangeTraits, 'restartsApplications'> {
+  /** Does not ask whether quorum holds without it: it is down already, or the user insists. */
+  readonly ungated?: boolean | undefined;
+  /** No other server follows, so their health is not waited for. */
+  readonly alone?: boolean | undefined;
+  /** Restores the files that the run has changed for this restart. */
+  readonly restoreFiles?: (() => Promise<void>) | undefined;
+}
+
 /**
- * Restarts an agent once quorum holds without it, and waits until it has recovered and all servers are healthy.
+ * Restarts an agent once quorum and its services can spare it, and waits until it has recovered with its applications, and all servers are
+ * healthy.
  * @param restart stops the agent and starts it again
  * @param alive throws if its container does not run
- * @throws RaftyardError quorum-not-reached; or what `restart` and `alive` throw
+ * @throws RaftyardError quorum-not-reached, regression; or what `restart` and `alive` throw
  */
 export async function rollingRestart(
   context: GateContext,
   node: string,
   restart: () => Promise<void>,
   alive: () => Promise<void>,
+  { version, ungated = false, alone = false, restoreFiles, ...traits }: RestartOptions = {},
 ): Promise<void> {
-  await withRollingGate(context, node, async () => {
-    const beforeStop = await prepareToStop(context, node);
+  const cycle = async (prepare: () => Promise<void>): Promise<void> => {
+    const beforeStop = ungated ? { index: null } : await prepareToStop(context, node);
+    await prepare();
     await restart();
     await alive();
-    await waitForAgentHealthy(context, node, beforeStop, alive);
-    await waitForServersHealthy(context, node);
-  });
+    await waitForAgentHealthy(context, node, { ...beforeStop, version }, alive);
+    if (!alone) await waitForServersHealthy(context, node);
+  };
+  const checked = (): Promise<void> =>
+    withApplicationCheck(
+      context,
+      node,
+      async (applications) => {
+        await cycle(() => applications.refresh());
+        await verifyOrRollBack(applications, restoreFiles && { run: () => cycle(restoreFiles) });
+      },
+      traits,
+    );
+  // Without quorum, a restarted agent waits for the others, so their restarts must not queue behind it.
+  await (ungated ? checked() : withRollingGate(context, node, checked));
 }

@@ -23,6 +23,7 @@ import { withApplyToken } from '../secrets/tokens.js';
 import { nodeLocations } from '../sessions/servers.js';
 import { amendState } from '../state-file.js';
 import type { ApplyOptions, ApplySummary, ProgressEvent, UseCaseContext } from '../types.js';
+import { ApplicationRun } from './applications/run.js';
 import { ArchiveSource } from './archive-source.js';
 import { type ApplyClock, abortAfterGrace, type StepContext } from './context.js';
 import { executeStep } from './executor.js';
@@ -177,7 +178,9 @@ export async function applyPlan(
   });
   const places = nodeLocations(topology);
   const snapshots = new Map<string, string>();
+  const applications = new ApplicationRun(options.shown ?? plan, options.continuePast);
   const clock: ApplyClock = {
+    applications,
     snapshots,
     absent: new Set(),
     clients: new Set(
@@ -286,6 +289,7 @@ export async function applyPlan(
             options.planAgain,
             signal,
           )),
+          ...applications.summary(),
           ...(await leadersAfter(plan.steps, places, clock, async (servers) =>
             signal.aborted ? undefined : await currentLeader(servers, connectionOf),
           )),

@@ -70,7 +70,7 @@ export async function applyUnderLock(
         hint: msg`Plan again, review the plan, and apply it.`,
       });
     if (!(await begin(plan))) return null;
-    return await applyPlan(topology, plan, context, { ...options, locks, baseline, request });
+    return await applyPlan(topology, plan, context, { ...options, locks, baseline, request, shown: agreed });
   } finally {
     await locks.release();
   }

@@ -100,6 +100,7 @@ export class ClusterOperations {
       signal,
       onEvent,
       breakLock = false,
+      continuePast,
       onBegin,
     }: RunOptions & { readonly onBegin?: () => void | Promise<void> },
   ): Promise<ApplySummary> {
@@ -120,6 +121,7 @@ export class ClusterOperations {
     return await this.#connected(topology, change, signal, async (context) => {
       const given = {
         breakLock,
+        continuePast,
         imageArchive,
         ...(await this.#runOptions(topology, change, context, secrets)),
       };
@@ -150,6 +152,7 @@ export class ClusterOperations {
       signal,
       onEvent,
       breakLock = false,
+      continuePast,
       imageArchive,
       review,
     }: ChangeOptions & RunOptions & { readonly review: (planned: PlannedChange) => Promise<boolean> },
@@ -165,6 +168,7 @@ export class ClusterOperations {
         { ...context, onEvent },
         {
           breakLock,
+          continuePast,
           imageArchive,
           ...(await this.#runOptions(topology, change, context, secrets)),
           plan: async (locked) => {

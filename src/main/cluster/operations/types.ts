@@ -65,6 +65,8 @@ export interface RunOptions {
   readonly onEvent: (event: ProgressEvent) => void;
   /** Break a lock left by another holder. */
   readonly breakLock?: boolean;
+  /** Regressions that do not stop the run: IDs of checks, IDs or names of services, `catalog` and `dns`. */
+  readonly continuePast?: readonly string[] | undefined;
 }
 
 export interface AskOptions extends TokenOptions {

@@ -6,7 +6,7 @@ import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import { retryUntilReady } from '../../cluster/apply/context.js';
-import { STOP_SECONDS } from '../../cluster/apply/steps/halt.js';
+import { restartWithoutLeaving } from '../../cluster/apply/steps/halt.js';
 import { syncNow } from '../../cluster/apply/steps/register.js';
 import { MAIN_PARTS } from '../../cluster/capabilities.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
@@ -41,7 +41,7 @@ export async function removeFormerNodes(
 async function restart(connection: HostConnection, node: NodeLocation, signal: AbortSignal): Promise<void> {
   const container = (await connection.docker()).getContainer(node.container);
   if (!(await container.inspect()).State.Running) return;
-  await container.restart({ t: STOP_SECONDS });
+  await restartWithoutLeaving(container, true);
   await retryUntilReady({ connection, signal }, async () => {
     if ((await agentApi(connection, node.container).leader()) === '')
       throw new RaftyardError('consul-api', msg`the servers have no leader`, { retryable: true });

@@ -2,6 +2,7 @@ import { Button } from '@mantine/core';
 import { Ban, CircleCheck, TriangleAlert } from 'lucide-react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
 import type { PlanView } from '../../../shared/ipc/index.js';
+import { applicationWarnings, verifiedLine } from '../../../shared/run/applications.js';
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
 import type { ApplySummary } from '../../../shared/run/types.js';
 import { durationText, msg, nameList } from '../../../shared/text/index.js';
@@ -48,11 +49,23 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
   const limited = plan.issues.find(({ code }) => code === 'limited');
   const good = summary.result === 'done';
   const Icon = good ? CircleCheck : summary.result === 'cancelled' ? Ban : TriangleAlert;
+  const verified = verifiedLine(summary);
+  const regressions = [...new Set(summary.applications?.regressions.map(({ id }) => id))];
   const buttons = (
     <>
       {!good && (
         <Button onClick={() => void retry()} data-testid="retry">
           {isDestructive(view) ? say(msg`Plan again`) : say(msg`Retry the remaining steps`)}
+        </Button>
+      )}
+      {regressions.length > 0 && (
+        <Button
+          color="red"
+          variant="light"
+          onClick={() => void retry(regressions)}
+          data-testid="continue-past"
+        >
+          {say(msg`Continue past ${nameList(regressions)}`)}
         </Button>
       )}
       {view.operation === 'adoption' && (
@@ -89,6 +102,12 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
           </ErrorNote>
         ))}
         {causes.length > 0 && <p>{say(RETRY_HINT)}</p>}
+        {verified !== undefined && <p data-testid="verified">{say(verified)}</p>}
+        {applicationWarnings(summary).map((warning) => (
+          <p key={say(warning)} data-testid="application-warning">
+            <strong>{say(warning)}</strong>
+          </p>
+        ))}
         {summary.notes?.map((note) => (
           <div key={say(note)}>
             <p>{withCode(say(note))}</p>

@@ -6,16 +6,13 @@ import { msg } from '../../../../shared/text/index.js';
 import { dockerError, dockerStatus, orNull } from '../../../host/docker/errors.js';
 import { allInOrder } from '../../../lib/concurrent.js';
 import { whyExited } from '../../sessions/last-log-lines.js';
-import { type Action, pollInStep, type StepContext } from '../context.js';
-import { isAgentHealthy, rollingRestart, waitForAgentHealthy } from '../gate.js';
+import type { Action, StepContext } from '../context.js';
+import { waitForAgentHealthy } from '../gate.js';
 import { assertReadsLog } from '../raft-log.js';
 import type { StepResult } from '../scheduler.js';
 import { removeAnonymous, removeCopied } from './carry-data.js';
 import { optionsOnHost } from './create-options.js';
 import { ignoreNotModified, STOP_SECONDS } from './halt.js';
-
-/** How long a client has to reconnect by itself before it is restarted. */
-const RECONNECT = { everyMs: 500, withinMs: 5000 };
 
 /** Stops a container, and kills it after 20 seconds; does nothing if it is already stopped. */
 export const ensureStopped = async (container: Docker.Container): Promise<void> =>
@@ -134,31 +131,6 @@ export async function startContainer(
   } catch (error) {
     if (dockerStatus(error) === 304) return 'skipped';
     throw dockerError(context.connection.host.name, msg`cannot start ${action.name}`, error);
-  }
-}
-
-/** Restarts an agent of a running cluster once quorum holds without it, and waits until it has recovered. */
-export async function restartContainer(
-  action: Action<'container-restart'>,
-  context: StepContext,
-): Promise<StepResult> {
-  try {
-    const node = context.step.node ?? '';
-    if (
-      action.unlessBack === true &&
-      (await pollInStep(context, RECONNECT, () => isAgentHealthy(context, node), Boolean))
-    )
-      return 'skipped';
-    const container = (await context.connection.docker()).getContainer(action.name);
-    await rollingRestart(
-      context,
-      node,
-      async () => await container.restart({ t: STOP_SECONDS }),
-      () => assertRunning(context, container, action.name),
-    );
-    return 'done';
-  } catch (error) {
-    throw dockerError(context.connection.host.name, msg`cannot restart ${action.name}`, error);
   }
 }
 

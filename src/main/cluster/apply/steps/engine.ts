@@ -7,6 +7,7 @@ import type { StepContext } from '../context.js';
 import { isAgentHealthy, rollingRestart } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
 import { assertRunning, inspectOrNull } from './containers.js';
+import { ignoreNotModified, stopWithoutLeaving } from './halt.js';
 
 /**
  * Restarts an engine. If a server runs there, first waits until quorum holds without it, and afterwards until it has recovered; also waits
@@ -18,8 +19,25 @@ export async function restartWithAgent(context: StepContext, restart: () => Prom
   const docker = await context.connection.docker();
   const runs = place !== undefined && (await inspectOrNull(docker, place.container))?.State.Running === true;
   if (!runs || (place.role === 'client' && !(await isAgentHealthy(context, node)))) return await restart();
-  await rollingRestart(context, node, restart, () =>
-    assertRunning(context, docker.getContainer(place.container), place.container),
+  const container = docker.getContainer(place.container);
+  const keepsContainers = (await docker.info()).LiveRestoreEnabled === true;
+  // The engine would stop a client with a signal that makes it leave.
+  const withoutLeaving = async (): Promise<void> => {
+    await stopWithoutLeaving(container, true);
+    try {
+      await restart();
+    } catch (error) {
+      await container.start().catch(() => undefined);
+      throw error;
+    }
+    await container.start().catch(ignoreNotModified);
+  };
+  await rollingRestart(
+    context,
+    node,
+    place.role === 'client' && !keepsContainers ? withoutLeaving : restart,
+    () => assertRunning(context, container, place.container),
+    { restartsApplications: !keepsContainers },
   );
 }
 

@@ -5,15 +5,17 @@ import { backupContainerName, CLUSTER_LABEL, NODE_LABEL } from '../../../../shar
 import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
 import { nextVolume } from '../../../../shared/plan/host/data-move.js';
-import { english, msg, type Text } from '../../../../shared/text/index.js';
+import { msg, type Text } from '../../../../shared/text/index.js';
+import { sameAddress } from '../../../../shared/values/index.js';
 import { dockerError, dockerStatus, orNull } from '../../../host/docker/errors.js';
 import { setRestartPolicy } from '../../../host/docker/restart-policy.js';
 import { pollUntil } from '../../../lib/wait.js';
+import { type ApplicationCheck, withApplicationCheck } from '../applications/index.js';
+import { type Rollback, verifyOrRollBack } from '../applications/rollback.js';
 import type { Action, StepContext } from '../context.js';
 import {
   isAgentHealthy,
   prepareToStop,
-  recordServices,
   waitForAgentHealthy,
   waitForServersHealthy,
   withRollingGate,
@@ -29,7 +31,7 @@ import {
   UnexplainedExit,
 } from './containers.js';
 import { discardBackups, restoreBackups } from './former-files.js';
-import { ignoreNotModified } from './halt.js';
+import { haltContainer, ignoreNotModified, stopWithoutLeaving } from './halt.js';
 
 /** Returns a container's name without Docker's leading slash. */
 const nameOf = (container: Docker.ContainerInspectInfo): string => container.Name.replace(/^\//, '');
@@ -70,11 +72,56 @@ export async function replaceContainer(
   action: Action<'container-replace'>,
   context: StepContext,
 ): Promise<StepResult> {
-  const replace = (): Promise<StepResult> => replaceNow(action, context);
-  return action.live ? await withRollingGate(context, context.step.node ?? '', replace) : await replace();
+  const node = context.step.node ?? '';
+  if (!action.live) return await replaceNow(action, context);
+  return await withRollingGate(context, node, () =>
+    withApplicationCheck(context, node, (applications) => replaceNow(action, context, applications)),
+  );
 }
 
-async function replaceNow(action: Action<'container-replace'>, context: StepContext): Promise<StepResult> {
+/** Returns whether a client returns as the same member. Otherwise it has to leave, or gossip would refuse its new address or ID. */
+function staysClient(
+  { nodes, step }: StepContext,
+  was: Docker.ContainerInspectInfo,
+  applications: ApplicationCheck | undefined,
+): boolean {
+  const place = nodes.get(step.node ?? '');
+  if (applications === undefined || place?.role !== 'client' || volumeOf(was) === undefined) return false;
+  const self = applications.before?.self;
+  // An agent refuses to be read while ACLs are being enabled.
+  if (self === undefined)
+    return (
+      was.Args.some((word) => sameAddress(word.replace(/^-advertise=/, ''), place.address)) &&
+      !was.Args.includes('-server')
+    );
+  return (
+    !self.server &&
+    self.datacenter === place.datacenter &&
+    self.nodeName === place.name &&
+    sameAddress(self.address, place.address)
+  );
+}
+
+/** Returns the way from a healthy successor back to the old container. */
+function rollbackOf(context: StepContext, { old, was, tried, desired }: Failed): Rollback {
+  const node = context.step.node ?? '';
+  const run = async (): Promise<void> => {
+    const successor = (await context.connection.docker()).getContainer(desired.name);
+    const beforeStop = await prepareToStop(context, node);
+    await haltContainer(successor, context.nodes.get(node)?.role === 'client');
+    await successor.remove({ v: false });
+    await restartOldContainer(context, { old, was, desired });
+    await waitForAgentHealthy(context, node, beforeStop, () => assertRunning(context, old, desired.name));
+  };
+  const sharesData = tried.length === 0 && volumeOf(was) !== undefined && !needsCopy(was, desired);
+  return { run, obstacle: sharesData ? undefined : msg`the data of the old container is outdated` };
+}
+
+async function replaceNow(
+  action: Action<'container-replace'>,
+  context: StepContext,
+  applications?: ApplicationCheck,
+): Promise<StepResult> {
   const { container: desired, oldId, version, live } = action;
   const node = context.step.node ?? '';
   const aside = backupContainerName(desired.name);
@@ -88,13 +135,13 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
       error instanceof RaftyardError ? restoreOldFiles(context, error) : undefined,
     );
     const kept = await backupContainer(context, docker, action, was);
-    const servicesBack = live ? await recordServices(context, node) : undefined;
     const beforeStop = live
       ? await prepareToStop(context, node).catch((error) => restoreOldFiles(context, error))
       : undefined;
+    await applications?.refresh().catch((error) => restoreOldFiles(context, error));
     try {
       await setRestartPolicy(old, NEVER);
-      await ensureStopped(old);
+      await (staysClient(context, was, applications) ? stopWithoutLeaving(old, true) : ensureStopped(old));
       if (kept !== null) await old.remove({ v: false });
       // An interrupted run may have renamed it already.
       else if (before !== aside) await old.rename({ name: aside });
@@ -110,6 +157,7 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
       );
     }
     const last = kept === null ? { old, was } : { old: docker.getContainer(kept.Id), was: kept };
+    const kind = { ...last, tried: kept === null ? [] : [was], desired };
     const successor = docker.getContainer(desired.name);
     const up = (): Promise<void> => assertRunning(context, successor, desired.name);
     try {
@@ -119,11 +167,11 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
       if (beforeStop !== undefined)
         await waitForAgentHealthy(context, node, { ...beforeStop, sole, version, replaced: true }, up);
     } catch (error) {
-      const kind = { ...last, tried: kept === null ? [] : [was], desired };
       const end =
         error instanceof LostLog && needsCopy(last.was, desired) ? returnToOriginal : keepOrRollBack;
       throw failed(context, desired.name, error, await undo(() => end(context, kind)));
     }
+    if (applications !== undefined) await verifyOrRollBack(applications, rollbackOf(context, kind));
     const copied = needsCopy(last.was, desired);
     // With an unverified successor, a container that has the original data or was left by an earlier recreation is removed by a later step.
     if (!copied && (kept === null || live)) await last.old.remove({ v: false });
@@ -134,9 +182,6 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
       await last.old.remove({ v: false });
       await removeCopied(docker, last.was, desired.name);
     }
-    // Do not fail the run because of a check with a long interval, or one that this change makes fail.
-    const late = await servicesBack?.();
-    if (late != null) context.output(`${english(late)}\n`);
     return 'done';
   } catch (error) {
     throw dockerError(context.connection.host.name, msg`cannot recreate ${desired.name}`, error);

@@ -14,7 +14,7 @@ import { type Action, agentWith, pollInStep, type StepContext } from '../context
 import type { StepResult } from '../scheduler.js';
 import { reloadCertificate } from './certificates.js';
 import { runAsRoot } from './files.js';
-import { reloadOrRestore } from './services-file.js';
+import { checkedReload, reloadOrRestore } from './services-file.js';
 
 const EVERYWHERE_MS = 30_000;
 const PAUSE_MS = 250;
@@ -224,9 +224,11 @@ export async function reloadAgent(
   context: StepContext,
 ): Promise<StepResult> {
   const reload = (): Promise<void> => agentWith(context, agentToken(context.step.node ?? '')).reload();
-  await (certificate === undefined
-    ? reloadOrRestore(context, reload)
-    : reloadCertificate(context, certificate, reload));
+  const change = (): Promise<void> =>
+    certificate === undefined
+      ? reloadOrRestore(context, reload)
+      : reloadCertificate(context, certificate, reload);
+  await checkedReload(context, change, reload);
   return 'done';
 }
 

@@ -7,6 +7,9 @@ import { msg } from '../../../../shared/text/index.js';
 import { Absent, TooManyConnections } from '../../../consul/refusals.js';
 import { sha256 } from '../../../lib/sha256.js';
 import { readState, writeState } from '../../state-file.js';
+import { type ApplicationCheck, withApplicationCheck } from '../applications/index.js';
+import { verifyOrRollBack } from '../applications/rollback.js';
+import { NotChanged } from '../applications/turns.js';
 import { agentOf, pollInStep, type StepContext } from '../context.js';
 import { sendSighup } from './certificates.js';
 import { runAsRoot } from './files.js';
@@ -46,13 +49,31 @@ async function reloadDespiteLimit(context: StepContext, reload: () => Promise<vo
   await runAsRoot(context.connection, ['rm', '-f', reloadDuePath(context.topology.workdir)]);
 }
 
+/** Restores the files that this run has replaced for a reload. */
+async function restoreFiles(context: StepContext): Promise<void> {
+  const { apply, connection, topology, run, cutOff } = context;
+  const key = servicesKey(context);
+  const files = apply.former.get(key);
+  if (files === undefined) return;
+  await restoreBackups(context, key);
+  // Otherwise the next plan would take the restored file for a manual edit.
+  const record = statePath(topology.workdir);
+  const state = await readState(connection, record);
+  if (state !== undefined) {
+    const recorded = state.files.map((file) => {
+      const was = files.get(file.path);
+      return was == null ? file : { ...file, sha256: sha256(was.content) };
+    });
+    await writeState(connection, record, { ...state, files: recorded }, run, cutOff);
+  }
+}
+
 /** Reloads an agent; if that fails, restores the files that this run replaced. @throws RaftyardError of the reload */
 export async function reloadOrRestore(context: StepContext, reload: () => Promise<void>): Promise<void> {
-  const { apply, connection, topology, run, cutOff } = context;
+  const { apply, connection, topology } = context;
   const key = servicesKey(context);
   try {
     await reloadDespiteLimit(context, reload);
-    apply.former.delete(key);
   } catch (error) {
     const files = apply.former.get(key);
     // A rejected token or a lost connection does not mean that the file is invalid.
@@ -61,17 +82,7 @@ export async function reloadOrRestore(context: StepContext, reload: () => Promis
       error.code === 'consul-api' &&
       !(error instanceof Absent || error instanceof TooManyConnections);
     if (files === undefined || !rejected) throw error;
-    await restoreBackups(context, key);
-    // Otherwise the next plan would take the restored file for a manual edit.
-    const record = statePath(topology.workdir);
-    const state = await readState(connection, record);
-    if (state !== undefined) {
-      const recorded = state.files.map((file) => {
-        const was = files.get(file.path);
-        return was == null ? file : { ...file, sha256: sha256(was.content) };
-      });
-      await writeState(connection, record, { ...state, files: recorded }, run, cutOff);
-    }
+    await restoreFiles(context);
     // A reload that fails midway may have unloaded the previous services.
     await reloadDespiteLimit(context, reload).catch(() => undefined);
     if (files.has(settingsPath(topology.workdir)))
@@ -86,4 +97,30 @@ export async function reloadOrRestore(context: StepContext, reload: () => Promis
       cause: error,
     });
   }
+}
+
+/** Runs a reload within the check of the agent's applications; restores the replaced files if they suffer from it. */
+export async function checkedReload(
+  context: StepContext,
+  change: () => Promise<void>,
+  reload: () => Promise<void>,
+): Promise<void> {
+  const { apply, step } = context;
+  const [node, key] = [step.node ?? '', servicesKey(context)];
+  const run = async (): Promise<void> => {
+    await restoreFiles(context);
+    await reloadDespiteLimit(context, reload);
+  };
+  const checked = async (applications: ApplicationCheck): Promise<void> => {
+    await change();
+    await verifyOrRollBack(applications, apply.former.has(key) ? { run } : undefined);
+  };
+  try {
+    if (apply.applications?.isNew(node) === true) await change();
+    else await withApplicationCheck(context, node, checked, { reload: true, editsDefinitions: true });
+  } catch (error) {
+    if (error instanceof NotChanged) await restoreFiles(context);
+    throw error;
+  }
+  apply.former.delete(key);
 }

@@ -6,6 +6,7 @@ import {
   type Act,
   ARCHIVE,
   BREAK_LOCK,
+  CONTINUE_PAST,
   JSON_LINES,
   lazily,
   VERBOSE,
@@ -35,6 +36,7 @@ export function addAdoptCommand(program: Command, act: Act): void {
     .option('--no-snapshot', msg`Skip the snapshot before the first agent is stopped`.template)
     .option('--install-docker', msg`Install Docker on hosts that have none, then plan again`.template)
     .option(...ARCHIVE)
+    .option(...CONTINUE_PAST)
     .option(...BREAK_LOCK)
     .option(...VERBOSE)
     .option(...JSON_LINES)

@@ -7,6 +7,7 @@ import {
   ADOPT,
   ARCHIVE,
   BREAK_LOCK,
+  CONTINUE_PAST,
   EXPOSE,
   JSON_LINES,
   JSON_OPTION,
@@ -65,6 +66,7 @@ export function addDeployCommands(program: Command, act: Act): void {
     .option(...EXPOSE)
     .option('--install-docker', msg`Install Docker on hosts that have none, then plan again`.template)
     .option(...ARCHIVE)
+    .option(...CONTINUE_PAST)
     .option(...BREAK_LOCK)
     .option(...VERBOSE)
     .option(...JSON_LINES)

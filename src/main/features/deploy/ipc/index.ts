@@ -63,12 +63,13 @@ export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: 
     'cluster:open-plan': () => files.open(),
     'cluster:plan-destroy': ({ task, text, keepData, snapshot, overwrite }) =>
       plan(task, text, { kind: 'destroy', keepData, snapshot, overwrite }),
-    'cluster:apply': ({ task, plan: id, breakLock }) =>
+    'cluster:apply': ({ task, plan: id, breakLock, continuePast }) =>
       tasks.run(task, (signal) =>
         cluster.apply(plans.get(id), {
           signal,
           onEvent: tasks.progress(task),
           breakLock: breakLock === true,
+          continuePast,
         }),
       ),
   } satisfies SomeHandlers;

@@ -5,6 +5,7 @@ import { documentArgument } from '../../../cli/program/document.js';
 import {
   type Act,
   BREAK_LOCK,
+  CONTINUE_PAST,
   FORCE,
   JSON_LINES,
   JSON_OPTION,
@@ -28,6 +29,7 @@ export function addSecretCommands(program: Command, act: Act): void {
       .description(description.template)
       .addArgument(document)
       .option(...YES)
+      .option(...CONTINUE_PAST)
       .option(...BREAK_LOCK)
       .option(...VERBOSE)
       .option(...JSON_LINES)

@@ -6,6 +6,7 @@ import {
   type Act,
   ARCHIVE,
   BREAK_LOCK,
+  CONTINUE_PAST,
   EXPOSE,
   JSON_LINES,
   lazily,
@@ -29,6 +30,7 @@ export function addUpgradeCommand(program: Command, act: Act): void {
     .option(...YES)
     .option(...ARCHIVE)
     .option(...EXPOSE)
+    .option(...CONTINUE_PAST)
     .option(...BREAK_LOCK)
     .option(...VERBOSE)
     .option(...JSON_LINES)

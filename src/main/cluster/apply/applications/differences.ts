@@ -1,0 +1,237 @@
+/** Compares an agent's report after a change with the one before it. Pure. */
+import { NOTES_PREFIX } from '../../../../shared/desired/services.js';
+import { SERF } from '../../../../shared/live/index.js';
+import { visibleIn } from '../../../../shared/reading.js';
+import { msg, type Text } from '../../../../shared/text/index.js';
+import { durationMs } from '../../../../shared/values/duration.js';
+import type { AgentCheck } from '../../../consul/lookup.js';
+import { excerpt } from '../../../consul/refusals.js';
+import type { Finding } from './regression.js';
+import { type AgentReport, healthyIn } from './report.js';
+
+export interface Difference extends Finding {
+  /** `pending` and `unsynced` normally end by themselves. `unproven`: it passes, but only with a restored or initial status. */
+  readonly kind: 'missing' | 'failing' | 'pending' | 'unproven' | 'unsynced' | 'denied' | 'dns';
+  /** The instance that it concerns; empty for the whole node. */
+  readonly serviceId: string;
+  /** How long it may last, and what it is afterwards. */
+  readonly withinMs: number;
+  readonly outcome: 'regression' | 'unverified' | 'nothing';
+}
+
+export interface ChangeTraits {
+  /** The agent keeps running, and its checks keep their results. */
+  readonly reload?: boolean;
+  /** Docker restarts, and the applications with it. */
+  readonly restartsApplications?: boolean;
+  /** The change consists of the files that define services and checks. */
+  readonly editsDefinitions?: boolean;
+}
+
+export interface Comparison extends ChangeTraits {
+  readonly before: AgentReport;
+  readonly now: AgentReport;
+  /** IDs of the services and checks that the agent has had since the change. */
+  readonly seen: { readonly services: ReadonlySet<string>; readonly checks: ReadonlySet<string> };
+}
+
+/** The longest wait for one check. */
+export const LONGEST_MS = 120_000;
+/** Time for an application to reconnect to its agent, or to start after Docker has. */
+const GRACE_MS = { agent: 10_000, engine: 60_000 };
+/** Assumed where neither the agent nor its data tells a check's interval or TTL. */
+const USUAL_PERIOD_MS = 30_000;
+/** An agent repeats a failed sync after 15 to 30 seconds. */
+const SYNC_MS = 45_000;
+
+const RANK: Readonly<Record<string, number>> = { passing: 2, warning: 1 };
+const rankOf = ({ status }: AgentCheck): number => RANK[status] ?? 0;
+const graceOf = ({ restartsApplications }: ChangeTraits): number =>
+  GRACE_MS[restartsApplications ? 'engine' : 'agent'];
+const isMaintenance = ({ check }: AgentCheck): boolean => /^_(node|service)_maintenance/.test(check);
+const byId = <T extends { readonly check: string }>(checks: readonly T[]) =>
+  new Map(checks.map((one) => [one.check, one]));
+
+export const isTtl = ({ type, check }: AgentCheck, { stored }: AgentReport): boolean =>
+  type === 'ttl' || (type === '' && stored?.heartbeats.has(check) === true);
+
+/** Returns a check's interval or TTL, if anything tells it. */
+function periodOf({ check, interval, notes }: AgentCheck, { stored }: AgentReport): number | undefined {
+  const noted = notes.startsWith(NOTES_PREFIX) ? / (?:every|TTL) ([\w.]*\w)/.exec(notes)?.[1] : undefined;
+  return (
+    durationMs(interval) ||
+    durationMs(noted ?? '') ||
+    stored?.checks.get(check)?.periodMs ||
+    stored?.heartbeats.get(check)?.ttlMs ||
+    undefined
+  );
+}
+
+/** Returns what is gone, unless its owner or the change itself has removed it. */
+function missing(comparison: Comparison): Difference[] {
+  const { before, now, seen, editsDefinitions = false, restartsApplications } = comparison;
+  // An agent restores all registrations from its data, except checks whose commands it no longer allows.
+  const keptData = before.stored?.hasNodeId === true && before.self.tags['id'] === now.self.tags['id'];
+  const isRemoved = (kind: 'services' | 'checks', id: string, isRestorable = true): boolean =>
+    seen[kind].has(id) ||
+    (before.stored?.[kind].has(id) === true ? keptData && isRestorable : editsDefinitions);
+  const gone = (id: string, serviceId: string, removed: boolean, message: Text): Difference[] => {
+    const found = { kind: 'missing', id, serviceId, message } as const;
+    // An application that is restarted may deregister, and register again.
+    if (removed)
+      return restartsApplications ? [{ ...found, withinMs: GRACE_MS.agent, outcome: 'nothing' }] : [];
+    return [
+      {
+        ...found,
+        withinMs: graceOf(comparison),
+        outcome: now.filtered && !before.filtered ? 'unverified' : 'regression',
+      },
+    ];
+  };
+  const services = new Set(now.services.map(({ id }) => id));
+  const checks = byId(now.checks);
+  return [
+    ...healthyIn(before)
+      .filter(({ id }) => !services.has(id))
+      .flatMap(({ id }) =>
+        gone(id, id, isRemoved('services', id), msg`the service ${id} is no longer registered`),
+      ),
+    ...before.checks
+      .filter(
+        (one) =>
+          rankOf(one) > 0 && !checks.has(one.check) && (one.serviceId === '' || services.has(one.serviceId)),
+      )
+      .flatMap(({ check, serviceId, type }) =>
+        gone(
+          check,
+          serviceId,
+          isRemoved('checks', check, type !== 'script' && type !== 'docker'),
+          msg`the check ${check} is no longer registered`,
+        ),
+      ),
+  ];
+}
+
+/** Returns how a check falls short of its earlier result. @param was absent for a new check of a healthy instance */
+function shortfall(
+  comparison: Comparison,
+  is: AgentCheck,
+  was: AgentCheck | undefined,
+): Omit<Difference, 'id' | 'serviceId'> | undefined {
+  const { before, now, reload } = comparison;
+  const { check, status, output } = is;
+  const known = periodOf(is, before);
+  const period = known ?? USUAL_PERIOD_MS;
+  const grace = graceOf(comparison);
+  const ttl = isTtl(is, before);
+  const noResult = ttl
+    ? msg`the check ${check} has not received a heartbeat yet`
+    : msg`the check ${check} has not run yet`;
+  const isLong = period + grace > LONGEST_MS;
+  if (rankOf(is) < (was === undefined ? 1 : rankOf(was))) {
+    // An alias fails for as long as its target has no result.
+    const isWaiting = is.type === 'alias' && now.checks.some((one) => rankOf(one) === 0 && one.output === '');
+    // One failure may be caused by the restart itself, so the check gets another run.
+    if (output !== '' && !isWaiting)
+      return {
+        kind: 'failing',
+        message: msg`the check ${check} is ${status}: ${excerpt(output)}`,
+        withinMs: Math.max(grace, ttl || isLong ? 0 : period + 2000),
+        outcome: 'regression',
+      };
+    // Its application could not send a heartbeat before the check existed.
+    if (ttl && (isLong || was === undefined))
+      return { kind: 'pending', message: noResult, withinMs: grace, outcome: 'unverified' };
+    // A command without output, or a threshold such as success_before_passing, looks like a check that has not run.
+    return known === undefined || isLong
+      ? { kind: 'pending', message: noResult, withinMs: LONGEST_MS, outcome: 'unverified' }
+      : {
+          kind: 'pending',
+          message: msg`the check ${check} has not passed yet`,
+          withinMs: Math.min(LONGEST_MS, 5 * period + grace),
+          outcome: 'regression',
+        };
+  }
+  if (reload && (ttl || was?.notes === is.notes)) return undefined;
+  const hasResult = ttl
+    ? (now.stored?.heartbeats.get(check)?.isNew ?? (output !== '' && output !== was?.output))
+    : output !== '' && !(reload && output === was?.output);
+  if (hasResult) return undefined;
+  // A check that still passes after its period has had a heartbeat, or has run.
+  return {
+    kind: 'unproven',
+    message: noResult,
+    withinMs: isLong ? 0 : period + 2000,
+    outcome: known === undefined || isLong ? 'unverified' : 'nothing',
+  };
+}
+
+function failing(comparison: Comparison): Difference[] {
+  const { before, now } = comparison;
+  const earlier = byId(before.checks);
+  const healthy = new Set(healthyIn(before).map(({ id }) => id));
+  const guardsHealthy = ({ serviceId }: AgentCheck): boolean =>
+    serviceId === '' ? healthy.size > 0 : healthy.has(serviceId);
+  return now.checks.flatMap((is) => {
+    const was = earlier.get(is.check);
+    const counts = was === undefined ? guardsHealthy(is) && !isMaintenance(is) : rankOf(was) > 0;
+    const found = counts ? shortfall(comparison, is, was) : undefined;
+    return found === undefined ? [] : [{ ...found, id: is.check, serviceId: is.serviceId }];
+  });
+}
+
+/** Returns the entries that the catalog lacks, or has with another status; undefined if it cannot be read. */
+function lagging({ self, services, checks, catalog }: AgentReport) {
+  const listed = visibleIn(catalog);
+  if (listed === undefined) return undefined;
+  const [ids, statuses] = [new Set(listed.services), byId(listed.checks)];
+  const lags = new Map<string, { readonly serviceId: string; readonly message: Text }>();
+  if (statuses.get(SERF)?.status !== 'passing')
+    lags.set(SERF, { serviceId: '', message: msg`the catalog does not list ${self.nodeName} as alive` });
+  for (const { id } of services)
+    if (!ids.has(id))
+      lags.set(`service ${id}`, { serviceId: id, message: msg`the catalog lacks the service ${id}` });
+  for (const { check, serviceId, status } of checks)
+    if (statuses.get(check)?.status !== status)
+      lags.set(`check ${check}`, {
+        serviceId,
+        message: msg`the agent has not told the catalog that the check ${check} is ${status}`,
+      });
+  return lags;
+}
+
+function unsynced({ before, now }: Comparison): Difference[] {
+  const [was, is] = [lagging(before), lagging(now)];
+  const found = { kind: 'unsynced', id: 'catalog' } as const;
+  if (now.catalog.state === 'unavailable')
+    return [
+      {
+        ...found,
+        serviceId: '',
+        message: msg`the catalog cannot be read: ${now.catalog.gap.reason}`,
+        ...(was === undefined || now.catalog.gap.cause === 'denied'
+          ? { withinMs: 0, outcome: 'unverified' }
+          : { withinMs: SYNC_MS, outcome: 'regression' }),
+      },
+    ];
+  const existed = new Set([
+    SERF,
+    ...before.services.map(({ id }) => `service ${id}`),
+    ...before.checks.map(({ check }) => `check ${check}`),
+  ]);
+  return [...(is ?? [])]
+    .filter(([key]) => existed.has(key) && was?.has(key) !== true)
+    .map(([, lag]) => ({
+      ...found,
+      ...lag,
+      withinMs: SYNC_MS,
+      outcome: was === undefined ? 'unverified' : 'regression',
+    }));
+}
+
+/** Returns everything that worked before and does not, or not provably, now. */
+export const differencesOf = (comparison: Comparison): Difference[] => [
+  ...missing(comparison),
+  ...failing(comparison),
+  ...unsynced(comparison),
+];

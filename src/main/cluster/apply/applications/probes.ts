@@ -1,0 +1,90 @@
+/** Requests that an application on the agent's host could make. Those that succeed before a change must succeed after it. */
+import { CONTAINER_META } from '../../../../shared/capabilities/registrar/labels/ownership.js';
+import { toEnvelope } from '../../../../shared/errors.js';
+import { msg, type Text } from '../../../../shared/text/index.js';
+import { consulApi } from '../../../consul/client.js';
+import { askDns } from '../../../consul/dns.js';
+import type { NodeInstance } from '../../../consul/instances.js';
+import type { GateContext } from '../context.js';
+import type { Difference } from './differences.js';
+import type { Finding } from './regression.js';
+import { type AgentReport, healthyIn } from './report.js';
+
+export interface Probe extends Omit<Difference, 'message'> {
+  /** @returns why it does not succeed, or null */
+  readonly run: (report: AgentReport) => Promise<Text | null>;
+}
+
+/** Service names that are probed on one agent. */
+const MAX_NAMES = 8;
+/** Agents cache ACL decisions for 30 seconds. */
+const LIMIT = { withinMs: 35_000, outcome: 'regression' } as const;
+
+const onePerName = (instances: readonly NodeInstance[]): NodeInstance[] =>
+  [...new Map(instances.map((one) => [one.name, one])).values()].slice(0, MAX_NAMES);
+
+function dnsProbe(
+  { connection, signal }: GateContext,
+  { id, name }: Pick<NodeInstance, 'id' | 'name'>,
+): Probe {
+  const run: Probe['run'] = async ({ self: { dns } }) => {
+    if (dns.port <= 0) return msg`the agent no longer serves DNS`;
+    const question = `${name}.service.${dns.domain}`;
+    const { status, answers } = await askDns(connection, dns, question, 'SRV', signal);
+    return answers.length > 0 ? null : msg`DNS no longer resolves ${question} (${status})`;
+  };
+  return { kind: 'dns', id: 'dns', serviceId: id, ...LIMIT, run };
+}
+
+/** The agent syncs a registration that has no token as it treats a request without one. While the status stays, nothing else shows a denial. */
+function syncProbe(
+  { connection, nodes, signal }: GateContext,
+  node: string,
+  { id, name }: NodeInstance,
+): Probe {
+  const api = consulApi(connection, { container: nodes.get(node)?.container, anonymous: true, signal });
+  const run: Probe['run'] = async ({ self }) =>
+    self.acl?.enabled === true &&
+    (await api.allows([{ Resource: 'service', Access: 'write', Segment: name }])) === 'no'
+      ? msg`the service ${id} was registered without a token, and its health can no longer be updated`
+      : null;
+  return { kind: 'denied', id: 'catalog', serviceId: id, ...LIMIT, run };
+}
+
+/** Returns the probes that succeed now, and why others cannot be made. */
+export async function workingProbes(context: GateContext, node: string, report: AgentReport) {
+  const healthy = healthyIn(report);
+  // The registrar registers its instances again once it has a token.
+  const tokenless = healthy.filter(
+    ({ id, meta }) => report.stored?.services.get(id)?.tokenless === true && !(CONTAINER_META in meta),
+  );
+  const names = [
+    { id: '', name: 'consul' },
+    ...onePerName(healthy.filter(({ name }) => /^[\w-]{1,63}$/.test(name))),
+  ];
+  const all = [
+    ...names.map((one) => dnsProbe(context, one)),
+    ...onePerName(tokenless).map((one) => syncProbe(context, node, one)),
+  ];
+  const gaps = new Map<string, Finding>();
+  const results = await Promise.all(
+    all.map(({ id, run }) =>
+      run(report).catch((error: unknown) => void gaps.set(id, { id, message: toEnvelope(error).message })),
+    ),
+  );
+  return { probes: all.filter((_, index) => results[index] === null), gaps: [...gaps.values()] };
+}
+
+/** Returns the probes of the node and its healthy instances that fail. */
+export async function failedProbes(probes: readonly Probe[], report: AgentReport): Promise<Difference[]> {
+  const healthy = new Set(['', ...healthyIn(report).map(({ id }) => id)]);
+  const results = await Promise.all(
+    probes
+      .filter(({ serviceId }) => healthy.has(serviceId))
+      .map(async ({ run, ...probe }) => {
+        const message = await run(report).catch((error: unknown) => toEnvelope(error).message);
+        return message === null ? [] : [{ ...probe, message }];
+      }),
+  );
+  return results.flat();
+}

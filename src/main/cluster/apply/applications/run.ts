@@ -1,0 +1,114 @@
+/** What the application checks of one run share: what may be lost, whose turn it is, and the results for the summary. */
+import { traitsOf } from '../../../../shared/plan/step-kinds.js';
+import type { Plan } from '../../../../shared/plan/types.js';
+import type { ApplicationFinding, ApplySummary } from '../../../../shared/run/types.js';
+import type { Difference } from './differences.js';
+import type { Finding } from './regression.js';
+import { Turns } from './turns.js';
+
+/** The result of an agent's last check. A later restart in the same run replaces it. */
+interface AgentResult {
+  /** Absent if the agent could not be compared. */
+  readonly verified?:
+    | { readonly services: number; readonly checks: number; readonly dnsNames: number }
+    | undefined;
+  readonly unverified: readonly Finding[];
+}
+
+export class ApplicationRun {
+  readonly turns = new Turns();
+  readonly agents = new Map<string, AgentResult>();
+  readonly regressions: ApplicationFinding[] = [];
+  readonly accepted: ApplicationFinding[] = [];
+  readonly lostLocks: ApplicationFinding[] = [];
+  leaderlessMs: number | undefined;
+  readonly #waits: (readonly [from: number, to: number])[] = [];
+  readonly #announced: Plan['issues'];
+  readonly #started: ReadonlySet<string | undefined>;
+  readonly #edited: ReadonlySet<string | undefined>;
+
+  /**
+   * @param plan with the issues that the user was shown
+   * @param continuePast IDs of checks, IDs or names of services, `catalog` and `dns`
+   */
+  constructor(
+    { issues, steps }: Pick<Plan, 'issues' | 'steps'> = { issues: [], steps: [] },
+    readonly continuePast: readonly string[] = [],
+  ) {
+    this.#announced = issues.filter(({ affects }) => affects !== undefined);
+    this.#started = new Set(
+      steps.filter((step) => ['create', 'start'].includes(traitsOf(step).agent)).map(({ node }) => node),
+    );
+    // An adoption writes these files only to keep what the old agent had.
+    const isHandover = steps.some(
+      ({ action }) => action.kind === 'agent-adopt' || action.kind === 'agent-return',
+    );
+    const edits = steps.filter(({ action }) =>
+      action.kind === 'services'
+        ? action.gone.length > 0
+        : 'path' in action && action.path.endsWith('/services.json'),
+    );
+    this.#edited = new Set(isHandover ? [] : edits.map(({ node }) => node));
+  }
+
+  /** Returns whether a node's agent did not run before this run. */
+  isNew(node: string): boolean {
+    return this.#started.has(node);
+  }
+
+  /** Returns whether the plan changes the services and checks that the document gives a node. */
+  editsDefinitions(node: string): boolean {
+    return this.#edited.has(node);
+  }
+
+  /** Returns whether the plan has announced a difference, or the user continues past it. @param service the name of its service */
+  allows(node: string, { kind, id, serviceId }: Difference, service = serviceId): boolean {
+    if ([id, serviceId, service].some((name) => name !== '' && this.continuePast.includes(name))) return true;
+    return this.#announced.some(({ node: where = node, affects = {} }) => {
+      if (where !== node) return false;
+      if (affects.services?.includes(serviceId)) return true;
+      if (kind === 'dns') return affects.dns;
+      return kind === 'unsynced' || kind === 'denied' ? affects.catalog : affects.checks?.includes(id);
+    });
+  }
+
+  /** Counts a wait that began at `from` and has just ended. */
+  waited(from: number): void {
+    this.#waits.push([from, performance.now()]);
+  }
+
+  #waitedMs(): number {
+    let [total, end] = [0, 0];
+    for (const [from, to] of this.#waits.toSorted(([a], [b]) => a - b)) {
+      total += Math.max(0, to - Math.max(from, end));
+      end = Math.max(end, to);
+    }
+    return Math.round(total);
+  }
+
+  summary(): Pick<ApplySummary, 'applications' | 'leaderlessMs'> {
+    const { agents, regressions, accepted, lostLocks, leaderlessMs } = this;
+    const leaderless = leaderlessMs === undefined ? {} : { leaderlessMs };
+    if (agents.size + regressions.length + lostLocks.length === 0) return leaderless;
+    const counts = [...agents.values()].flatMap(({ verified }) => verified ?? []);
+    const sum = (key: keyof (typeof counts)[number]): number =>
+      counts.reduce((total, one) => total + one[key], 0);
+    return {
+      applications: {
+        agents: counts.length,
+        services: sum('services'),
+        checks: sum('checks'),
+        dnsNames: sum('dnsNames'),
+        waitedMs: this.#waitedMs(),
+        regressions,
+        accepted,
+        unverified: [...agents].flatMap(([node, { unverified }]) => findingsOn(node, unverified)),
+        lostLocks,
+      },
+      ...leaderless,
+    };
+  }
+}
+
+export const findingsOn = (node: string, findings: readonly Finding[]): ApplicationFinding[] =>
+  findings.map(({ id, message }) => ({ node, id, message }));

@@ -1,0 +1,138 @@
+/** Waits until each difference from the state before a change has ended, or has lasted longer than it may. */
+import { english, msg } from '../../../../shared/text/index.js';
+import { attempt } from '../../../consul/reading.js';
+import { type GateContext, pollInStep } from '../context.js';
+import { type ChangeTraits, type Difference, differencesOf, isTtl, LONGEST_MS } from './differences.js';
+import { failedProbes, type Probe } from './probes.js';
+import { type AgentReport, readReport } from './report.js';
+
+export interface Baseline {
+  /** Undefined if the agent ran, but could not be read. */
+  readonly report: AgentReport | undefined;
+  readonly probes: readonly Probe[];
+}
+
+export interface Settled {
+  /** Undefined if the agent cannot be read. */
+  readonly report: AgentReport | undefined;
+  readonly regressions: readonly Difference[];
+  /** Regressions that the plan announced, or that the user continues past. */
+  readonly allowed: readonly Difference[];
+  readonly unverified: readonly Difference[];
+}
+
+export interface SettleOptions extends ChangeTraits {
+  readonly isAllowed: (difference: Difference) => boolean;
+  /** Called whenever there is something to wait for. */
+  readonly onWait: () => void;
+}
+
+/** The limit applies to checks that keep changing. */
+const POLL = { everyMs: 250, withinMs: 2 * LONGEST_MS };
+/** While ACLs are being enabled, an agent refuses requests until the leader has them too. */
+const UNREADABLE_MS = { denied: 2000, failed: 30_000 };
+/** An agent sends its first update within three seconds. */
+const FIRST_SYNC_MS = 5000;
+
+/** Stands for a state that is unknown: every check is waited for. */
+const allPassing = (report: AgentReport): AgentReport => ({
+  ...report,
+  checks: report.checks.map((check) => ({ ...check, status: 'passing' })),
+});
+
+/** What may be lost is still given its first result, since it may work as well as before. */
+function allowance({ kind, withinMs }: Difference): number {
+  if (kind === 'pending') return withinMs;
+  return kind === 'unsynced' ? Math.min(withinMs, FIRST_SYNC_MS) : 0;
+}
+
+/** @throws RaftyardError cancelled */
+export async function settle(
+  context: GateContext,
+  node: string,
+  baseline: Baseline,
+  { isAllowed, onWait, ...traits }: SettleOptions,
+): Promise<Settled> {
+  const seen = { services: new Set<string>(), checks: new Set<string>() };
+  /** Checks that have had a result of their own. */
+  const proven = new Set<string>();
+  let since = new Map<string, number>();
+  let before = baseline.report;
+  let report: AgentReport | undefined;
+
+  async function compare(): Promise<Difference[]> {
+    const read = await attempt(
+      readReport(context, node, (checks) =>
+        checks.some(
+          (one) => before === undefined || (!traits.reload && isTtl(one, before) && !proven.has(one.check)),
+        ),
+      ),
+    );
+    report = read.state === 'complete' ? read.value : undefined;
+    if (read.state !== 'complete') {
+      const isDenied = read.gap.cause === 'denied' || baseline.report === undefined;
+      const message = msg`the agent cannot be read: ${read.gap.reason}`;
+      return [
+        {
+          kind: 'pending',
+          id: 'agent',
+          serviceId: '',
+          message,
+          withinMs: UNREADABLE_MS[isDenied ? 'denied' : 'failed'],
+          outcome: isDenied ? 'unverified' : 'regression',
+        },
+      ];
+    }
+    const now = read.value;
+    before ??= allPassing(now);
+    const found = differencesOf({ ...traits, before, now, seen }).filter(
+      ({ kind, id }) => kind !== 'unproven' || !proven.has(id),
+    );
+    const unproven = new Set(found.filter(({ kind }) => kind === 'unproven').map(({ id }) => id));
+    for (const { id } of now.services) seen.services.add(id);
+    for (const { check } of now.checks) {
+      seen.checks.add(check);
+      // One that is critical now can pass only through a result.
+      if (!unproven.has(check)) proven.add(check);
+    }
+    return baseline.report === undefined ? found.map((one) => ({ ...one, outcome: 'unverified' })) : found;
+  }
+
+  async function round() {
+    const earlier = since;
+    since = new Map();
+    const isOpen = (one: Difference): boolean => {
+      const key = `${one.kind} ${one.id} ${one.serviceId} ${one.kind === 'unsynced' ? english(one.message) : ''}`;
+      const began = earlier.get(key) ?? performance.now();
+      since.set(key, began);
+      return performance.now() - began < (isAllowed(one) ? allowance(one) : one.withinMs);
+    };
+    const all = await compare();
+    const open = all.filter(isOpen);
+    const hasFailed = (): boolean =>
+      all.some((one) => one.outcome === 'regression' && !open.includes(one) && !isAllowed(one));
+    if (open.length === 0 && !hasFailed() && report !== undefined) {
+      const probes = await failedProbes(baseline.probes, report);
+      all.push(...probes);
+      open.push(...probes.filter(isOpen));
+    }
+    const awaited = hasFailed() ? undefined : open[0];
+    if (awaited !== undefined) {
+      onWait();
+      context.progress(undefined, msg`waiting: ${awaited.message}`);
+    }
+    return { all, open, isOver: awaited === undefined };
+  }
+
+  const { all, open } = await pollInStep(context, POLL, round, ({ isOver }) => isOver);
+  const isLost = (one: Difference): boolean =>
+    one.outcome === 'regression' && (!open.includes(one) || one.kind === 'failing' || one.kind === 'missing');
+  return {
+    report,
+    regressions: all.filter((one) => isLost(one) && !isAllowed(one)),
+    allowed: all.filter((one) => isLost(one) && isAllowed(one)),
+    unverified: all.filter(
+      (one) => !isLost(one) && (one.outcome !== 'nothing' || open.includes(one) || isAllowed(one)),
+    ),
+  };
+}

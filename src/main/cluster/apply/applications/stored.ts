@@ -1,0 +1,84 @@
+/** Reads from an agent's data directory what its API does not report: how something was registered, and the heartbeats of TTL checks. */
+import { RaftyardError } from '../../../../shared/errors.js';
+import { msg } from '../../../../shared/text/index.js';
+import type { Self } from '../../../consul/client.js';
+import type { HostConnection } from '../../../host/types.js';
+
+/** A service or check that was registered through the API. */
+interface Registration {
+  readonly tokenless: boolean;
+  /** A check's interval or TTL. */
+  readonly periodMs?: number | undefined;
+}
+
+export interface Stored {
+  /** The node ID comes from this directory, so an agent with the same ID has the same data. */
+  readonly hasNodeId: boolean;
+  readonly services: ReadonlyMap<string, Registration>;
+  readonly checks: ReadonlyMap<string, Registration>;
+  /** The last heartbeat of each TTL check; `isNew` if the running process received it. */
+  readonly heartbeats: ReadonlyMap<string, { readonly ttlMs: number; readonly isNew: boolean }>;
+}
+
+/**
+ * Arguments: the directory as the agent sees it, and its node ID. Goes through /proc, which serves containers and units alike. Prints
+ * `FILE:"FIELD":VALUE`; tokens and headers stay on the host. The time of /proc/PID is never before the start of the process.
+ */
+const SCRIPT = String.raw`export LC_ALL=C
+for file in $(grep -l agent /proc/[0-9]*/cmdline 2>/dev/null); do
+  proc=$(dirname "$file")
+  ls -l "$proc/fd" 2>/dev/null | grep -q /serf/local.snapshot || continue
+  case $1 in /*) dir=$proc/root$1 ;; *) dir=$proc/cwd/$1 ;; esac
+  [ -d "$dir/serf" ] || continue
+  if [ -f "$dir/node-id" ]; then
+    grep -qF -e "$2" "$dir/node-id" || continue
+    echo node-id
+  fi
+  exec 2>/dev/null
+  grep -roE '"(ID|CheckID)":"([^"\\]|\\.)*"|"Token":""|"(Interval|TTL|Expires)":[0-9]+' "$dir/services" "$dir/checks"
+  stat -c '%n:"Modified":%Y' "$dir"/checks/state/*
+  find "$dir/checks/state" -type f -newer "$proc" | sed 's/$/:"New":1/'
+  exit 0
+done
+exit 1
+`;
+
+const LINE = /^.*?\/((?:services|checks|checks\/state)\/[0-9a-f]+):"(\w+)":(.*)$/;
+const NS_PER_MS = 1e6;
+
+function parse(output: string): Stored {
+  const files = new Map<string, Record<string, string | number>>();
+  for (const line of output.split('\n')) {
+    const [, file, field = '', value = ''] = LINE.exec(line) ?? [];
+    // The first occurrence counts: later ones belong to nested objects.
+    if (file !== undefined && value !== '0')
+      files.set(file, { [field]: JSON.parse(value), ...files.get(file) });
+  }
+  const services = new Map<string, Registration>();
+  const checks = new Map<string, Registration>();
+  const heartbeats = new Map<string, { ttlMs: number; isNew: boolean }>();
+  for (const [file, { ID, CheckID, Token, Interval, TTL, Expires, Modified, New }] of files) {
+    const tokenless = Token === '';
+    if (file.startsWith('services/')) services.set(String(ID), { tokenless });
+    else if (!file.startsWith('checks/state/'))
+      checks.set(String(CheckID), { tokenless, periodMs: Number(Interval ?? TTL) / NS_PER_MS || undefined });
+    else
+      heartbeats.set(String(CheckID), {
+        ttlMs: Math.max(0, Number(Expires) - Number(Modified) || 0) * 1000,
+        isNew: New !== undefined,
+      });
+  }
+  return { hasNodeId: output.startsWith('node-id'), services, checks, heartbeats };
+}
+
+/** @throws RaftyardError command-failed if the directory is not found, which takes root or the agent's user */
+export async function readStored(
+  connection: Pick<HostConnection, 'script'>,
+  { paths, tags }: Pick<Self, 'paths' | 'tags'>,
+): Promise<Stored> {
+  const { code, stdout, truncated } = await connection.script(SCRIPT, [paths.data, tags['id'] ?? ''], {
+    root: 'if-possible',
+  });
+  if (code === 0 && !truncated) return parse(stdout);
+  throw new RaftyardError('command-failed', msg`the agent’s data directory cannot be read`);
+}
