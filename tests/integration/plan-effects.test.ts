@@ -132,9 +132,12 @@ describe('a plan for a cluster with applications', () => {
 
   more.it('keeps locks through a restart of Docker with leave_on_terminate: false', async () => {
     await applied({ ...cluster, clientConfig: { leave_on_terminate: false } });
+    expect(await sessions()).toEqual(expect.arrayContaining(['beating', 'plain']));
+    // Like Patroni's: it ends if the agent leaves, however long gossip takes.
+    await lock('leader', { Checks: [], NodeChecks: [] });
     await rootScript(cluster, CLIENT, RESTART_DOCKER);
     await until('the client is back', 60_000, async () => (await http('status/leader')) !== '');
-    expect(await sessions()).toEqual(expect.arrayContaining(['beating', 'plain']));
+    expect(await sessions()).toContain('leader');
   });
 
   more.it(
@@ -144,7 +147,8 @@ describe('a plan for a cluster with applications', () => {
       const denying = topologyOf(text);
       const allow = { defaultPolicy: 'allow' } as const;
       secrets = await secretsFor(denying);
-      const first = await applied({ ...denying, keptSecurity: { servers: allow, clients: allow } });
+      const allowing = { servers: allow, clients: allow };
+      const first = await applied({ ...denying, keptSecurity: { ...allowing, anonymousAccess: true } });
       expect(first.issues.filter(({ code }) => code.startsWith('acl-denies'))).toEqual([]);
 
       const token = await rootScript(
@@ -162,9 +166,11 @@ describe('a plan for a cluster with applications', () => {
         CLIENT,
         `echo 'service { name = "filed", token = "${SecretID}" }' > /opt/consul/config/mine.hcl`,
       );
-      await http('agent/service/register', { name: 'wrong-token' }, { token });
-      // As in an adopted cluster, whose anonymous token never needed a policy.
-      await http('acl/token/00000000-0000-0000-0000-000000000002', { Policies: [] }, manager);
+      const powerless = (await http('acl/token', {}, manager)).SecretID;
+      await http('agent/service/register', { name: 'wrong-token' }, { token: powerless });
+      // The DNS policy alone ends anonymous registrations.
+      const readOnly = await planned({ ...denying, keptSecurity: allowing });
+      expect(named(readOnly, 'acl-denies-registrations')).toEqual(['forgotten, ssh']);
       const closed = await planned({ ...denying, keptSecurity: { anonymousAccess: true } });
       expect(issues(closed, 'acl-denies-dns')).toMatchObject([{ affects: { dns: true } }]);
       expect(named(closed, 'acl-denies-dns').join()).toContain('web.service');
@@ -177,11 +183,11 @@ describe('a plan for a cluster with applications', () => {
       await http('agent/check/fail/service:web', {}, { token });
       await until('the catalog has the failure', 20_000, async () => (await statusOf('web')) === 'critical');
       expect(await statusOf('forgotten')).toBe('passing');
-      const [{ Session }] = await http('kv/jobs/plain', undefined, manager);
+      const [{ Session }] = await http('kv/jobs/leader', undefined, manager);
       await expect(http(`session/renew/${Session}`, {})).rejects.toThrow(/403/);
       expect(await http(`session/renew/${Session}`, {}, { token })).toHaveLength(1);
       expect(named(await planned({ ...cluster, logLimit: '20MB' }), 'locks-held').join()).toContain(
-        'jobs/plain',
+        'jobs/leader',
       );
     },
     600_000,

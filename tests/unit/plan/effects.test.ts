@@ -32,20 +32,16 @@ describe('the agents that a plan interrupts', () => {
       expect(interruptionsOf(cluster, facts, plan).size).toBe(0);
   });
 
-  it.each([
-    [{}, 'leaves-with-docker'],
-    [STAYS, 'restarts'],
-    [STAYS_BY_OPTION, 'restarts'],
-  ])('include those whose Docker restarts, with %j', (change, node3) => {
+  it('include those whose Docker restarts', () => {
     const steps = recreation.steps.map((step) => ({
       ...step,
       action: { kind: 'docker-chains', containers: [] } as const,
     }));
-    const found = interruptionsOf({ ...cluster, ...change }, facts, { kind: 'apply', steps });
+    const found = interruptionsOf(cluster, facts, { kind: 'apply', steps });
     expect(Object.fromEntries(found.get('dc1') ?? [])).toEqual({
       node1: 'restarts',
       node2: 'restarts',
-      node3,
+      node3: 'restarts',
     });
   });
 });

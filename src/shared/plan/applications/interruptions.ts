@@ -1,25 +1,15 @@
 /** Finds the agents that a plan interrupts. */
-import { effectiveConfig } from '../../topology/agent-config/keys.js';
 import { allNodes } from '../../topology/index.js';
-import type { Node, Topology } from '../../topology/types.js';
+import type { Topology } from '../../topology/types.js';
 import { stopsAgent } from '../cluster/rolling.js';
 import type { Facts } from '../facts.js';
 import { traitsOf } from '../step-kinds.js';
 import type { Plan } from '../types.js';
 
-/** In ascending severity. `leaves-with-docker`: a restart of Docker sends it SIGTERM, on which it leaves. */
-const INTERRUPTIONS = ['restarts', 'leaves-with-docker', 'leaves'] as const;
-export type Interruption = (typeof INTERRUPTIONS)[number];
+type Interruption = 'restarts' | 'leaves';
 
 /** By node name. */
 export type Interrupted = ReadonlyMap<string, Interruption>;
-
-const leavesOnTerminate = (topology: Topology, node: Node): boolean =>
-  node.role === 'client' &&
-  effectiveConfig(topology, node)['leave_on_terminate'] !== false &&
-  ![...topology.agentOptions, ...node.agentOptions].some((option) =>
-    /^--?hcl= *leave_on_terminate/.test(option),
-  );
 
 /** Returns the interrupted agents by datacenter; none for a plan that destroys the cluster. */
 export function interruptionsOf(
@@ -31,7 +21,7 @@ export function interruptionsOf(
   if (kind === 'destroy') return found;
   const add = (datacenter: string, node: string, how: Interruption): void => {
     const nodes = found.get(datacenter) ?? new Map<string, Interruption>();
-    if (INTERRUPTIONS.indexOf(how) >= INTERRUPTIONS.indexOf(nodes.get(node) ?? how)) nodes.set(node, how);
+    if (nodes.get(node) !== 'leaves') nodes.set(node, how);
     found.set(datacenter, nodes);
   };
   const placed = new Map(allNodes(topology).map((place) => [place.host.name, place]));
@@ -46,14 +36,8 @@ export function interruptionsOf(
     if (datacenter === undefined || name === undefined) continue;
     if (action.kind === 'server-rename') add(datacenter, action.from, 'leaves');
     else if (action.kind === 'container-replace' && action.promoted) add(datacenter, name, 'leaves');
-    else if (traitsOf(step).agent !== 'engine') add(datacenter, name, 'restarts');
     // Docker is also restarted on hosts that have no agent yet.
-    else if (agent !== undefined)
-      add(
-        datacenter,
-        name,
-        place && leavesOnTerminate(topology, place.node) ? 'leaves-with-docker' : 'restarts',
-      );
+    else if (traitsOf(step).agent !== 'engine' || agent !== undefined) add(datacenter, name, 'restarts');
   }
   return found;
 }

@@ -59,12 +59,6 @@ const OUTCOMES = {
     message: msg`Expect to lose these locks, because their sessions depend on checks that are critical after a restart: ${locks}`,
     hint: msg`Fail over the applications that hold them first.`,
   }),
-  'leaves-with-docker': (locks) => ({
-    severity: 'warning',
-    code: 'locks-lost',
-    message: msg`These locks will be lost if Docker restarts, because their agents then leave the cluster: ${locks}`,
-    hint: msg`To keep them, first apply leave_on_terminate: false in clientConfig.`,
-  }),
   ttl: (locks) => ({
     severity: 'warning',
     code: 'locks-at-risk',

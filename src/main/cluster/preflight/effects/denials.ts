@@ -84,11 +84,16 @@ async function deniedOn(
   removed: readonly string[],
 ): Promise<Denied> {
   const { topology } = planning;
-  const { node, datacenter, serversDeny } = place;
+  const { node, datacenter, denies, serversDeny } = place;
   const found = await readNode(planning, place);
   const tokenFor = (kind: string): string => agentToken(planning, place, found.config, kind);
-  const mayWrite = async (token: string, resource: string, name: string): Promise<boolean> =>
-    accessTo(await rulesOf(token || tokenFor('default'), datacenter), resource, name) === 'write';
+  const mayWrite = async (
+    token: string,
+    resource: string,
+    name: string,
+    deny = denies || serversDeny,
+  ): Promise<boolean> =>
+    accessTo(await rulesOf(token || tokenFor('default'), datacenter, deny), resource, name) === 'write';
   const tokenOf = (kind: 'services' | 'checks', id: string): string | undefined => {
     const defined = list(found.config[kind]).find((one) => idOf(one) === id);
     if (defined === undefined) return found.saved[kind].find((one) => one.id === id)?.token;
@@ -132,9 +137,9 @@ async function deniedOn(
     services,
     checks,
     heartbeats,
-    dnsNames: serversDeny ? deniedNames(await rulesOf(dnsToken, datacenter), found.names, nodes) : [],
+    dnsNames: deniedNames(await rulesOf(dnsToken, datacenter, serversDeny), found.names, nodes),
     anonymousDns: dnsToken === '',
-    sessions: serversDeny && !(await mayWrite('', 'session', node.name)),
+    sessions: !(await mayWrite('', 'session', node.name, serversDeny)),
   };
 }
 

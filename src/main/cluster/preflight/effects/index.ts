@@ -1,4 +1,4 @@
-/** Adds to a plan what its steps will do to the cluster's applications. Reads nothing for a plan that interrupts no agent. */
+/** Adds to a plan what its steps will do to the cluster's applications. Reads nothing unless it interrupts agents or tightens ACLs. */
 import { aclIssues } from '../../../../shared/plan/applications/acl-issues.js';
 import { interruptionsOf } from '../../../../shared/plan/applications/interruptions.js';
 import { lockIssues, singleInstanceIssues } from '../../../../shared/plan/applications/restart-issues.js';
@@ -15,8 +15,8 @@ import type { Planning } from './types.js';
 export async function withEffects(planning: Planning): Promise<Plan> {
   const { topology, facts, plan, context } = planning;
   const interruptions = interruptionsOf(topology, facts, plan);
-  if (interruptions.size === 0 || blockingIssues(plan).length > 0) return plan;
   const tightened = tightenedNodes(topology, facts, plan);
+  if (interruptions.size + tightened.length === 0 || blockingIssues(plan).length > 0) return plan;
   const datacenters = await Promise.all(
     [...interruptions].map(async ([name, interrupted]) => {
       const others = tightened.flatMap(({ node, datacenter }) => (datacenter === name ? node.name : []));

@@ -1,4 +1,4 @@
-/** Works out the rules that tokens have after a plan. Consul cannot be asked: while its default policy is `allow`, it permits everything. */
+/** Works out the rules that tokens have after a plan. Consul cannot be asked: it answers by its present default policy. */
 import { DNS_POLICY, MANAGEMENT_TOKEN, primaryDatacenter } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { aclSeen } from '../../../../shared/plan/security/seen.js';
@@ -14,8 +14,24 @@ import { verifiedAgent } from '../../sessions/verified-agent.js';
 import { retryingRateLimits } from '../reads.js';
 import type { Planning } from './types.js';
 
-/** @param secret empty for the anonymous token @throws RaftyardError if the rules are unknown */
-export type RulesOf = (secret: string, datacenter: string) => Promise<readonly AclRule[]>;
+/**
+ * Returns a token's rules, including those that the default policy implies; none for a token that Consul does not know.
+ * @param secret empty for the anonymous token
+ * @throws RaftyardError if the rules are unknown
+ */
+export type RulesOf = (
+  secret: string,
+  datacenter: string,
+  deniesByDefault: boolean,
+) => Promise<readonly AclRule[]>;
+
+function withDefault(rules: readonly AclRule[], denies: boolean): readonly AclRule[] {
+  if (denies) return rules;
+  const open = ['node_prefix', 'service_prefix', 'session_prefix'].filter(
+    (prefix) => !rules.some(({ resource, name }) => resource === prefix && name === ''),
+  );
+  return [...rules, ...open.map((resource): AclRule => ({ resource, name: '', policy: 'write' }))];
+}
 
 const READ_CATALOG = parseRules(DNS_POLICY.rules).rules;
 
@@ -52,7 +68,7 @@ export function tokenRules({ topology, facts, plan, context, secrets }: Planning
     (secrets?.token(MANAGEMENT_TOKEN) ?? null) === null ||
     !Object.values(facts).some((found) => found.reachable && found.agent?.acl?.enabled)
   )
-    return async (secret) => (secret === '' ? granted : []);
+    return async (secret, _datacenter, denies) => (secret === '' ? withDefault(granted, denies) : []);
   const server = aclSeen(facts);
   const ask = async <T>(question: (api: ConsulApi) => Promise<T>, secret?: string): Promise<T> => {
     if (server === undefined || secrets == null)
@@ -83,9 +99,10 @@ export function tokenRules({ topology, facts, plan, context, secrets }: Planning
       : ask((api) => api.aclSelf(), secret));
     return token && [...(await ofLinks(token)), ...(secret === '' ? granted : [])];
   });
-  return async (secret, datacenter) => {
+  return async (secret, datacenter, denies) => {
     const rules = await ofToken(secret);
-    if (rules !== null || datacenter === primaryDatacenter(topology)) return rules ?? [];
+    if (rules !== null) return withDefault(rules, denies);
+    if (datacenter === primaryDatacenter(topology)) return [];
     throw new RaftyardError('consul-api', msg`a token may be local to ${datacenter}`);
   };
 }
