@@ -67,6 +67,7 @@ export const SELF = {
   server: field(flag, ever('Config.Server')),
 
   bootstrap: field(flag, renamed('Bootstrap', 'Bootstrap')),
+  leavesOnTerm: field(flag, debug('LeaveOnTerm')),
   bootstrapExpect: field(number, renamed('BootstrapExpect', 'BootstrapExpect')),
   advertise: field(text, renamed('AdvertiseAddr', 'AdvertiseAddrLAN')),
   advertiseWan: field(text, renamed('AdvertiseAddrWan', 'AdvertiseAddrWAN')),

@@ -104,6 +104,8 @@ export const selfAnswer = selfBase.transform((answer, context) => {
     tls: part('tls', tlsOf),
     acl: acl && { ...acl, primary },
     dns: dnsOf(answer),
+    /** It leaves the cluster on SIGTERM, or may. */
+    leaves: optional(SELF.leavesOnTerm) !== false,
     /** As the agent sees them; empty if it has none. */
     paths: {
       data: optional(SELF.dataDir) ?? '',

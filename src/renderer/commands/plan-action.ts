@@ -7,6 +7,7 @@ import { canRunHere, useRun } from '../stores/run.js';
 const actionLabels = (count: number, name: string) => ({
   apply: plural(count, msg`Apply 1 change`, msg`Apply ${count} changes`),
   destroy: msg`Destroy ${name}`,
+  restart: msg`Restart`,
   recovery: msg`Recover ${name}`,
   upgrade: msg`Upgrade ${name}`,
   images: msg`Transfer the images`,

@@ -7,6 +7,7 @@ import type { ApplicationIssueCode } from './capability-data/applications.js';
 import type { ContainerApiIssueCode } from './capability-data/container-api.js';
 import type { RegistrarIssueCode } from './capability-data/registrar.js';
 import type { DockerInstallIssueCode } from './docker-install/types.js';
+import type { RestartIssueCode } from './restart/types.js';
 import type { KeyringIssueCode } from './security/keyring-types.js';
 
 /** A host whose Docker cannot be used reports the code of that error. */
@@ -16,6 +17,7 @@ export type IssueCode =
   | ContainerApiIssueCode
   | DockerInstallIssueCode
   | EffectIssueCode
+  | RestartIssueCode
   | 'acl-off'
   | 'adopted-beyond'
   | 'adopted-data'

@@ -14,7 +14,7 @@ const PLANNED = [
   'adoption-undo',
 ] as const;
 
-/** Operations on a single agent. */
+/** Operations on agents that change no configuration. Of these, only a restart runs a plan. */
 export const ON_AGENT = ['start', 'stop', 'restart', 'maintenance', 'deregister', 'leadership'] as const;
 
 /** Direct access to Consul: a temporary management token, and its command line with write access. */
@@ -22,5 +22,5 @@ export const DIRECT_ACCESS = ['token', 'consul'] as const;
 
 export const OPERATIONS = [...PLANNED, 'restore', ...ON_AGENT, ...DIRECT_ACCESS, 'keys'] as const;
 
-export type PlannedOperation = (typeof PLANNED)[number];
+export type PlannedOperation = (typeof PLANNED)[number] | 'restart';
 export type Operation = (typeof OPERATIONS)[number];

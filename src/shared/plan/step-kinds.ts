@@ -57,6 +57,7 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'container-remove':  ['container', 'stop',     'deletes', 'confirm', 'no',      2,    []],
   'agent-adopt':       ['container', 'recreate', 'keeps',   'confirm', 'no',      1,    []],
   'agent-return':      ['container', 'restart',  'keeps',   'confirm', 'no',      1,    []],
+  'agent-restart':     ['container', 'restart',  'keeps',   'confirm', 'no',      2,    []],
   'agent-reload':      ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   'secret-file':       ['host',      'none',     'keeps',   'no',      'secrets', null, []],
   'secret-promote':    ['none',      'none',     'keeps',   'no',      'secrets', null, []],

@@ -15,6 +15,7 @@ import type { RegistrarAction } from './capability-data/registrar.js';
 import type { DockerInstallAction } from './docker-install/types.js';
 import type { HostState, InForce } from './facts.js';
 import type { IssueCode } from './issue-codes.js';
+import type { RestartAction } from './restart/types.js';
 import type { KeyringRepairAction } from './security/keyring-types.js';
 import type { DataBackupAction, SnapshotSource } from './snapshot-source.js';
 import type { WorkdirAction } from './workdir-facts.js';
@@ -25,6 +26,7 @@ export type StepAction =
   | AdoptionAction
   | ContainerApiAction
   | DockerInstallAction
+  | RestartAction
   | WorkdirAction
   | { readonly kind: 'directory'; readonly path: string }
   | { readonly kind: 'file'; readonly path: string; readonly mode: number; readonly content: string }

@@ -6,6 +6,7 @@ import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '../../host/firewall/index.js';
 import { adoptAgent, returnAgent } from '../adoption/steps.js';
 import { CAPABILITY_HANDLERS } from '../capabilities.js';
+import { restartAgent } from '../restart/step.js';
 import { backUpData } from '../snapshots/data-backup.js';
 import { saveRunSnapshot } from '../snapshots/steps.js';
 import { NotChanged } from './applications/turns.js';
@@ -115,6 +116,7 @@ const HANDLERS: StepHandlers = {
   'container-remove': removeContainer,
   // The record step has already written the adoption; the container itself is not changed.
   adopt: async () => 'done',
+  'agent-restart': restartAgent,
   'agent-adopt': adoptAgent,
   'agent-return': returnAgent,
   join: joinAgents,

@@ -1,6 +1,7 @@
 /** The host locks of one run: taken before a host is inspected, released at the end. */
 import PQueue from 'p-queue';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { machineOf } from '../../../shared/plan/machine.js';
 import { hostsAtOnce } from '../../../shared/plan/scale.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import type { HostLease } from '../../host/types.js';
@@ -17,6 +18,8 @@ export interface LockOptions {
 /** The locks of one run. Always call `release` at its end, also after an error. */
 export class HostLocks {
   readonly #taken = new Map<string, Promise<void>>();
+  /** Hosts on one machine share its lock. */
+  readonly #machines = new Map<string, Promise<void>>();
   readonly #locks: HostLock[] = [];
   readonly #leases: HostLease[] = [];
   readonly #refused = new Map<string, RaftyardError>();
@@ -90,7 +93,9 @@ export class HostLocks {
   #lock(host: Host): Promise<void> {
     const known = this.#taken.get(host.name);
     if (known !== undefined) return known;
-    const taken = this.#try(host).catch((error: unknown) => {
+    const attempt = this.#machines.get(machineOf(host)) ?? this.#try(host);
+    this.#machines.set(machineOf(host), attempt);
+    const taken = attempt.catch((error: unknown) => {
       const { code, message } = toEnvelope(error, host.name);
       this.#refused.set(
         host.name,

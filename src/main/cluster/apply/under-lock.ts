@@ -24,6 +24,8 @@ export interface LockedRun extends ApplyOptions {
    * the hosts are then inspected only once.
    */
   readonly agreed?: Plan;
+  /** The hosts to lock, for a run that needs no revision and no working directory. */
+  readonly hosts?: readonly string[] | undefined;
   /** Called with the plan before its first step; returns false to apply nothing. */
   readonly begin: (plan: Plan) => Promise<boolean>;
 }
@@ -49,11 +51,11 @@ export function applyUnderLock(
 export async function applyUnderLock(
   topology: Topology,
   context: UseCaseContext,
-  { plan: make, agreed, begin, ...options }: LockedRun,
+  { plan: make, agreed, begin, hosts: only, ...options }: LockedRun,
 ): Promise<ApplySummary | null> {
-  // A second entry for the same machine would wait for the first entry's lock.
+  // Two entries for the same machine would share a working directory.
   const [shared] = sharedMachines(topology);
-  if (shared !== undefined)
+  if (shared !== undefined && only === undefined)
     throw new RaftyardError('blocked', shared.message, { host: shared.host, hint: shared.hint });
   const locks = new HostLocks(topology, context, options);
   // The servers' hosts have the revision: no other run may change it between the check and the last step.
@@ -62,7 +64,7 @@ export async function applyUnderLock(
       ? allNodes(topology).map(({ host }) => host.name)
       : [...lockedHosts(agreed), ...serverHosts(topology)];
   try {
-    const { plan, baseline, request } = await make(locks.first(hosts));
+    const { plan, baseline, request } = await make(locks.first(only ?? hosts));
     locks.refuseHeld();
     context.signal?.throwIfAborted();
     if (agreed !== undefined && plan.id !== agreed.id)

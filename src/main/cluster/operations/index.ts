@@ -1,6 +1,7 @@
 /** Inspects hosts, and plans and applies changes. The operations of each feature build on this class. */
 
 import { RaftyardError } from '../../../shared/errors.js';
+import { restartLocks } from '../../../shared/plan/restart/scope.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -8,6 +9,7 @@ import { labelKind } from '../../../shared/values/index.js';
 import { Connections } from '../access/connections.js';
 import { type ClusterAccess, openCluster } from '../access/index.js';
 import { Journal } from '../apply/journal.js';
+import type { LockedRun } from '../apply/under-lock.js';
 import { SecretAccess } from '../secrets/access.js';
 import type { Change, KeptSecrets } from '../secrets/change.js';
 import { withReadToken } from '../secrets/tokens.js';
@@ -211,10 +213,11 @@ export class ClusterOperations {
     change: Change,
     context: UseCaseContext,
     secrets: KeptSecrets,
-  ): Promise<ApplyOptions> {
+  ): Promise<ApplyOptions & Pick<LockedRun, 'hosts'>> {
     const planner = await this.#planner();
     return {
       why: change.kind,
+      hosts: change.kind === 'restart' ? restartLocks(topology, change.request) : undefined,
       operation: (await engine()).operationOfChange(change),
       secrets: secrets ?? undefined,
       planAgain: () => planner.remaining(topology, change, context, secrets),
@@ -235,7 +238,8 @@ export class ClusterOperations {
   }
 
   async #confirmPlan(planned: PlannedChange): Promise<void> {
-    const { topology, plan, needsConfirmation } = planned;
+    const { topology, plan, needsConfirmation, change } = planned;
+    if (change.kind === 'restart' && change.confirmed) return;
     const { effectsOf, needsName } = await engine();
     if (needsConfirmation && needsName(plan)) await this.confirmProduction(topology, effectsOf(planned));
   }

@@ -15,6 +15,7 @@ const OPERATION_OF_CHANGE: Readonly<Record<Change['kind'], PlannedOperation>> = 
   'install-docker': 'docker-install',
   rotate: 'key-rotation',
   'reset-acl': 'token-reset',
+  restart: 'restart',
   recover: 'recovery',
   destroy: 'destroy',
 };
@@ -31,6 +32,7 @@ export const plannedOperation = ({ change, plan }: Planned): PlannedOperation =>
 const PURPOSES: Readonly<Record<PlannedOperation, (cluster: string) => Message>> = {
   apply: (cluster) => msg`This applies changes to ${cluster}.`,
   destroy: (cluster) => msg`This destroys ${cluster}.`,
+  restart: (cluster) => msg`This restarts agents of ${cluster}.`,
   recovery: (cluster) => msg`This recovers ${cluster} from the loss of servers.`,
   upgrade: (cluster) => msg`This upgrades Consul in ${cluster}.`,
   images: (cluster) => msg`This copies images to the hosts of ${cluster}.`,

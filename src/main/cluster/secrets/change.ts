@@ -18,6 +18,8 @@ import {
   planRecover,
   type RecoverOptions,
 } from '../../../shared/plan/index.js';
+import { planRestart } from '../../../shared/plan/restart/plan.js';
+import type { RestartRequest } from '../../../shared/plan/restart/types.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
@@ -42,6 +44,8 @@ export type Change =
   | { readonly kind: 'images'; readonly options: Pick<PlanOptions, 'archive' | 'archiveKnown'> }
   /** Installs Docker on the hosts that have none, and changes nothing else. */
   | { readonly kind: 'install-docker' }
+  /** Restarts agents as their hosts have them. `confirmed`: the caller has already asked for a production cluster's name. */
+  | { readonly kind: 'restart'; readonly request: RestartRequest; readonly confirmed?: true }
   /** Rotates the gossip key. */
   | { readonly kind: 'rotate' }
   /** Creates a new management token and all missing tokens. */
@@ -105,6 +109,7 @@ export function planChange(
       snapshotAccess,
     });
   if (change.kind === 'install-docker') return planDockerInstall(topology, facts);
+  if (change.kind === 'restart') return planRestart(topology, facts, change.request);
   if (change.kind === 'images') return planImages(topology, facts, change.options);
   if (change.kind === 'recover') return planRecover(topology, facts, { ...change.options, snapshotAccess });
   if (change.kind === 'adopt') {
@@ -135,7 +140,7 @@ export function planChange(
 export async function makeSecretsFor(change: Change, secrets: KeptSecrets): Promise<void> {
   const { kind } = change;
   if (kind === 'destroy' || kind === 'images' || kind === 'install-docker' || kind === 'recover') return;
-  if (undoesAdoption(change)) return;
+  if (kind === 'restart' || undoesAdoption(change)) return;
   await secrets?.admit();
   await secrets?.keepRecognized();
   await secrets?.make();

@@ -18,13 +18,14 @@ import {
 import { locked } from '../../cluster/apply/host-lock.js';
 import { serversOf } from '../../cluster/apply/server-states.js';
 import { assertRunning } from '../../cluster/apply/steps/containers.js';
+import { asOverridable } from '../../cluster/restart/overridable.js';
+import { ownContainer, requireManaged } from '../../cluster/restart/own-container.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
 import { agentApi, nodeLocations } from '../../cluster/sessions/servers.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 import { type ConnectionOf, type HostContext, withHosts } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
-import { ownContainer, requireManaged } from './container.js';
 
 export type ContainerOperation = 'start' | 'stop' | 'restart';
 
@@ -109,24 +110,6 @@ function gateOf(
   };
 }
 
-/** Checks that the cluster does not need a server. @throws RaftyardError blocked, with the reason; the user may override it */
-async function checkSafeToStop(
-  gate: GateContext,
-  node: string,
-  withinMs: number | undefined,
-): Promise<StateBeforeStop> {
-  try {
-    return await prepareToStop(gate, node, withinMs);
-  } catch (error) {
-    if (!(error instanceof RaftyardError) || error.code !== 'quorum-not-reached') throw error;
-    throw new RaftyardError('blocked', error.text, {
-      host: gate.connection.host.name,
-      hint: msg`Restore the other servers first. If you continue anyway, Consul may reject writes until this server has recovered.`,
-      cause: error,
-    });
-  }
-}
-
 /**
  * Starts, stops or restarts a node's container. A server is stopped only if the cluster does not need it; a restart ends when the agent is
  * back. When stopping, the agent has 20 seconds to exit.
@@ -173,7 +156,9 @@ export async function containerOperation(
       return true;
     };
     const operate = async (): Promise<{ readonly changed: boolean }> => {
-      const before = needsQuorumCheck ? await checkSafeToStop(gate, node, safeToStopMs) : { index: null };
+      const before = needsQuorumCheck
+        ? await prepareToStop(gate, node, safeToStopMs).catch(asOverridable)
+        : { index: null };
       stopIfAborted({ signal: context.signal, host });
       const changed = await change(before).catch(async (error: unknown) => {
         await onEnd?.('failed', connection);

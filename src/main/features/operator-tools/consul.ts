@@ -14,6 +14,7 @@ import { queryWithManagementToken, requireManagementToken } from '../../cluster/
 import { type AgentSelector, queryAgent } from '../../cluster/access/ssh.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
 import { OperationRecord } from '../../cluster/operations/recorded.js';
+import { ownContainer, requireManaged } from '../../cluster/restart/own-container.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
 import type { NodeLocation } from '../../cluster/sessions/servers.js';
 import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
@@ -22,7 +23,6 @@ import { apiEndpoint } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { pollUntil } from '../../lib/wait.js';
-import { ownContainer, requireManaged } from '../nodes/container.js';
 import { execConsul, type Streams } from './exec.js';
 import { localFiles } from './local-files.js';
 import { createTemporaryToken, GLOBAL_MANAGEMENT, revokeTemporaryToken } from './token.js';

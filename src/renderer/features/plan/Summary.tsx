@@ -25,6 +25,7 @@ const resultLabels = (name: string) => ({
   apply: msg`The changes were applied`,
   unchanged: msg`No changes were needed`,
   destroy: msg`${name} was destroyed`,
+  restart: msg`The restart is complete`,
   recovery: msg`The recovery is complete`,
   upgrade: msg`Consul was upgraded`,
   images: msg`The images are on the hosts`,

@@ -33,8 +33,10 @@ function operationTitle(
   operation: Exclude<PlannedOperation, 'apply' | 'upgrade'>,
 ): Message {
   const installs = ofKind(steps, 'docker-install');
+  const alone = steps.find(({ action }) => action.kind === 'agent-restart' && action.alone);
   return {
     destroy: msg`Destroy ${name}`,
+    restart: alone?.title ?? msg`Restart agents of ${name}`,
     recovery: msg`Recover ${name}`,
     adoption: msg`Adopt the cluster ${name}`,
     'adoption-undo': msg`Go back to the old agents`,

@@ -75,6 +75,7 @@ const STEP_PROGRESS: Record<StepKind, Message> = {
   'api-check': msg`checking its API for containers…`,
   'dns-check': msg`querying Consul’s DNS…`,
   'agent-adopt': msg`adopting its agent…`,
+  'agent-restart': msg`restarting…`,
   'agent-return': msg`going back to its old agent…`,
   adopt: msg`adopting its container…`,
   record: msg`recording the current state…`,

@@ -9,9 +9,9 @@ import { notManaged } from '../../../shared/plan/not-managed.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import { locateNode } from '../../../shared/topology/index.js';
 import type { Node, Topology } from '../../../shared/topology/types.js';
-import { readState } from '../../cluster/state-file.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
+import { readState } from '../state-file.js';
 
 /** @throws RaftyardError conflict if Raftyard only watches this node */
 export function requireManaged(topology: Topology, name: string): void {

@@ -1,0 +1,146 @@
+/** Plans the restart of one agent or all of them, managed or imported, with the program and files that their hosts have now. Pure. */
+import { groupBy } from '../../group-by.js';
+import { commandLine } from '../../shell/quote.js';
+import { msg, suggest } from '../../text/index.js';
+import type { Topology } from '../../topology/types.js';
+import { defined } from '../../values/defined.js';
+import { addressOf, sameAddress } from '../../values/index.js';
+import { has } from '../../versions/index.js';
+import { PlanBuilder } from '../builder.js';
+import { atOnceBy, ONE_AT_A_TIME } from '../cluster/rolling.js';
+import { unreachableHost } from '../host/issues.js';
+import { finishPlan } from '../plan.js';
+import type { Plan, PlanIssue } from '../types.js';
+import type { RestartFacts } from './facts.js';
+import { agentIssues, changesVersion, type Turn, versionIssues } from './issues.js';
+import { type Place, restartedNodes } from './scope.js';
+import type { RestartRequest } from './types.js';
+
+/** Returns a node's turn, or why it has none. */
+function turnOf(place: Place, facts: RestartFacts, request: RestartRequest): Turn | PlanIssue {
+  const { name: node, host, role } = place.node;
+  const found = facts[host];
+  if (found?.reachable !== true && role === 'client' && request.node === undefined)
+    return unreachableHost(host, found);
+  const inspected = found?.reachable === false ? found.error : found?.restart;
+  if (inspected !== undefined && 'target' in inspected) return { ...place, ...inspected };
+  return {
+    severity: 'blocker',
+    code: 'restart-refused',
+    host,
+    node,
+    message: msg`${node} cannot be restarted: ${inspected?.message ?? msg`no host information`}`,
+    ...(inspected?.hint === undefined ? {} : { hint: msg`${inspected.hint}` }),
+  };
+}
+
+/** Returns a datacenter's turns in groups that restart together: unhealthy servers, followers, the leader, and then the clients. */
+function batchesOf(turns: readonly Turn[], facts: RestartFacts, atOnce: number): Turn[][] {
+  const rank = ({ host }: Turn): number => {
+    const found = facts[host.name];
+    const leader = found?.reachable === true ? found.agent?.leader : undefined;
+    return !leader ? 0 : sameAddress(addressOf(leader), host.advertise) ? 2 : 1;
+  };
+  const servers = turns.filter(({ node }) => node.role === 'server').sort((a, b) => rank(a) - rank(b));
+  const clients = turns.filter(({ node }) => node.role === 'client');
+  return [
+    ...servers.map((turn) => [turn]),
+    ...clients.flatMap((_, at) => (at % atOnce === 0 ? [clients.slice(at, at + atOnce)] : [])),
+  ];
+}
+
+function addSnapshot(builder: PlanBuilder, { image, secure }: Topology, turns: readonly Turn[]): string[] {
+  const first = turns.find(changesVersion);
+  if (first === undefined || !has(first.current, 'command', 'consul snapshot')) return [];
+  const datacenter = first.datacenter.name;
+  return [
+    builder.add(
+      first.host.name,
+      { kind: 'snapshot', datacenter, image, acl: secure.acl },
+      {
+        title: msg`Save a snapshot of ${datacenter} on this computer`,
+        before: msg`only on the servers`,
+        after: msg`saved, verified and listed with the cluster’s snapshots${suggest('snapshot-list')}`,
+        risk: 'none',
+        commands: [commandLine(['raftyard', 'snapshot', 'save', 'FILE', '--datacenter', datacenter])],
+      },
+    ),
+  ];
+}
+
+function addRestart(
+  builder: PlanBuilder,
+  turn: Turn,
+  request: RestartRequest,
+  needs: readonly string[],
+): string {
+  const { node, target, running, current } = turn;
+  const { anyway, quorumWaitMs } = request;
+  const alone = request.node !== undefined;
+  const named = (version: string | undefined) =>
+    version === undefined ? msg`${target.name}` : msg`${target.name} with Consul ${version}`;
+  return builder.add(
+    node.host,
+    { kind: 'agent-restart', target, alone, ...defined({ anyway, quorumWaitMs }) },
+    {
+      node: node.name,
+      title: running ? msg`Restart agent ${node.name}` : msg`Start agent ${node.name}`,
+      before: named(current),
+      after:
+        target.form === 'unit'
+          ? msg`${named(target.version)}, restarted without leaving the cluster; a temporary drop-in in /run skips ExecStop and replaces a signal that would make it leave`
+          : msg`${named(target.version)}, restarted without leaving the cluster`,
+      risk: anyway === true ? 'high' : 'medium',
+      ...(alone || node.role === 'client' ? {} : { note: ONE_AT_A_TIME }),
+      commands: [commandLine([target.form === 'unit' ? 'systemctl' : 'docker', 'restart', target.name])],
+      needsRoot: target.form === 'unit',
+      needs,
+    },
+  );
+}
+
+function quorumIssues(turns: readonly Turn[], { anyway }: RestartRequest): PlanIssue[] {
+  const [first, second] = turns.filter(({ node, running }) => node.role === 'server' && running);
+  if (first === undefined) return [];
+  const { name, nodes } = first.datacenter;
+  const away = second === undefined ? first.node.name : msg`${first.node.name} or ${second.node.name}`;
+  if (anyway === true)
+    return [
+      {
+        severity: 'confirm',
+        code: 'restart-anyway',
+        message: msg`${away} is restarted even if ${name} loses quorum`,
+      },
+    ];
+  const servers = nodes.filter(({ role }) => role === 'server').length;
+  const message =
+    servers === 1
+      ? msg`${name} has one server: it accepts no writes while ${away} is stopped`
+      : msg`${name} has two servers: it accepts no writes while ${away} is stopped`;
+  return servers > 2 ? [] : [{ severity: 'confirm', code: 'writes-stop', message }];
+}
+
+export function planRestart(topology: Topology, facts: RestartFacts, request: RestartRequest): Plan {
+  const builder = new PlanBuilder();
+  const found = restartedNodes(topology, request).map((place) => turnOf(place, facts, request));
+  const turns = found.filter((one) => 'target' in one);
+  const datacenters = [...groupBy(turns, ({ datacenter }) => datacenter.name)];
+  builder.issues.push(
+    ...found.filter((one) => 'severity' in one),
+    ...versionIssues(turns, facts),
+    ...turns.flatMap(agentIssues),
+    ...datacenters.flatMap(([, own]) => quorumIssues(own, request)),
+  );
+  const saved =
+    request.snapshot === false ? [] : datacenters.flatMap(([, own]) => addSnapshot(builder, topology, own));
+  // The step of a host that cannot be locked is left out, so each one waits for the snapshots and the earlier servers itself.
+  const always = [...saved];
+  let previous: readonly string[] = [];
+  for (const [name, own] of datacenters)
+    for (const batch of batchesOf(own, facts, atOnceBy(topology)(name))) {
+      const needs = [...new Set([...always, ...previous])];
+      previous = batch.map((turn) => addRestart(builder, turn, request, needs));
+      if (batch[0]?.node.role === 'server') always.push(...previous);
+    }
+  return finishPlan('apply', topology, facts, builder);
+}
