@@ -1,7 +1,7 @@
 #!/bin/sh
 # What a start command meets in the hashicorp/consul image, written anew for practice hosts:
 # `agent` gets the data and configuration directories and the bind and client addresses, everything that
-# Consul knows as a command gets `consul` in front, and Consul never runs as root.
+# Consul knows as a command gets `consul` in front, and Consul drops root unless CONSUL_DISABLE_PERM_MGMT is set.
 set -eu
 
 address_of() {
@@ -50,14 +50,12 @@ agent)
   ;;
 esac
 
-if [ "${1:-}" = consul ] && [ "$(id -u)" = 0 ]; then
-  if [ -z "${CONSUL_DISABLE_PERM_MGMT:-}" ]; then
-    for directory in "$data" "$config"; do
-      if [ "$(stat -c %u "$directory")" != "$(id -u consul)" ]; then chown consul:consul "$directory"; fi
-    done
-    # As in the official image, an empty value counts too.
-    if [ -n "${CONSUL_ALLOW_PRIVILEGED_PORTS+set}" ]; then setcap cap_net_bind_service=+ep /bin/consul; fi
-  fi
+if [ "${1:-}" = consul ] && [ "$(id -u)" = 0 ] && [ -z "${CONSUL_DISABLE_PERM_MGMT+set}" ]; then
+  for directory in "$data" "$config"; do
+    if [ "$(stat -c %u "$directory")" != "$(id -u consul)" ]; then chown consul:consul "$directory"; fi
+  done
+  # As in the official image, an empty value counts too.
+  if [ -n "${CONSUL_ALLOW_PRIVILEGED_PORTS+set}" ]; then setcap cap_net_bind_service=+ep /bin/consul; fi
   # shellcheck disable=SC2016 # the inner shell expands its own arguments
   exec su -m -s /bin/sh -c 'exec "$0" "$@"' -- consul "$@"
 fi

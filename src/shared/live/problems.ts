@@ -47,6 +47,8 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'port-open': 'warning',
   'env-file-outdated': 'warning',
   'keyring-differs': 'warning',
+  'old-file-changed': 'warning',
+  'certificate-not-loaded': 'warning',
   'snapshot-old': 'warning',
   'services-truncated': 'warning',
   'node-maintenance': 'note',

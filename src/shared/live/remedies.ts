@@ -120,6 +120,8 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'service-maintenance': endMaintenance,
   'port-open': () => [PLAN],
   'keyring-differs': suggestedOrPlan,
+  'old-file-changed': { manual: msg`Raftyard does not change the old agent’s files.` },
+  'certificate-not-loaded': (problem) => [log(problem)],
   'clock-apart': { manual: msg`Raftyard does not change the clocks of hosts.` },
   'disk-filling': { manual: msg`Raftyard does not delete other files on a host.` },
 };

@@ -1,4 +1,5 @@
 /** The part of the evidence that takes a visit to every host and agent, and that watches therefore renew less often. */
+import type { IgnoredChange } from '../plan/adoption/old-files.js';
 import type { HostVitals } from '../plan/checks/vitals.js';
 import type { GoneServer } from '../plan/facts.js';
 import type { KeyringFacts } from '../plan/security/keyring-types.js';
@@ -50,6 +51,20 @@ export interface HostHealth {
   readonly timerSince?: string;
   /** TCP ports that should listen only on loopback but do not. */
   readonly open: readonly number[];
+  /** It has the record of an adoption. */
+  readonly adopted?: true;
+}
+
+/** A certificate that an agent reads from its host. Dates are in ISO 8601. */
+export interface RenewedCertificate {
+  readonly path: string;
+  /** Files that the agent could not read at its next reload or start. */
+  readonly unreadable: readonly string[];
+  /** The certificate on its HTTPS port; without one, that in the file. */
+  readonly inUse?: { readonly ends: string; readonly due: boolean } | undefined;
+  /** The file has another certificate. */
+  readonly outdated: boolean;
+  readonly caEnds?: string | undefined;
 }
 
 /** A reading is absent if the host has nothing of its kind. */
@@ -62,6 +77,9 @@ export interface HostSurvey {
   readonly certificates?:
     | Reading<Partial<Record<'ca' | 'stored' | 'served', string | undefined>>>
     | undefined;
+  /** Present in place of `certificates` if another program renews them. */
+  readonly renewed?: Reading<RenewedCertificate> | undefined;
+  readonly oldFiles?: Reading<readonly IgnoredChange[]> | undefined;
   readonly keyring?: Reading<KeyringFacts> | undefined;
   /** Running servers of this cluster that the document does not have here. `member`: it is in the gossip pool, as during a migration. */
   readonly formerServers?:

@@ -168,6 +168,8 @@ export type LiveProblemCode =
   | 'disk-filling'
   | 'port-open'
   | 'keyring-differs'
+  | 'old-file-changed'
+  | 'certificate-not-loaded'
   | 'snapshot-old'
   | 'node-id-differs'
   | 'node-differs'

@@ -2,11 +2,14 @@
  * Configuration drift: differences between the document and the hosts or Consul, derived from the plan that would correct them and grouped
  * by cause. Pure; the CLI and the app show the same groups.
  */
+
 import { parseAgentCommand } from '../consul/index.js';
+import type { Reading } from '../reading.js';
 import { type Message, msg, suggest } from '../text/index.js';
 import { placedHosts } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import { addressOf, sameAddress } from '../values/index.js';
+import type { IgnoredChange } from './adoption/old-files.js';
 import { NO_LEADER } from './cluster/leadership.js';
 import type { ContainerFacts, Facts } from './facts.js';
 import { ADOPTED_STAYS } from './host/issues.js';
@@ -58,6 +61,10 @@ const CAUSES = {
   file: {
     title: msg`Files`,
     ways: [{ by: 'apply', what: msg`apply rewrites them; manual edits are lost` }],
+  },
+  ignored: {
+    title: msg`Files that adopted agents no longer read`,
+    ways: [{ by: 'hand', what: msg`apply does not change these; resolve them manually` }],
   },
   firewall: {
     title: msg`Firewall`,
@@ -332,8 +339,14 @@ const issueDifference = ({ host, message, hint }: PlanIssue): Difference => ({
 /**
  * Returns the drift from the document, grouped by cause. Edits to the document that have not been applied count as drift.
  * @param plan of these facts, made by {@link planApply}
+ * @param oldFiles by host
  */
-export function driftOf(topology: Topology, facts: Facts, plan: Plan): Drift {
+export function driftOf(
+  topology: Topology,
+  facts: Facts,
+  plan: Plan,
+  oldFiles: ReadonlyMap<string, Reading<readonly IgnoredChange[]>> = new Map(),
+): Drift {
   const placed = placedHosts(topology);
   const found: Found[] = [...unknownVoters(topology, facts, plan)];
   const blind = plan.issues.some(({ code }) => MISSING_SECRET_CODES.has(code));
@@ -352,6 +365,12 @@ export function driftOf(topology: Topology, facts: Facts, plan: Plan): Drift {
     else if (issue.code === 'keyring-waits') found.push({ ...issueDifference(issue), cause: 'keyring' });
     else if (issue.code === 'returned-removed') found.push({ ...issueDifference(issue), cause: 'former' });
     else if (stopping.has(issue) || isOmission(issue) || isUnread(issue)) unseen.push(issueDifference(issue));
+  }
+  for (const [host, read] of oldFiles) {
+    if (read.state !== 'complete')
+      unseen.push({ host, what: msg`the old agent’s files: ${read.gap.reason}` });
+    else
+      for (const { message, hint } of read.value) found.push({ cause: 'ignored', host, what: message, hint });
   }
   const groups = (Object.keys(CAUSES) as DriftCause[]).flatMap((cause): readonly DriftGroup[] => {
     const differences = found

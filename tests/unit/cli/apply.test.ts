@@ -7,6 +7,7 @@ import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Services } from '../../../src/main/cli/services.js';
 import { output } from '../../../src/main/cli/terminal.js';
 import type { ApplySummary, UseCaseContext } from '../../../src/main/cluster/types.js';
+import type { HostLease } from '../../../src/main/host/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { problem } from '../../../src/shared/live/index.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
@@ -47,13 +48,15 @@ interface Fake {
   readonly apply?: (plan: Plan, context: UseCaseContext) => Promise<ApplySummary>;
   readonly preflight?: Fakes['preflight'];
   readonly history?: Fakes['history'];
+  readonly lease?: HostLease;
 }
 
-function cluster({ facts = bare, summary = GOOD, apply, preflight, history }: Fake = {}): Services {
+function cluster({ facts = bare, summary = GOOD, apply, preflight, history, lease }: Fake = {}): Services {
   return fakeServices({
     ...(history === undefined ? {} : { history }),
     createConnector: () => ({
-      connect: () => Promise.reject(new Error('no host may be dialled here')),
+      connect: () =>
+        lease ? Promise.resolve(lease) : Promise.reject(new Error('no host may be dialled here')),
       close: async () => {
         closed += 1;
       },
@@ -138,8 +141,13 @@ describe('drift', () => {
   it('exits with 0 without drift, 2 with drift, and 1 when drift is unknown', async () => {
     const error = new RaftyardError('host-unreachable', msg`gone`).toEnvelope();
     const docker03 = { host: 'docker03', reachable: false as const, error };
+    // A host without the record of an adoption.
+    const lease = {
+      connection: { script: async () => ({ stdout: '' }) },
+      release: () => undefined,
+    } as unknown as HostLease;
     const drifts = async (facts: Facts, ...more: string[]) =>
-      await raftyard(['drift', document, ...more], fakeIo(), cluster({ facts }));
+      await raftyard(['drift', document, ...more], fakeIo(), cluster({ facts, lease }));
     expect(await drifts(done)).toMatchObject({ code: 0, stdout: expect.stringContaining('No drift') });
     const missing = await drifts(bare, '--json');
     expect([missing.code, JSON.parse(missing.stdout)]).toMatchObject([2, { state: 'drift' }]);

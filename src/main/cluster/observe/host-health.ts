@@ -14,6 +14,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { addressOf, isLoopback, isUnspecified, sameAddress } from '../../../shared/values/index.js';
 import { type Sections, sections } from '../../host/firewall/sections.js';
 import type { HostConnection } from '../../host/types.js';
+import { directoryOf } from '../adoption/host-record.js';
 import { clockOffset, parseDisk, parseListeners } from '../preflight/parse.js';
 import { HOST_HEALTH_SCRIPT } from '../preflight/script.js';
 import { parseState } from '../state-file.js';
@@ -32,7 +33,7 @@ for unit in k i; do
 done
 `;
 
-const SCRIPT = `(\n${HOST_HEALTH_SCRIPT})\nshift 3\n${DISKS_SCRIPT}`;
+const SCRIPT = `(\n${HOST_HEALTH_SCRIPT})\nshift 3\n${DISKS_SCRIPT}[ ! -d "$4" ] || echo adopted=yes\n`;
 
 const TIMEOUT_MS = 10_000;
 /** Our record has at most 256 KiB. */
@@ -90,6 +91,7 @@ export async function readHostHealth(
     workdir,
     `raftyard-${id.slice(0, 8)}-`,
     visibleIn(dataDir) ?? '',
+    directoryOf(id),
   ];
   const sent = Date.now();
   const { stdout } = await connection.script(SCRIPT, args, {
@@ -124,6 +126,7 @@ export async function readHostHealth(
   );
   return {
     open,
+    ...(all.has('adopted') && { adopted: true }),
     disks: disksOf(all, isInDocker(own), dataDir),
     vitals: { clockOffsetMs: offset, latencyMs: received - sent, diskFreeBytes: parseDisk(disk) },
     gone: state?.clusterId === id ? (state.gone ?? []) : [],

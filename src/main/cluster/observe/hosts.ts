@@ -1,4 +1,5 @@
 /** Reads what can be seen only on a host: its health, certificate files, keyrings, logs and former servers. */
+
 import { hooks } from '../../../shared/capabilities/contract/index.js';
 import {
   CLUSTER_LABEL,
@@ -26,6 +27,7 @@ import { sameAddress } from '../../../shared/values/index.js';
 import { expiryOf } from '../../consul/certificates.js';
 import type { HostConnection } from '../../host/types.js';
 import { MAIN_PARTS } from '../capabilities.js';
+import { readIgnoredChanges } from '../old-files/changes.js';
 import { ignoresKeyringFiles, readKeyring } from '../preflight/keyring.js';
 import { type FileReader, hostPath, throughDocker, throughMounts } from '../preflight/mounted-files.js';
 import { nodeIdIn } from '../preflight/voted.js';
@@ -35,6 +37,7 @@ import type { NodeLocation } from '../sessions/servers.js';
 import { containerOf, isInDocker, runningServers } from './containers.js';
 import { readHostHealth } from './host-health.js';
 import type { Source } from './observer.js';
+import { readRenewed } from './renewed.js';
 import { aliveIn, type Round } from './round.js';
 import { readServerSets } from './server-sets.js';
 import { readRejectedTokens, TOKENS_AT_ONCE } from './tokens.js';
@@ -196,11 +199,20 @@ async function readWithAgent({
   return { capabilities, cause: causes && visibleIn(causes)?.[0] };
 }
 
+async function readOldFiles({ observer, signal, host, node }: Visit): Promise<HostSurvey['oldFiles']> {
+  if (host.unmanaged !== undefined) return undefined;
+  const read = await observer.on(host.name, signal, (connection) =>
+    readIgnoredChanges(connection, observer.access.topology, node),
+  );
+  return read.state === 'complete' ? read.value : unavailable(read.gap);
+}
+
 async function surveyHost(round: Round, host: Host, visit: Visit | undefined): Promise<HostSurvey> {
   const { observer, signal, ready } = round;
   const { topology, secrets } = observer.access;
   const savesDaily = visit !== undefined && dailyKept(topology, visit.node) !== undefined;
-  const [health, certificates, keyring, formerServers, withAgent] = await Promise.all([
+  const tls = host.unmanaged === undefined && topology.secure.tls ? host.runtime?.tls : undefined;
+  const [health, certificates, renewed, keyring, formerServers, withAgent] = await Promise.all([
     observer.on(host.name, signal, async (connection, own) =>
       readHostHealth(connection, topology, {
         savesDaily,
@@ -208,7 +220,10 @@ async function surveyHost(round: Round, host: Host, visit: Visit | undefined): P
         signal: own,
       }),
     ),
-    visit && readCertificates(visit),
+    tls ? undefined : visit && readCertificates(visit),
+    visit &&
+      tls &&
+      observer.on(host.name, signal, (connection, own) => readRenewed(connection, visit.node, tls, own)),
     visit && readOwnKeyring(visit),
     readFormerServers(round, host, visit?.node),
     visit && readWithAgent(visit),
@@ -225,6 +240,8 @@ async function surveyHost(round: Round, host: Host, visit: Visit | undefined): P
     savesDaily,
     health,
     certificates,
+    renewed,
+    oldFiles: visit && visibleIn(health)?.adopted && (await readOldFiles(visit)),
     keyring,
     formerServers,
     capabilities: [],

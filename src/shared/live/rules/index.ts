@@ -1,4 +1,5 @@
 /** Finds a cluster's problems in the evidence, for `status`, `watch` and the window. Pure. */
+
 import { withRunnableHints } from '../../availability.js';
 import { visibleIn } from '../../reading.js';
 import type { HidingGap } from '../alerts.js';
@@ -6,6 +7,7 @@ import type { Evidence } from '../evidence.js';
 import { bySeverity } from '../problems.js';
 import { withSafeHints } from '../server-sets.js';
 import type { LiveDatacenter, LiveProblem } from '../types.js';
+import { ADOPTED_RULES } from './adopted.js';
 import { BACKUP_RULES } from './backups.js';
 import { FEDERATION_RULES } from './federation.js';
 import { gapProblems } from './gaps.js';
@@ -25,6 +27,7 @@ const RULES = [
   SERVICE_RULES,
   FEDERATION_RULES,
   HOST_RULES,
+  ADOPTED_RULES,
   BACKUP_RULES,
 ].flat();
 

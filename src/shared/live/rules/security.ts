@@ -90,7 +90,9 @@ export const SECURITY_RULES = [
             ? unavailable(leader.gap, leader.at)
             : self,
     }),
-    check: ({ self: { security } }, { place }, { evidence }) => {
+    check: ({ self: { security } }, { place }, cluster) => {
+      const { evidence } = cluster;
+      if (eachHost(cluster).some(({ ofNode, renewed }) => renewed && ofNode.node === place.node)) return [];
       const { endsSoon, expired, certificateEnds = '' } = security ?? {};
       const message = evidence.offers.agents
         ? msg`the certificate of ${place.node} expires at ${certificateEnds}; the next apply renews it`

@@ -99,6 +99,7 @@ export type AdoptionAction =
 export type AdoptionIssueCode =
   | 'adoption'
   | 'adoption-certificates'
+  | 'adoption-files'
   | 'adoption-impossible'
   | 'adoption-keyring'
   | 'adoption-loses'

@@ -1,5 +1,6 @@
 import type Docker from 'dockerode';
 import { CONFIG_LABEL } from '../../../../shared/desired/index.js';
+import { ownerOf } from '../../../../shared/desired/runtime.js';
 import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
@@ -11,8 +12,9 @@ import { waitForAgentHealthy } from '../gate.js';
 import { assertReadsLog } from '../raft-log.js';
 import type { StepResult } from '../scheduler.js';
 import { removeAnonymous, removeCopied } from './carry-data.js';
-import { optionsOnHost } from './create-options.js';
+import { optionsOnHost, withoutRefusedLimit } from './create-options.js';
 import { ignoreNotModified, STOP_SECONDS } from './halt.js';
+import { giveData } from './runtime.js';
 
 /** Stops a container, and kills it after 20 seconds; does nothing if it is already stopped. */
 export const ensureStopped = async (container: Docker.Container): Promise<void> =>
@@ -73,12 +75,21 @@ export async function createAndStart(
 ): Promise<void> {
   const docker = await context.connection.docker();
   clockStart(context);
-  const container = await docker.createContainer(known ?? (await optionsOnHost(context, desired)));
+  const options = known ?? (await optionsOnHost(context, desired));
+  const container = await docker.createContainer(options);
   await assertReadsLog(context, desired, container).catch(async (error: unknown) => {
     await container.remove();
     throw error;
   });
-  await container.start();
+  if (ownerOf(desired) !== undefined) await giveData(context, desired, ownerOf(desired));
+  try {
+    await container.start();
+  } catch (error) {
+    const modest = withoutRefusedLimit(options, error);
+    context.output('Docker refused the limit of open files; the agent has its default\n');
+    await container.remove();
+    return await createAndStart(context, desired, modest);
+  }
   await assertRunning(context, container, desired.name);
 }
 

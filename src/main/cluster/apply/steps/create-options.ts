@@ -1,11 +1,16 @@
 /** The options with which an agent's container is created. */
+
 import type Docker from 'dockerode';
 import { FILE_LOG_DRIVERS } from '../../../../shared/desired/agent-config/log.js';
 import { DOCKER_SOCKET, mountText } from '../../../../shared/desired/index.js';
+import { ownerOf, runtimeLists } from '../../../../shared/desired/runtime.js';
 import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
+import { defined } from '../../../../shared/values/defined.js';
+import { engineLimits, openFilesFor } from '../../../host/docker/open-files.js';
 import type { StepContext } from '../context.js';
+import { assertMountsExist } from './runtime.js';
 
 /** Returns the Engine API's options for the desired container, equivalent to the start script's `docker run`. */
 export function createOptions(
@@ -14,11 +19,12 @@ export function createOptions(
   dockerGroup?: string,
   /** The engine's log driver, for a container whose log is to be limited. */
   logDriver = '',
+  openFiles?: number,
 ): Docker.ContainerCreateOptions {
   return {
     name: container.name,
     ...(container.dockerUser === undefined || dockerGroup === undefined
-      ? {}
+      ? defined({ User: ownerOf(container) })
       : { User: `${container.dockerUser}:${dockerGroup}` }),
     Hostname: container.hostname,
     Image: container.image,
@@ -32,6 +38,8 @@ export function createOptions(
       ...(container.logOptions !== undefined && FILE_LOG_DRIVERS.includes(logDriver)
         ? { LogConfig: { Type: logDriver, Config: { ...container.logOptions } } }
         : {}),
+      ...(openFiles !== undefined && { Ulimits: [{ Name: 'nofile', Soft: openFiles, Hard: openFiles }] }),
+      ...Object.fromEntries(runtimeLists(container).map(({ api, values }) => [api, values])),
       Binds: container.mounts.map((mount) => mountText(mount)),
     },
   };
@@ -57,5 +65,22 @@ export async function optionsOnHost(
   const group = desired.dockerUser === undefined ? undefined : await dockerGroup(context);
   const engine: { readonly LoggingDriver?: string } =
     desired.logOptions === undefined ? {} : await docker.info();
-  return createOptions(desired, group, engine.LoggingDriver);
+  await assertMountsExist(context, desired);
+  const limits = await engineLimits(context.connection).catch(() => undefined);
+  return createOptions(
+    desired,
+    group,
+    engine.LoggingDriver,
+    openFilesFor(limits, desired.runtime?.openFiles),
+  );
+}
+
+/** Returns the options without their limit of open files, if the engine has refused it. @throws any other error */
+export function withoutRefusedLimit(
+  options: Docker.ContainerCreateOptions,
+  error: unknown,
+): Docker.ContainerCreateOptions {
+  const { Ulimits, ...HostConfig } = options.HostConfig ?? {};
+  if (Ulimits === undefined || !/rlimit/i.test(String(error))) throw error;
+  return { ...options, HostConfig };
 }

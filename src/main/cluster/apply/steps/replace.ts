@@ -2,6 +2,7 @@
 
 import type Docker from 'dockerode';
 import { backupContainerName, CLUSTER_LABEL, NODE_LABEL } from '../../../../shared/desired/labels.js';
+import { ownerOf } from '../../../../shared/desired/runtime.js';
 import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
 import { nextVolume } from '../../../../shared/plan/host/data-move.js';
@@ -32,6 +33,7 @@ import {
 } from './containers.js';
 import { discardBackups, restoreBackups } from './former-files.js';
 import { haltContainer, ignoreNotModified, stopWithoutLeaving } from './halt.js';
+import { assertMountsExist, giveData, ownerOfExisting } from './runtime.js';
 
 /** Returns a container's name without Docker's leading slash. */
 const nameOf = (container: Docker.ContainerInspectInfo): string => container.Name.replace(/^\//, '');
@@ -134,6 +136,7 @@ async function replaceNow(
     await assertReadsLog(context, desired, old, version).catch((error: unknown) =>
       error instanceof RaftyardError ? restoreOldFiles(context, error) : undefined,
     );
+    await assertMountsExist(context, desired).catch((error: unknown) => restoreOldFiles(context, error));
     const kept = await backupContainer(context, docker, action, was);
     const beforeStop = live
       ? await prepareToStop(context, node).catch((error) => restoreOldFiles(context, error))
@@ -161,7 +164,10 @@ async function replaceNow(
     const successor = docker.getContainer(desired.name);
     const up = (): Promise<void> => assertRunning(context, successor, desired.name);
     try {
-      await createAndStart(context, await carryData(context, last.was, desired));
+      const next = await carryData(context, last.was, desired);
+      if (ownerOf(next) === undefined && [was, last.was].some(ownerOfExisting))
+        await giveData(context, next, undefined);
+      await createAndStart(context, next);
       // The plan has asked before it gives up data that is on no volume.
       const sole = volumeOf(last.was) === undefined ? undefined : beforeStop?.sole;
       if (beforeStop !== undefined)
@@ -323,6 +329,7 @@ async function restartOldContainer(
     () => true,
     () => false,
   );
+  if (ownerOfExisting(was) !== ownerOf(desired)) await giveData(context, desired, ownerOfExisting(was));
   await old.start().catch(ignoreNotModified);
   await assertRunning(context, old, name);
   return kept;

@@ -22,7 +22,7 @@ const keysOf = (protocol: Protocol, key: string): string[] => [
   key,
 ];
 
-const filesOf = ({ config }: Source, protocol: Protocol) => ({
+export const filesOf = ({ config }: Pick<Source, 'config'>, protocol: Protocol) => ({
   ca: config.text(...keysOf(protocol, 'ca_file'), ...keysOf(protocol, 'ca_path')),
   certificate: config.text(...keysOf(protocol, 'cert_file')),
   key: config.text(...keysOf(protocol, 'key_file')),
@@ -93,7 +93,7 @@ const renewal = (hasKey: boolean, ends: string): PlanIssue =>
     : {
         severity: 'confirm',
         code: 'adoption-certificates',
-        message: msg`The agents keep their certificates; the first expires at ${ends}. Without the CA’s key, you must renew them and supply those of new nodes. Changes to the old files no longer reach the agents`,
+        message: msg`The agents keep their certificates; the first expires at ${ends}. Without the CA’s key, you must renew them and supply those of new nodes`,
         hint: msg`Plans ask for each certificate when it is needed. To let Raftyard issue them, adopt with the CA’s key.`,
       };
 

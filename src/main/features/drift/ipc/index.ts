@@ -7,6 +7,7 @@ import { findDrift } from '../operations.js';
 
 export function driftHandlers(cluster: ClusterOperations, watched: () => Topology) {
   return {
-    'live:drift': () => findDrift(cluster, watched(), { unlock: false }),
+    // The window links drift to the plan, and lists changes to an adopted agent's old files among the problems.
+    'live:drift': () => findDrift(cluster, watched(), { unlock: false, planOnly: true }),
   } satisfies SomeHandlers;
 }
