@@ -80,9 +80,17 @@ const readsAnyName = (options: readonly AgentOption[]): boolean =>
   valuesOf(options, 'config-format').length > 0;
 
 /** Consul reads options with lists first, then files, the other options, and `-hcl`. Source: Consul's agent/config/builder.go */
-function configurationOf(sources: readonly Source[], options: readonly AgentOption[]): AgentConfiguration {
+export function configurationOf(
+  sources: readonly Source[],
+  options: readonly AgentOption[],
+): AgentConfiguration {
+  const parserOf = (name: string) =>
+    (valuesOf(options, 'config-format').at(-1) ?? name).endsWith('hcl') ? 'hcl' : 'json';
   const parsed = [...sources, ...valuesOf(options, 'hcl').map((text) => ({ name: '-hcl', text }))].map(
-    ({ name, text }) => ({ name, config: text === undefined ? undefined : parseConsulFile(text) }),
+    ({ name, text }) => ({
+      name,
+      config: text === undefined ? undefined : parseConsulFile(text, parserOf(name)),
+    }),
   );
   const files = parsed.flatMap(({ name, config }) => (isMapping(config) ? [{ name, config }] : []));
   const ofOptions = (lists: boolean): ConsulConfig[] =>

@@ -14,6 +14,7 @@ import { type ConsulApi, consulApi } from '../../consul/client.js';
 import { runInContainer } from '../../consul/exec-http.js';
 import type { HostConnection } from '../../host/types.js';
 import { readSmall } from '../../store/small-file.js';
+import { translatedKeys } from './security/older-keys.js';
 import { securityOf } from './security/settings.js';
 import { Configuration, type Source } from './security/source.js';
 
@@ -51,7 +52,13 @@ function sourceOf({ node, host, connection, agent }: OldAgent, management: strin
     host: host.name,
     role: node.role,
     version: agent.version,
-    config: new Configuration(agent.config),
+    config: new Configuration(
+      agent.config,
+      translatedKeys(
+        agent.files.map(({ config }) => config),
+        agent.version,
+      ),
+    ),
     dataDir: agent.dataDir,
     async read(relative) {
       const path = posix.resolve('/', agent.cwd, relative);

@@ -38,11 +38,15 @@ function merged(before: ConfigValue | undefined, value: ConfigValue, path = ''):
   return Object.fromEntries(all);
 }
 
-/** Returns a file with its top-level keys in lower case, and `check` and `service` as list entries, since each file may have one. */
+const SINGLE = /^(check|service)$/i;
+
+/** Returns a file with its top-level keys in lower case, and `check` and `service` as list entries, which follow the file's lists. */
 const spelled = (file: ConsulConfig): ConsulConfig[] =>
-  Object.entries(file).map(([key, value]) => ({
-    [key.toLowerCase().replace(/^(check|service)$/, '$1s')]: value,
-  }));
+  Object.entries(file)
+    .sort(([a], [b]) => Number(SINGLE.test(a)) - Number(SINGLE.test(b)))
+    .map(([key, value]) => ({
+      [key.toLowerCase().replace(SINGLE, '$1s')]: value,
+    }));
 
 /** Returns the configuration that results from an agent's files. @param files in the order in which the agent reads them */
 export function mergedFiles(files: readonly ConsulConfig[]): ConsulConfig {

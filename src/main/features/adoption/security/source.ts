@@ -11,9 +11,13 @@ export class Configuration {
   readonly #values: ReadonlyMap<string, unknown>;
   readonly #asked = new Set<string>();
 
-  constructor(readonly whole: ConsulConfig) {
+  /** @param overrides values by dotted key */
+  constructor(
+    readonly whole: ConsulConfig,
+    overrides: ReadonlyMap<string, unknown> = new Map(),
+  ) {
     const named = [...entriesOf(whole)].filter(({ path }) => typeof path.at(-1) === 'string');
-    this.#values = new Map(named.map(({ path, value }) => [dotted(path), value]));
+    this.#values = new Map([...named.map(({ path, value }) => [dotted(path), value] as const), ...overrides]);
   }
 
   /** Returns the value of the first of these dotted keys that is set. */
