@@ -59,6 +59,8 @@ export interface Execution {
   readonly hasNothingToDo?: (planned: PlannedChange) => boolean;
   /** Called after the plan was shown. */
   readonly shown?: (plan: Plan) => void;
+  /** Asks further questions before {@link question}, and returns whether the user agreed. */
+  readonly agrees?: (plan: Plan) => Promise<boolean>;
   /** Called once the plan is confirmed and its hosts are locked, before the first step. */
   readonly begins?: () => Promise<void>;
   /** Returns the error for a declined plan. */
@@ -111,7 +113,8 @@ export async function runChange(
   // Do not ask about a plan that cannot be applied or changes nothing.
   if (planned.needsConfirmation) {
     if (app.json) app.err.line(msg`${planned.request.title} · ${planSummary(planned)}`);
-    if (!(await app.confirm(question))) throw execution.refusal?.(plan) ?? declined();
+    if ((await execution.agrees?.(plan)) === false || !(await app.confirm(question)))
+      throw execution.refusal?.(plan) ?? declined();
   }
   const onBegin = async (): Promise<void> => {
     if (planned.applicable) await execution.begins?.();

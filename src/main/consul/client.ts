@@ -32,7 +32,7 @@ import {
   servicesAnswer,
   wanCoordinatesAnswer,
 } from './schemas.js';
-import { type Self, type Setup, selfAnswer, setupAnswer } from './self.js';
+import { debugConfigAnswer, type Self, type Setup, selfAnswer, setupAnswer } from './self.js';
 import type { ServiceInstance } from './service-instance.js';
 import { type SnapshotApi, snapshotMethods } from './snapshot.js';
 
@@ -74,6 +74,8 @@ export interface ConsulApi
   self(): Promise<Self>;
   /** Returns how the agent was set up: addresses, ports, expected servers. */
   setup(): Promise<Setup>;
+  /** Returns the agent's effective configuration. Its fields differ between versions, and may contain secrets. */
+  debugConfig(): Promise<Readonly<Record<string, unknown>>>;
   /** Returns LAN members, or WAN members (servers only) with `wan`. */
   members(options?: { readonly wan?: boolean }): Promise<Member[]>;
   /** null if this Consul has no such endpoint (before 0.7) or, without `throwIfDenied`, denies access. */
@@ -150,6 +152,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
     leader: (from) => get(leaderAnswer, `/v1/status/leader${datacenterQuery(from)}`),
     peers: () => get(peersAnswer, '/v1/status/peers'),
     self: () => get(selfAnswer, '/v1/agent/self'),
+    debugConfig: () => get(debugConfigAnswer, '/v1/agent/self'),
     setup: () => get(setupAnswer, '/v1/agent/self'),
     members: ({ wan = false } = {}) => get(membersAnswer, `/v1/agent/members${wan ? '?wan=1' : ''}`),
     // Stale: answered from this server's own state, even without a leader.

@@ -195,3 +195,7 @@ function dnsOf(answer: Answer): DnsSettings {
 }
 
 export const dnsAnswer = selfBase.transform(dnsOf);
+
+export const debugConfigAnswer = z
+  .object({ DebugConfig: z.looseObject({ NodeName: z.string(), ServerMode: z.boolean() }) })
+  .transform(({ DebugConfig }) => DebugConfig);

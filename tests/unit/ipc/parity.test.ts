@@ -213,6 +213,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
       '--undo': 'options.adoption',
       '--install-docker': 'options.installDocker',
       '--dry-run': because('the app shows every plan before it runs'),
+      '--accept-loss': because('the app asks for confirmation'),
       '--accept-losses': because('the app asks for confirmation'),
     },
   ],

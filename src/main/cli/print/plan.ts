@@ -107,7 +107,7 @@ export function issueLines(issues: readonly Issue[], style: Style, verbose = fal
       issue.host === undefined ||
       issue.message.split(/[^\w.-]+|\.(?!\w)/).some((word) => word === issue.host || word === issue.node);
     return [
-      `${style(...ISSUE[issue.severity])} ${issue.code}: ${isPlaced ? '' : `${issue.host}: `}${issue.message}`,
+      `${style(...ISSUE[issue.severity])} ${issue.code}${issue.loss === undefined ? '' : ` [${issue.loss}]`}: ${isPlaced ? '' : `${issue.host}: `}${issue.message}`,
       ...(issue.hint === undefined ? [] : [`    ${issue.hint}`]),
       ...(subjectOf(first) === '' ? [] : similarLines(others, style)),
     ];

@@ -4,12 +4,13 @@ import { posix } from 'node:path';
 import { imageFamily, isEnterprise } from '../../../shared/consul/index.js';
 import { readsWal } from '../../../shared/desired/log-store.js';
 import { statePath } from '../../../shared/desired/paths.js';
-import { lossIssue } from '../../../shared/plan/adoption/losses.js';
+import { lossIssue, subjectsOf } from '../../../shared/plan/adoption/losses.js';
 import type { OldAgent } from '../../../shared/plan/adoption/types.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { isMapping, mergeConfigs } from '../../../shared/topology/agent-config/values.js';
 import { type Node, SECURE_PARTS, SETTINGS, type Topology } from '../../../shared/topology/index.js';
+import { show } from '../../../shared/topology/text.js';
 import { reaches, sameAddress } from '../../../shared/values/index.js';
 import { DATA_ENTRIES } from '../../cluster/adoption/data.js';
 import { logStoreOf, refuseSplitData } from '../../cluster/adoption/log-store.js';
@@ -18,8 +19,14 @@ import type { RunningAgent } from '../../cluster/discovery/discovery.js';
 import type { ConsulApi, Self, Setup } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
 import { originOf, pathOnHost } from './origin.js';
-import { publishedListeners, type Runtime, readRuntime, registeredCommands } from './runtime.js';
-import { compareSettings } from './settings.js';
+import {
+  changedFiles,
+  publishedListeners,
+  type Runtime,
+  readRuntime,
+  registeredCommands,
+} from './runtime.js';
+import { compareSettings, listenerLoss } from './settings.js';
 import { surroundingsOf } from './surroundings.js';
 
 /** The first version that reports its listeners, and takes `-hcl`. */
@@ -109,13 +116,13 @@ async function checkDisk(
 export async function describeAgent(
   topology: Topology,
   inspected: Inspected,
-): Promise<{ readonly agent: OldAgent; readonly issues: readonly PlanIssue[] }> {
+): Promise<{ readonly agent: OldAgent; readonly issues: readonly PlanIssue[] } & Pick<Runtime, 'settings'>> {
   const { node, connection, api, agent } = inspected;
   const { container } = agent;
   refuseVersion(agent, agent.version);
   const self = await api.self();
   refuseVersion(agent, self.version);
-  const [setup, runtime] = await Promise.all([api.setup(), readRuntime(connection)]);
+  const [setup, runtime] = await Promise.all([api.setup(), readRuntime(api)]);
   refuseNetwork(agent, self, setup, runtime);
   // The agent knows best: its files may have changed since it started.
   const own =
@@ -136,19 +143,27 @@ export async function describeAgent(
   const store =
     self.server && (await logStoreOf(connection, { config: agent.config, version: self.version, dataDir }));
   const log = store === 'wal' && !readsWal(self.version, undefined) ? { wal: true as const } : {};
-  const { dropped, losses, clusterKeys, ...kept } = compareSettings(topology, node, agent, {
-    ...runtime,
-    ...log,
-    commands: await registeredCommands(connection, dataDir),
-  });
+  const { dropped, changed, announced, losses, clusterKeys, ...kept } = compareSettings(
+    topology,
+    node,
+    agent,
+    {
+      ...runtime,
+      ...log,
+      commands: await registeredCommands(connection, dataDir),
+      checks: await api.agentChecks(),
+    },
+  );
+  const edited = await changedFiles(connection, agent, self.version);
   const { listen, lost } =
     container?.address === undefined
       ? { listen: runtime.listen, lost: [] }
       : publishedListeners(runtime.listen, container.info.NetworkSettings.Ports);
-  const confirm = (code: PlanIssue['code'], text: Message): PlanIssue => ({
+  const confirm = (text: Message): PlanIssue => ({
     severity: 'confirm',
-    code,
+    code: 'adoption-settings',
     host: node.host,
+    node: node.name,
     message: msg`${node.name}: ${text}`,
   });
   const isOn = { gossip: self.gossip?.encrypted, tls: self.tls?.configured, acl: self.acl?.enabled };
@@ -167,10 +182,12 @@ export async function describeAgent(
     listen,
     clusterKeys: { ...clusterKeys, ...(moves ? { workdir: OTHER_WORKDIR } : {}) },
     ...kept,
+    announced: edited.length === 0 ? announced : [...announced, 'files:changed'],
   };
   const around = await surroundingsOf(topology, inspected, described);
   const settings = [...dropped, ...found.dropped].filter((name) => !around.kept?.includes(name));
   return {
+    settings: runtime.settings,
     agent: {
       ...described,
       ...around.record,
@@ -179,18 +196,28 @@ export async function describeAgent(
     },
     issues: [
       ...(around.issues ?? []),
-      ...[
-        ...losses,
-        ...found.losses,
-        ...(around.losses ?? []),
-        ...(lost.length === 0 ? [] : [msg`it no longer listens on ${lost}`]),
-      ].map((loss) => lossIssue(node, 'name' in loss ? loss : { name: 'other', text: loss })),
+      ...[...losses, ...found.losses, ...(around.losses ?? []), ...lost.map(listenerLoss)].map((loss) =>
+        lossIssue(node, 'name' in loss ? loss : { name: 'other', text: loss }),
+      ),
       ...[
         ...(settings.length === 0 ? [] : [msg`these settings are not kept: ${settings}`]),
         ...(listen.http === undefined
           ? [msg`it will also serve plain HTTP on the host’s loopback address, which Raftyard needs`]
           : []),
-      ].map((text) => confirm('adoption-settings', text)),
+        ...(edited.length === 0
+          ? []
+          : [
+              msg`${edited.map(show)} changed after it started, and its Consul does not report what it has reloaded: services, checks and reloadable settings are taken from the files without a comparison`,
+            ]),
+      ].map(confirm),
+      ...(changed.length === 0
+        ? []
+        : [
+            {
+              ...confirm(msg`the document adds or changes ${changed.map(show)}`),
+              affects: { checks: subjectsOf(changed, 'check') },
+            },
+          ]),
     ],
   };
 }

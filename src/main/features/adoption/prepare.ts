@@ -1,6 +1,7 @@
 /** Inspects the old agents, and derives the document of the adopted cluster. Changes nothing. */
 
 import PQueue from 'p-queue';
+import { desiredNodes } from '../../../shared/desired/index.js';
 import { statePath } from '../../../shared/desired/paths.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import type { AdoptionRequest } from '../../../shared/ipc/types.js';
@@ -13,6 +14,7 @@ import { msg, suggest } from '../../../shared/text/index.js';
 import type { ConsulConfig } from '../../../shared/topology/agent-config/values.js';
 import { allNodes, type Host, isSecured, type Node, type Topology } from '../../../shared/topology/index.js';
 import { isSecretReference } from '../../../shared/values/index.js';
+import type { EffectiveSettings } from '../../cluster/adoption/effective-settings.js';
 import { readRecord } from '../../cluster/adoption/host-record.js';
 import { impossible, Refusal } from '../../cluster/adoption/refusal.js';
 import { hasOwnContainer, withToken } from '../../cluster/adoption/route.js';
@@ -26,6 +28,7 @@ import { Absent } from '../../consul/refusals.js';
 import type { HostConnection } from '../../host/types.js';
 import { type ConnectionOf, withHosts } from '../../host/with-host.js';
 import { describeAgent, type Inspected } from './describe.js';
+import { announceAgain, announceManaged } from './managed-settings.js';
 import { isStillThere } from './origin.js';
 import { inheritSecurity } from './security.js';
 import { handoverIssues, replayBlockers, undoIssues } from './way-back.js';
@@ -35,6 +38,7 @@ interface Seen {
   readonly adopted?: AdoptedHost;
   /** Present if the record describes the agent as it runs now. */
   readonly running?: Inspected;
+  readonly settings?: EffectiveSettings;
   readonly issues?: readonly PlanIssue[];
   /** A run has finished here with this document's working directory. */
   readonly settled?: boolean;
@@ -112,6 +116,7 @@ async function inspect(
     issues: undo
       ? []
       : [...described.issues, ...(await handoverIssues({ topology, node, connection }, adopted))],
+    settings: described.settings,
   };
 }
 
@@ -189,7 +194,19 @@ async function prepareWith(
   const document = undo ? importedDocument(text, written, records) : managed;
   // An invalid result must fail now, not after the agents have changed.
   topologyOf(document);
-  return { undo, topology: topologyOf(managed), document, hosts, secrets, issues };
+  const topology = topologyOf(managed);
+  const reported = new Map(seen.map(({ host, settings }) => [host.name, settings]));
+  for (const node of undo ? [] : desiredNodes(topology)) {
+    const [host, settings] = [hosts[node.host], reported.get(node.host)];
+    if (host === undefined || host.stage === 'adopted') continue;
+    const { agent, ...named } =
+      settings === undefined
+        ? announceAgain(node, host.record.agent)
+        : announceManaged(node, host.record.agent, settings);
+    hosts[node.host] = { ...host, record: { ...host.record, agent } };
+    issues.push(...named.issues);
+  }
+  return { undo, topology, document, hosts, secrets, issues };
 }
 
 /** @throws RaftyardError usage, invalid-topology, cancelled */

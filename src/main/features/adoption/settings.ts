@@ -1,18 +1,23 @@
 /** Compares an old agent's configuration with the document: what adoption adds to it, and what is lost. Only keys are named, never values. */
 
+import { settingsOf } from '../../../shared/consul/option-keys.js';
 import { digestOf } from '../../../shared/digest.js';
 import { HOST_ONLY } from '../../../shared/plan/adoption/document.js';
+import type { Loss } from '../../../shared/plan/adoption/losses.js';
 import type { DocumentKeys, OldAgent } from '../../../shared/plan/adoption/types.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { effectiveConfig, isFilled } from '../../../shared/topology/agent-config/keys.js';
-import { mergeConfigs } from '../../../shared/topology/agent-config/values.js';
+import { type ConsulConfig, mergeConfigs } from '../../../shared/topology/agent-config/values.js';
 import { agentOption } from '../../../shared/topology/fields.js';
 import { hostOf, type Node, type Topology } from '../../../shared/topology/index.js';
-import { fields, list, writtenAt } from '../../../shared/topology/lenient.js';
+import { list, writtenAt } from '../../../shared/topology/lenient.js';
 import { show } from '../../../shared/topology/text.js';
 import { flagName } from '../../../shared/versions/index.js';
+import { leavesOf } from '../../cluster/adoption/effective-settings.js';
+import { setsField } from '../../cluster/adoption/setting-fields.js';
 import type { RunningAgent } from '../../cluster/discovery/discovery.js';
 import { importConfig } from '../import/settings.js';
+import { compareDefinitions, fieldOf, type Registered } from './definitions.js';
 import type { Runtime } from './runtime.js';
 
 /** Settings that `config` rejects, with the agent option that keeps each. */
@@ -29,9 +34,12 @@ const HANDLED = new RegExp(
     ...Object.keys(AS_OPTIONS),
     'encrypt.*|acl.*|tls.*|verify_.*|ca_file|ca_path|cert_file|key_file|server_name|auto_encrypt|auto_config|primary_datacenter',
     'bind_addr|addresses|ports|unix_sockets|node_id|services|checks|watches|autopilot|performance\\.raft_multiplier',
-    'disable_update_check|server_rejoin_age_max',
+    'disable_update_check|server_rejoin_age_max|enable_local_script_checks|leave_on_terminate|translate_wan_addrs',
   ].join('|')})(\\.|$)`,
 );
+
+/** Handled keys whose loss the plan names among the security settings. */
+const LOST_SECURITY = /(cipher_suites|tls_min_version|disabled_ttl)$/;
 
 /** Consul's default; Raftyard's is 1. */
 const DEFAULT_MULTIPLIER = 5;
@@ -39,8 +47,10 @@ const DEFAULT_MULTIPLIER = 5;
 interface Compared extends Pick<OldAgent, 'options' | 'nodeKeys' | 'clusterKeys'> {
   /** Keys that the new agent does not have, or has with another value. */
   readonly dropped: readonly string[];
-  /** What applications may depend on, and the new agent cannot do. */
-  readonly losses: readonly Message[];
+  /** Keys and options that only the document has, and `service:ID` or `check:ID` for what it adds or changes. */
+  readonly changed: readonly string[];
+  readonly losses: readonly Loss[];
+  readonly announced: readonly string[];
 }
 
 function optionsOf({ config, container }: RunningAgent): string[] {
@@ -77,54 +87,113 @@ function clusterKeysOf({ config }: RunningAgent, { role }: Node): DocumentKeys {
   };
 }
 
-/** Returns a field of a definition, whose keys Consul reads in any case. */
-const fieldOf = (definition: unknown, name: string): unknown =>
-  Object.entries(fields(definition)).find(([key]) => key.toLowerCase() === name)?.[1];
-
-const idOf = (definition: unknown): string =>
-  String(fieldOf(definition, 'id') || fieldOf(definition, 'name'));
-
-const checksOf = (definition: unknown): unknown[] =>
-  [fieldOf(definition, 'check') ?? [], fieldOf(definition, 'checks') ?? []].flat();
-
-/** Returns whether a check of the document runs a program in the agent's own container. */
-const runsProgram = (check: unknown): boolean =>
-  (fieldOf(check, 'args') ?? fieldOf(check, 'script')) !== undefined &&
-  fieldOf(check, 'docker_container_id') === undefined;
-
 /** Returns a watch's type and program; arguments and URLs may contain secrets. */
 function watchName(watch: unknown): string {
   const command = list(fieldOf(watch, 'args'))[0] ?? fieldOf(watch, 'handler') ?? 'http';
   return show(`${String(fieldOf(watch, 'type'))} → ${String(command).split(' ')[0]}`);
 }
 
+function watchLosses(agent: RunningAgent, config: ConsulConfig): Loss[] {
+  const watches = list(agent.config['watches']);
+  const names = watches
+    .filter(
+      (watch) => fieldOf(watch, 'handler_type') !== 'http' || list(config['watches']).length < watches.length,
+    )
+    .map(watchName);
+  return [...new Set(names)].map((name) => ({
+    name: `watch:${name.replace(' → ', ':')}`,
+    text: msg`watches stop, unless the document has them and the image has their handler: ${name}`,
+  }));
+}
+
+export const listenerLoss = (place: string): Loss => ({
+  name: `listener:${place}`,
+  text: msg`it no longer listens on ${show(place)}`,
+});
+
+/** Returns the dotted keys whose values another configuration does not have. Checks are compared by their IDs. */
+function keysBeyond(config: ConsulConfig, other: ConsulConfig): string[] {
+  const others = new Map(leavesOf(other));
+  return leavesOf(config).flatMap(([key, value]) =>
+    /^checks?(\.|$)/.test(key) || digestOf(others.get(key) ?? null) === digestOf(value) ? [] : key,
+  );
+}
+
+/** Returns the configuration key of a key or an option's name. */
+const keyOf = (name: string): string[] =>
+  name.startsWith('-')
+    ? settingsOf([{ name: name.slice(1), value: '1' }]).settings.map(({ path }) => path.join('.'))
+    : [name];
+
+/** Returns the settings whose change follows from a loss: that of a socket, or of a container's own network. */
+function movedListeners({ container }: RunningAgent, { agent = {} }: Runtime['settings']): string[] {
+  const keys = ['http', 'https', 'dns', 'grpc', 'grpc_tls'].map((protocol) => `addresses.${protocol}`);
+  if (container?.address !== undefined) return [...keys, 'bind_addr'];
+  return keys.filter((key) =>
+    Object.entries(agent).some(([field, value]) => value.includes('"unix:') && setsField(key, field)),
+  );
+}
+
 export function compareSettings(
   topology: Topology,
   node: Node,
   agent: RunningAgent,
-  runtime: Pick<Runtime, 'sockets'> & { readonly commands: readonly string[] } & Pick<OldAgent, 'wal'>,
+  runtime: Pick<Runtime, 'sockets' | 'settings'> & Omit<Registered, 'loaded'> & Pick<OldAgent, 'wal'>,
 ): Compared {
   const imported = importConfig(agent);
   // A document in the classic style could not hold them.
   const added = topology.bootstrap === 'classic';
   const config = added ? imported.config : effectiveConfig(topology, node);
   const services = (added ? imported.services : node.services) ?? [];
+  const reported = runtime.settings['agent'] ?? {};
+  const ui = reported['UIConfig.Enabled'] ?? reported['EnableUI'];
+  const { leave_on_terminate: leaves } = imported.config;
+  const ownConfig = {
+    ...(added ? config : {}),
+    // Raftyard turns the UI on for servers only.
+    ...(node.role === 'client' && agent.config['ui'] === true && config['ui'] === undefined && { ui: true }),
+    // Earlier releases did not import it.
+    ...(node.role === 'client' &&
+      leaves !== undefined &&
+      config['leave_on_terminate'] === undefined && { leave_on_terminate: leaves }),
+  };
   // The adopted document selects the WAL, whatever this one says.
-  const next = mergeConfigs([config, runtime.wal && { raft_logstore: { backend: 'wal' } }]);
-  const differs = (key: string): boolean => digestOf(next[key] ?? null) !== digestOf(imported.config[key]);
-  const keptChecks = checksOf(config).map(idOf);
-  const kept = (service: unknown) => services.find(({ id }) => id === idOf(service));
-  const defined = list(agent.config['services']);
-  const options = [...optionsOf(agent), ...wanOptions(topology, node, agent)];
-  const flags = [...topology.agentOptions, ...node.agentOptions, ...options, '-bind', '-node-id'].map(
-    flagName,
+  const next = mergeConfigs([config, ownConfig, runtime.wal && { raft_logstore: { backend: 'wal' } }]);
+  const hasOwnUi = (reported['UIConfig.Dir'] ?? reported['UIDir']) !== undefined;
+  const options = [
+    ...optionsOf(agent),
+    ...wanOptions(topology, node, agent),
+    ...(node.role === 'server' && ui === 'false' && !hasOwnUi ? ['-ui=false'] : []),
+  ];
+  const written = [...topology.agentOptions, ...node.agentOptions];
+  const flags = [...written, ...options, '-bind', '-node-id'].map(flagName);
+  const definitions = compareDefinitions(
+    agent,
+    { services, config },
+    { ...runtime, loaded: Object.keys(runtime.settings) },
   );
-  // Raftyard turns the UI on for servers only.
-  const needsUi = node.role === 'client' && agent.config['ui'] === true && config['ui'] === undefined;
-  const ownConfig = { ...(added ? config : {}), ...(needsUi ? { ui: true } : {}) };
-  const watches = list(agent.config['watches']);
-  const lose = (names: readonly string[], text: (shown: readonly string[]) => Message): Message[] =>
-    names.length === 0 ? [] : [text(names.map((name) => show(name)))];
+  const dropped = new Set([
+    ...imported.leftOut.filter((key) => !HANDLED.test(key)),
+    ...keysBeyond(imported.config, next).filter((key) => key !== 'leave_on_terminate'),
+    ...imported.agentOptions.map(flagName).flatMap((name) => (flags.includes(name) ? [] : `-${name}`)),
+    ...(agent.config['ui_dir'] === undefined ? [] : ['ui_dir']),
+    ...Object.keys(HOST_ONLY).filter((key) => Boolean(agent.config[key])),
+  ]);
+  const changed = [
+    ...keysBeyond(config, agent.config).filter((key) => !dropped.has(key)),
+    ...written.flatMap((option) =>
+      [...imported.agentOptions, ...options].includes(option) ? [] : `-${flagName(option)}`,
+    ),
+    // Unless the document lists them, they come from the host.
+    ...(topology.dns === undefined ? [] : ['recursors']),
+  ];
+  const watches = watchLosses(agent, config);
+  const keys = [
+    ...[...dropped, ...changed].flatMap(keyOf),
+    ...imported.leftOut.filter((key) => LOST_SECURITY.test(key)),
+    ...movedListeners(agent, runtime.settings),
+    ...(watches.length === 0 ? [] : ['watches']),
+  ];
   return {
     options,
     clusterKeys: clusterKeysOf(agent, node),
@@ -132,59 +201,21 @@ export function compareSettings(
       ...(isFilled(ownConfig) ? { config: ownConfig } : {}),
       ...(added && services.length > 0 ? { services } : {}),
     },
-    dropped: [
-      ...new Set([
-        ...imported.leftOut.filter(
-          (key) =>
-            !HANDLED.test(key) && !(key === 'enable_local_script_checks' && topology.scriptChecks === true),
-        ),
-        ...Object.keys(imported.config).filter((key) => key !== 'checks' && differs(key)),
-        ...imported.agentOptions.map(flagName).flatMap((name) => (flags.includes(name) ? [] : `-${name}`)),
-        ...(needsUi && node.config !== undefined ? ['ui'] : []),
-        ...(agent.config['ui_dir'] === undefined ? [] : ['ui_dir']),
-        ...Object.keys(HOST_ONLY).filter((key) => Boolean(agent.config[key])),
-      ]),
-    ].sort(),
+    dropped: [...dropped].sort(),
+    changed: [...changed, ...definitions.changed],
+    announced: [
+      ...keys.map((key) => `setting:${key}`),
+      ...definitions.announced,
+      ...(agent.unread.length === 0 ? [] : ['files:unread']),
+    ],
     losses: [
-      ...imported.omissions.map((text) => msg`${text}`),
-      ...lose(
-        defined.filter((one) => kept(one) === undefined).map(idOf),
-        (ids) => msg`services that the document lacks are deregistered: ${ids}`,
-      ),
-      ...lose(
-        [
-          ...defined
-            .filter((one) => (kept(one)?.checks.length ?? Number.POSITIVE_INFINITY) < checksOf(one).length)
-            .map((one) => `service:${idOf(one)}`),
-          ...checksOf(agent.config)
-            .map(idOf)
-            .filter((id) => !keptChecks.includes(id)),
-        ],
-        (ids) => msg`checks that the document lacks are removed: ${ids}`,
-      ),
-      ...lose(
-        [
-          ...runtime.commands,
-          ...services.filter(({ checks }) => checks.some(runsProgram)).map(({ id }) => `service:${id}`),
-          ...checksOf(config).filter(runsProgram).map(idOf),
-        ],
-        (ids) =>
-          msg`checks that run a command fail or are removed, unless the document has them and the image has their program: ${ids}`,
-      ),
-      ...lose(
-        watches
-          .filter(
-            (watch) =>
-              fieldOf(watch, 'handler_type') !== 'http' || list(config['watches']).length < watches.length,
-          )
-          .map(watchName),
-        (names) => msg`watches stop, unless the document has them and the image has their handler: ${names}`,
-      ),
-      ...lose(runtime.sockets, (places) => msg`it no longer listens on ${places}`),
-      ...lose(
-        agent.unread,
-        (files) => msg`the settings in files that Raftyard cannot read are lost: ${files}`,
-      ),
+      ...definitions.losses,
+      ...watches,
+      ...runtime.sockets.map(listenerLoss),
+      ...agent.unread.map((file) => ({
+        name: `file:${file}`,
+        text: msg`the settings in files that Raftyard cannot read are lost: ${file}`,
+      })),
     ],
   };
 }

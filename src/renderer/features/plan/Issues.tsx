@@ -156,7 +156,9 @@ function IssueChoice({ issue, others }: IssueProps) {
     const label =
       issue.code === 'host-unreachable'
         ? msg`I have read this; continue without ${hosts}`
-        : msg`I have read this and confirm it`;
+        : issue.loss === undefined
+          ? msg`I have read this and confirm it`
+          : msg`I accept the loss ${issue.loss}`;
     return (
       <>
         {issue.code === 'node-leaves' && (

@@ -2,14 +2,11 @@
 import { type Message, msg } from '../../text/index.js';
 import type { PlanIssue } from '../types.js';
 
-export interface Loss {
+export interface Loss extends Pick<PlanIssue, 'hint' | 'affects'> {
   /** `KIND` or `KIND:SUBJECT`, such as `check:disk`. Scripts pass it to `--accept-loss`, so it must not change. */
   readonly name: string;
   /** Follows the node's name. */
   readonly text: Message;
-  readonly hint?: Message;
-  /** IDs of the checks and services that may fail or disappear. */
-  readonly affects?: { readonly checks?: readonly string[]; readonly services?: readonly string[] };
 }
 
 export const lossIssue = (
@@ -24,3 +21,12 @@ export const lossIssue = (
   message: msg`${node.name}: ${text}`,
   ...rest,
 });
+
+/**
+ * Returns the subjects of one kind in an agent's `announced`: the key of a `setting`, the ID of a `check` or `service`, or that of a lost
+ * check that was `passing`.
+ */
+export const subjectsOf = (
+  announced: readonly string[],
+  kind: 'setting' | 'check' | 'service' | 'passing',
+): string[] => announced.flatMap((one) => (one.startsWith(`${kind}:`) ? one.slice(kind.length + 1) : []));

@@ -111,6 +111,7 @@ export type AdoptionIssueCode =
   | 'adoption-undo'
   | 'adoption-unfinished'
   | 'listen-exposed'
+  | 'listen-loopback'
   | 'runtime-conflict'
   | 'runtime-mounts'
   | 'not-managed';

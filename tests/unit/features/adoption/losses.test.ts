@@ -1,9 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { RunningAgent } from '../../../../src/main/cluster/discovery/discovery.js';
 import { topologyOf } from '../../../../src/main/cluster/topology-of.js';
+import { confirmLosses, refuseLosses } from '../../../../src/main/features/adoption/cli/losses.js';
 import { describeAgent, type Inspected } from '../../../../src/main/features/adoption/describe.js';
 import { compareSettings } from '../../../../src/main/features/adoption/settings.js';
-import { english } from '../../../../src/shared/text/index.js';
+import { importConfig } from '../../../../src/main/features/import/settings.js';
+import { lossIssue } from '../../../../src/shared/plan/adoption/losses.js';
+import { english, type Message, msg } from '../../../../src/shared/text/index.js';
 import type { ConsulConfig } from '../../../../src/shared/topology/agent-config/values.js';
 import type { Node } from '../../../../src/shared/topology/index.js';
 import { IMPORTED } from './fixture.js';
@@ -11,7 +14,7 @@ import { IMPORTED } from './fixture.js';
 const classic = topologyOf(IMPORTED);
 const robust = { ...classic, bootstrap: 'robust' } as const;
 const client = classic.datacenters[0]?.nodes[2] as Node;
-const NONE = { sockets: [], commands: [] };
+const NONE = { sockets: [], commands: [], checks: [], settings: {} };
 
 const agentWith = (config: ConsulConfig, more: Partial<RunningAgent> = {}): RunningAgent => ({
   form: 'systemd',
@@ -41,10 +44,11 @@ describe('what a container cannot keep', () => {
       { unread: ['/etc/consul.d/odd.hcl'] },
     );
     const compared = compareSettings(robust, client, agent, {
+      ...NONE,
       sockets: ['unix:///run/consul'],
       commands: ['uptime'],
     });
-    const text = compared.losses.map(english).join('\n');
+    const text = compared.losses.map((loss) => english(loss.text)).join('\n');
     for (const name of ['/usr/bin/reload', 'disk', 'web', 'odd.hcl', '/run/consul', 'uptime'])
       expect(text).toContain(name);
     expect(compared.dropped).toEqual(['enable_script_checks', 'log_level']);
@@ -69,5 +73,78 @@ describe('what a container cannot keep', () => {
     await expect(
       describeAgent(robust, { node: client, agent: agentWith({}, more) } as Inspected),
     ).rejects.toThrow(reason);
+  });
+});
+
+describe('the checks of a service', () => {
+  const script = { args: ['/bin/probe'], interval: '1s' };
+  const http = { http: 'http://localhost/', interval: '1s' };
+  const web = (more: ConsulConfig) => agentWith({ services: [{ name: 'web', ...more }] });
+
+  it('lose nothing with their token', () => {
+    const agent = web({ token: 'hunter2', check: { ...http, token: 'hunter2' } });
+    expect(compareSettings(classic, client, agent, NONE)).toMatchObject({ losses: [], announced: [] });
+  });
+
+  it.each([
+    ['passing', 'check:service:web:1', ['passing:service:web:1']],
+    ['critical', 'failing-check:service:web:1', []],
+  ])('name a %s script check %s, and keep the ID of its sibling', (status, name, guarded) => {
+    const checks = [{ check: 'service:web:1', status, serviceId: 'web' }];
+    expect(
+      compareSettings(classic, client, web({ check: http, checks: [script] }), { ...NONE, checks }),
+    ).toMatchObject({
+      losses: [{ name, affects: { checks: ['service:web:1'] } }],
+      announced: ['check:service:web:1', ...guarded],
+      nodeKeys: { services: [{ checks: [{ id: 'service:web:2' }] }] },
+    });
+  });
+
+  it('name the one that was deleted from the document, although another takes its ID', () => {
+    const rest = [{ ttl: '1m' }, { ttl: '2m' }];
+    const { services } = importConfig(web({ checks: rest }));
+    const { losses, changed } = compareSettings(
+      robust,
+      { ...client, services },
+      web({ checks: [http, ...rest] }),
+      NONE,
+    );
+    expect(losses.map(({ name }) => name)).toEqual(['check:service:web:1']);
+    expect(changed).toEqual(['check:service:web:2', 'check:service:web:3']);
+  });
+
+  it('are a loss without their credentials', () => {
+    const compared = compareSettings(
+      classic,
+      client,
+      web({ check: { ...http, header: { Authorization: ['hunter2'] } } }),
+      NONE,
+    );
+    expect(compared.losses.map(({ name }) => name)).toEqual(['check:service:web']);
+    expect(JSON.stringify(compared)).not.toContain('hunter2');
+  });
+
+  it('go with a service that the document lacks', () => {
+    expect(compareSettings(robust, client, web({ check: script }), NONE).losses).toMatchObject([
+      { name: 'service:web', affects: { services: ['web', 'web-sidecar-proxy'], checks: ['service:web'] } },
+    ]);
+  });
+});
+
+describe('consent to losses', () => {
+  const names = ['check:a', 'check:b', 'check:c'];
+  const plan = { issues: names.map((name) => lossIssue(client, { name, text: msg`${name}` })) };
+
+  it('is needed for each name, or for all', () => {
+    expect(() => refuseLosses(plan, { acceptLoss: ['check:a', 'check', 'check:c'] })).toThrow(/check:b$/);
+    expect(() => refuseLosses(plan, { acceptLoss: names })).not.toThrow();
+    expect(() => refuseLosses(plan, { acceptLosses: true })).not.toThrow();
+  });
+
+  it('is asked for those that no option accepts', async () => {
+    const asked: string[] = [];
+    const confirm = async (question: Message) => asked.push(english(question)) === 1;
+    expect(await confirmLosses({ confirm }, plan, { acceptLoss: ['check:a'] })).toBe(false);
+    expect(asked).toEqual(['Accept the loss check:b on node3?', 'Accept the loss check:c on node3?']);
   });
 });

@@ -1,7 +1,6 @@
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { AdoptionRequest } from '../../../../shared/ipc/types.js';
 import { blockingIssues } from '../../../../shared/plan/index.js';
-import type { Plan } from '../../../../shared/plan/types.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { App } from '../../../cli/app.js';
 import { parseTopology } from '../../../cli/documents.js';
@@ -11,25 +10,12 @@ import type { VaultOptions } from '../../../cli/vault.js';
 import { installMissingDocker } from '../../docker-install/cli/install.js';
 import { openDocumentFile } from '../../pull/document-file.js';
 import { prepareAdoption } from '../prepare.js';
+import { confirmLosses, type LossOptions, refuseLosses } from './losses.js';
 
-export interface AdoptOptions extends ExecuteOptions, VaultOptions, AdoptionRequest {
+export interface AdoptOptions extends ExecuteOptions, VaultOptions, AdoptionRequest, LossOptions {
   readonly dryRun?: boolean;
-  readonly acceptLosses?: boolean;
   readonly installDocker?: boolean;
   readonly snapshot?: boolean;
-}
-
-/** Requires consent, in addition to `--yes`, before applications lose something. @throws RaftyardError usage */
-function refuseLosses({ issues }: Pick<Plan, 'issues'>): void {
-  const lost = issues.filter(({ code }) => code === 'adoption-loses');
-  if (lost[0] === undefined) return;
-  throw new RaftyardError(
-    'usage',
-    lost.length === 1 ? lost[0].message : msg`${lost[0].message} (and ${lost.length - 1} more)`,
-    {
-      hint: msg`Nothing was changed. Review the plan with --dry-run; then confirm it without --yes, or add --accept-losses.`,
-    },
-  );
 }
 
 /** `raftyard adopt FILE` */
@@ -50,7 +36,7 @@ export async function adopt(app: App, file: string, options: AdoptOptions): Prom
     if (dryRun || blocker === undefined) return applicable ? EXIT.good : EXIT.failed;
     throw new RaftyardError('blocked', blocker.message, { host: blocker.host, hint: blocker.hint });
   }
-  if (options.yes === true && options.acceptLosses !== true) refuseLosses(adoption);
+  if (options.yes === true) refuseLosses(adoption, options);
   const installed =
     options.installDocker === true
       ? await installMissingDocker(app, { ...source, workdir: topology.workdir }, options)
@@ -61,7 +47,9 @@ export async function adopt(app: App, file: string, options: AdoptOptions): Prom
     question: undo ? msg`Go back to the old agents?` : msg`Adopt these agents?`,
     // The old agents already listen there.
     exposeApi: true,
+    agrees: (plan) => confirmLosses(app, plan, options),
     shown: ({ issues }) => {
+      if (options.yes === true) refuseLosses({ issues }, options);
       if (issues.some((issue) => issue.code === 'docker-not-installed'))
         app.note(msg`To install Docker and then adopt, add --install-docker.`);
     },

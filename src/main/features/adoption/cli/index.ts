@@ -30,6 +30,11 @@ export function addAdoptCommand(program: Command, act: Act): void {
     .option('--dry-run', msg`Show the plan, and change nothing`.template)
     .option(...YES)
     .option(
+      '--accept-loss <name>',
+      msg`Accept one loss that the plan names, such as check:disk; can be repeated`.template,
+      (name, earlier: string[] = []) => [...earlier, name],
+    )
+    .option(
       '--accept-losses',
       msg`Go on although checks, watches or services would stop working; --yes does not cover this`.template,
     )

@@ -1,0 +1,77 @@
+import { describe, expect, it } from 'vitest';
+import { effectiveSettings } from '../../../../src/main/cluster/adoption/effective-settings.js';
+import { unannounced } from '../../../../src/main/cluster/adoption/same-settings.js';
+import { setsField } from '../../../../src/main/cluster/adoption/setting-fields.js';
+import { debugConfigAnswer } from '../../../../src/main/consul/self.js';
+import { english } from '../../../../src/shared/text/index.js';
+import { jsonOf, VERSIONS } from '../../consul-client/stand-in.js';
+
+type Config = Record<string, unknown>;
+
+const changes = (before: Config, after: Config, ...announced: string[]): string[] =>
+  unannounced(effectiveSettings(before), effectiveSettings(after), announced).map(english);
+
+describe.each(VERSIONS)('the settings of Consul %s', (version) => {
+  const old = debugConfigAnswer.parse(jsonOf(version, 'secured', 'self-server'));
+  const edited = (from: RegExp, to: string): Config => JSON.parse(JSON.stringify(old).replace(from, to));
+
+  it('are the same with data and certificates in other places', () => {
+    const moved = edited(/"\/consul\//g, '"/opt/');
+    expect(moved).not.toEqual(old);
+    expect(changes(old, moved)).toEqual([]);
+  });
+
+  it('differ in a setting unless its own key was announced', () => {
+    const next = { ...old, DNSOnlyPassing: true };
+    expect(changes(old, next, 'setting:dns_config.allow_stale')).toEqual(['DNSOnlyPassing false → true']);
+    expect(changes(old, next, 'setting:dns_config.only_passing')).toEqual([]);
+  });
+
+  it('differ in weaker security, even if a file was unreadable', () => {
+    const next = edited(/("VerifyIncoming\w*":)true/g, '$1false');
+    expect(changes(old, next, 'files:unread', 'files:changed').join()).toMatch(
+      /VerifyIncoming\w* true → false/,
+    );
+  });
+
+  it('have one field for each setting that Raftyard manages', () => {
+    const names = Object.keys(effectiveSettings(old)['agent'] ?? {});
+    const keys = `ui leave_on_terminate retry_join telemetry.prometheus_retention_time telemetry.disable_hostname addresses.http
+      acl.enable_token_persistence acl.enable_token_replication enable_local_script_checks translate_wan_addrs primary_datacenter`;
+    for (const key of keys.split(/\s+/))
+      expect(
+        names.filter((name) => setsField(key, name)),
+        key,
+      ).toHaveLength(1);
+  });
+});
+
+it('compares a field of a later Consul', () => {
+  expect(changes({ FeatureGates: { a: 'enabled' } }, {})).toEqual(['FeatureGates.a "enabled" → ""']);
+});
+
+it('takes no missing or empty configuration for an answer', () => {
+  for (const answer of [{}, { DebugConfig: {} }])
+    expect(debugConfigAnswer.safeParse(answer).success).toBe(false);
+});
+
+const web = (...Checks: Config[]): Config => ({ Services: [{ Name: 'web', Checks }] });
+
+it('compares checks by the IDs that Consul gives them', () => {
+  const [old, lost] = [web({ ScriptArgs: ['df'] }, { TTL: '1s' }), 'check:service:web:1'];
+  expect(changes(old, web({ TTL: '1s' }), lost)).toEqual([
+    'check service:web:2 was removed',
+    'check service:web was added',
+  ]);
+  expect(changes(old, web({ CheckID: 'service:web:2', Name: 'TTL', TTL: '2s' }), lost)).toEqual([
+    'check service:web:2: TTL "1s" → "2s"',
+  ]);
+});
+
+it.each([{ Header: { 'X-Own': ['hunter2'] } }, { HTTP: 'http://a/?k=hunter2' }, { ScriptArgs: ['hunter2'] }])(
+  'neither stores nor shows %j',
+  (check) => {
+    expect(JSON.stringify(effectiveSettings(web(check)))).not.toContain('hunter2');
+    expect(changes(web(check), web({})).join()).toContain('*** → ""');
+  },
+);
