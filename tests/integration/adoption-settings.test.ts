@@ -50,7 +50,7 @@ more.it(
     await story.begin();
     await scriptIs('critical');
     expect(await story.run(0, 'adopt', '--dry-run')).toMatch(/\[failing-check:service:web:1\].*DNS/);
-    await story.run(2, 'adopt', '--yes', ...accept);
+    await story.run(64, 'adopt', '--yes', ...accept);
     await server.run('rm /opt/consul/sick');
     await scriptIs('passing');
 

@@ -2,7 +2,7 @@
  * Parses an agent's `/v1/agent/self` response: https://developer.hashicorp.com/consul/api-docs/agent#read-configuration
  * A missing field that only informs gets a fallback. One that safety depends on never does: it fails the operations that need it.
  */
-import type { z } from 'zod';
+import { z } from 'zod';
 import {
   notReported,
   type ReportedPart,

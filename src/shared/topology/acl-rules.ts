@@ -87,7 +87,7 @@ export function parseRules(text = ''): {
   readonly rules: readonly AclRule[];
   readonly problems: readonly Message[];
 } {
-  const policy = parseConsulFile(text, 'hcl');
+  const policy = parseConsulFile(text, 'policy');
   const read = isMapping(policy)
     ? Object.entries(policy).flatMap(([resource, value]) => rulesFor(resource, value))
     : [msg`these rules are neither valid HCL nor valid JSON; check the braces and quotation marks`];

@@ -5,7 +5,8 @@ const MAX_DEPTH = 16;
 const TOKEN =
   /\s+|(?:#|\/\/).*|\/\*[\s\S]*?\*\/|(<<-?(\w+)\r?\n(?:[\s\S]*?\n)??[ \t]*\2(?=\r?\n|$)|[\w.+-]+|[{}[\]=:,])/y;
 
-type Format = 'hcl' | 'json';
+/** In a `policy`, a repeated key keeps all of its values, so that it can be refused. */
+type Format = 'hcl' | 'json' | 'policy';
 
 const STRING_PART = /\\(?:x[\da-fA-F]{2}|[0-7]{3}|u[\da-fA-F]{4}|U[\da-fA-F]{8}|.)|\$\{|[^\\$"{}\n]+|[\s\S]/y;
 const BYTES = /(?:\\(?:x[\da-fA-F]{2}|[0-7]{3}))+/y;
@@ -117,7 +118,7 @@ function readBody(tokens: string[], end: '}' | undefined, depth: number, format:
   while (tokens.at(-1) !== end) {
     const [key, value] = readEntry(tokens, depth, format);
     if (tokens.at(-1) === ',') tokens.pop();
-    if (format === 'json' || typeof value !== 'object') values.delete(key);
+    if (format === 'json' || (format === 'hcl' && typeof value !== 'object')) values.delete(key);
     // Consul treats null like a missing key.
     if (value === null) continue;
     const all = values.get(key) ?? [];
@@ -139,7 +140,9 @@ export function parseConsulFile(text: string, parser: Format = 'json'): unknown 
   try {
     const tokens = tokensOf(text);
     const isJson = opensJson(tokens.at(-1));
-    const value = isJson ? readValue(tokens, 0, parser) : readBody(tokens, undefined, 0, 'hcl');
+    const value = isJson
+      ? readValue(tokens, 0, parser)
+      : readBody(tokens, undefined, 0, parser === 'json' ? 'hcl' : parser);
     return tokens.length === 0 ? value : undefined;
   } catch {
     return undefined;

@@ -30,7 +30,7 @@ describe('configuration files', () => {
       'feature_gates { bootstrap { b = "enabled" } bootstrap { a = "disabled" } }',
       'ui_config { metrics_proxy { add_headers { name = "X-Team", value = "a" } } } ui_config { enabled = true }',
     ];
-    expect(mergedFiles(files.map(parseConsulFile).filter(isMapping))).toEqual({
+    expect(mergedFiles(files.map((text) => parseConsulFile(text)).filter(isMapping))).toEqual({
       feature_gates: { bootstrap: { a: 'disabled', b: 'enabled' } },
       config_entries: { bootstrap: [{ kind: 'mesh' }] },
       ui_config: { enabled: true, metrics_proxy: { add_headers: [{ name: 'X-Team', value: 'a' }] } },
@@ -40,7 +40,7 @@ describe('configuration files', () => {
   it('are imported without secrets, commands or keys that Raftyard sets', () => {
     const json =
       '{"Limits": {"rpc_rate": 9}, "checks": [{"name": "disk", "args": ["df"], "interval": "1m"}]}';
-    const carried = carriedConfig([HCL, json].map(parseConsulFile).filter(isMapping));
+    const carried = carriedConfig([HCL, json].map((text) => parseConsulFile(text)).filter(isMapping));
     expect(carried).toEqual({
       config: {
         limits: { http_max_conns_per_client: 500, rpc_rate: 9 },

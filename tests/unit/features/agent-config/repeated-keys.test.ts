@@ -21,7 +21,7 @@ it.each([
   ['hcl', '{"services": {"port": 1}, "services": {"port": 2}}', { services: [{ port: 1 }, { port: 2 }] }],
   ['json', '{"service": {"port": 1}, "service": {"port": 2}}', { services: [{ port: 2 }] }],
   ['json', '{"recursors": ["a"], "recursors": ["b"], "domain": "x", "domain": null}', { recursors: ['b'] }],
-  ['json', '{"a": "${", "b": "\\ud83d\\ude00\\/"}', { a: '${', b: '😀/' }],
+  ['json', `{"a": "\${", "b": "\\ud83d\\ude00\\/"}`, { a: '${', b: '😀/' }],
   ['hcl', 'a = [0200, 0x10, 100., .5, -1, 1e3]', { a: [128, 16, 100, 0.5, -1, 1000] }],
   ['hcl', 'a = "x\ty\\x41\\101\\a\\U0001F600\\xc3\\xa9"', { a: 'x\tyAA\x07😀é' }],
   ['hcl', `a = "${INTERPOLATION}"`, { a: INTERPOLATION }],
