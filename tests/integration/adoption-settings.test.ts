@@ -25,7 +25,7 @@ service {
   name = "web"
   token = "unused"
   checks = [
-    { args = ["/usr/bin/test", "!", "-e", "/opt/consul/sick"], interval = "1s" },
+    { args = ["/bin/sh", "-c", "test ! -e /opt/consul/sick || exit 2"], interval = "1s" },
     { tcp = "127.0.0.1:8500", interval = "1s" }
   ]
 }`;
@@ -51,6 +51,10 @@ more.it(
     await scriptIs('critical');
     expect(await story.run(0, 'adopt', '--dry-run')).toMatch(/\[failing-check:service:web:1\].*DNS/);
     await story.run(64, 'adopt', '--yes', ...accept);
+    // The run creates this directory after it has inspected the agent.
+    await server.run('ln -sf /opt/raftyard /opt/consul/sick');
+    await scriptIs('passing');
+    expect(await story.fail('adopt', ...accept)).toMatch(/have begun to fail.*service:web:1/);
     await server.run('rm /opt/consul/sick');
     await scriptIs('passing');
 
@@ -125,7 +129,6 @@ more.it('adopts secured agents with many settings, of which some were reloaded',
   const story = new AdoptionStory(signal, [server], [other], cluster);
   await story.begin();
   const plan = await story.run(0, 'adopt', '--yes', '--accept-loss', 'watch:key:/bin/true');
-  console.log(plan);
   expect(plan).toContain('addresses.https [] → ["127.0.0.1:8501"]');
   expect(plan).toContain(`retry_join ["${other.address}"] →`);
   await formed([server], [other], cluster.managementToken);

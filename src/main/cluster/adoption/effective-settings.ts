@@ -90,6 +90,11 @@ export const peersOf = (addresses: unknown, own: unknown): string[] =>
     (peer) => peer !== own,
   );
 
+function addressFrom(bytes: readonly number[]): string {
+  const hex = Buffer.from(bytes).toString('hex');
+  return /^(0{20}ffff)?.{8}$/.test(hex) ? bytes.slice(-4).join('.') : hex.replace(/.{4}(?!$)/g, '$&:');
+}
+
 /** Returns the agent's own fields, with one form for settings that can be written in several. */
 function agentFields(config: Fields): Fields {
   const {
@@ -109,6 +114,7 @@ function agentFields(config: Fields): Fields {
     ...rest,
     ...Object.fromEntries(listeners.map(([field, places]) => [field, asSet(places)])),
     ...(VerifyIncoming === true && { VerifyIncomingRPC: true, VerifyIncomingHTTPS: true }),
+    AutoEncryptIPSAN: list(rest['AutoEncryptIPSAN']).map((bytes) => addressFrom(list(bytes).map(Number))),
     PrimaryDatacenter: rest['PrimaryDatacenter'] || rest['Datacenter'],
     RetryJoinLAN: peers('LAN', StartJoinAddrsLAN),
     RetryJoinWAN: peers('WAN', StartJoinAddrsWAN),

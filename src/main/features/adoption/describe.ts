@@ -197,7 +197,7 @@ export async function describeAgent(
     issues: [
       ...(around.issues ?? []),
       ...[...losses, ...found.losses, ...(around.losses ?? []), ...lost.map(listenerLoss)].map((loss) =>
-        lossIssue(node, 'name' in loss ? loss : { name: 'other', text: loss }),
+        lossIssue(node, loss),
       ),
       ...[
         ...(settings.length === 0 ? [] : [msg`these settings are not kept: ${settings}`]),

@@ -59,7 +59,7 @@ function expectedOf(next: Config, { advertise, datacenter, server }: OldAgent): 
   };
   return {
     ...Object.fromEntries(Object.entries(defaults).map(([key, value]) => [key, next.get(key) ?? value])),
-    // Consul reports addresses as bytes, so only their removal is recognized.
+    // Clients keep it, although perhaps not in the spelling that Consul reports.
     ...(next.has('auto_encrypt.ip_san') ? {} : { 'auto_encrypt.ip_san': [] }),
     // As the election timeout.
     'performance.raft_multiplier': `${next.get('performance.raft_multiplier')}s`,
@@ -78,7 +78,8 @@ function settingChanges(next: Config, old: OldAgent, { agent = {} }: EffectiveSe
     // An absent list is empty; any other absent field is unknown to this version.
     if (field === undefined && !Array.isArray(value)) return [];
     if (key === 'retry_join_wan' && !old.server) return [];
-    const [from, to] = [agent[field ?? ''], storedValue(key, value)];
+    const empty = Array.isArray(value) ? '[]' : undefined;
+    const [from, to] = [agent[field ?? ''] ?? empty, storedValue(key, value) ?? empty];
     // Only the agent can evaluate an address template.
     return comparable(from) === comparable(to) || to?.startsWith('"{{') ? [] : [[key, from, to]];
   });
