@@ -51,6 +51,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
     peers: [(consul) => consul.peers(), '/v1/status/peers', [0]],
     self: [(consul) => consul.self(), '/v1/agent/self', ['Member', 'Addr']],
     setup: [(consul) => consul.setup(), '/v1/agent/self', ['DebugConfig', 'DataDir']],
+    debugConfig: [(consul) => consul.debugConfig(), '/v1/agent/self', ['DebugConfig', 'NodeName']],
     dnsSettings: [(consul) => consul.dnsSettings(), '/v1/agent/self', ['Config', 'Version']],
     version: [(consul) => consul.version(), '/v1/agent/self', ['Config', 'Version']],
     members: [(consul) => consul.members(), '/v1/agent/members', [0, 'Status']],

@@ -17,7 +17,9 @@ const IRREGULAR: readonly (readonly [key: RegExp, field: RegExp])[] = [
   [/^retry_join$/, /^RetryJoinLAN$/],
   [/^domain$/, /^(DNS|TLS\.)Domain$/],
   [/^protocol$/, /^RPCProtocol$/],
-  [/^cache$/, /^Cache\./],
+  [/^recursors?$/, /^DNSRecursors$/],
+  [/^reconnect_timeout$/, /^ReconnectTimeoutLAN$/],
+  [/^connect\.enabled$/, /^ConnectEnabled$/],
   [/^leave_on_terminate$/, /^LeaveOnTerm$/],
   [/^skip_leave_on_interrupt$/, /^SkipLeaveOnInt$/],
   [/^(read_replica|non_voting_server)$/, /^(ReadReplica|NonVotingServer)$/],
@@ -38,7 +40,7 @@ const IRREGULAR: readonly (readonly [key: RegExp, field: RegExp])[] = [
 ];
 
 /** Blocks and suffixes that no field is named after. */
-const UNNAMED = /^(limits|performance|ports|tls\.defaults)\.|_config\b/g;
+const UNNAMED = /^(limits|performance|ports|tls\.defaults)\.|_(config|address|mb)\b/g;
 
 /** Returns whether a dotted key sets a field. Most fields have all words of their key, in some order. */
 export function setsField(key: string, field: string): boolean {

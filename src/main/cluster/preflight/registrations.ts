@@ -54,7 +54,7 @@ export async function savedRegistrations(source: Source) {
 
 /** Returns the merged files of a configuration directory. @throws RaftyardError io, and Docker's errors */
 export async function configIn(source: Source, directory: string): Promise<ConsulConfig> {
-  const files = (await filesIn(source, directory, '*.hcl *.json')).map(parseConsulFile);
+  const files = (await filesIn(source, directory, '*.hcl *.json')).map((text) => parseConsulFile(text));
   if (!files.every(isMapping)) throw new RaftyardError('io', msg`cannot read ${directory}`);
   return mergedFiles(files);
 }

@@ -2,9 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { effectiveSettings } from '../../../../src/main/cluster/adoption/effective-settings.js';
 import { unannounced } from '../../../../src/main/cluster/adoption/same-settings.js';
 import { setsField } from '../../../../src/main/cluster/adoption/setting-fields.js';
+import { topologyOf } from '../../../../src/main/cluster/topology-of.js';
 import { debugConfigAnswer } from '../../../../src/main/consul/self.js';
+import { announceManaged } from '../../../../src/main/features/adoption/managed-settings.js';
+import { type DesiredNode, desiredNodes } from '../../../../src/shared/desired/index.js';
+import type { OldAgent } from '../../../../src/shared/plan/adoption/types.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { jsonOf, VERSIONS } from '../../consul-client/stand-in.js';
+import { managed, recordsOf } from './fixture.js';
 
 type Config = Record<string, unknown>;
 
@@ -32,6 +37,19 @@ describe.each(VERSIONS)('the settings of Consul %s', (version) => {
     expect(changes(old, next, 'files:unread', 'files:changed').join()).toMatch(
       /VerifyIncoming\w* true → false/,
     );
+  });
+
+  it('are announced with both values where the document changes them', () => {
+    const listen = { bind: '192.0.2.1', http: ['127.0.0.1:8500'], dns: [], grpcTls: [] };
+    const records = recordsOf(() => ({ version, listen, clusterKeys: { disableUpdateCheck: true } }));
+    const [node] = desiredNodes(topologyOf(managed(records))) as [DesiredNode];
+    const plain = JSON.stringify(jsonOf(version, 'plain', 'self-server')).replaceAll('127.0.0.', '192.0.2.');
+    const settings = effectiveSettings(debugConfigAnswer.parse(JSON.parse(plain)));
+    const { agent, issues } = announceManaged(node, records['docker01']?.agent as OldAgent, settings);
+    expect(issues.map(({ message }) => english(message))).toEqual([
+      'node1: these settings change: retry_join ["192.0.2.2","192.0.2.3"] → ["192.0.2.2"]',
+    ]);
+    expect(agent.announced).toEqual(['setting:retry_join']);
   });
 
   it('have one field for each setting that Raftyard manages', () => {
