@@ -4,7 +4,7 @@ import type { StepContext } from '../../../src/main/cluster/apply/context.js';
 import { executeStep } from '../../../src/main/cluster/apply/executor.js';
 import type { HttpRequest } from '../../../src/main/host/types.js';
 import { english, type Text } from '../../../src/shared/text/index.js';
-import { answer, jsonOf } from '../consul-client/stand-in.js';
+import { answer, jsonOf, NO_APPLICATIONS } from '../consul-client/stand-in.js';
 
 const GOOD = `*nat
 :PREROUTING ACCEPT [0:0]
@@ -42,6 +42,7 @@ class Hosts {
       host: { name },
       docker: async () => ({
         listContainers: async () => [],
+        info: async () => ({}),
         listNetworks: async () => [],
         getContainer: () => ({ inspect: async () => running }),
       }),
@@ -72,7 +73,7 @@ class Hosts {
       },
       http: async (request: HttpRequest) => {
         if (this.away.has(name)) throw new Error('no channel');
-        const instead = { 'GET /v1/operator/autopilot/health': { body: this.#health() } };
+        const instead = { ...NO_APPLICATIONS, 'GET /v1/operator/autopilot/health': { body: this.#health() } };
         return answer('1.21.4', 'plain', request, { instead });
       },
     };

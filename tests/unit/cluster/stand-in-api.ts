@@ -144,6 +144,9 @@ export class StandInApi {
     if (bare === '/v1/operator/keyring') return this.#keyring(method, body, encrypt);
     if (method === 'PUT' && bare.startsWith('/v1/agent/')) return { body: '' };
     switch (`${method} ${bare}`) {
+      case 'GET /v1/agent/services':
+      case 'GET /v1/agent/checks':
+        return json({});
       case 'GET /v1/status/leader':
         return json(`${this.#servers[this.#leader]?.advertise}:8300`);
       case 'GET /v1/status/peers':

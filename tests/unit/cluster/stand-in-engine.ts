@@ -132,6 +132,11 @@ export class StandInEngine {
         this.log.push(`stop ${held.name}`);
         held.state = 'exited';
       },
+      kill: async () => {
+        const held = this.#find(key);
+        this.log.push(`kill ${held.name}`);
+        held.state = 'exited';
+      },
       restart: async () => {
         this.#find(key).state = 'exited';
         this.start(key);

@@ -54,6 +54,12 @@ export interface Scenario {
   readonly instead?: Readonly<Record<string, { readonly status?: number; readonly body: string }>>;
 }
 
+/** For `instead`: the recorded agent has a TTL check, whose heartbeat a restart would wait for. */
+export const NO_APPLICATIONS = {
+  'GET /v1/agent/services': { body: '{}' },
+  'GET /v1/agent/checks': { body: '{}' },
+};
+
 /** What of the query decides the answer. */
 const bare = (path: string): string => path.replace(/\?.*$/, '') + (/[?&]wan=1/.test(path) ? '?wan=1' : '');
 

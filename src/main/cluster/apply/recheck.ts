@@ -2,7 +2,7 @@
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { groupsOf } from '../../../shared/plan/groups.js';
 import { blockingIssues, isOmission } from '../../../shared/plan/index.js';
-import { changesHost } from '../../../shared/plan/step-kinds.js';
+import { changesHost, traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { isUnread } from '../../../shared/plan/unread.js';
 import { msg } from '../../../shared/text/index.js';
@@ -11,6 +11,8 @@ import type { ApplyOptions, ApplySummary } from '../types.js';
 
 /** Agents that were just started need a moment to find their servers, and to register their services. */
 const SETTLING = { everyMs: 2_000, withinMs: 10_000 };
+/** A server that started without a leader did not know the latest tokens, and remembers that for 30 seconds. */
+const AFTER_OUTAGE = { withinMs: 40_000 };
 
 /** Returns what the next plan shows to be open, apart from the omissions that the applied one named. */
 function leftOpen(applied: Plan, next: Plan): readonly RaftyardError[] {
@@ -39,7 +41,12 @@ export async function rechecked(
   if (!plan.issues.some(isUnread) || summary.result === 'cancelled' || summary.failed.length > 0)
     return summary;
   const open = await pollUntil(
-    { ...SETTLING, signal },
+    {
+      ...SETTLING,
+      ...(plan.steps.some((step) => traitsOf(step).agent !== 'none' || step.action.kind === 'agent-reload') &&
+        AFTER_OUTAGE),
+      signal,
+    },
     async () => leftOpen(plan, await planAgain()),
     ({ length }) => length === 0 || summary.changed === 0 || summary.result !== 'done',
   ).catch((error: unknown) => [error]);

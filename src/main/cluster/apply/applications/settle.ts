@@ -29,8 +29,8 @@ export interface SettleOptions extends ChangeTraits {
 
 /** The limit applies to checks that keep changing. */
 const POLL = { everyMs: 250, withinMs: 2 * LONGEST_MS };
-/** While ACLs are being enabled, an agent refuses requests until the leader has them too. */
-const UNREADABLE_MS = { denied: 2000, failed: 30_000 };
+/** While ACLs are being enabled, an agent refuses requests until the leader has them too. Otherwise it caches a refusal for 30 seconds. */
+const UNREADABLE_MS = { expected: 2000, otherwise: 35_000 };
 /** An agent sends its first update within three seconds. */
 const FIRST_SYNC_MS = 5000;
 
@@ -78,7 +78,8 @@ export async function settle(
           id: 'agent',
           serviceId: '',
           message,
-          withinMs: UNREADABLE_MS[isDenied ? 'denied' : 'failed'],
+          withinMs:
+            UNREADABLE_MS[isDenied && baseline.report?.self.acl?.deny !== true ? 'expected' : 'otherwise'],
           outcome: isDenied ? 'unverified' : 'regression',
         },
       ];

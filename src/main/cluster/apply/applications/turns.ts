@@ -1,6 +1,7 @@
 /** Keeps a run from changing the agents of all healthy instances of a service at once. */
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg, suggest, type Text } from '../../../../shared/text/index.js';
+import type { ConsulApi } from '../../../consul/client.js';
 import { agentApi } from '../../sessions/servers.js';
 import { type GateContext, pollInStep } from '../context.js';
 
@@ -36,7 +37,23 @@ const TURN = { everyMs: 250, withinMs: 10 * 60_000 };
 
 export class Turns {
   readonly #turns = new Map<string, Turn>();
+  readonly #reads = new Map<string, Promise<readonly string[]>>();
   #stoppedAt: string | undefined;
+
+  /** Returns no node if the catalog cannot be read. Nodes that ask together share a request, since a service can be on all of them. */
+  #healthyNodes(api: ConsulApi, datacenter: string | undefined, service: string): Promise<readonly string[]> {
+    const key = `${datacenter} ${service}`;
+    const read = async (): Promise<readonly string[]> => {
+      const entries = await api.serviceHealth(service).catch(() => []);
+      this.#reads.delete(key);
+      return entries
+        .filter(({ checks }) => checks.every(({ status }) => status !== 'critical'))
+        .map(({ node }) => node);
+    };
+    const reading = this.#reads.get(key) ?? read();
+    this.#reads.set(key, reading);
+    return reading;
+  }
 
   /** Lets no further agent change. */
   stop(node: string): void {
@@ -69,19 +86,15 @@ export class Turns {
       );
     const holders = (service: string) => others().filter((turn) => turn.services?.includes(service) ?? true);
     const shared = () => (services ?? []).filter((service) => holders(service).length > 0);
-    const healthyNodes = async (service: string): Promise<[string, string[]]> => {
-      const entries = await api.serviceHealth(service).catch(() => []);
-      return [
-        service,
-        entries
-          .filter(({ checks }) => checks.every(({ status }) => status !== 'critical'))
-          .map((entry) => entry.node),
-      ];
-    };
     const isReliable = (name: string): boolean =>
       name !== node && (this.#turns.get(name)?.state ?? 'late') === 'late';
     const obstacle = await pollInStep(context, TURN, async () => {
-      const healthy = new Map(await Promise.all(shared().map(healthyNodes)));
+      const healthy = new Map<string, readonly string[]>();
+      const unread = () => shared().filter((name) => !healthy.has(name));
+      while (unread().length > 0)
+        await Promise.all(
+          unread().map(async (name) => healthy.set(name, await this.#healthyNodes(api, datacenter, name))),
+        );
       // No await from here on, so that two nodes cannot rely on each other.
       if (this.#stoppedAt !== undefined)
         throw new NotChanged(host, node, msg`the run has stopped at ${this.#stoppedAt}`);

@@ -1,0 +1,123 @@
+/** What counts as a regression of an agent's applications, and how long each difference may last. */
+import { describe, expect, it } from 'vitest';
+import { type Comparison, differencesOf } from '../../../src/main/cluster/apply/applications/differences.js';
+import type { AgentReport } from '../../../src/main/cluster/apply/applications/report.js';
+import { ApplicationRun } from '../../../src/main/cluster/apply/applications/run.js';
+import type { Stored } from '../../../src/main/cluster/apply/applications/stored.js';
+import type { AgentCheck } from '../../../src/main/consul/lookup.js';
+import { selfAnswer } from '../../../src/main/consul/self.js';
+import type { PlanIssue } from '../../../src/shared/plan/types.js';
+import { complete, unavailable } from '../../../src/shared/reading.js';
+import { msg } from '../../../src/shared/text/index.js';
+import { answer } from '../consul-client/stand-in.js';
+
+const self = selfAnswer.parse(
+  JSON.parse(answer('1.21.4', 'plain', { method: 'GET', path: '/v1/agent/self', port: 8500 }).body),
+);
+const CHECK: AgentCheck = {
+  ...{ node: 'node1', check: 'c', name: 'c', serviceId: 'web-1', service: 'web', notes: '' },
+  ...{ status: 'passing', output: '200 OK', type: 'http', interval: '20s' },
+};
+const SERF = { ...CHECK, check: 'serfHealth', serviceId: '' };
+const WEB = { id: 'web-1', name: 'web', port: 80, address: '', meta: {} };
+
+/** Returns the report of an agent with one service, in sync with the catalog. @param check null: it has none */
+function agent(check: Partial<AgentCheck> | null = {}, change: Partial<AgentReport> = {}): AgentReport {
+  const checks = check === null ? [] : [{ ...CHECK, ...check }];
+  const catalog = complete({ services: [WEB.id], checks: [SERF, ...checks] });
+  return { self, services: [WEB], checks, filtered: false, catalog, ...change };
+}
+
+const stored = (change: Partial<Stored> = {}) => ({
+  stored: {
+    hasNodeId: true,
+    services: new Map([[WEB.id, { tokenless: true }]]),
+    checks: new Map([['c', { tokenless: true }]]),
+    heartbeats: new Map(),
+    ...change,
+  },
+});
+const ttl = (isNew: boolean, ttlMs = 30_000) =>
+  agent({ type: 'ttl', interval: '' }, stored({ heartbeats: new Map([['c', { ttlMs, isNew }]]) }));
+
+const compare = (before: AgentReport, now: AgentReport, more: Partial<Comparison> = {}) =>
+  differencesOf({ before, now, seen: { services: new Set(), checks: new Set() }, ...more });
+
+const FAILS = { status: 'critical', output: 'x509: unknown authority' };
+const NOT_RUN = { status: 'critical', output: '' };
+const empty = agent(null, { services: [] });
+const unread = { catalog: unavailable({ cause: 'failed', reason: 'No known Consul servers' }) };
+const stale = { catalog: agent(NOT_RUN).catalog };
+
+// biome-ignore format: one case per line
+const CASES: readonly (readonly [title: string, before: AgentReport, now: AgentReport, expected: string, more?: Partial<Comparison>])[] = [
+  ['a check that passes again', agent(), agent(), ''],
+  ['a check that fails', agent(), agent(FAILS), 'failing: regression after 22 s'],
+  ['a check that now warns', agent(), agent({ status: 'warning' }), 'failing: regression after 22 s'],
+  ['a check that failed before', agent(FAILS), agent(FAILS), ''],
+  ['a failing check that the catalog lists as passing', agent(), agent(FAILS, { catalog: agent().catalog }), 'failing: regression after 22 s, unsynced: regression after 45 s'],
+  ['a check without a result', agent(), agent(NOT_RUN), 'pending: regression after 110 s'],
+  ['an hourly check without a result', agent(), agent({ ...NOT_RUN, interval: '1h' }), 'pending: unverified after 120 s'],
+  ['a check whose interval only its notes tell', agent(), agent({ ...NOT_RUN, interval: '', notes: 'Raftyard: TCP a:1 every 2s, timeout 1s' }), 'pending: regression after 20 s'],
+  ['a check with the initial status passing', agent(), agent({ output: '' }), 'unproven: nothing after 22 s'],
+  ['a restored TTL check', ttl(true), ttl(false), 'unproven: nothing after 32 s'],
+  ['a restored TTL check after a heartbeat', ttl(true), ttl(true), ''],
+  ['a restored TTL of a day', ttl(true, 864e5), ttl(false, 864e5), 'unproven: unverified after 0 s'],
+  ['a TTL check whose heartbeats cannot be read', agent({ type: 'ttl', interval: '' }), agent({ type: 'ttl', interval: '' }), 'unproven: unverified after 32 s'],
+  ['a new check that takes a healthy instance out', agent(null), agent(FAILS), 'failing: regression after 22 s'],
+  ['maintenance that began meanwhile', agent(null), agent({ ...FAILS, check: '_service_maintenance:web-1' }), ''],
+  ['a new service that fails', empty, agent(FAILS), ''],
+  ['a service from a file that is gone', agent(), empty, 'missing: regression after 10 s'],
+  ['a service that the document has dropped', agent(), empty, '', { editsDefinitions: true }],
+  ['a service that its owner has deregistered', agent({}, stored()), empty, ''],
+  ['a service that the new agent had at first', agent(), empty, '', { seen: { services: new Set([WEB.id]), checks: new Set() } }],
+  ['a service that was lost with the data', agent({}, stored()), { ...empty, self: { ...self, tags: { id: 'new' } } }, 'missing: regression after 10 s', { editsDefinitions: true }],
+  ['a service that ACLs may hide', agent(), { ...empty, filtered: true }, 'missing: unverified after 10 s'],
+  ['a script check that the new agent has dropped', agent({ type: 'script' }, stored()), agent(null), 'missing: regression after 10 s'],
+  ['a status that does not reach the catalog', agent(), agent({}, stale), 'unsynced: regression after 45 s'],
+  ['a status that did not reach it before', agent({}, stale), agent({}, stale), ''],
+  ['a catalog that can no longer be read', agent(), agent({}, unread), 'unsynced: regression after 45 s'],
+  ['a catalog that could never be read', agent({}, unread), agent({}, unread), 'unsynced: unverified after 0 s'],
+  ['a reload that keeps a check', agent(), agent(), '', { reload: true }],
+  ['a reload that edits a check', agent(), agent({ notes: 'edited' }), 'unproven: nothing after 22 s', { reload: true }],
+  ['an application that restarts with Docker', agent(), agent(FAILS), 'failing: regression after 60 s', { restartsApplications: true }],
+];
+
+describe('the comparison of an agent before and after a change', () => {
+  for (const [title, before, now, expected, more] of CASES)
+    it(`${title}: ${expected || 'no difference'}`, () => {
+      const found = compare(before, now, more).map(
+        ({ kind, outcome, withinMs }) => `${kind}: ${outcome} after ${withinMs / 1000} s`,
+      );
+      expect(found.join(', ')).toBe(expected);
+    });
+});
+
+describe('a failing check', () => {
+  const allows = (issue: Partial<PlanIssue>, continuePast: readonly string[] = []) => {
+    const run = new ApplicationRun(
+      { steps: [], issues: [{ severity: 'warning', code: 'lock', message: msg``, ...issue }] },
+      continuePast,
+    );
+    return compare(agent(), agent(FAILS)).map((difference) => run.allows('node1', difference, 'web'));
+  };
+
+  it.each([
+    [{ affects: { checks: ['c'] } }, true],
+    [{ node: 'node1', affects: { services: ['web-1'] } }, true],
+    [{ node: 'node2', affects: { checks: ['c'] } }, false],
+    [{ affects: { checks: ['other'], dns: true, catalog: true } }, false],
+  ] as const)('is announced by %j: %s', (issue, expected) => {
+    expect(allows(issue)).toEqual([expected]);
+  });
+
+  it.each([
+    ['c', true],
+    ['web-1', true],
+    ['web', true],
+    ['dns', false],
+    ['', false],
+  ])('is passed by --continue-past "%s": %s', (id, expected) => {
+    expect(allows({}, [id])).toEqual([expected]);
+  });
+});
