@@ -97,11 +97,10 @@ export function compareDefinitions(
     allChecks(next.services, next.config),
   ];
   // What a file that cannot be read defines is known only from the agent.
-  const unread = (kind: 'check' | 'service'): string[] =>
-    agent.unread.length === 0 ? [] : subjectsOf(loaded, kind);
+  const unread = agent.unread.length === 0 ? [] : subjectsOf(loaded, 'service');
   const losses: Loss[] = [];
   const changed = next.services.flatMap(({ id }) => (services.has(id) ? [] : `service:${id}`));
-  for (const id of new Set([...services.keys(), ...unread('service')])) {
+  for (const id of new Set([...services.keys(), ...unread])) {
     const [old, kept] = [services.get(id), next.services.find((one) => one.id === id)];
     const read = old && imported(old);
     const secrets = secretsIn(old).filter((key) => !/^checks?\./.test(key));
@@ -146,7 +145,8 @@ export function compareDefinitions(
     else if (twin.id !== id) changed.push(`check:${id}`);
     if (twin?.id === id) unmatched.delete(twin);
   }
-  for (const id of unread('check'))
+  // Checks that still run, although no readable file defines them.
+  for (const { check: id } of checks.filter(({ check }) => loaded.includes(`check:${check}`)))
     if (![...before, ...after].some((one) => one.id === id)) lost.set(id, lacks(id));
   changed.push(...[...unmatched].flatMap(({ id }) => (lost.has(id) ? [] : `check:${id}`)));
   for (const id of losses.flatMap(({ affects }) => affects?.checks ?? [])) lost.delete(id);

@@ -124,6 +124,14 @@ describe('the checks of a service', () => {
     expect(JSON.stringify(compared)).not.toContain('hunter2');
   });
 
+  it('are a loss if they were deleted from its file, but still run', () => {
+    const checks = [{ check: 'service:web', status: 'critical', serviceId: 'web' }];
+    const running = { ...NONE, checks, settings: { 'check:service:web': {} } };
+    expect(compareSettings(classic, client, web({}), running).losses).toMatchObject([
+      { name: 'failing-check:service:web' },
+    ]);
+  });
+
   it('go with a service that the document lacks', () => {
     expect(compareSettings(robust, client, web({ check: script }), NONE).losses).toMatchObject([
       { name: 'service:web', affects: { services: ['web', 'web-sidecar-proxy'], checks: ['service:web'] } },
