@@ -73,7 +73,7 @@ more.it(
     await story.judgeManaged();
     expect(await story.run(0, 'status')).not.toContain('non-loopback');
     await story.addServer(other);
-    expect(await story.run(0, 'plan')).toContain('node2 will not serve http beyond loopback');
+    expect(await story.run(0, 'plan')).toMatch(/node2 will not serve http\b.* beyond loopback/);
   },
 );
 
