@@ -27,6 +27,7 @@ import { knownClusters } from '../lineage/known.js';
 import { LocalRecords } from '../lineage/local-records.js';
 import { withEffects } from '../preflight/effects/index.js';
 import { preflight } from '../preflight/index.js';
+import { restartFacts } from '../restart/preflight.js';
 import type { SecretAccess } from '../secrets/access.js';
 import {
   type Change,
@@ -46,7 +47,12 @@ import type { Caller, PlannedChange } from './types.js';
 const CREATES: ReadonlySet<Change['kind']> = new Set(['apply', 'reset-acl']);
 
 /** Changes that do not apply the document, and so neither undo nor record a revision. */
-const KEEPS_DOCUMENT: ReadonlySet<Change['kind']> = new Set(['images', 'install-docker', 'recover']);
+const KEEPS_DOCUMENT: ReadonlySet<Change['kind']> = new Set([
+  'images',
+  'install-docker',
+  'recover',
+  'restart',
+]);
 
 const overwrites = (change: Change): boolean =>
   (change.kind === 'apply' && change.options.overwrite === true) ||
@@ -108,7 +114,11 @@ export class Planner {
   ): Promise<PlannedChange> {
     const { limit, startEmpty = [] } = change.kind === 'apply' ? change.options : {};
     for (const name of startEmpty) datacenterOf(topology, name);
-    const found = await this.facts(topology, { ...context, limit }, secrets);
+    const inspect = (limited: UseCaseContext): Promise<Facts> => this.facts(topology, limited, secrets);
+    const found =
+      change.kind === 'restart'
+        ? await restartFacts(topology, change.request, context, secrets, inspect)
+        : await inspect({ ...context, limit });
     const facts =
       change.kind === 'adopt'
         ? await withOldAgents(change.adoption, found, withReadToken(context, secrets), secrets)
@@ -202,6 +212,13 @@ export class Planner {
     if (change.kind === 'destroy') return await this.#secretsToDestroy(topology, change);
     // A recovery only queries the agents, so it needs no secrets without ACLs.
     if (change.kind === 'recover') return await this.secrets.forQueries(topology);
+    // One agent can be restarted while the vault is locked; the gate and the check report what they cannot read.
+    if (change.kind === 'restart' && change.request.node !== undefined)
+      return await this.secrets.forQueries(topology).catch(() => null);
+    if (change.kind === 'restart') {
+      const stored = await this.secrets.forQueries(topology);
+      return topology.secure.acl ? requireManagementToken(topology, stored) : stored;
+    }
     if (change.kind === 'adopt') return await this.#secretsToAdopt(topology, change, create);
     refuseChange(topology, change);
     const secrets = await this.secrets.of(topology, { create: create && CREATES.has(change.kind) });
