@@ -21,6 +21,8 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   ...EFFECT_CODES,
   'host-unreachable',
   'image-unavailable',
+  // Saved plans of releases lack it.
+  'listen-loopback',
   'not-checked',
   'revision-unknown',
   'secrets-reused',

@@ -32,6 +32,14 @@ describe('the agents that a plan interrupts', () => {
       expect(interruptionsOf(cluster, facts, plan).size).toBe(0);
   });
 
+  it('leave only if they return as another member', () => {
+    const hosts = cluster.hosts.map((host, at) => (at === 2 ? { ...host, advertise: '192.0.2.33' } : host));
+    const outcomes = [{ ...cluster, logLimit: '20MB' }, plain, { ...cluster, hosts }].map((changed) =>
+      interruptionsOf(changed, facts, planApply(changed, facts)).get('dc1')?.get('node3'),
+    );
+    expect(outcomes).toEqual(['restarts', 'leaves', 'leaves']);
+  });
+
   it('include those whose Docker restarts', () => {
     const steps = recreation.steps.map((step) => ({
       ...step,

@@ -1,15 +1,30 @@
 /** Finds the agents that a plan interrupts. */
+import { parseAgentCommand } from '../../consul/index.js';
 import { allNodes } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import { stopsAgent } from '../cluster/rolling.js';
-import type { Facts } from '../facts.js';
+import type { Facts, HostFacts } from '../facts.js';
+import { dataVolumeOf, runsServer } from '../server-data.js';
 import { traitsOf } from '../step-kinds.js';
-import type { Plan } from '../types.js';
+import type { Plan, StepAction } from '../types.js';
 
 type Interruption = 'restarts' | 'leaves';
 
 /** By node name. */
 export type Interrupted = ReadonlyMap<string, Interruption>;
+
+const advertised = ({ command }: { readonly command: readonly string[] }): string | undefined =>
+  parseAgentCommand(command).findLast(({ name }) => name === 'advertise')?.value;
+
+/** Returns whether a client has to leave, because it returns as a server, at another address, or without its data. */
+function becomesNewMember(
+  { promoted, oldId, container }: Extract<StepAction, { kind: 'container-replace' }>,
+  found: HostFacts | undefined,
+): boolean {
+  const old = found?.reachable === true ? found.containers.find(({ id }) => id === oldId) : undefined;
+  if (old === undefined || runsServer(old)) return false;
+  return promoted === true || dataVolumeOf(old) === undefined || advertised(old) !== advertised(container);
+}
 
 /** Returns the interrupted agents by datacenter; none for a plan that destroys the cluster. */
 export function interruptionsOf(
@@ -35,7 +50,8 @@ export function interruptionsOf(
     const name = agent?.nodeName ?? place?.node.name;
     if (datacenter === undefined || name === undefined) continue;
     if (action.kind === 'server-rename') add(datacenter, action.from, 'leaves');
-    else if (action.kind === 'container-replace' && action.promoted) add(datacenter, name, 'leaves');
+    else if (action.kind === 'container-replace' && becomesNewMember(action, facts[host]))
+      add(datacenter, name, 'leaves');
     // Docker is also restarted on hosts that have no agent yet.
     else if (traitsOf(step).agent !== 'engine' || agent !== undefined) add(datacenter, name, 'restarts');
   }
