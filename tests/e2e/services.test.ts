@@ -1,7 +1,7 @@
 /** A service is added in the inspector, applied to real hosts, and verified in Consul. */
 import type { Locator, Page } from 'playwright';
 import { beforeEach, describe, expect } from 'vitest';
-import { afterEarlierTests } from '../integration/steps.js';
+import { afterEarlierTests, more } from '../integration/steps.js';
 import { rangeDocument, rootScript } from '../integration/support.js';
 import { appOnRange } from './fixture.js';
 
@@ -83,4 +83,25 @@ describe('a service', () => {
     await detail.getByText(/changed (once|\d times) in the last hour/).click();
     await detail.getByText(/passing → critical/).waitFor();
   });
+
+  it.runIf(more.MORE)(
+    'is restored if an edit breaks its check, until the user continues past that',
+    async ({ page, main, canvas, plan }) => {
+      await main.show('Topology');
+      await page.locator('[data-testid="node-services-node1"][data-health="passing"]').waitFor();
+      await canvas.node('node1').click();
+      await sectionOf(page).getByLabel('Address and port').fill('127.0.0.1:9');
+      await plan.make();
+      expect(await plan.apply()).toBe('partial');
+      expect(await page.getByTestId('cause').textContent()).toMatch(
+        /service:shell is critical: .*refused.*was rolled back/,
+      );
+      await page.getByRole('button', { name: 'Continue past service:shell' }).click();
+      await page.getByText(/^Accepted on node1: the check service:shell/).waitFor({ timeout: 60_000 });
+      expect(await plan.ended()).toBe('done');
+      expect(await page.getByTestId('verified').textContent()).toMatch(
+        /^Verified on 1 agent: 0 service instances/,
+      );
+    },
+  );
 });
