@@ -63,7 +63,8 @@ async function watchingWeb<T>(work: Promise<T>): Promise<T & { fewest: number }>
 
 beforeEach(afterEarlierTests);
 beforeAll(async () => {
-  base = await rangeDocument();
+  // A busy machine can take longer to recreate a container than gossip waits by default.
+  base = await rangeDocument({ config: { gossip_lan: { suspicion_mult: 30 } } });
   await bareHosts(base);
   expect((await applyTo(documentWith(undefined))).summary.result).toBe('done');
   await until('both instances pass', 60_000, async () => (await passing('web')) === 2);
@@ -141,7 +142,7 @@ more.it(
 
     const { summary } = await applyTo(secured, { secrets: await secretsFor(secured) });
 
-      expect(summary.failed).toEqual([]);
+    expect(summary.failed).toEqual([]);
     expect(summary.applications?.accepted.map(({ message }) => message)).toContain(
       'the service worker was registered without a token, and its health can no longer be updated',
     );

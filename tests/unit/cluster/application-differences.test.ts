@@ -12,7 +12,7 @@ import { msg } from '../../../src/shared/text/index.js';
 import { answer } from '../consul-client/stand-in.js';
 
 const self = selfAnswer.parse(
-  JSON.parse(answer('1.21.4', 'plain', { method: 'GET', path: '/v1/agent/self', port: 8500 }).body),
+  JSON.parse(answer('1.21.4', 'plain', { method: 'GET', path: '/v1/agent/self' }).body),
 );
 const CHECK: AgentCheck = {
   ...{ node: 'node1', check: 'c', name: 'c', serviceId: 'web-1', service: 'web', notes: '' },

@@ -27,11 +27,16 @@ function dnsProbe(
   { connection, signal }: GateContext,
   { id, name }: Pick<NodeInstance, 'id' | 'name'>,
 ): Probe {
-  const run: Probe['run'] = async ({ self: { dns } }) => {
+  const run: Probe['run'] = async ({ self: { dns, acl } }) => {
     if (dns.port <= 0) return msg`the agent no longer serves DNS`;
     const question = `${name}.service.${dns.domain}`;
     const { status, answers } = await askDns(connection, dns, question, 'SRV', signal);
-    return answers.length > 0 ? null : msg`DNS no longer resolves ${question} (${status})`;
+    if (answers.length > 0) return null;
+    const failure = msg`DNS no longer resolves ${question} (${status})`;
+    // Consul 1.16 resets the anonymous token if a new leader gets a request without a token while it replays its log.
+    return acl?.deny === true && status === 'NXDOMAIN'
+      ? msg`${failure}, possibly because the token for DNS has lost its policies`
+      : failure;
   };
   return { kind: 'dns', id: 'dns', serviceId: id, ...LIMIT, run };
 }

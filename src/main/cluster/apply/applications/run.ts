@@ -20,6 +20,8 @@ export class ApplicationRun {
   readonly agents = new Map<string, AgentResult>();
   readonly regressions: ApplicationFinding[] = [];
   readonly accepted: ApplicationFinding[] = [];
+  /** What steps could not verify, beyond the results of `agents`. */
+  readonly unverified: ApplicationFinding[] = [];
   readonly lostLocks: ApplicationFinding[] = [];
   leaderlessMs: number | undefined;
   readonly #waits: (readonly [from: number, to: number])[] = [];
@@ -89,7 +91,8 @@ export class ApplicationRun {
   summary(): Pick<ApplySummary, 'applications' | 'leaderlessMs'> {
     const { agents, regressions, accepted, lostLocks, leaderlessMs } = this;
     const leaderless = leaderlessMs === undefined ? {} : { leaderlessMs };
-    if (agents.size + regressions.length + lostLocks.length === 0) return leaderless;
+    if (agents.size === 0 && [regressions, accepted, lostLocks, this.unverified].flat().length === 0)
+      return leaderless;
     const counts = [...agents.values()].flatMap(({ verified }) => verified ?? []);
     const sum = (key: keyof (typeof counts)[number]): number =>
       counts.reduce((total, one) => total + one[key], 0);
@@ -102,7 +105,10 @@ export class ApplicationRun {
         waitedMs: this.#waitedMs(),
         regressions,
         accepted,
-        unverified: [...agents].flatMap(([node, { unverified }]) => findingsOn(node, unverified)),
+        unverified: [
+          ...[...agents].flatMap(([node, { unverified }]) => findingsOn(node, unverified)),
+          ...this.unverified,
+        ],
         lostLocks,
       },
       ...leaderless,

@@ -12,7 +12,7 @@ import { waitForAgentHealthy } from '../gate.js';
 import { assertReadsLog } from '../raft-log.js';
 import type { StepResult } from '../scheduler.js';
 import { removeAnonymous, removeCopied } from './carry-data.js';
-import { optionsOnHost, withoutRefusedLimit } from './create-options.js';
+import { type OptionsOf, optionsOnHost, withoutRefusedLimit } from './create-options.js';
 import { ignoreNotModified, STOP_SECONDS } from './halt.js';
 import { giveData } from './runtime.js';
 
@@ -71,11 +71,11 @@ function clockStart(context: StepContext): void {
 export async function createAndStart(
   context: StepContext,
   desired: DesiredContainer,
-  known?: Docker.ContainerCreateOptions,
+  known?: OptionsOf,
 ): Promise<void> {
   const docker = await context.connection.docker();
   clockStart(context);
-  const options = known ?? (await optionsOnHost(context, desired));
+  const options = (known ?? (await optionsOnHost(context, desired)))(desired);
   const container = await docker.createContainer(options);
   await assertReadsLog(context, desired, container).catch(async (error: unknown) => {
     await container.remove();
@@ -88,7 +88,7 @@ export async function createAndStart(
     const modest = withoutRefusedLimit(options, error);
     context.output('Docker refused the limit of open files; the agent has its default\n');
     await container.remove();
-    return await createAndStart(context, desired, modest);
+    return await createAndStart(context, desired, () => modest);
   }
   await assertRunning(context, container, desired.name);
 }

@@ -56,23 +56,19 @@ async function dockerGroup({ connection }: StepContext): Promise<string> {
   });
 }
 
-/** Returns the options for the desired container on the step's host. */
-export async function optionsOnHost(
-  context: StepContext,
-  desired: DesiredContainer,
-): Promise<Docker.ContainerCreateOptions> {
+/** @param container the desired one, possibly with another data volume */
+export type OptionsOf = (container: DesiredContainer) => Docker.ContainerCreateOptions;
+
+/** Looks up what the desired container's options need from the step's host. Call it before an agent stops: its locks last only seconds. */
+export async function optionsOnHost(context: StepContext, desired: DesiredContainer): Promise<OptionsOf> {
   const docker = await context.connection.docker();
   const group = desired.dockerUser === undefined ? undefined : await dockerGroup(context);
   const engine: { readonly LoggingDriver?: string } =
     desired.logOptions === undefined ? {} : await docker.info();
   await assertMountsExist(context, desired);
   const limits = await engineLimits(context.connection).catch(() => undefined);
-  return createOptions(
-    desired,
-    group,
-    engine.LoggingDriver,
-    openFilesFor(limits, desired.runtime?.openFiles),
-  );
+  return (container) =>
+    createOptions(container, group, engine.LoggingDriver, openFilesFor(limits, desired.runtime?.openFiles));
 }
 
 /** Returns the options without their limit of open files, if the engine has refused it. @throws any other error */
