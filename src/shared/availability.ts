@@ -52,6 +52,7 @@ export const AVAILABILITY = [
       'logs NODE',
       'lookup --node',
       'maintenance',
+      'restart',
       'containers',
       'adopt',
       'pull',
@@ -63,7 +64,7 @@ export const AVAILABILITY = [
       'secrets merge',
     ],
   },
-  { needs: ['hosts', 'agent'], operations: ['restart', 'consul'] },
+  { needs: ['hosts', 'agent'], operations: ['consul'] },
   {
     needs: ['hosts', 'secrets'],
     operations: [

@@ -120,7 +120,6 @@ describe('a systemd server with ACLs that accepts only HTTPS with client certifi
     for (const args of [
       ['plan', file],
       ['destroy', file, '--yes'],
-      ['restart', file, 'node1'],
       ['recover', file, '--yes'],
     ])
       expect(await cli(1, ...args)).toMatch(/does not manage node1.*raftyard adopt/s);

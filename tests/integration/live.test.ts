@@ -4,6 +4,7 @@ import { Keys } from '../../src/main/features/kv/changes.js';
 import { readKv, readKvValue } from '../../src/main/features/kv/read.js';
 import { agentLogs } from '../../src/main/features/nodes/logs.js';
 import { containerOperation } from '../../src/main/features/nodes/operation.js';
+import { restartNode } from '../../src/main/features/nodes/restart.js';
 import { type ClusterWatch, type WatchOptions, watchCluster } from '../../src/main/features/watch/index.js';
 import type { LogLine } from '../../src/shared/ipc/types.js';
 import type {
@@ -331,7 +332,12 @@ describe('one node', () => {
       onLine: (line) => lines.push(line),
     });
     await until('the past', 60_000, () => Promise.resolve(lines.length >= 5));
-    await containerOperation(topology, 'node3', 'restart', newContext(topology));
+    await restartNode(
+      operationsOn(topology),
+      topology,
+      { node: 'node3' },
+      { signal: end.signal, onEvent: () => undefined },
+    );
     await until('the next run', 30_000, () =>
       Promise.resolve(
         lines.some((line, index) => index > 5 && /agent running|starting Consul agent/i.test(line.text)),
@@ -419,7 +425,7 @@ describe('one node', () => {
     // The host's state file marks it as adopted, so it belongs to the cluster.
     const record = '/opt/consul/.raftyard/state.json';
     await rootScript(topology, 'docker01', `sed -i '1s/{/{"adopted": true,/' ${record}`);
-    expect(await containerOperation(foreign, 'node1', 'restart', context)).toEqual({ changed: true });
+    expect(await containerOperation(foreign, 'node1', 'stop', context)).toEqual({ changed: true });
     await rootScript(topology, 'docker01', `sed -i '1s/"adopted": true,//' ${record}; docker rm -f foreign`);
     await expect(containerOperation(topology, 'node9', 'stop', context)).rejects.toMatchObject({
       code: 'usage',

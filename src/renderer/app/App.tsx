@@ -59,7 +59,7 @@ function Toasts() {
       {toasts.map(({ id, kind, text, error, document }) => (
         <Notification
           key={id}
-          color={kind === 'error' ? 'red' : 'raft'}
+          color={{ done: 'raft', warning: 'yellow', error: 'red' }[kind]}
           title={
             error === undefined
               ? undefined

@@ -2,12 +2,14 @@
 import { create } from 'zustand';
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
 import type { LiveNode, LiveState } from '../../shared/live/index.js';
+import { applicationWarnings, verifiedLine } from '../../shared/run/applications.js';
 import { type Message, msg } from '../../shared/text/index.js';
 import { has } from '../../shared/versions/index.js';
 import { call, newTask } from '../lib/ipc.js';
-import { can } from '../stores/connection.js';
+import { can, offers } from '../stores/connection.js';
 import { useDocument } from '../stores/document.js';
-import { notify, notifyError } from './notify.js';
+import { showPlan } from './commands.js';
+import { notify, notifyError, notifyWarning } from './notify.js';
 import { showLog } from './pages.js';
 
 export type NodeOperation = 'start' | 'stop' | 'restart' | 'transfer';
@@ -76,8 +78,8 @@ export const liveNode = (liveState: LiveState | null, { datacenter, node }: Node
 
 function possibleActions(liveState: LiveState | null, name: NodeName): readonly NodeAction[] {
   const found = liveNode(liveState, name);
-  if (found !== undefined && !can('restart', name.node))
-    return found.inTopology && can('logs NODE') ? ['logs'] : [];
+  if (found !== undefined && !offers(name.node).agent)
+    return found.inTopology && can('restart') ? ['restart', 'logs'] : [];
   if (found === undefined || found.container === null || found.container === 'missing') return [];
   if (found.container !== 'running' && found.container !== 'restarting') return ['start', 'logs'];
   const canTransfer =
@@ -107,6 +109,7 @@ export function nodeActions(liveState: LiveState | null, name: NodeName): readon
     run: () => {
       if (action === 'logs') showLog(name.node);
       else if (action === 'start') void operateNode(name, action);
+      else if (!offers(name.node).agent) showPlan({ restart: { node: name.node } });
       else useNodeOperations.setState({ confirming: { ...name, operation: action } });
     },
   }));
@@ -118,7 +121,10 @@ async function request({ datacenter, node }: NodeName, operation: NodeOperation,
     const { leader } = await call('live:transfer-leadership', { task, node });
     return msg`${leader} is now the leader.`;
   }
-  await call('live:operate', { task, datacenter, node, operation, anyway });
+  const summary = await call('live:operate', { task, datacenter, node, operation, anyway });
+  const verified = summary && verifiedLine(summary);
+  if (verified !== undefined) notify(verified);
+  for (const warning of summary === undefined ? [] : applicationWarnings(summary)) notifyWarning(warning);
   return doneLabels(node)[operation];
 }
 

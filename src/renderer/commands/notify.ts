@@ -8,7 +8,7 @@ import { useDocument } from '../stores/document.js';
 
 export interface Toast {
   readonly id: number;
-  readonly kind: 'done' | 'error';
+  readonly kind: 'done' | 'warning' | 'error';
   readonly text?: string;
   readonly error?: ErrorEnvelope;
   /** Key of the document that was open: the actions of an error's hint apply only to that one. */
@@ -34,6 +34,11 @@ function add(toast: Omit<Toast, 'id'>): number {
 export function notify(text: Text): void {
   const id = add({ kind: 'done', text: sayNow(text) });
   setTimeout(() => dismissToast(id), SHOWN_MS);
+}
+
+/** Shows a warning until it is dismissed. */
+export function notifyWarning(text: Text): void {
+  add({ kind: 'warning', text: sayNow(text) });
 }
 
 /** Shows an error notification until it is dismissed. Actions cancelled by the user are not reported. */

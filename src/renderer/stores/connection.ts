@@ -26,7 +26,7 @@ export function offers(node?: string): Offers {
   return node === undefined || all.agent === all.agents ? all : offersOf(described(shown), node);
 }
 
-export const can = (operation: Operation, node?: string): boolean => canRun(operation, offers(node));
+export const can = (operation: Operation): boolean => canRun(operation, offers());
 
 export const useCan = (operation: Operation): boolean =>
   useDocument(({ shown }) => canRun(operation, offersIn(shown)));

@@ -1,6 +1,7 @@
 import { Button, Group } from '@mantine/core';
 import { quorumAfterLosing } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
+import { showPlan } from '../commands/commands.js';
 import {
   ACTION_LABELS,
   actionTitles,
@@ -68,6 +69,15 @@ function Confirmation({ operation, refusal, ...name }: NodeConfirmation) {
         </p>
       )}
       <Group justify="flex-end" mt="md">
+        {operation === 'restart' && (
+          <ActionButton
+            label={msg`Show the plan`}
+            onClick={() => {
+              close();
+              showPlan({ restart: { node: name.node, anyway: refused } });
+            }}
+          />
+        )}
         <ActionButton label={msg`Cancel`} onClick={close} data-autofocus />
         <Button
           color={refused || (losesVoter && outlook?.writes !== 'safe') ? 'red' : 'raft'}

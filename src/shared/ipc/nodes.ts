@@ -1,5 +1,6 @@
 /** Channels for agents and their logs. */
 import { z } from 'zod';
+import type { ApplySummary } from '../run/types.js';
 import { ask } from './channel.js';
 import { name, task } from './fields.js';
 
@@ -13,7 +14,7 @@ export const nodeChannels = {
       /** Proceed even if the other servers would lose quorum. */
       anyway: z.boolean().optional(),
     }),
-  ),
+  ).answers<ApplySummary | undefined>(),
   'live:transfer-leadership': ask(z.strictObject({ task, node: name })).answers<{
     readonly leader: string;
   }>(),

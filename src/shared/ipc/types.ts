@@ -10,6 +10,7 @@ import type { Rotation } from '../plan/capability-data/applications.js';
 import type { HostCheck } from '../plan/checks/index.js';
 import type { PlannedOperation } from '../plan/operation.js';
 import type { PlanRequest } from '../plan/request/types.js';
+import type { RestartRequest } from '../plan/restart/types.js';
 import type { Plan } from '../plan/types.js';
 import type { Rehearsal } from '../run/rehearsal.js';
 import type { Message, Text } from '../text/index.js';
@@ -113,6 +114,8 @@ export interface PlanOptionsInput {
   readonly resetAcl?: boolean | undefined;
   /** Install Docker on the hosts that have none. */
   readonly installDocker?: boolean | undefined;
+  /** Restarts one agent or all, instead of applying the document. */
+  readonly restart?: Pick<RestartRequest, 'node' | 'anyway'> | undefined;
   /** Set autopilot's MinQuorum according to the number of servers. */
   readonly minQuorum?: boolean | undefined;
   /** Keep the data volumes of nodes that leave. */

@@ -144,7 +144,7 @@ export function remedyTest(
       case 'hint':
         return canFollow(remedy.action, offers) && !(split && REMOVES_SERVERS.has(remedy.action));
       case 'start':
-        return remedy.nodes.every(({ node }) => canRun('restart', offersFor(node)));
+        return remedy.nodes.every(({ node }) => offersFor(node).agent);
       case 'log':
         return canRun('logs NODE', offers);
       case 'end-maintenance':

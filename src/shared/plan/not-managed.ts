@@ -10,7 +10,7 @@ export const notManaged = (
   topology: Topology,
   nodes: readonly string[],
 ): { readonly message: Message; readonly hint: Message } => ({
-  message: msg`Raftyard does not manage ${nodes} yet: status, logs and snapshots work, but changes do not`,
+  message: msg`Raftyard does not manage ${nodes} yet: status, logs, snapshots and restarts work, but changes do not`,
   hint:
     sharedMachines(topology).length === 0
       ? ADOPT_HINT

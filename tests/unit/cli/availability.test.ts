@@ -156,7 +156,7 @@ describe.each(['address', 'imported', 'partly'] as const)('with the %s document'
 });
 
 it('decides by the node in a partly adopted cluster', async () => {
-  expect(['n1', 'n2'].map((node) => canRun('restart', offers('partly', node)))).toEqual([true, false]);
+  expect(['n1', 'n2'].map((node) => canRun('consul', offers('partly', node)))).toEqual([true, false]);
   for (const line of ['restart FILE n2', 'consul FILE --node n2 -- members'])
     expect((await run('partly', line)).output).toContain('does not manage n2');
 });

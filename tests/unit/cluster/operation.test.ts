@@ -1,4 +1,4 @@
-/** Stopping or restarting a node first checks the remaining servers. */
+/** Stopping a node first checks the remaining servers. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { containerOperation } from '../../../src/main/features/nodes/operation.js';
 import type { HostConnector, HttpRequest } from '../../../src/main/host/types.js';
@@ -29,8 +29,6 @@ let lock: string;
 let lockedHosts: readonly string[];
 /** Servers that Consul calls unhealthy. */
 let sick: readonly string[];
-/** How often the agent says that it knows no leader, after it was started. */
-let leaderless: number;
 
 const health = (): string => {
   const output = jsonOf(VERSION, 'plain', 'autopilot-health') as { Servers: { Name: string }[] };
@@ -53,11 +51,6 @@ const connector = {
       http: async (request: HttpRequest) => {
         const own = nodes.find((node) => node.host === host.name)?.container ?? '';
         if (!engine.runs(own)) throw new RaftyardError('consul-api', msg`connection refused`);
-        const leader = request.path.startsWith('/v1/status/leader') && engine.log.length > 1;
-        if (leader && leaderless > 0) {
-          leaderless -= 1;
-          return { status: 200, headers: {}, body: '""' };
-        }
         const instead = { 'GET /v1/operator/autopilot/health': { body: health() } };
         return answer(VERSION, 'plain', request, { instead });
       },
@@ -66,7 +59,7 @@ const connector = {
   }),
 } as unknown as HostConnector;
 
-const operate = (node: string, operation: 'stop' | 'restart', anyway = false) =>
+const operate = (node: string, operation: 'stop', anyway = false) =>
   containerOperation(topology, node, operation, { connector }, { anyway });
 
 beforeEach(() => {
@@ -78,7 +71,6 @@ beforeEach(() => {
       engine.create({ name: container, Labels: { 'raftyard.cluster': topology.id, 'raftyard.node': name } }),
     );
   sick = [];
-  leaderless = 0;
 });
 
 describe('a server', () => {
@@ -89,23 +81,16 @@ describe('a server', () => {
 
   it('needs a second confirmation to stop if quorum would be lost', async () => {
     sick = ['node3'];
-    for (const operation of ['stop', 'restart'] as const)
-      await expect(operate(second.name, operation)).rejects.toMatchObject({
-        code: 'blocked',
-        message:
-          'node2 was not stopped because the cluster needs it: 1 of 3 voters would remain healthy, and quorum needs 2; unhealthy: node3',
-        hint: { template: expect.stringContaining('If you continue anyway') },
-      });
+    await expect(operate(second.name, 'stop')).rejects.toMatchObject({
+      code: 'blocked',
+      message:
+        'node2 was not stopped because the cluster needs it: 1 of 3 voters would remain healthy, and quorum needs 2; unhealthy: node3',
+      hint: { template: expect.stringContaining('If you continue anyway') },
+    });
     expect(engine.runs(second.container)).toBe(true);
     expect(await operate(second.name, 'stop', true)).toEqual({ changed: true });
     expect(engine.runs(second.container)).toBe(false);
   }, 30_000);
-
-  it('has recovered by the time a restart finishes', async () => {
-    leaderless = 3;
-    expect(await operate(second.name, 'restart')).toEqual({ changed: true });
-    expect(leaderless).toBe(0);
-  });
 });
 
 describe('two servers that are stopped at once', () => {
@@ -126,19 +111,6 @@ describe('two servers that are stopped at once', () => {
     await expect(operate(second.name, 'stop')).rejects.toMatchObject({ code: 'lock-held', host: 'docker03' });
     expect(engine.runs(second.container)).toBe(true);
     expect(await operate(client.name, 'stop')).toEqual({ changed: true });
-  });
-});
-
-describe('a server that is restarted anyway, without quorum', () => {
-  it('does not block starting or restarting the servers that it waits for', async () => {
-    leaderless = 1_000;
-    const waiting = operate(first.name, 'restart', true);
-    await expect.poll(() => leaderless).toBeLessThan(1_000);
-    lock = 'held\n{"who":"me@here","since":"2026-01-01","pid":1}';
-    lockedHosts = [first.host];
-    expect(await operate(second.name, 'stop', true)).toEqual({ changed: true });
-    leaderless = 0;
-    expect(await waiting).toEqual({ changed: true });
   });
 });
 

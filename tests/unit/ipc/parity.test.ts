@@ -151,7 +151,15 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   consul: because('the one exception: it runs Consul’s own CLI'),
   token: ['token:create', { '--ttl': 'ttlMs' }],
   logs: ['logs:start', { '--tail': 'tail', '--follow': because('the app always follows') }],
-  restart: ['live:operate', { '--anyway': 'anyway' }],
+  restart: [
+    'cluster:plan',
+    {
+      '--all': 'options.restart',
+      '--anyway': 'options.restart',
+      '--dry-run': because('the app shows every plan before it runs'),
+      '--restart-dependents': because('the app asks for confirmation'),
+    },
+  ],
   maintenance: [
     'live:maintenance',
     { '--node': 'node', '--service': 'service', '--on': 'on', '--off': 'on', '--reason': 'reason' },

@@ -79,13 +79,11 @@ scratch=$(PATH=$PATH:/usr/bin:/bin mktemp -d /tmp/raftyard-validate.XXXXXX) || e
 trap 'PATH=$PATH:/usr/bin:/bin rm -rf "$scratch"' EXIT
 trap exit HUP PIPE TERM
 ${written.map(([name, text]) => `printf %s ${quote(text)} >"$scratch/${name}" || exit`).join('\n')}
-output=$(run validate ${[...format, ...paths].join(' ')})
-case $? in
-  0) ;;
-  1) result config "$output" ;;
-  127) output=$(run configtest ${paths.map((path) => `-config-file=${path}`).join(' ')}) || result config "$output" ;;
-  *) exit 1 ;;
+case $version in
+  *'Consul v0.'[0-7].*) output=$(run configtest ${paths.map((path) => `-config-file=${path}`).join(' ')}) ;;
+  *) output=$(run validate ${[...format, ...paths].join(' ')}) ;;
 esac
+case $? in 0) ;; 1) result config "$output" ;; *) exit 1 ;; esac
 ${files.map((file) => `[ -r ${quote(file)} ] || result file ${quote(file)}`).join('\n')}
 result valid ''
 `;

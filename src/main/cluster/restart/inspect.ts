@@ -1,6 +1,7 @@
 /** Finds out whether a node's agent would come back from a restart. Used for the plan, and again before the agent stops. */
 import { posix } from 'node:path';
 import { type AgentOption, parseAgentCommand } from '../../../shared/consul/index.js';
+import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Place } from '../../../shared/plan/restart/scope.js';
 import type { Restartable } from '../../../shared/plan/restart/types.js';
@@ -13,7 +14,7 @@ import { agentContainer, supervisorOf } from '../discovery/containers.js';
 import { type AgentProcess, agentProcesses } from '../discovery/processes.js';
 import { unitCommand } from '../discovery/unit-command.js';
 import { validateAgent } from '../discovery/validate-agent.js';
-import { ownContainer } from './own-container.js';
+import { isOwn, namedContainer, ownContainer } from './own-container.js';
 import { dependentsOf, readUnit } from './unit.js';
 
 export interface Inspected extends Pick<Restartable, 'target' | 'running' | 'unchecked'> {
@@ -182,6 +183,21 @@ async function ofManaged(
   };
 }
 
+/** An import does not mark a container that the document can describe in full. It counts only if it runs this node's agent. */
+async function isImported(connection: HostConnection, topology: Topology, { node }: Place): Promise<boolean> {
+  const { info } = await namedContainer(connection, node);
+  if (info.Config.Labels?.[CLUSTER_LABEL] !== undefined || (await isOwn(connection, topology, node, info)))
+    return false;
+  const container = agentContainer(info);
+  const { config } = await configOfContainer(
+    await connection.docker(),
+    container,
+    container.options,
+    info.Config.WorkingDir,
+  );
+  return (config['node_name'] || container.hostname) === node.name;
+}
+
 /** @throws RaftyardError conflict with the reason against a restart; errors of the connection and of Docker */
 export async function inspectAgent(
   connection: HostConnection,
@@ -189,7 +205,10 @@ export async function inspectAgent(
   place: Place,
 ): Promise<Inspected> {
   const { unmanaged } = place.host;
-  if (unmanaged === undefined) return await ofManaged(connection, topology, place);
+  if (unmanaged === undefined)
+    return (await isImported(connection, topology, place))
+      ? await ofContainer(connection, place, place.node.container)
+      : await ofManaged(connection, topology, place);
   const { form, unit, container = place.node.container } = unmanaged;
   if (form === 'container') return await ofContainer(connection, place, container);
   if (form === 'systemd' && unit !== undefined) return await ofUnit(connection, place, unit);

@@ -1,7 +1,7 @@
 /** Finds a node's container and verifies that it belongs to the cluster. */
 
 import type Docker from 'dockerode';
-import { canRun, offersOf } from '../../../shared/availability.js';
+import { offersOf } from '../../../shared/availability.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
 import { statePath } from '../../../shared/desired/paths.js';
 import { RaftyardError } from '../../../shared/errors.js';
@@ -16,7 +16,7 @@ import { readState } from '../state-file.js';
 /** @throws RaftyardError conflict if Raftyard only watches this node */
 export function requireManaged(topology: Topology, name: string): void {
   const { host } = locateNode(topology, name);
-  if (canRun('restart', offersOf(topology, name))) return;
+  if (offersOf(topology, name).agent) return;
   const { message, hint } = notManaged(topology, [name]);
   throw new RaftyardError('conflict', message, { host: host.name, hint });
 }
@@ -49,6 +49,19 @@ export async function namedContainer(connection: HostConnection, node: Node): Pr
   return { container: docker.getContainer(info.Id), info };
 }
 
+export async function isOwn(
+  connection: HostConnection,
+  topology: Topology,
+  node: Node,
+  { Config }: Found['info'],
+): Promise<boolean> {
+  const labels = Config.Labels ?? {};
+  return (
+    (labels[CLUSTER_LABEL] === topology.id && labels[NODE_LABEL] === node.name) ||
+    (await isAdopted(connection, topology, node))
+  );
+}
+
 /**
  * Returns the node's container if Raftyard created it (it has our labels) or adopted it (recorded on its host).
  * @throws RaftyardError conflict if it is missing or not this cluster's; docker-*
@@ -60,9 +73,7 @@ export async function ownContainer(
 ): Promise<Found> {
   requireManaged(topology, node.name);
   const found = await namedContainer(connection, node);
-  const labels = found.info.Config.Labels ?? {};
-  const ours = labels[CLUSTER_LABEL] === topology.id && labels[NODE_LABEL] === node.name;
-  if (!ours && !(await isAdopted(connection, topology, node)))
+  if (!(await isOwn(connection, topology, node, found.info)))
     throw new RaftyardError(
       'conflict',
       msg`the container ${node.container} does not belong to this cluster`,

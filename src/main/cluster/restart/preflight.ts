@@ -41,8 +41,8 @@ async function restartable(
   context: UseCaseContext,
 ): Promise<Restartable> {
   const { process, next, ...inspected } = await inspectAgent(connection, topology, place);
-  if (place.host.unmanaged === undefined) return inspected;
-  const api = agentApi(connection, place.host.unmanaged.container);
+  if (inspected.target.version === undefined) return inspected;
+  const api = agentApi(connection, place.node.container);
   return {
     ...inspected,
     current:

@@ -1,23 +1,16 @@
-/** Starts, stops and restarts a node's container, or transfers its leadership, at the user's request. */
+/** Starts and stops a node's container, or transfers its leadership, at the user's request. */
 
 import type Docker from 'dockerode';
 import type PQueue from 'p-queue';
 import { RaftyardError } from '../../../shared/errors.js';
-import { type Message, msg, type Text } from '../../../shared/text/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
 import { locateNode } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { addressOf } from '../../../shared/values/index.js';
 import { type GateContext, pollInStep } from '../../cluster/apply/context.js';
-import {
-  prepareToStop,
-  type StateBeforeStop,
-  transferLeadership,
-  waitForAgentHealthy,
-  withRollingGate,
-} from '../../cluster/apply/gate.js';
+import { prepareToStop, transferLeadership, withRollingGate } from '../../cluster/apply/gate.js';
 import { locked } from '../../cluster/apply/host-lock.js';
 import { serversOf } from '../../cluster/apply/server-states.js';
-import { assertRunning } from '../../cluster/apply/steps/containers.js';
 import { asOverridable } from '../../cluster/restart/overridable.js';
 import { ownContainer, requireManaged } from '../../cluster/restart/own-container.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
@@ -27,13 +20,11 @@ import type { HostConnection } from '../../host/types.js';
 import { type ConnectionOf, type HostContext, withHosts } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
 
-export type ContainerOperation = 'start' | 'stop' | 'restart';
+export type ContainerOperation = 'start' | 'stop';
 
 export interface OperationOptions {
   /** Stop a server even if the cluster needs it. */
   readonly anyway?: boolean;
-  /** Wait for quorum and recovery as long as an apply does, and report the reason for waiting. */
-  readonly onWait?: (reason: Text) => void;
   /** With the cluster's tokens, a leader transfers leadership before it stops. */
   readonly secrets?: ClusterSecrets | undefined;
   /** Called while the host is still locked, if something was changed or that was attempted. */
@@ -42,23 +33,20 @@ export interface OperationOptions {
 
 const STOP_SECONDS = 20;
 /** Short, because a user is waiting, but longer than autopilot needs to detect that a server is back. */
-const SAFE_TO_STOP_MS = 5_000;
-const AGENT_HEALTHY_MS = 60_000;
+export const SAFE_TO_STOP_MS = 5_000;
 const ELECTION = { everyMs: 250, withinMs: 15_000 };
 
 const OPERATE: Readonly<Record<ContainerOperation, (container: Docker.Container) => Promise<unknown>>> = {
   start: (container) => container.start(),
   stop: (container) => container.stop({ t: STOP_SECONDS }),
-  restart: (container) => container.restart({ t: STOP_SECONDS }),
 };
 
 const FAILED: Readonly<Record<ContainerOperation, (name: string) => Message>> = {
   start: (name) => msg`cannot start ${name}`,
   stop: (name) => msg`cannot stop ${name}`,
-  restart: (name) => msg`cannot restart ${name}`,
 };
 
-/** Server stops and restarts from this process, by cluster and datacenter; each is checked after the previous one has finished. */
+/** Server stops from this process, by cluster and datacenter; each is checked after the previous one has finished. */
 const pendingStops = new Map<string, Map<string, PQueue>>();
 
 function pendingStopsOf({ id }: Topology): Map<string, PQueue> {
@@ -96,14 +84,14 @@ function gateOf(
   topology: Topology,
   connection: HostConnection,
   connectionOf: ConnectionOf,
-  { onWait, secrets }: OperationOptions,
+  { secrets }: OperationOptions,
   signal = new AbortController().signal,
 ): GateContext {
   return {
     connection,
     connectionOf,
     signal,
-    progress: (_, reason) => reason !== undefined && onWait?.(reason),
+    progress: () => undefined,
     ...(secrets === undefined ? {} : { secrets }),
     nodes: new Map(nodeLocations(topology).map((place) => [place.name, place])),
     apply: { away: new Map(), restartQueues: pendingStopsOf(topology) },
@@ -111,11 +99,10 @@ function gateOf(
 }
 
 /**
- * Starts, stops or restarts a node's container. A server is stopped only if the cluster does not need it; a restart ends when the agent is
- * back. When stopping, the agent has 20 seconds to exit.
+ * Starts or stops a node's container. A server is stopped only if the cluster does not need it. The agent has 20 seconds to exit.
  * @returns whether anything changed: a running container is not started again
  * @throws RaftyardError lock-held (a run changes this host), blocked (the cluster needs the server), usage, conflict (the container is not
- * this cluster's), docker-failed, quorum-not-reached (the agent is not back), and connection errors
+ * this cluster's), docker-failed, and connection errors
  */
 export async function containerOperation(
   topology: Topology,
@@ -124,8 +111,7 @@ export async function containerOperation(
   context: HostContext,
   options: OperationOptions = {},
 ): Promise<{ readonly changed: boolean }> {
-  const { anyway = false, onEnd, onWait } = options;
-  const [safeToStopMs, agentHealthyMs] = onWait === undefined ? [SAFE_TO_STOP_MS, AGENT_HEALTHY_MS] : [];
+  const { anyway = false, onEnd } = options;
   const place = locateNode(topology, node);
   const host = place.host.name;
   const name = place.node.container;
@@ -135,7 +121,7 @@ export async function containerOperation(
     const { container, info } = await ownContainer(connection, topology, place.node);
     const gate = gateOf(topology, connection, connectionOf, options, context.signal);
     const needsQuorumCheck = operation !== 'start' && info.State.Running && !anyway;
-    const change = async (before: StateBeforeStop): Promise<boolean> => {
+    const change = async (): Promise<boolean> => {
       try {
         // Docker refuses to start a paused container.
         await (operation === 'start' && info.State.Paused
@@ -145,29 +131,18 @@ export async function containerOperation(
         if (dockerStatus(error) === 304) return false;
         throw dockerError(host, FAILED[operation](name), error);
       }
-      if (operation === 'restart')
-        await waitForAgentHealthy(
-          gate,
-          node,
-          before,
-          () => assertRunning(gate, container, name),
-          agentHealthyMs,
-        );
       return true;
     };
     const operate = async (): Promise<{ readonly changed: boolean }> => {
-      const before = needsQuorumCheck
-        ? await prepareToStop(gate, node, safeToStopMs).catch(asOverridable)
-        : { index: null };
+      if (needsQuorumCheck) await prepareToStop(gate, node, SAFE_TO_STOP_MS).catch(asOverridable);
       stopIfAborted({ signal: context.signal, host });
-      const changed = await change(before).catch(async (error: unknown) => {
+      const changed = await change().catch(async (error: unknown) => {
         await onEnd?.('failed', connection);
         throw error;
       });
       if (changed) await onEnd?.('done', connection);
       return { changed };
     };
-    // Without quorum, a restarted agent waits for the others, so their restarts must not queue behind it.
     return needsQuorumCheck
       ? await withRollingGate(gate, node, () => lockedFor(gate, topology.id, node, why, operate))
       : await locked(connection, topology.id, why, operate);

@@ -1,4 +1,4 @@
-/** Starts, stops and restarts agents, and transfers leadership. */
+/** Starts and stops agents, and transfers leadership. */
 
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -16,16 +16,15 @@ import {
 const AGENT_TITLES: Readonly<Record<ContainerOperation, (node: string) => Message>> = {
   start: (node) => msg`Start agent ${node}`,
   stop: (node) => msg`Stop agent ${node}`,
-  restart: (node) => msg`Restart agent ${node}`,
 };
 
-/** Starts, stops or restarts a node's agent: see {@link containerOperation}. */
+/** Starts or stops a node's agent: see {@link containerOperation}. */
 export async function operateAgent(
   cluster: ClusterOperations,
   topology: Topology,
   node: string,
   operation: ContainerOperation,
-  { signal, ...options }: Pick<OperationOptions, 'anyway' | 'onWait'> & { readonly signal: AbortSignal },
+  { signal, ...options }: Pick<OperationOptions, 'anyway'> & { readonly signal: AbortSignal },
 ): Promise<void> {
   requireManaged(topology, node);
   const title = AGENT_TITLES[operation](node);

@@ -11,6 +11,9 @@ import type { RunOptions } from '../../cluster/operations/types.js';
 const errorOf = ({ code, message, ...details }: ErrorEnvelope): RaftyardError =>
   new RaftyardError(code, message, details);
 
+export const mayUpgrade = ({ issues }: Pick<Plan, 'issues'>): boolean =>
+  issues.some(({ code }) => code === 'upgrade' || code === 'version-unknown');
+
 /**
  * @param options.review called with a plan that can run; throws to refuse it
  * @throws RaftyardError blocked if the cluster needs the server; whatever prevents the restart, or makes it fail

@@ -3,6 +3,7 @@
 import { Crown } from 'lucide-react';
 import type { Outline } from '../../../shared/live/outline.js';
 import { msg, nameList, plural } from '../../../shared/text/index.js';
+import { showPlan } from '../../commands/commands.js';
 import { addService, openService } from '../../commands/pages.js';
 import { showPlace } from '../../commands/remedies.js';
 import { useSay, useTime } from '../../i18n/index.js';
@@ -31,9 +32,17 @@ export function Nodes({ state, current, offered }: ListProps & { readonly offere
   const say = useSay();
   const total = state.servers + state.clients;
   const several = state.datacenters > 1;
+  const canRestart = useCan('restart') && current;
   if (total === 0) return null;
   return (
-    <Card title={say(msg`Nodes`)} count={total} testId="overview-nodes">
+    <Card
+      title={say(msg`Nodes`)}
+      count={total}
+      testId="overview-nodes"
+      actions={
+        canRestart && <Action label={msg`Restart all agents…`} run={() => showPlan({ restart: {} })} />
+      }
+    >
       <table className={styles.nodes}>
         <thead>
           <tr>

@@ -152,6 +152,12 @@ export function clusterActions(): readonly Entry[] {
     action(msg`Go back to the old agents…`, planGoingBack, msg`revert adoption systemd{#synonyms}`, {
       unavailable: busy('adopt'),
     }),
+    action(
+      msg`Restart all agents…`,
+      () => showPlan({ restart: {} }),
+      msg`rolling systemctl package{#synonyms}`,
+      { unavailable: busy('restart') },
+    ),
     action(msg`Add hosts…`, dialog({ kind: 'add-hosts' }), msg`new node server client machine{#synonyms}`, {
       unavailable: whyNot('adopt'),
     }),

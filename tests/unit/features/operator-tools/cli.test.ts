@@ -36,6 +36,10 @@ it.each<readonly [readonly string[], string]>([
     (ttl) => [['token', secured, '--yes', '--ttl', ttl], '1m and 24h'] as const,
   ),
   [['logs', open, 'node9'], 'no node node9'],
+  [['restart', open, 'node9'], 'no node node9'],
+  [['restart', open, '--all'], 'requires confirmation'],
+  [['restart', open, 'node1', '--all'], 'cannot be combined'],
+  [['restart', open, '--all', '--anyway'], 'cannot be combined'],
   [['restart', production, 'node1'], '--production NAME'],
 ])('refuses %j', async (argv, reason) => {
   const { code, stdout, stderr } = await raftyard(argv);

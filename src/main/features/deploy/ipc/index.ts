@@ -79,6 +79,7 @@ export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: 
 function changeOf({
   rotate,
   resetAcl,
+  restart,
   installDocker,
   recover: gone,
   image,
@@ -89,12 +90,17 @@ function changeOf({
   if (installDocker === true) return { kind: 'install-docker' };
   if (
     options.limit !== undefined &&
-    (rotate === true || resetAcl === true || gone !== undefined || image !== undefined)
+    (restart !== undefined ||
+      rotate === true ||
+      resetAcl === true ||
+      gone !== undefined ||
+      image !== undefined)
   )
     throw new RaftyardError('usage', msg`only an apply can be limited to some hosts`);
   if (image !== undefined && upgrade !== true) return { kind: 'images', options: {} };
   if (gone !== undefined)
     return { kind: 'recover', options: { gone, at: new Date().toISOString(), snapshot: options.snapshot } };
+  if (restart !== undefined) return { kind: 'restart', request: { ...restart, snapshot: options.snapshot } };
   if (resetAcl === true) return { kind: 'reset-acl' };
   return rotate === true ? { kind: 'rotate' } : { kind: 'apply', options };
 }

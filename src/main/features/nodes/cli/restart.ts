@@ -10,7 +10,7 @@ import { loadTopology } from '../../../cli/documents.js';
 import { changeCluster, type ExecuteOptions, showPlan } from '../../../cli/execute.js';
 import { declined, EXIT } from '../../../cli/exit.js';
 import { issueLines } from '../../../cli/print/plan.js';
-import { restartNode } from '../restart.js';
+import { mayUpgrade, restartNode } from '../restart.js';
 
 export interface RestartOptions extends ExecuteOptions, Pick<RestartRequest, 'anyway' | 'snapshot'> {
   readonly all?: boolean;
@@ -59,7 +59,7 @@ async function restartOne(
           app.errStyle,
         ))
           app.err.line(line);
-        if (yes !== true && issues.some(({ code }) => code === 'upgrade' || code === 'version-unknown')) {
+        if (yes !== true && mayUpgrade({ issues })) {
           app.requireConfirmable(yes, 'upgrade');
           if (!(await app.confirm(msg`Restart ${node} with this version?`))) throw declined();
         }

@@ -1,17 +1,40 @@
-/** Request handlers for starting and stopping agents. */
+/** Request handlers for starting, stopping and restarting agents. */
 
+import { RaftyardError } from '../../../../shared/errors.js';
+import type { Plan } from '../../../../shared/plan/types.js';
+import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../../cluster/index.js';
+import { requireManaged } from '../../../cluster/restart/own-container.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import { SAFE_TO_STOP_MS } from '../operation.js';
 import { operateAgent, transferLeader } from '../operations.js';
+import { mayUpgrade, restartNode } from '../restart.js';
+
+async function refuseUpgrade(plan: Plan): Promise<void> {
+  if (mayUpgrade(plan))
+    throw new RaftyardError('conflict', msg`this restart may change the Consul version`, {
+      hint: msg`Choose Restart again, and then Show the plan.`,
+    });
+}
 
 export function nodeHandlers(cluster: ClusterOperations, tasks: Tasks, watched: () => Topology) {
   return {
     'live:operate': ({ task, node, operation, anyway = false }) =>
       tasks.run(task, async (signal) => {
-        await operateAgent(cluster, watched(), node, operation, { signal, anyway });
-        return undefined;
+        if (operation !== 'restart') {
+          await operateAgent(cluster, watched(), node, operation, { signal, anyway });
+          return undefined;
+        }
+        // The restart of an imported agent may need the confirmations of its plan.
+        requireManaged(watched(), node);
+        const request = { node, anyway, quorumWaitMs: SAFE_TO_STOP_MS };
+        return await restartNode(cluster, watched(), request, {
+          signal,
+          onEvent: () => undefined,
+          review: refuseUpgrade,
+        });
       }),
     'live:transfer-leadership': ({ task, node }) =>
       tasks.run(task, (signal) => transferLeader(cluster, watched(), node, signal)),

@@ -1,4 +1,4 @@
-/** `raftyard consul`, `token`, `logs` and `restart`: prompts and output. */
+/** `raftyard consul`, `token` and `logs`: prompts and output. */
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
@@ -10,7 +10,6 @@ import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
 import { declined, EXIT } from '../../../cli/exit.js';
 import { pad } from '../../../cli/print/style.js';
-import { operateAgent } from '../../nodes/operations.js';
 import { runConsul } from '../consul.js';
 import { readLogs } from '../logs.js';
 import { checkTokenRequest, issueManagementToken } from '../token.js';
@@ -29,10 +28,6 @@ export interface TokenOptions {
 export interface LogsOptions {
   readonly follow?: boolean;
   readonly tail: number;
-}
-
-export interface RestartOptions {
-  readonly anyway?: boolean;
 }
 
 /** `raftyard consul FILE -- ARGS`: ends with Consul's exit code. */
@@ -113,28 +108,4 @@ export async function logs(
   });
   app.signal.throwIfAborted();
   return complete ? EXIT.good : EXIT.failed;
-}
-
-/** `raftyard restart FILE NODE` */
-export async function restart(
-  app: App,
-  file: string,
-  node: string,
-  { anyway = false }: RestartOptions,
-): Promise<number> {
-  const topology = await loadTopology(file);
-  const cluster = await app.cluster();
-  const reported = new Set<string>();
-  await operateAgent(cluster, topology, node, 'restart', {
-    signal: app.signal,
-    anyway,
-    onWait: (reason) => {
-      const line = app.errStyle.say(reason);
-      if (!reported.has(line)) app.notify(line);
-      reported.add(line);
-    },
-  });
-  if (app.json) app.result<'restart'>({ node, restarted: true });
-  else app.out.line(msg`${node} has restarted and is back in the cluster.`);
-  return EXIT.good;
 }

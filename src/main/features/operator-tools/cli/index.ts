@@ -4,10 +4,14 @@ import { msg } from '../../../../shared/text/index.js';
 import { documentArgument } from '../../../cli/program/document.js';
 import {
   type Act,
+  BREAK_LOCK,
+  CONTINUE_PAST,
   integerOption,
   JSON_LINES,
   JSON_OPTION,
   lazily,
+  NO_SNAPSHOT,
+  VERBOSE,
   vaultOptions,
   YES,
 } from '../../../cli/program/options.js';
@@ -54,13 +58,26 @@ export function addOperatorToolCommands(program: Command, act: Act): void {
     .option(...JSON_LINES)
     .action(lazily(act, async () => (await commands()).logs));
   vaultOptions(program.command('restart'))
-    .description(msg`Restart a node’s agent when quorum allows, and wait for it to recover`.template)
+    .description(
+      msg`Restart one agent or all in turn when quorum allows, and verify their applications`.template,
+    )
     .addArgument(documentArgument())
-    .argument('<node>', msg`Node name`.template)
+    .argument('[node]', msg`Node name`.template)
+    .option('--all', msg`Restart every agent: servers first with the leader last, then clients`.template)
+    .option('--dry-run', msg`Show the plan, and change nothing`.template)
+    .option(
+      '--restart-dependents',
+      msg`Let systemd stop or restart the units that depend on an agent; --yes does not cover this`.template,
+    )
     .option(
       '--anyway',
       msg`Restart a server even if the cluster would lose quorum; --yes does not cover this`.template,
     )
-    .option(...JSON_OPTION)
-    .action(lazily(act, async () => (await commands()).restart));
+    .option(...NO_SNAPSHOT)
+    .option(...YES)
+    .option(...CONTINUE_PAST)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option('--json', msg`Print JSON; with --all, one event per line`.template)
+    .action(lazily(act, async () => (await import('../../nodes/cli/restart.js')).restart));
 }
