@@ -69,6 +69,7 @@ describe('systemd units', () => {
     };
     const plan = await story.run(64, 'restart', '--all', '--yes');
     expect(plan).toContain('database.service, pooler.service, worker.service');
+    expect(plan).toContain('dc1 has one server: it accepts no writes');
     expect(plan).toMatch(/the files of node2 no longer define: old$/m);
     expect(await pid()).toBe(before.agent);
 

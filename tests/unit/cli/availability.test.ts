@@ -157,8 +157,8 @@ describe.each(['address', 'imported', 'partly'] as const)('with the %s document'
 
 it('decides by the node in a partly adopted cluster', async () => {
   expect(['n1', 'n2'].map((node) => canRun('consul', offers('partly', node)))).toEqual([true, false]);
-  for (const line of ['restart FILE n2', 'consul FILE --node n2 -- members'])
-    expect((await run('partly', line)).output).toContain('does not manage n2');
+  expect(canRun('restart', offers('partly', 'n2'))).toBe(true);
+  expect((await run('partly', 'consul FILE --node n2 -- members')).output).toContain('does not manage n2');
 });
 
 it('refuses the window’s requests, and fits the hints of their errors', async () => {

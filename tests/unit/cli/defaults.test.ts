@@ -125,7 +125,6 @@ describe('the document', () => {
   });
 
   it.each([
-    ['restart', "missing required argument 'node'"],
     ['restart shop.raftyard', "missing required argument 'node'"],
     ['snapshot restore shop.raftyard', "missing required argument 'archive'"],
     ['apply --yes --limit web1 shop.raftyard', 'shop.raftyard was read as a value of --limit'],

@@ -124,6 +124,8 @@ export class StandInHost {
         this.#notes.set(path, text);
       },
       docker: async () => this.#docker(),
+      // No docker program and no data directory.
+      script: async () => ({ code: 127, stdout: '', stderr: '' }),
     };
   }
 }

@@ -8,7 +8,7 @@ import { type Action, agentOf, pollInStep, type StepContext, stopIfCancelled } f
 import { rollingRestart, waitUntilSafeToStop } from '../apply/gate.js';
 import type { StepResult } from '../apply/scheduler.js';
 import { assertRunning } from '../apply/steps/containers.js';
-import { restartAgentContainer } from './container.js';
+import { restartWithoutLeaving } from '../apply/steps/halt.js';
 import { type Inspected, inspectAgent } from './inspect.js';
 import { asOverridable } from './overridable.js';
 import { assertUnitRuns, readUnit, restartUnit } from './unit.js';
@@ -82,7 +82,7 @@ export async function restartAgent(
     if (container === undefined)
       await restartUnit(connection, name, running ? { pid: process?.pid ?? 0, leaves } : undefined);
     else
-      await restartAgentContainer(connection, container, leaves).catch((error: unknown) => {
+      await restartWithoutLeaving(connection, container, leaves).catch((error: unknown) => {
         throw dockerError(connection.host.name, msg`cannot restart ${name}`, error);
       });
   };

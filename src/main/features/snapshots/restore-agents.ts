@@ -41,7 +41,7 @@ export async function removeFormerNodes(
 async function restart(connection: HostConnection, node: NodeLocation, signal: AbortSignal): Promise<void> {
   const container = (await connection.docker()).getContainer(node.container);
   if (!(await container.inspect()).State.Running) return;
-  await restartWithoutLeaving(container, true);
+  await restartWithoutLeaving(connection, container, true);
   await retryUntilReady({ connection, signal }, async () => {
     if ((await agentApi(connection, node.container).leader()) === '')
       throw new RaftyardError('consul-api', msg`the servers have no leader`, { retryable: true });

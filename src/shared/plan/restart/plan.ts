@@ -1,15 +1,17 @@
 /** Plans the restart of one agent or all of them, managed or imported, with the program and files that their hosts have now. Pure. */
 import { groupBy } from '../../group-by.js';
 import { commandLine } from '../../shell/quote.js';
-import { msg, suggest } from '../../text/index.js';
+import { msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { defined } from '../../values/defined.js';
 import { addressOf, sameAddress } from '../../values/index.js';
 import { has } from '../../versions/index.js';
 import { PlanBuilder } from '../builder.js';
-import { atOnceBy, ONE_AT_A_TIME } from '../cluster/rolling.js';
+import { atOnceBy, ONE_AT_A_TIME, writesStop } from '../cluster/rolling.js';
+import { desiredOn } from '../discovered.js';
 import { unreachableHost } from '../host/issues.js';
 import { finishPlan } from '../plan.js';
+import { snapshotWords } from '../snapshot-words.js';
 import type { Plan, PlanIssue } from '../types.js';
 import type { RestartFacts } from './facts.js';
 import { agentIssues, changesVersion, type Turn, versionIssues } from './issues.js';
@@ -57,13 +59,7 @@ function addSnapshot(builder: PlanBuilder, { image, secure }: Topology, turns: r
     builder.add(
       first.host.name,
       { kind: 'snapshot', datacenter, image, acl: secure.acl },
-      {
-        title: msg`Save a snapshot of ${datacenter} on this computer`,
-        before: msg`only on the servers`,
-        after: msg`saved, verified and listed with the cluster’s snapshots${suggest('snapshot-list')}`,
-        risk: 'none',
-        commands: [commandLine(['raftyard', 'snapshot', 'save', 'FILE', '--datacenter', datacenter])],
-      },
+      { ...snapshotWords(datacenter), before: msg`only on the servers` },
     ),
   ];
 }
@@ -99,26 +95,11 @@ function addRestart(
   );
 }
 
-function quorumIssues(turns: readonly Turn[], { anyway }: RestartRequest): PlanIssue[] {
-  const [first, second] = turns.filter(({ node, running }) => node.role === 'server' && running);
-  if (first === undefined) return [];
-  const { name, nodes } = first.datacenter;
-  const away = second === undefined ? first.node.name : msg`${first.node.name} or ${second.node.name}`;
-  if (anyway === true)
-    return [
-      {
-        severity: 'confirm',
-        code: 'restart-anyway',
-        message: msg`${away} is restarted even if ${name} loses quorum`,
-      },
-    ];
-  const servers = nodes.filter(({ role }) => role === 'server').length;
-  const message =
-    servers === 1
-      ? msg`${name} has one server: it accepts no writes while ${away} is stopped`
-      : msg`${name} has two servers: it accepts no writes while ${away} is stopped`;
-  return servers > 2 ? [] : [{ severity: 'confirm', code: 'writes-stop', message }];
-}
+const anywayIssue = ({ node, datacenter }: Turn): PlanIssue => ({
+  severity: 'confirm',
+  code: 'restart-anyway',
+  message: msg`${node.name} is restarted even if ${datacenter.name} loses quorum`,
+});
 
 export function planRestart(topology: Topology, facts: RestartFacts, request: RestartRequest): Plan {
   const builder = new PlanBuilder();
@@ -129,7 +110,7 @@ export function planRestart(topology: Topology, facts: RestartFacts, request: Re
     ...found.filter((one) => 'severity' in one),
     ...versionIssues(turns, facts),
     ...turns.flatMap(agentIssues),
-    ...datacenters.flatMap(([, own]) => quorumIssues(own, request)),
+    ...turns.filter(({ node }) => request.anyway === true && node.role === 'server').map(anywayIssue),
   );
   const saved =
     request.snapshot === false ? [] : datacenters.flatMap(([, own]) => addSnapshot(builder, topology, own));
@@ -142,5 +123,6 @@ export function planRestart(topology: Topology, facts: RestartFacts, request: Re
       previous = batch.map((turn) => addRestart(builder, turn, request, needs));
       if (batch[0]?.node.role === 'server') always.push(...previous);
     }
+  writesStop(builder, desiredOn(topology, facts), facts);
   return finishPlan('apply', topology, facts, builder);
 }

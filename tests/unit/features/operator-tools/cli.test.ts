@@ -36,6 +36,7 @@ it.each<readonly [readonly string[], string]>([
     (ttl) => [['token', secured, '--yes', '--ttl', ttl], '1m and 24h'] as const,
   ),
   [['logs', open, 'node9'], 'no node node9'],
+  [['restart', open], "missing required argument 'node'"],
   [['restart', open, 'node9'], 'no node node9'],
   [['restart', open, '--all'], 'requires confirmation'],
   [['restart', open, 'node1', '--all'], 'cannot be combined'],

@@ -2,6 +2,7 @@
 import type Docker from 'dockerode';
 import { dockerStatus } from '../../../host/docker/errors.js';
 import { setRestartPolicy } from '../../../host/docker/restart-policy.js';
+import type { HostConnection } from '../../../host/types.js';
 import { pollUntil } from '../../../lib/wait.js';
 
 /** Seconds that Docker waits for an agent to stop before it kills it. */
@@ -30,9 +31,27 @@ export async function haltContainer(container: Docker.Container, leaves: boolean
   await stopWithoutLeaving(container, leaves);
 }
 
-/** @param leaves its agent would leave on the container's stop signal */
-export async function restartWithoutLeaving(container: Docker.Container, leaves: boolean): Promise<void> {
-  // A restart accepts a signal only since Docker 23.
-  if (leaves) await stopWithoutLeaving(container, true);
+/** $1 container. Before Docker 23 these are two API requests, and the second would be lost with the connection. */
+const KILL_AND_START = `trap '' HUP INT PIPE TERM
+{ docker kill "$1"; docker restart -t 0 "$1"; } </dev/null >/dev/null 2>&1`;
+
+/** @param leaves its agent would leave on SIGTERM */
+export async function restartWithoutLeaving(
+  connection: HostConnection,
+  container: Docker.Container,
+  leaves: boolean,
+): Promise<void> {
+  const { Id, Config, State } = await container.inspect();
+  const { StopSignal = 'SIGTERM' } = Config as { readonly StopSignal?: string };
+  const mustKill = State.Running && (leaves || !/^((SIG)?TERM|15)$/i.test(StopSignal));
+  if (mustKill) {
+    await connection.script(KILL_AND_START, [Id], {
+      root: 'if-possible',
+      timeoutMs: 90_000,
+    });
+    if ((await container.inspect()).State.StartedAt !== State.StartedAt) return;
+    // For a host without the docker program, and to learn why the script failed.
+    await stopWithoutLeaving(container, true);
+  }
   await container.restart({ t: STOP_SECONDS });
 }

@@ -26,7 +26,7 @@ export async function restartContainer(
     await rollingRestart(
       context,
       node,
-      () => restartWithoutLeaving(container, context.nodes.get(node)?.role === 'client'),
+      () => restartWithoutLeaving(context.connection, container, context.nodes.get(node)?.role === 'client'),
       () => assertRunning(context, container, action.name),
       { restoreFiles: context.apply.former.has(node) ? () => restoreBackups(context) : undefined },
     );
