@@ -126,8 +126,22 @@ describe('a plan for a cluster with applications', () => {
     expect(issues(plan, 'acl-denies-registrations')).toMatchObject([
       { node: 'node2', affects: { services: ['filed', 'forgotten', 'web'], checks: ['ssh'] } },
     ]);
+    expect(named(plan, 'acl-delays-health')).toEqual(['listed', 'listed']);
     expect(named(plan, 'acl-denies-sessions').join()).toContain('jobs/plain');
     expect(issues(plan, 'acl-denies-dns')).toEqual([]);
+  });
+
+  it('announces only a delay for a registration that moves into the document', async () => {
+    const web = { name: 'web', id: 'web', tags: [], meta: {}, checks: [{ ttl: '1h' }] };
+    const datacenters = cluster.datacenters.map((one) => ({
+      ...one,
+      nodes: one.nodes.map((node) => ({ ...node, services: [...(node.services ?? []), web] })),
+    }));
+    const plan = await planned({ ...cluster, ...ACL, datacenters });
+    expect(named(plan, 'acl-denies-registrations')).toEqual(['filed, forgotten, ssh']);
+    expect(named(plan, 'acl-delays-health')).toEqual(['listed', 'listed, web']);
+    expect(issues(plan, 'acl-delays-health')[1]).toMatchObject({ node: 'node2', affects: { catalog: true } });
+    expect(named(plan, 'acl-denies-heartbeats')).toEqual(['service:web']);
   });
 
   more.it('keeps locks through a restart of Docker with leave_on_terminate: false', async () => {

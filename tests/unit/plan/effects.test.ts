@@ -85,6 +85,7 @@ describe('issues about applications', () => {
       node,
       services: [{ id: `id${n}`, name: `web${n}` }],
       checks: [],
+      delayed: [],
       heartbeats: [],
       dnsNames: [],
       anonymousDns: true,

@@ -11,6 +11,8 @@ export interface Denied {
   readonly services: readonly { readonly id: string; readonly name: string }[];
   /** IDs of checks whose service, if they have one, is not denied. */
   readonly checks: readonly string[];
+  /** Names of the services that Raftyard gives a token after the last restart. */
+  readonly delayed: readonly string[];
   /** IDs of TTL checks that Raftyard registers, and that another program updates. */
   readonly heartbeats: readonly string[];
   /** Without the domain, such as `web.service`. */
@@ -27,13 +29,12 @@ const MAX_SEPARATE = 10;
 function perNode(
   all: readonly Denied[],
   namesOf: (denied: Denied) => readonly string[],
-  issueOf: (denied: Denied, where: Message | string, names: MessageValue) => Omit<PlanIssue, 'severity'>,
+  issueOf: (denied: Denied, where: Message | string, names: MessageValue) => PlanIssue,
 ): PlanIssue[] {
   const found = all.filter((one) => namesOf(one).length > 0);
   const listed = (some: readonly Denied[]) => firstOf([...new Set(some.flatMap(namesOf))].sort(), 20);
   const together = listed(found);
   return found.map((one) => ({
-    severity: 'warning',
     node: one.node,
     ...(found.length > MAX_SEPARATE
       ? issueOf(one, msg`${found.length} nodes`, together)
@@ -90,6 +91,7 @@ export const aclIssues = (
     all,
     ({ services, checks }) => [...services.map(({ name }) => name), ...checks],
     ({ services, checks }, where, names) => ({
+      severity: 'warning',
       code: 'acl-denies-registrations',
       message: msg`These services and checks on ${where} have no token that may update them, so the catalog will keep their last health even if they fail: ${names}`,
       hint: msg`Define them in the document. Or add their programs to applications, and register them again with the token from the env file.`,
@@ -100,10 +102,21 @@ export const aclIssues = (
     all,
     ({ heartbeats }) => heartbeats,
     ({ heartbeats }, where, names) => ({
+      severity: 'warning',
       code: 'acl-denies-heartbeats',
       message: msg`These TTL checks on ${where} will fail unless their updates carry a token: ${names}`,
       hint: msg`Add each program to applications, with its services, and give it the token from its env file.`,
       affects: { checks: heartbeats },
+    }),
+  ),
+  ...perNode(
+    all,
+    ({ delayed }) => delayed,
+    (_, where, names) => ({
+      severity: 'note',
+      code: 'acl-delays-health',
+      message: msg`These services on ${where} get their tokens at the end of the run, and the catalog may keep their last health until then: ${names}`,
+      affects: { catalog: true },
     }),
   ),
   ...sessionIssues(all, sessions),

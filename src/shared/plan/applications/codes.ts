@@ -1,5 +1,6 @@
 /** The issues that tell what a plan does to the cluster's applications. They vary with time, so no plan ID depends on them. */
 export const EFFECT_CODES = [
+  'acl-delays-health',
   'acl-denies-dns',
   'acl-denies-heartbeats',
   'acl-denies-registrations',

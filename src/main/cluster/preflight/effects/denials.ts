@@ -106,10 +106,15 @@ async function deniedOn(
     ),
   );
   const services: Denied['services'][number][] = [];
+  const delayed: string[] = [];
   for (const { id, name } of found.services) {
     const definedAs = inDocument.has(id) || tokenOf('services', id) !== undefined ? id : parentOf(id);
-    if (ofCapabilities.has(id) || inDocument.has(definedAs)) continue;
-    if (!(await mayWrite(tokenOf('services', definedAs) ?? '', 'service', name))) services.push({ id, name });
+    const isOwn = ofCapabilities.has(id) || inDocument.has(definedAs);
+    const token = tokenOf('services', definedAs);
+    // Once the document's services have a token, they are in the secret directory.
+    if ((isOwn && token === undefined) || (await mayWrite(token ?? '', 'service', name))) continue;
+    if (isOwn) delayed.push(name);
+    else services.push({ id, name });
   }
   const checksInDocument = checksIn(effectiveConfig(topology, node)).map(idOf);
   const checks: string[] = [];
@@ -136,6 +141,7 @@ async function deniedOn(
     node: node.name,
     services,
     checks,
+    delayed,
     heartbeats,
     dnsNames: deniedNames(await rulesOf(dnsToken, datacenter, serversDeny), found.names, nodes),
     anonymousDns: dnsToken === '',
