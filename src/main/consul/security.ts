@@ -3,11 +3,15 @@ import type { X509Certificate } from 'node:crypto';
 import { connect } from 'node:tls';
 import { HTTPS_PORT } from '../../shared/desired/index.js';
 import type { LiveSecurity } from '../../shared/live/index.js';
+import { portOf } from '../../shared/topology/listen.js';
 import type { HostConnection } from '../host/types.js';
 import { isDue } from './certificates.js';
 import type { Self } from './client.js';
 
 const HANDSHAKE_MS = 5000;
+
+export const httpsPortOf = ({ host }: HostConnection): number =>
+  host.listen?.https?.map(portOf)[0] ?? HTTPS_PORT;
 
 /**
  * Returns the certificate presented on a port of the host's loopback; null if there is none or the port cannot be reached. The certificate
@@ -15,7 +19,7 @@ const HANDSHAKE_MS = 5000;
  */
 export async function presentedCertificate(
   connection: HostConnection,
-  port = HTTPS_PORT,
+  port = httpsPortOf(connection),
 ): Promise<X509Certificate | null> {
   const channel = await connection.forward('127.0.0.1', port).catch(() => null);
   if (channel === null) return null;

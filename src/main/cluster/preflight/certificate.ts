@@ -1,11 +1,10 @@
 /** Reads the certificate that a server presents, which may be older than the one in its files. */
 
-import { HTTPS_PORT } from '../../../shared/desired/index.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import type { ContainerFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { msg } from '../../../shared/text/index.js';
-import { presentedCertificate } from '../../consul/security.js';
+import { httpsPortOf, presentedCertificate } from '../../consul/security.js';
 import type { HostConnection } from '../../host/types.js';
 import { sha256 } from '../../lib/sha256.js';
 
@@ -20,7 +19,7 @@ export async function certificateOn(
   // A busy host can miss the deadline of a handshake.
   const presented = (await presentedCertificate(connection)) ?? (await presentedCertificate(connection));
   if (presented === null) {
-    const refused = await connection.forward('127.0.0.1', HTTPS_PORT).then(
+    const refused = await connection.forward('127.0.0.1', httpsPortOf(connection)).then(
       (channel) => void channel.destroy(),
       (error: unknown) => toEnvelope(error).code === 'forwarding-refused',
     );
