@@ -4,7 +4,7 @@ import { RELOADABLE } from '../../../shared/desired/agent-config/settings.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { subjectsOf } from '../../../shared/plan/adoption/losses.js';
 import { quote } from '../../../shared/shell/quote.js';
-import { english, type Message, msg } from '../../../shared/text/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
 import { show } from '../../../shared/topology/text.js';
 import { attempt } from '../../consul/reading.js';
 import { agentOf, retryUntilReady } from '../apply/context.js';
@@ -115,10 +115,11 @@ export async function recordSettings(handover: Handover): Promise<() => Promise<
   return async () => {
     const before = announced && (await load(handover));
     // An earlier release began this handover, or it follows an unfinished return.
-    if (announced === undefined || before === undefined)
-      return context.output(
-        `${english(msg`Not verified: the settings of ${node}, because those of its old agent were not recorded`)}\n`,
-      );
+    if (announced === undefined || before === undefined) {
+      const message = msg`the settings were not compared, because those of the old agent were not recorded`;
+      context.apply.applications?.unverified.push({ node, id: 'agent', message });
+      return;
+    }
     const changes = unannounced(before, await read(), announced);
     if (changes.length === 0) return await save(handover, undefined);
     const text = msg`the new agent differs from the old one in ways that the plan did not name: ${changes.slice(0, MAX_NAMED)}`;

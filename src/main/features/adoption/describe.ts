@@ -8,7 +8,6 @@ import { lossIssue, subjectsOf } from '../../../shared/plan/adoption/losses.js';
 import type { OldAgent } from '../../../shared/plan/adoption/types.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
-import { isMapping, mergeConfigs } from '../../../shared/topology/agent-config/values.js';
 import { type Node, SECURE_PARTS, SETTINGS, type Topology } from '../../../shared/topology/index.js';
 import { show } from '../../../shared/topology/text.js';
 import { reaches, sameAddress } from '../../../shared/values/index.js';
@@ -191,8 +190,6 @@ export async function describeAgent(
     agent: {
       ...described,
       ...around.record,
-      nodeKeys: mergeConfigs([described.nodeKeys, around.nodeKeys].filter(isMapping)),
-      clusterKeys: { ...described.clusterKeys, ...around.clusterKeys },
     },
     issues: [
       ...(around.issues ?? []),

@@ -1,6 +1,6 @@
 /** Finds what an old agent takes from its host, and how its container keeps that. Changes nothing. */
 import type { Loss } from '../../../shared/plan/adoption/losses.js';
-import type { DocumentKeys, OldAgent } from '../../../shared/plan/adoption/types.js';
+import type { OldAgent } from '../../../shared/plan/adoption/types.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { hostOf, type Topology } from '../../../shared/topology/index.js';
@@ -16,8 +16,6 @@ import { carryNames, carryOpenFiles, carryVariables, readProcess } from './surro
 import { trustOfContainer, trustOfProcess } from './surroundings/trust.js';
 
 interface Surroundings {
-  readonly nodeKeys?: DocumentKeys;
-  readonly clusterKeys?: DocumentKeys;
   /** Further fields of the agent's record. */
   readonly record: Pick<OldAgent, 'runtime' | 'oldFiles'>;
   readonly issues: readonly PlanIssue[];
