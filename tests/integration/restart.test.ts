@@ -1,10 +1,11 @@
 /** `raftyard restart` on agents that stay as their operator runs them. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startByHand } from '../foreign/containers.js';
-import { formed, machinesOf, removeAgents, START_MS } from '../foreign/hosts.js';
+import { formed, importArguments, machinesOf, removeAgents, START_MS } from '../foreign/hosts.js';
 import { AdoptionStory } from '../foreign/story.js';
 import { startUnderSystemd } from '../foreign/systemd.js';
 import { Agent } from '../lifecycle/agent.js';
+import { Computer } from '../lifecycle/computer.js';
 import type { Machine } from '../lifecycle/machine.js';
 import { until } from '../until.js';
 import { more } from './steps.js';
@@ -167,5 +168,31 @@ more.it(
     await client.run('docker rm -f agent');
     await start('--rm');
     expect(await story.fail('restart', 'node2')).toContain('was started with --rm');
+  },
+);
+
+more.it(
+  'restarts containers with their own networks on one machine',
+  { timeout: 600_000 },
+  async ({ onTestFinished }) => {
+    await removeAgents([server]);
+    onTestFinished(() => removeAgents([server]));
+    await server.run(`set -e; docker run -d --name one -h one ${CONSUL} agent -server -bootstrap -client 0.0.0.0
+    docker run -d --name two -h two ${CONSUL} agent -retry-interval 1s -retry-join $(docker inspect -f {{.NetworkSettings.IPAddress}} one)`);
+    await until('the client is registered', START_MS, async () =>
+      (await server.run('docker exec two consul catalog nodes')).includes('two'),
+    );
+    const story = new AdoptionStory(signal, [server]);
+    await new Computer('importer', story.file, story).expect(
+      0,
+      'import',
+      ...importArguments([server]),
+      '--out',
+      story.file,
+      '--accept-new-host-keys',
+    );
+    expect(await story.run(0, 'restart', '--all', '--yes', '--json')).toContain(
+      '"result":"done","changed":2',
+    );
   },
 );

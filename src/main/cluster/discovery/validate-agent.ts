@@ -113,7 +113,11 @@ async function copyChanges(
   info: Info,
   paths: readonly string[],
 ) {
-  const changes: readonly { readonly Path: string; readonly Kind: number }[] = (await from.changes()) ?? [];
+  // Without changes Docker answers `null`, which dockerode returns as bytes.
+  const answer: unknown = await from.changes();
+  const changes: readonly { readonly Path: string; readonly Kind: number }[] = Array.isArray(answer)
+    ? answer
+    : [];
   for (const { Path, Kind } of changes) {
     if (Kind === DELETED || !(/bin\/consul$/.test(Path) || paths.some((path) => isWithin(Path, path))))
       continue;

@@ -74,7 +74,9 @@ function addRestart(
   const { anyway, quorumWaitMs } = request;
   const alone = request.node !== undefined;
   const named = (version: string | undefined) =>
-    version === undefined ? msg`${target.name}` : msg`${target.name} with Consul ${version}`;
+    version === undefined || !changesVersion(turn)
+      ? msg`${target.name}`
+      : msg`${target.name} with Consul ${version}`;
   return builder.add(
     node.host,
     { kind: 'agent-restart', target, alone, ...defined({ anyway, quorumWaitMs }) },
