@@ -173,3 +173,13 @@ more.it(
     expect(await machine.run(`echo ${PID}`)).toBe(before);
   },
 );
+
+more.it('does not end a certificate’s renewal with --yes alone', LONG, async (test) => {
+  const machine = await prepare(test);
+  const cluster = await startUnderSystemd({ image: CONSUL, servers: [machine], tls: true });
+  await machine.run(`mv ${TLS}/server.pem /run/server.pem; ln -s /run/server.pem ${TLS}/server.pem`);
+  const story = new AdoptionStory(test.signal, [machine], [], cluster);
+  await story.begin();
+  await expect(story.run(0, 'adopt', '--yes')).rejects.toThrow('certificate-renewal');
+  await story.run(0, 'adopt', '--yes', '--accept-loss', 'certificate-renewal');
+});

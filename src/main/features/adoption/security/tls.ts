@@ -88,7 +88,7 @@ const renewal = (hasKey: boolean, ends: string): PlanIssue =>
     ? {
         severity: 'note',
         code: 'adoption-certificates',
-        message: msg`The agents keep their certificates until they are due. Raftyard stores the CA’s key, renews them, and issues those of new nodes`,
+        message: msg`The agents keep their certificates until they are due. Raftyard stores the CA’s key, renews those that no other program renews, and issues those of new nodes`,
       }
     : {
         severity: 'confirm',
