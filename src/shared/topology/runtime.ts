@@ -108,10 +108,10 @@ const runtime = z
       })
       .optional()
       .describe('Files in `mounts` that another program renews. The agent reads them at each reload.'),
-    extraHosts: several(like('db:192.0.2.5', isHostEntry), "Docker's `--add-host`."),
-    dns: several(like('192.0.2.53', isIpAddress), "Docker's `--dns`."),
-    dnsSearch: several(like('example.com', isWord), "Docker's `--dns-search`."),
-    dnsOptions: several(like('ndots:2', isWord), "Docker's `--dns-option`."),
+    extraHosts: several(like('db:192.0.2.5', isHostEntry), 'More host names, as `NAME:ADDRESS`.'),
+    dns: several(like('192.0.2.53', isIpAddress), 'Name servers of the container.'),
+    dnsSearch: several(like('example.com', isWord), 'Its search domains.'),
+    dnsOptions: several(like('ndots:2', isWord), 'Its resolver options.'),
   })
   .superRefine(({ mounts = [], tls = {} }, context) => {
     const targets = mounts.map((mount) => parseMount(mount).target);
