@@ -4,11 +4,21 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { reaches } from '../../src/shared/values/index.js';
 import { temporaryFolder } from '../temporary.js';
 import { containerIds } from './inspect.js';
 import { ALL, secretsFor } from './secured.js';
 import { afterEarlierTests, more } from './steps.js';
-import { applyTo, bareHosts, changesLeft, raftyard, rangeDocument, rootScript, until } from './support.js';
+import {
+  applyTo,
+  bareHosts,
+  changesLeft,
+  consulVersion,
+  raftyard,
+  rangeDocument,
+  rootScript,
+  until,
+} from './support.js';
 
 const API = 'http://127.0.0.1:8500/v1';
 /** The service's check asks its own agent, so a setting of the agent can break it. */
@@ -140,13 +150,16 @@ more.it(
     await until('both instances pass', 60_000, async () => (await passing('web')) === 2);
     const secured = { ...documentWith(CHANGED), ...ALL };
 
-    const { summary } = await applyTo(secured, { secrets: await secretsFor(secured) });
+    const { plan, summary } = await applyTo(secured, { secrets: await secretsFor(secured) });
 
     expect(summary.failed).toEqual([]);
-    expect(summary.applications?.accepted.map(({ message }) => message)).toContain(
-      'the service worker was registered without a token, and its health can no longer be updated',
-    );
+    expect(plan.issues.flatMap(({ affects }) => affects?.services ?? [])).toContain('worker');
     expect(summary.leaderlessMs).toBeGreaterThan(0);
+    // Without a Raft snapshot, the heartbeats could have made the server reset its anonymous token.
+    if (reaches(consulVersion(), '1.15.0'))
+      expect(
+        await rootScript(base, 'docker01', 'ls /var/lib/docker/volumes/*/_data/raft/snapshots'),
+      ).not.toBe('');
   },
   900_000,
 );

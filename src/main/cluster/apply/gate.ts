@@ -9,6 +9,7 @@ import type { ConsulApi, Self } from '../../consul/client.js';
 import { Absent } from '../../consul/refusals.js';
 import { agentApi, errorText, type NodeLocation } from '../sessions/servers.js';
 import { verifiedAgent } from '../sessions/verified-agent.js';
+import { keepAnonymousToken } from './anonymous-token.js';
 import type { ChangeTraits } from './applications/differences.js';
 import { withApplicationCheck } from './applications/index.js';
 import { verifyOrRollBack } from './applications/rollback.js';
@@ -167,9 +168,15 @@ export async function prepareToStop(
   if (place?.role !== 'server') return { index: null };
   await waitUntilSafeToStop(context, node, withinMs);
   const api = agentApi(context.connection, place.container);
+  const self = api.self();
+  // With more servers, another one is the leader while this one starts.
+  if (serversOf(context, node).length < 3)
+    await self.then(
+      (own) => keepAnonymousToken(context, place, own),
+      () => undefined,
+    );
   const [raft, peers] = await Promise.all([
-    api
-      .self()
+    self
       .then((own) => raftOf(context.connection, place.container, own))
       // The server may be down, which is why it is recreated.
       .catch(() => null),

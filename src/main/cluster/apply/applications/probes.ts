@@ -1,11 +1,11 @@
 /** Requests that an application on the agent's host could make. Those that succeed before a change must succeed after it. */
-import { CONTAINER_META } from '../../../../shared/capabilities/registrar/labels/ownership.js';
+import { DESIRED_PARTS } from '../../../../shared/desired/capabilities.js';
 import { toEnvelope } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { consulApi } from '../../../consul/client.js';
 import { askDns } from '../../../consul/dns.js';
 import type { NodeInstance } from '../../../consul/instances.js';
-import type { GateContext } from '../context.js';
+import { type GateContext, isNotListening } from '../context.js';
 import type { Difference } from './differences.js';
 import type { Finding } from './regression.js';
 import { type AgentReport, healthyIn } from './report.js';
@@ -20,6 +20,12 @@ const MAX_NAMES = 8;
 /** Agents cache ACL decisions for 30 seconds. */
 const LIMIT = { withinMs: 35_000, outcome: 'regression' } as const;
 
+/** An agent exits unless it can listen, so one that refuses connections reports the ports of its own Docker network. */
+const OUT_OF_REACH = { withinMs: 2000, outcome: 'unverified' } as const;
+
+const failureOf = ({ id }: Pick<Probe, 'id'>, error: unknown): Text =>
+  id === 'dns' ? msg`DNS cannot be queried: ${toEnvelope(error).message}` : toEnvelope(error).message;
+
 const onePerName = (instances: readonly NodeInstance[]): NodeInstance[] =>
   [...new Map(instances.map((one) => [one.name, one])).values()].slice(0, MAX_NAMES);
 
@@ -33,7 +39,6 @@ function dnsProbe(
     const { status, answers } = await askDns(connection, dns, question, 'SRV', signal);
     if (answers.length > 0) return null;
     const failure = msg`DNS no longer resolves ${question} (${status})`;
-    // Consul 1.16 resets the anonymous token if a new leader gets a request without a token while it replays its log.
     return acl?.deny === true && status === 'NXDOMAIN'
       ? msg`${failure}, possibly because the token for DNS has lost its policies`
       : failure;
@@ -61,7 +66,9 @@ export async function workingProbes(context: GateContext, node: string, report: 
   const healthy = healthyIn(report);
   // The registrar registers its instances again once it has a token.
   const tokenless = healthy.filter(
-    ({ id, meta }) => report.stored?.services.get(id)?.tokenless === true && !(CONTAINER_META in meta),
+    ({ id, meta }) =>
+      report.stored?.services.get(id)?.tokenless === true &&
+      !Object.values(DESIRED_PARTS).some(({ serviceMeta }) => serviceMeta !== null && serviceMeta in meta),
   );
   const names = [
     { id: '', name: 'consul' },
@@ -74,7 +81,7 @@ export async function workingProbes(context: GateContext, node: string, report: 
   const gaps = new Map<string, Finding>();
   const results = await Promise.all(
     all.map(({ id, run }) =>
-      run(report).catch((error: unknown) => void gaps.set(id, { id, message: toEnvelope(error).message })),
+      run(report).catch((error: unknown) => void gaps.set(id, { id, message: failureOf({ id }, error) })),
     ),
   );
   return { probes: all.filter((_, index) => results[index] === null), gaps: [...gaps.values()] };
@@ -86,9 +93,13 @@ export async function failedProbes(probes: readonly Probe[], report: AgentReport
   const results = await Promise.all(
     probes
       .filter(({ serviceId }) => healthy.has(serviceId))
-      .map(async ({ run, ...probe }) => {
-        const message = await run(report).catch((error: unknown) => toEnvelope(error).message);
-        return message === null ? [] : [{ ...probe, message }];
+      .map(async ({ run, ...probe }): Promise<Difference[]> => {
+        try {
+          const message = await run(report);
+          return message === null ? [] : [{ ...probe, message }];
+        } catch (error) {
+          return [{ ...probe, ...(isNotListening(error) && OUT_OF_REACH), message: failureOf(probe, error) }];
+        }
       }),
   );
   return results.flat();
