@@ -5,7 +5,7 @@ import type { NodeInstance } from '../../../consul/instances.js';
 import type { AgentCheck } from '../../../consul/lookup.js';
 import { attempt } from '../../../consul/reading.js';
 import { isTrialId } from '../../../consul/trial.js';
-import type { GateContext } from '../context.js';
+import type { AgentSite } from './site.js';
 import { readStored, type Stored } from './stored.js';
 
 export interface AgentReport {
@@ -30,7 +30,7 @@ const CATALOG_MS = 3000;
  * @throws RaftyardError of a request to the agent itself
  */
 export async function readReport(
-  { connection, nodes, signal }: GateContext,
+  { connection, nodes, signal }: AgentSite,
   node: string,
   needsStored: (checks: readonly AgentCheck[]) => boolean = () => true,
 ): Promise<AgentReport> {

@@ -2,8 +2,9 @@
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg, suggest, type Text } from '../../../../shared/text/index.js';
 import type { ConsulApi } from '../../../consul/client.js';
+import { pollUntil } from '../../../lib/wait.js';
 import { agentApi } from '../../sessions/servers.js';
-import { type GateContext, pollInStep } from '../context.js';
+import type { AgentSite } from './site.js';
 
 /** An agent was left as it is, for the sake of its applications. */
 export class NotChanged extends RaftyardError {
@@ -76,7 +77,7 @@ export class Turns {
    * @param services those with a healthy instance on this node; null if unknown
    * @throws NotChanged; RaftyardError cancelled
    */
-  async begin(context: GateContext, node: string, services: readonly string[] | null): Promise<void> {
+  async begin(context: AgentSite, node: string, services: readonly string[] | null): Promise<void> {
     const host = context.connection.host.name;
     const { datacenter, container } = context.nodes.get(node) ?? {};
     const api = agentApi(context.connection, container);
@@ -88,7 +89,7 @@ export class Turns {
     const shared = () => (services ?? []).filter((service) => holders(service).length > 0);
     const isReliable = (name: string): boolean =>
       name !== node && (this.#turns.get(name)?.state ?? 'late') === 'late';
-    const obstacle = await pollInStep(context, TURN, async () => {
+    const obstacle = await pollUntil({ ...TURN, signal: context.signal, host }, async () => {
       const healthy = new Map<string, readonly string[]>();
       const unread = () => shared().filter((name) => !healthy.has(name));
       while (unread().length > 0)
