@@ -1,15 +1,18 @@
 /** Going back to an old agent whose program or files have changed, and the units that depend on it. */
+
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { formed, machinesOf, removeAgents, START_MS } from '../foreign/hosts.js';
+import { formed, importArguments, machinesOf, removeAgents, START_MS } from '../foreign/hosts.js';
 import { AdoptionStory } from '../foreign/story.js';
 import { startUnderSystemd, unitStates } from '../foreign/systemd.js';
 import { Agent } from '../lifecycle/agent.js';
 import type { Machine } from '../lifecycle/machine.js';
+import { temporaryFolder } from '../temporary.js';
 import { afterEarlierSteps, more } from './steps.js';
-import { CONSUL, range, until } from './support.js';
+import { CONSUL, raftyard, range, until } from './support.js';
 
-const [server] = machinesOf(range) as [Machine];
+const [server, client] = machinesOf(range) as [Machine, Machine];
 const LONG = { timeout: 900_000, retry: 0 };
 const RELATIONS = ['BindsTo', 'PartOf', 'Requires', 'Requisite', 'Wants'];
 const UNITS = RELATIONS.map((relation) => `app-${relation}.service`);
@@ -220,4 +223,41 @@ more.it('adopts a container whose volume binds a directory, and goes back', LONG
   await story.change('adopt');
   await story.change('adopt', '--undo');
   await story.judge();
+});
+
+more.it('keeps the session of a sandboxed client whose unit leaves when it stops', LONG, async (test) => {
+  await removeAgents([server, client]);
+  test.onTestFinished(() => removeAgents([server, client]));
+  await client.run(`mkdir /etc/systemd/system/consul.service.d; echo '[Service]
+    Type=notify
+    KillMode=process
+    ProtectSystem=full
+    CapabilityBoundingSet=CAP_NET_BIND_SERVICE
+    StateDirectory=consul-state
+    ExecStop=/usr/local/bin/consul leave' >/etc/systemd/system/consul.service.d/own.conf`);
+  await startUnderSystemd({ image: CONSUL, servers: [server], clients: [client] });
+  const story = new AdoptionStory(test.signal, [server], [client]);
+  await story.begin();
+  const agent = story.application.on(client);
+  await agent.put('session/create', { Name: 'held' });
+  await story.change('adopt');
+  expect(await client.run('systemctl restart consul && stat -c %U /var/lib/consul-state')).toBe('consul');
+  await story.change('adopt', '--undo');
+  await story.judge();
+  expect(await agent.get('session/list')).toMatchObject([{ Name: 'held' }]);
+});
+
+more.it('does not recommend adopting a bridged container, and knows of its ACLs', LONG, async (test) => {
+  await removeAgents([server]);
+  test.onTestFinished(() => removeAgents([server]));
+  await server.run(`docker run -d -h node1 --name consul -p 8500:8500 ${CONSUL} agent -server -bootstrap -client 0.0.0.0 \\
+    -hcl 'acl { enabled = true, default_policy = "deny" }'`);
+  await until('it leads', START_MS, async () => (await new Agent(server, '').get('status/leader')) !== '');
+  const file = join(temporaryFolder('raftyard-adoption-'), 'shop.raftyard');
+  const { stdout } = await raftyard('import', ...importArguments([server]), '--out', file);
+  expect(stdout).toContain('an address in a Docker network');
+  expect(stdout).not.toContain('raftyard adopt');
+  const plan = await raftyard('plan', file, '--adopt');
+  expect(plan.stdout).toContain('Port 8500 is open');
+  expect(plan.stdout + plan.stderr).not.toContain('without ACLs');
 });

@@ -6,13 +6,13 @@ import { hasPrometheus } from '../desired/telemetry.js';
 import type { DesiredNode } from '../desired/types.js';
 import { groupBy } from '../group-by.js';
 import { english, type Message, msg } from '../text/index.js';
-import type { Host, Topology } from '../topology/types.js';
-import { canonicalAddress } from '../values/index.js';
+import type { Topology } from '../topology/types.js';
 import { capability, firstWith, flagName, knowsFlag } from '../versions/index.js';
 import type { PlanBuilder } from './builder.js';
 import { unsentAge } from './cluster/rejoin-age.js';
 import type { Facts } from './facts.js';
 import type { IssueCode } from './issue-codes.js';
+import { machineOf } from './machine.js';
 import type { PlanIssue } from './types.js';
 
 /** Returns whether all agents deny anonymous requests. An imported document has no `secure` to say so. */
@@ -102,8 +102,6 @@ export function documentIssues(
 
 /** Returns blockers for adopted agents that share a machine: they would also share the working directory and its record. */
 export function sharedMachines({ hosts }: Topology): PlanIssue[] {
-  const machineOf = ({ address, ssh }: Host): string =>
-    [canonicalAddress(address), ssh.port, ...ssh.jump].join('\n');
   const machines = groupBy(hosts, machineOf);
   return hosts.flatMap((host): PlanIssue[] => {
     const [other = host] = machines.get(machineOf(host)) ?? [];

@@ -97,6 +97,11 @@ SuccessExitStatus=1 2 SIGKILL SIGTERM
 User=root
 Group=root
 WorkingDirectory=/
+# systemd would give these directories to root.
+RuntimeDirectory=
+StateDirectory=
+CacheDirectory=
+LogsDirectory=
 EnvironmentFile=
 WatchdogSec=0
 TimeoutStartSec=${LEADER_SECONDS * 3}

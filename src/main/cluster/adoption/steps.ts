@@ -7,9 +7,15 @@ import { dockerError } from '../../host/docker/errors.js';
 import { setRestartPolicy } from '../../host/docker/restart-policy.js';
 import { type ApplicationCheck, Regression, withApplicationCheck } from '../apply/applications/index.js';
 import { type Action, type StepContext, stopIfCancelled } from '../apply/context.js';
-import { type StateBeforeStop, waitForAgentHealthy, waitForServersHealthy } from '../apply/gate.js';
+import {
+  isAgentHealthy,
+  type StateBeforeStop,
+  waitForAgentHealthy,
+  waitForServersHealthy,
+} from '../apply/gate.js';
 import type { StepResult } from '../apply/scheduler.js';
 import { assertRunning, createAndStart } from '../apply/steps/containers.js';
+import { optionsOnHost } from '../apply/steps/create-options.js';
 import { errorText } from '../sessions/servers.js';
 import { copyToVolume, ownerIn } from './data.js';
 import { handBack } from './hand-back.js';
@@ -64,8 +70,8 @@ async function afterFailure(
     if (await ownRuns(handover))
       try {
         await checkOldStart(handover);
-        // The new agent is a healthy member by now.
-        if (error instanceof Regression) await passGate(handover, true);
+        // The quorum may have come to depend on it.
+        if (await isAgentHealthy(handover.context, handover.node)) await passGate(handover, true);
       } catch (obstacle) {
         return report(msg`its container keeps running, because ${errorText(obstacle)}`);
       }
@@ -104,6 +110,7 @@ async function adopt(
     own?.State.Running === true &&
     own.Config.Labels[CONFIG_LABEL] === container.labels[CONFIG_LABEL];
   const owner = await ownerIn(docker, container.image);
+  const options = await optionsOnHost(context, container);
   // After an interruption the old agent may be down, and only the container can then bring the node back.
   if (stage === undefined) await checkOldStart(handover);
   const before = stays ? UNKNOWN : await passGate(handover, stage !== undefined);
@@ -135,7 +142,7 @@ async function adopt(
     const successor = docker.getContainer(container.name);
     // An interrupted return has turned its restart policy off.
     if (stays) await setRestartPolicy(successor, { Name: container.restart });
-    else await createAndStart(context, container);
+    else await createAndStart(context, container, options);
     await activateStandIn(handover);
     const expected = { ...before, sole: sole ?? before.sole, replaced: true, version: record.agent.version };
     await waitForAgentHealthy(context, node, expected, async () => {

@@ -1,29 +1,26 @@
 /** What a plan says about an old agent's files: whether it could start with them, and what they lack. Changes nothing. */
+
 import { RaftyardError } from '../../../shared/errors.js';
 import { lossIssue } from '../../../shared/plan/adoption/losses.js';
 import { protectionsIn, protectionsOf, weakened } from '../../../shared/plan/adoption/protections.js';
 import type { AdoptedHost } from '../../../shared/plan/adoption/types.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
-import { type ConsulConfig, isMapping } from '../../../shared/topology/agent-config/values.js';
+import { type ConsulConfig, checksIn, isMapping } from '../../../shared/topology/agent-config/values.js';
 import { allNodes, isSecured, type Node, type Topology } from '../../../shared/topology/index.js';
 import { addressOf } from '../../../shared/values/index.js';
+import { numberedCheck } from '../../cluster/adoption/effective-settings.js';
 import { checkOldStart, type OldStart } from '../../cluster/adoption/old-start.js';
 import type { HostConnection } from '../../host/types.js';
-
-const blocks = (config: ConsulConfig, ...keys: string[]): ConsulConfig[] =>
-  keys.flatMap((key) => [config[key]].flat().filter(isMapping));
 
 /** Returns the IDs of the services and checks in an agent's files. Consul numbers a service's checks if it has several. */
 function definitionsIn(config: ConsulConfig): Record<'services' | 'checks', string[]> {
   const idOf = ({ id, name }: ConsulConfig): string => String(id || name);
-  const services = blocks(config, 'services');
+  const services = [config['services']].flat().filter(isMapping);
   const ofServices = services.flatMap((service) =>
-    blocks(service, 'check', 'checks').map(({ id }, at, all) =>
-      String(id || `service:${idOf(service)}${all.length > 1 ? `:${at + 1}` : ''}`),
-    ),
+    checksIn(service).map(({ id }, at, all) => String(id || numberedCheck(idOf(service), at, all.length))),
   );
-  return { services: services.map(idOf), checks: [...blocks(config, 'checks').map(idOf), ...ofServices] };
+  return { services: services.map(idOf), checks: [...checksIn(config).map(idOf), ...ofServices] };
 }
 
 function lostDefinitions({ name, host }: Node, now: ConsulConfig, old: ConsulConfig): PlanIssue[] {

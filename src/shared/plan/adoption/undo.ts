@@ -126,6 +126,10 @@ export function planUndo(
   { hosts, issues, snapshot }: AdoptionOptions,
 ): Plan {
   const builder = new PlanBuilder();
+  for (const issue of issues) builder.issue(issue);
+  // The old agents are then unknown, and would be reported as missing.
+  if (issues.some(({ severity }) => severity === 'blocker'))
+    return finishPlan('apply', topology, facts, builder);
   const cluster = { topology, facts, nodes: desiredOn(topology, facts) };
   const reached = cluster.nodes.flatMap((node) => {
     const found = facts[node.host];
@@ -141,8 +145,7 @@ export function planUndo(
   const added = reached.flatMap((on) =>
     hosts[on.node.host] === undefined && containerOf(on) !== undefined ? on.node.node : [],
   );
-  for (const issue of [...issues, ...unreachableBlockers(cluster), ...turns.flatMap(obstacles)])
-    builder.issue(issue);
+  for (const issue of [...unreachableBlockers(cluster), ...turns.flatMap(obstacles)]) builder.issue(issue);
   const names = new Set(cluster.nodes.map(({ node }) => node));
   const unlisted = new Set(
     turns

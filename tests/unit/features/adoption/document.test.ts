@@ -52,6 +52,22 @@ describe('the document of an adopted cluster', () => {
     expect(managed(records, text)).toBe(text);
   });
 
+  it('gets no recorded setting again after its owner has removed it', () => {
+    const security = [
+      { path: ['secure'], value: { acl: true } },
+      { path: ['keptSecurity'], value: { servers: { defaultPolicy: 'allow' } } },
+    ];
+    const records = Object.fromEntries(
+      Object.entries(recordsOf(() => ({ secured: ['acl'] }))).map(([host, one]) => [
+        host,
+        { ...one, security },
+      ]),
+    );
+    expect(managed(records)).toContain('defaultPolicy: allow');
+    const stricter = setField(setField(managed(records), ['keptSecurity'], {}), ['api'], 'loopback');
+    expect(managed(records, stricter)).toBe(stricter);
+  });
+
   it('describes unmanaged agents again after going back', () => {
     const security = [{ path: ['secure'], value: { gossip: true } }];
     const records = Object.fromEntries(
