@@ -163,8 +163,8 @@ it('goes back if a check fails in the container, and leaves the next agent untou
   test.onTestFinished(() => removeAgents([server, client]));
   await startByHand([server], CONSUL, `-hcl 'performance { raft_multiplier = 1 }'`);
   // Only the old container knows the name that the check uses.
-  await client.run(`docker run -d --restart always -h node2 --net=host --name consul --add-host db.test:127.0.0.1 ${CONSUL} \\
-    agent -bind ${client.address} -retry-join ${server.address}`);
+  await client.run(`docker run -d --restart always -h node2 --net=host --name consul --entrypoint sh ${CONSUL} \\
+    -c 'echo 127.0.0.1 db.test >>/etc/hosts; exec consul agent -data-dir /consul/data -bind ${client.address} -retry-join ${server.address}'`);
   const two = new AdoptionStory(test.signal, [server], [client]);
   await two.begin();
   const agent = two.application.on(client);
