@@ -370,14 +370,17 @@ describe('one node', () => {
       `put() { curl -fsS -X PUT --data-binary @- "http://127.0.0.1:8500/v1/kv/$1" >/dev/null; }
        printf 'h\\303\\251llo' | put app/greeting; printf '\\377\\000' | put app/raw; printf x | put 'app/deep%20er/one'; printf '' | put top`,
     );
-    expect(await readKv(keysOf('dc1'), '')).toEqual({
-      prefix: '',
-      keys: ['app/', 'top'],
-      complete: true,
-      warnings: [],
-      truncated: false,
-      path: [{ kind: 'agent', node: expect.stringMatching(/^node\d$/), role: 'server', datacenter: 'dc1' }],
-    });
+    // A follower may not have the last write yet.
+    await expect
+      .poll(() => readKv(keysOf('dc1'), ''), { timeout: 10_000 })
+      .toEqual({
+        prefix: '',
+        keys: ['app/', 'top'],
+        complete: true,
+        warnings: [],
+        truncated: false,
+        path: [{ kind: 'agent', node: expect.stringMatching(/^node\d$/), role: 'server', datacenter: 'dc1' }],
+      });
     expect((await readKv(keysOf('dc1'), 'app/')).keys).toEqual(['app/deep er/', 'app/greeting', 'app/raw']);
     expect((await readKv(keysOf('dc1'), 'nothing/')).keys).toEqual([]);
     expect(await readKvValue(keysOf('dc1'), 'app/greeting')).toMatchObject({

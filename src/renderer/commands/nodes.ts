@@ -8,9 +8,8 @@ import { has } from '../../shared/versions/index.js';
 import { call, newTask } from '../lib/ipc.js';
 import { can, offers } from '../stores/connection.js';
 import { useDocument } from '../stores/document.js';
-import { showPlan } from './commands.js';
 import { notify, notifyError, notifyWarning } from './notify.js';
-import { showLog } from './pages.js';
+import { planNodeRestart, showLog } from './pages.js';
 
 export type NodeOperation = 'start' | 'stop' | 'restart' | 'transfer';
 export type NodeAction = NodeOperation | 'logs';
@@ -109,7 +108,7 @@ export function nodeActions(liveState: LiveState | null, name: NodeName): readon
     run: () => {
       if (action === 'logs') showLog(name.node);
       else if (action === 'start') void operateNode(name, action);
-      else if (!offers(name.node).agent) showPlan({ restart: { node: name.node } });
+      else if (!offers(name.node).agent) planNodeRestart(name.node);
       else useNodeOperations.setState({ confirming: { ...name, operation: action } });
     },
   }));

@@ -71,3 +71,9 @@ export function showLog(node?: string): void {
   usePages.setState({ logNodes: node === undefined ? [] : [node] });
   open('logs');
 }
+
+/** Opens the plan page, and plans the restart of a node. */
+export function planNodeRestart(node: string, anyway = false): void {
+  useUi.getState().show('plan');
+  void useRun.getState().plan({ restart: { node, anyway } });
+}

@@ -1,7 +1,6 @@
 import { Button, Group } from '@mantine/core';
 import { quorumAfterLosing } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
-import { showPlan } from '../commands/commands.js';
 import {
   ACTION_LABELS,
   actionTitles,
@@ -10,6 +9,7 @@ import {
   operateNode,
   useNodeOperations,
 } from '../commands/nodes.js';
+import { planNodeRestart } from '../commands/pages.js';
 import { useSay } from '../i18n/index.js';
 import { useLive } from '../stores/live.js';
 import { ActionButton } from './buttons.js';
@@ -74,7 +74,7 @@ function Confirmation({ operation, refusal, ...name }: NodeConfirmation) {
             label={msg`Show the plan`}
             onClick={() => {
               close();
-              showPlan({ restart: { node: name.node, anyway: refused } });
+              planNodeRestart(name.node, refused);
             }}
           />
         )}

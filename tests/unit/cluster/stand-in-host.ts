@@ -104,7 +104,7 @@ export class StandInHost {
   }
 
   /** What a connection does there, as far as an apply to a cluster needs it. */
-  get access(): Pick<HostConnection, 'exec' | 'readFile' | 'writeFile' | 'docker'> {
+  get access(): Pick<HostConnection, 'exec' | 'script' | 'readFile' | 'writeFile' | 'docker'> {
     return {
       exec: async (argv) => this.#exec(argv),
       readFile: async (path) => {
@@ -125,7 +125,7 @@ export class StandInHost {
       },
       docker: async () => this.#docker(),
       // No docker program and no data directory.
-      script: async () => ({ code: 127, stdout: '', stderr: '' }),
+      script: async () => ({ code: 127, stdout: '', stderr: '', truncated: false, as: 'root' }),
     };
   }
 }
