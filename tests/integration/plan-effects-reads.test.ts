@@ -60,15 +60,15 @@ beforeAll(async () => {
   const { ID } = await put('session/create', { Name: 'holder' });
   for (const key of ['vault/core/lock', 'service/db/leader', 'unusual'])
     await put(`kv/${key}?acquire=${ID}`, 1);
-  const register = (Node: string, Service: string, Status?: string) =>
+  const register = (Node: string, Service: string, Status?: string, Tags: string[] = []) =>
     put('catalog/register', {
       Node,
       Address: '192.0.2.1',
-      Service: { Service },
+      Service: { Service, Tags },
       Check: Status && { Name: Service, ServiceID: Service, Status },
     });
   for (let n = 0; n < 25; n += 1) {
-    await register('a', `s${n}`, 'passing');
+    await register('a', `s${n}`, 'passing', n === 1 ? ['primary'] : []);
     await register('b', `s${n}`, n === 0 ? 'critical' : 'warning');
   }
   await register('a', 'unchecked');
@@ -79,9 +79,9 @@ afterAll(() => proxy.close());
 it('finds every lock of a small store, and the services that are healthy on one node only', async () => {
   expect(await read()).toMatchObject({
     sessions: { value: [{ keys: ['service/db/leader', 'unusual', 'vault/core/lock'] }] },
-    singles: { value: [{ service: 's0' }, { service: 'unchecked' }] },
+    singles: { value: [{ service: 'primary.s1' }, { service: 's0' }, { service: 'unchecked' }] },
   });
-  expect(requests.filter((path) => path.includes('/health/service/'))).toHaveLength(3);
+  expect(requests.filter((path) => path.includes('/health/service/'))).toHaveLength(4);
 });
 
 it('finds the usual locks of a large store without reading its other values', async () => {

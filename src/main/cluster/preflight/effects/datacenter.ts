@@ -24,6 +24,8 @@ const MAX_AGENTS = 2;
 /** Up to this many services, reading each one costs less than reading all checks. */
 const FEW_SERVICES = 20;
 const MAX_SERVICES = 300;
+/** Tags by which applications find the one instance that takes writes, as in `primary.db.service.consul`. */
+const ROLE_TAGS = ['active', 'leader', 'master', 'primary'];
 const SERF = 'serfHealth';
 
 /** DNS also returns instances with warnings. */
@@ -68,14 +70,25 @@ export async function readSingleInstances(
     agent,
     { of: 'services', datacenter: agent.datacenter },
     async (api) => {
-      const all = Object.keys((await api.catalogServices()).value).filter((name) => name !== 'consul');
-      const names = await doubtful(api, all, interrupted);
+      const catalog = (await api.catalogServices()).value;
+      const all = Object.keys(catalog).filter((name) => name !== 'consul');
+      const withRoles = all.filter((name) => catalog[name]?.some((tag) => ROLE_TAGS.includes(tag)));
+      const names = [...new Set([...withRoles, ...(await doubtful(api, all, interrupted))])];
       total = names.length;
       const found: SingleInstance[] = [];
       await forEachAtOnce(names.slice(0, MAX_SERVICES), AT_ONCE, async (service) => {
         const instances = await api.serviceHealth(service, { stale: true });
-        const nodes = instances.flatMap(({ node, checks }) => (isHealthy(checks) ? node : []));
-        found.push(...exposedNodes(nodes, interrupted).map((node) => ({ service, node })));
+        const exposed = (tag?: string): SingleInstance[] => {
+          const nodes = instances.flatMap(({ node, checks, tags }) =>
+            isHealthy(checks) && (tag === undefined || tags.includes(tag)) ? node : [],
+          );
+          return exposedNodes(nodes, interrupted).map((node) => ({
+            service: tag === undefined ? service : `${tag}.${service}`,
+            node,
+          }));
+        };
+        const whole = exposed();
+        found.push(...(whole.length > 0 ? whole : ROLE_TAGS.flatMap(exposed)));
       });
       return found.sort((a, b) => a.service.localeCompare(b.service, 'en'));
     },
