@@ -10,6 +10,7 @@ import { runOn, type Site } from './host-record.js';
 import { oldProcess } from './old-start.js';
 import {
   ACTIVATE_STAND_IN,
+  EXIT_REASON,
   RELEASE_UNIT,
   RETIRE_UNIT,
   START_UNIT,
@@ -72,7 +73,7 @@ setsid env -i "$(command -v chroot)" --userspec="$user" --groups="$groups" / /bi
 sleep 1
 `;
 
-const PROCESS_RUNS = `${FIND_PROCESS}[ ! -s program ] || [ -n "$(agents)" ] || { tail -n 3 -- "$(path <output)" >&2 || true; echo "see $(path <output)" >&2; exit 1; }
+const PROCESS_RUNS = `${FIND_PROCESS}[ ! -s program ] || [ -n "$(agents)" ] || { tail -n 100 -- "$(path <output)" | ${EXIT_REASON} >&2; echo "see $(path <output)" >&2; exit 1; }
 `;
 
 async function rename(container: Docker.Container, name: string): Promise<void> {

@@ -176,10 +176,16 @@ systemctl daemon-reload
 start_bound
 `;
 
+/** Filters the end of an agent's log. Consul's reason can have several lines, and others follow it. */
+export const EXIT_REASON = `{
+  log=$(cat)
+  printf '%s\\n' "$log" | sed -n '/Error starting agent/,$p' | grep -v INFO || printf '%s\\n' "$log" | tail -n 3
+} | tr -s '|[:space:]' ' ' | cut -c -350 | sed 's/^ $//'`;
+
 /** A unit whose condition fails stays inactive. Prints what the agent logged, and otherwise what systemd did. */
 export const UNIT_RUNS = `${UNIT}[ -z "$(value Job "$unit" | sed 's/^0$//')" ] || exit 0
 case $(value ActiveState "$unit") in failed | inactive)
-  journalctl -q -o cat -n 3 "_SYSTEMD_INVOCATION_ID=$(value InvocationID "$unit")" | grep . >&2 || journalctl -q -o cat -n 5 -u "$unit" >&2
+  journalctl -q -o cat -n 100 "_SYSTEMD_INVOCATION_ID=$(value InvocationID "$unit")" | ${EXIT_REASON} | grep . >&2 || journalctl -q -o cat -n 5 -u "$unit" >&2
   exit 1
 esac
 `;
