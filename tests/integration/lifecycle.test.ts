@@ -1,4 +1,4 @@
-/** One fixed sequence of `npm run lifecycle`: the operations that can lose data, judged by an application. */
+/** One fixed sequence of `npm run lifecycle`: the operations that can lose data, and a rolling change, judged by applications. */
 import { afterAll, it } from 'vitest';
 import { rangeDown, rangeUp } from '../../src/main/range/index.js';
 import { ClusterLifecycle } from '../lifecycle/life.js';
@@ -13,7 +13,7 @@ withFirewalld();
 
 /** Gives new names in the migration, another computer for the restore, and lost servers that return after their replacement. */
 const SEED = 9;
-const SEQUENCE = 'migrate,restore-wiped,recover,replace-host';
+const SEQUENCE = 'migrate,restore-wiped,recover,replace-host,reconfigure';
 
 const name = `${range.name}-life`;
 afterAll(() => rangeDown(name));

@@ -7,6 +7,7 @@ import type { Machine } from './machine.js';
 
 const HTTP_PORT = 8500;
 const DNS_PORT = 8600;
+const NXDOMAIN = 3;
 const ANSWER_MS = 15_000;
 
 async function exchange<T>(machine: Machine, port: number, talk: (stream: Duplex) => Promise<T>): Promise<T> {
@@ -55,7 +56,7 @@ export class Agent {
     });
   }
 
-  /** Returns the IPv4 addresses of a name, asked over TCP. */
+  /** Returns the IPv4 addresses of a name, asked over TCP. @throws Error if the agent reports a failure, such as SERVFAIL */
   resolve(name: string): Promise<string[]> {
     return exchange(this.machine, DNS_PORT, async (stream) => {
       stream.write(streamEncode({ type: 'query', id: 1, questions: [{ type: 'A', name }] }));
@@ -63,7 +64,10 @@ export class Agent {
       for await (const chunk of stream) {
         received = Buffer.concat([received, chunk as Buffer]);
         if (received.length < 2 || received.length < 2 + received.readUInt16BE(0)) continue;
-        const { answers = [] } = streamDecode(received);
+        const { answers = [], flags = 0 } = streamDecode(received);
+        const code = flags & 0xf;
+        if (code !== 0 && code !== NXDOMAIN)
+          throw new Error(`${this.machine.name} answered with DNS code ${code}`);
         return answers.flatMap((answer) => (answer.type === 'A' ? [answer.data] : []));
       }
       throw new Error(`${this.machine.name} closed the DNS connection without an answer`);

@@ -1,15 +1,23 @@
 /** The document's application, with the token of its env file. It remembers every write that Consul acknowledged. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from './agent.js';
 import type { Machine } from './machine.js';
+import { repeatWhile } from './repeat.js';
 
 export const SERVICE = 'shop';
 const PREFIX = 'shop/';
-const WRITE_EVERY_MS = 200;
+/** The service that is resolved, and the lock that is held, during each operation. */
+export const RESOLVED = 'storefront';
+export const LOCK = 'locks/leader';
 export const ENV_FILE = '/opt/consul/applications/shop.env';
 
 /** Its entry in the document, without hosts. It reads the agents to learn their IDs and the Raft term. */
-export const GRANTS = { name: 'shop', services: [SERVICE], keys: { write: [PREFIX] }, readAgent: true };
+export const GRANTS = {
+  name: 'shop',
+  services: [SERVICE, RESOLVED],
+  keys: { write: [PREFIX, 'locks/'] },
+  locks: true,
+  readAgent: true,
+};
 
 /** Returns the token in the env files of these hosts. @throws Error unless all have the same one */
 async function tokenOn(machines: readonly Machine[]): Promise<string> {
@@ -64,31 +72,7 @@ export class Application {
 
   /** Writes through the hosts in turn while `work` runs. A write may fail; one that is acknowledged has to stay. */
   async writingWhile(machines: () => readonly Machine[], work: () => Promise<void>): Promise<void> {
-    const busy = new Map<Machine, Promise<void>>();
-    let working = true;
-    const writer = async (): Promise<void> => {
-      for (let turn = 0; working; turn += 1) {
-        const all = machines();
-        const machine = all[turn % all.length];
-        // An agent that stalls a request must not block writes through the others.
-        if (machine !== undefined && !busy.has(machine)) {
-          const written = this.write(machine).catch(() => undefined);
-          busy.set(
-            machine,
-            written.finally(() => busy.delete(machine)),
-          );
-        }
-        await sleep(WRITE_EVERY_MS);
-      }
-      await Promise.all(busy.values());
-    };
-    const writing = writer();
-    try {
-      await work();
-    } finally {
-      working = false;
-      await writing;
-    }
+    await repeatWhile(machines, (machine) => this.write(machine), work);
   }
 
   /** Returns the intact keys: with `stale` those that a server holds itself, with `consistent` those of the leader. */

@@ -6,6 +6,7 @@ import { imageFamily } from '../../src/shared/consul/index.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import { Agent } from './agent.js';
 import { Application } from './application.js';
+import { Continuity } from './continuity.js';
 import { type Colleague, Disturbances } from './disturbances.js';
 import type { Position } from './generator.js';
 import { Machine } from './machine.js';
@@ -42,6 +43,7 @@ export class ClusterLifecycle {
   readonly #snapshots: Snapshot[] = [];
   readonly #colleague: Colleague;
   #disturbances: Disturbances | undefined;
+  #continuity: Continuity | undefined;
   #judge: Verifier | undefined;
 
   constructor(readonly options: LifecycleOptions) {
@@ -74,6 +76,7 @@ export class ClusterLifecycle {
     if (first === undefined) throw new Error('the range has no hosts');
     const administrator = new Agent(first, await operator.secret(MANAGEMENT_TOKEN));
     this.#judge = await Verifier.appoint(operator, await Application.start(hosts), administrator);
+    this.#continuity = new Continuity(operator, this.#judge.application);
     await this.#judge.judge();
   }
 
@@ -86,7 +89,8 @@ export class ClusterLifecycle {
     const { operation } = wanted;
     const { operator } = this;
     const judge = this.#judge;
-    if (judge === undefined) throw new Error('the cluster was not created');
+    const continuity = this.#continuity;
+    if (judge === undefined || continuity === undefined) throw new Error('the cluster was not created');
     const { application } = judge;
     const { seed } = this.options;
     const step = this.sequence.push(wanted);
@@ -98,20 +102,31 @@ export class ClusterLifecycle {
       this.#colleague,
     );
     this.#disturbances = disturbances;
-    const scene = { operation, disturbances, operator, application, dice, step, snapshots: this.#snapshots };
+    const scene = {
+      operation,
+      disturbances,
+      operator,
+      application,
+      continuity,
+      dice,
+      step,
+      snapshots: this.#snapshots,
+    };
     operator.log(`== ${step}. ${nameOf(wanted)}`);
     operator.unlistIdleHosts();
     if (this.options.operations.includes('restore-older'))
       this.#snapshots.push(await saveSnapshot(scene, `step-${step}`));
-    await disturbances.before(scene);
-    await PERFORM[operation](scene);
-    await application.writingWhile(
-      () => operator.busy,
-      () => disturbances.after(scene),
-    );
-    // Users remove cleared hosts from the document either immediately or later.
-    if (dice.coin()) operator.unlistIdleHosts();
-    await judge.judge();
+    await continuity.during(operation, async () => {
+      await disturbances.before(scene);
+      await PERFORM[operation](scene);
+      await application.writingWhile(
+        () => operator.busy,
+        () => disturbances.after(scene),
+      );
+      // Users remove cleared hosts from the document either immediately or later.
+      if (dice.coin()) operator.unlistIdleHosts();
+      await judge.judge();
+    });
     return wanted.disturbances.filter((one) => disturbances.happened.has(one));
   }
 

@@ -31,6 +31,7 @@ const GROUPS: readonly (readonly Operation[])[] = [
   ['expire-certificates'],
   ['replace-host'],
   ['acl-reset'],
+  ['reconfigure', 'restart-all'],
   ['rotate'],
   ['restore-older'],
 ];

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { until } from '../until.js';
 import { Agent } from './agent.js';
 import type { Application } from './application.js';
+import type { Continuity } from './continuity.js';
 import type { Disturbances } from './disturbances.js';
 import { expireCertificate } from './expiry.js';
 import type { Machine } from './machine.js';
@@ -25,6 +26,7 @@ export interface Scene {
   readonly disturbances: Disturbances;
   readonly operator: Operator;
   readonly application: Application;
+  readonly continuity: Continuity;
   readonly dice: SeededRandom;
   /** Position of the operation in its sequence, from 1. */
   readonly step: number;
@@ -48,6 +50,7 @@ export async function saveSnapshot(
 /** Runs the main command of an operation, which is the one that is disturbed. Every operation has exactly one. */
 function main(scene: Scene, ...words: readonly string[]): Promise<void> {
   scene.operator.save();
+  scene.continuity.noteEdit();
   return scene.disturbances.run(scene, words);
 }
 
@@ -105,6 +108,7 @@ async function replaceHost(scene: Scene): Promise<void> {
   const { operator, application, dice } = scene;
   const node = dice.pick(operator.nodes);
   const dead = node.machine;
+  scene.continuity.noteDamage([dead]);
   // This machine never starts its agent again: it is wiped, and is a new host for later operations.
   await dead.run('docker update --restart=no $(docker ps -q)');
   await writing(scene, async () => {
@@ -204,6 +208,7 @@ async function recover(scene: Scene): Promise<void> {
   const servers = operator.withRole('server');
   const lost = dice.shuffled(servers).slice(0, fatalLoss(servers.length));
   const machines = lost.map(({ machine }) => machine);
+  scene.continuity.noteDamage(machines);
   await loseQuorum(scene, lost);
   await mainChange(scene, 'recover', '--gone', ...lost.map(({ name }) => name));
   if (dice.coin() && operator.idle.length >= lost.length) {
@@ -221,7 +226,10 @@ async function expireCertificates(scene: Scene): Promise<void> {
   const { operator, application, dice } = scene;
   const servers = operator.withRole('server');
   for (const server of servers) await expireCertificate(operator, server);
-  const restart = ({ machine }: Node) => machine.run('docker restart --time 0 $(docker ps -q)');
+  const restart = ({ machine }: Node) => {
+    scene.continuity.noteDamage([machine]);
+    return machine.run('docker restart --time 0 $(docker ps -q)');
+  };
   await all(servers, restart);
   if (dice.coin()) await all(operator.withRole('client'), restart);
   await all(servers, ({ name, machine }) =>
@@ -246,6 +254,11 @@ async function resetAcls(scene: Scene): Promise<void> {
   );
 }
 
+async function reconfigure(scene: Scene): Promise<void> {
+  scene.operator.changeAgentOption();
+  await apply(scene);
+}
+
 export const PERFORM: Readonly<Record<Operation, (scene: Scene) => Promise<void>>> = {
   'add-server': (scene) => add(scene, 'server'),
   'remove-server': (scene) => remove(scene, 'server'),
@@ -260,4 +273,6 @@ export const PERFORM: Readonly<Record<Operation, (scene: Scene) => Promise<void>
   'restore-wiped': restoreWiped,
   recover,
   'expire-certificates': expireCertificates,
+  reconfigure,
+  'restart-all': (scene) => writing(scene, () => mainChange(scene, 'restart', '--all')),
 };

@@ -34,12 +34,15 @@ export class Operator {
   readonly file: string;
   readonly passphraseFile: string;
   nodes: Node[] = [];
+  /** Everything that was logged. */
+  transcript = '';
   readonly #id = randomUUID();
   /** The hosts of the document, with or without a node. */
   #listed = new Set<Machine>();
   #named = 0;
   #computers = 0;
   #kits = 0;
+  #settings = 0;
   #grants: string[] = [];
   #computer: Computer;
   #vault: Promise<Vault> | undefined;
@@ -117,6 +120,11 @@ export class Operator {
     this.#grants.push(`shared-${this.#grants.length + 1}/`);
   }
 
+  /** Changes an option of all agents: an edit that recreates every container. */
+  changeAgentOption(): void {
+    this.#settings += 1;
+  }
+
   /** Deletes the hosts without a node from the document. */
   unlistIdleHosts(): void {
     this.#listed.clear();
@@ -134,12 +142,17 @@ export class Operator {
       image: this.image,
       secure: { gossip: true, tls: true, acl: true },
       disableUpdateCheck: true,
+      agentOptions: [`-node-meta=settings:${this.#settings}`],
       dailySnapshots: 7,
       snapshotToken: true,
       // All hosts share a few cores: with the default, a leader that gets no processor time for a second is replaced.
       raftMultiplier: 2,
       autopilot: { serverStabilizationTime: '1s' },
-      config: { performance: { leave_drain_time: '1s' } },
+      config: {
+        performance: { leave_drain_time: '1s' },
+        // A server that has just started answers stale queries before it has applied its log, whoever started it.
+        dns_config: { allow_stale: false },
+      },
       applications: [{ ...GRANTS, keys, hosts: this.busy.map(({ name }) => name) }],
       datacenters: [
         {
@@ -164,6 +177,7 @@ export class Operator {
   }
 
   log(text: string): void {
+    this.transcript += `${text}\n`;
     appendFileSync(join(this.folder, 'commands.log'), `[${new Date().toISOString()}] ${text}\n`);
   }
 

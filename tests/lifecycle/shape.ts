@@ -41,6 +41,8 @@ const RULES = {
   'restore-wiped': same,
   recover: (shape) => (shape.servers >= 2 ? shape : null),
   'expire-certificates': same,
+  reconfigure: same,
+  'restart-all': same,
 } satisfies Record<string, (shape: Shape) => Shape | null>;
 
 export type Operation = keyof typeof RULES;

@@ -12,7 +12,7 @@ const REVERSIBLE: readonly Operation[] = [
 ];
 
 /** The operations that consist of an edit and an apply. */
-export const EDITS: readonly Operation[] = [...REVERSIBLE, 'replace-host'];
+export const EDITS: readonly Operation[] = [...REVERSIBLE, 'replace-host', 'reconfigure'];
 
 const APPLIES_TO = {
   'empty-home': OPERATIONS,

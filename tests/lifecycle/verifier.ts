@@ -35,7 +35,7 @@ export const eventually = (what: string, check: () => Promise<unknown>): Promise
   });
 
 /** @throws Error unless both lists have the same entries, in any order */
-function expectSame(what: string, found: readonly string[], wanted: readonly string[]): void {
+export function expectSame(what: string, found: readonly string[], wanted: readonly string[]): void {
   const [is, should] = [found, wanted].map((list) => list.toSorted().join(', '));
   if (is !== should) throw new Error(`${what}: found [${is}], expected [${should}]`);
 }

@@ -33,14 +33,14 @@ function walk({ seed = 1, passed = new Set(), failed = new Set(), allowed = OPER
 }
 
 describe('the generator of lifecycle sequences', () => {
-  it.each([1, 2, 3])('covers all 169 ordered pairs with few repetitions (seed %i)', (seed) => {
+  it.each([1, 2, 3])('covers all 225 ordered pairs with few repetitions (seed %i)', (seed) => {
     const { sequence, passed } = walk({ seed });
-    expect(passed.size).toBe(169);
-    expect(sequence.length).toBeLessThan(230);
+    expect(passed.size).toBe(225);
+    expect(sequence.length).toBeLessThan(300);
   });
 
   it('covers the pairs that end in migration, restore or recovery first', () => {
-    const { passed } = walk({ steps: 110 });
+    const { passed } = walk({ steps: 126 });
     const urgent = OPERATIONS.flatMap((first) => URGENT.map((second) => pairOf(first, second)));
     expect(urgent.filter((pair) => !passed.has(pair))).toEqual([]);
   });

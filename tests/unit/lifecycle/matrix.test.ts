@@ -50,21 +50,21 @@ const covered = (steps: readonly Step[]): string[] =>
   steps.flatMap(({ operation, disturbances }) => disturbances.map((one) => combinationOf(operation, one)));
 
 describe('the matrix of operations and disturbances', () => {
-  it.each([1, 2, 3])('runs each of the 66 combinations once, in 19 steps (seed %i)', (seed) => {
+  it.each([1, 2, 3])('runs each of the 74 combinations once, in 21 steps (seed %i)', (seed) => {
     const { steps, names } = walk({ seed });
     expect(covered(steps).toSorted()).toEqual(combinationsOf(OPERATIONS).toSorted());
-    expect(covered(steps)).toHaveLength(66);
-    expect(steps).toHaveLength(19);
+    expect(covered(steps)).toHaveLength(74);
+    expect(steps).toHaveLength(21);
     expect(readSequence(names.join(','))).toEqual(steps);
   });
 
-  it.each([1, 2, 3, 11])('is divided among %i shards without gaps or overlaps', (count) => {
+  it.each([1, 2, 3, 12])('is divided among %i shards without gaps or overlaps', (count) => {
     const shards = Array.from({ length: count }, (_, index) => readShard(`${index + 1}/${count}`));
     const steps = shards.flatMap((operations) => walk({ operations }).steps);
     expect(covered(steps).toSorted()).toEqual(combinationsOf(OPERATIONS).toSorted());
   });
 
-  it.each(['0/2', '3/2', '1/12', '1', 'a/b'])('has no shard %s', (shard) => {
+  it.each(['0/2', '3/2', '1/13', '1', 'a/b'])('has no shard %s', (shard) => {
     expect(() => readShard(shard)).toThrow('--shard takes a part such as 1/2');
   });
 
@@ -110,7 +110,7 @@ describe('the matrix of operations and disturbances', () => {
   });
 
   it('ends if everything fails', () => {
-    expect(walk({ outcome: () => ({ passed: false }) }).failed.size).toBe(66);
+    expect(walk({ outcome: () => ({ passed: false }) }).failed.size).toBe(74);
   });
 
   it('is reported as a table, apart from the ordered pairs', () => {
@@ -119,7 +119,7 @@ describe('the matrix of operations and disturbances', () => {
       resultOf({ operation: 'migrate', disturbances: ['kill-back'] }, { passed: false }),
     ];
     const lines = matrixReport(results, CONSUL).map((line) => line.replaceAll(/ +/g, ' '));
-    expect(lines[0]).toBe('Consul 1.16.3: 2 of 66 disturbed operations passed, 1 failed');
+    expect(lines[0]).toBe('Consul 1.16.3: 2 of 74 disturbed operations passed, 1 failed');
     expect(lines).toContain('migrate + + . F . .');
     expect(coverageOf(results, CONSUL)).toEqual({ passed: new Set(), failed: new Set() });
   });

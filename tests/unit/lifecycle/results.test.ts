@@ -47,8 +47,8 @@ describe('the results of lifecycle runs', () => {
       result({ previous: 'migrate', operation: 'add-server', passed: false }),
     ];
     const lines = report(results, '1.16.3').map((line) => line.trim().replaceAll(/ +/g, ' '));
-    expect(lines[0]).toBe('Consul 1.16.3: 1 of 169 ordered pairs passed, 1 failed');
-    expect(lines).toContain('4 migrate F . . . . . . . . . . . . 3 0 40');
-    expect(lines).toContain('8 rotate . . . + . . . . . . . . . 0 0 -');
+    expect(lines[0]).toBe('Consul 1.16.3: 1 of 225 ordered pairs passed, 1 failed');
+    expect(lines).toContain('4 migrate F . . . . . . . . . . . . . . 3 0 40');
+    expect(lines).toContain('8 rotate . . . + . . . . . . . . . . . 0 0 -');
   });
 });

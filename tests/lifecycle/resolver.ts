@@ -1,0 +1,47 @@
+/** A web service whose instances have HTTP checks, and an application that resolves its name. */
+import { type Application, RESOLVED } from './application.js';
+import type { Machine } from './machine.js';
+
+const PORT = 8088;
+const NAME = `${RESOLVED}.service.consul`;
+
+const START = `systemctl is-active -q ${RESOLVED} || systemd-run -q --collect --unit ${RESOLVED} -p StandardError=null \\
+  -p RuntimeDirectory=${RESOLVED} python3 -m http.server --bind 127.0.0.1 --directory /run/${RESOLVED} ${PORT}`;
+
+export class Resolver {
+  /** How many answers had an address. */
+  answered = 0;
+  /** When and where an answer had none. */
+  readonly empty: string[] = [];
+
+  constructor(private readonly application: Application) {}
+
+  /** Runs and registers an instance on this host. */
+  async add(machine: Machine): Promise<void> {
+    await machine.run(START);
+    await this.application.on(machine).put('agent/service/register', {
+      Name: RESOLVED,
+      Port: PORT,
+      Check: { HTTP: `http://127.0.0.1:${PORT}/`, Interval: '2s', Timeout: '10s' },
+    });
+  }
+
+  /** Deregisters this host's instance, if it has one. */
+  async remove(machine: Machine): Promise<void> {
+    const agent = this.application.on(machine);
+    if (RESOLVED in (await agent.get<object>('agent/services')))
+      await agent.put(`agent/service/deregister/${RESOLVED}`, null);
+  }
+
+  addresses(through: Machine): Promise<string[]> {
+    return this.application.on(through).resolve(NAME);
+  }
+
+  /** Records one answer. After a failure a resolver asks its next server, but it believes an empty answer. */
+  async ask(through: Machine): Promise<void> {
+    const addresses = await this.addresses(through).catch(() => null);
+    if (addresses === null) return;
+    if (addresses.length > 0) this.answered += 1;
+    else this.empty.push(`${new Date().toISOString()} on ${through.name}`);
+  }
+}
