@@ -15,6 +15,7 @@ export const STORIES = [
   ['restart', 'Restart Docker, reboot all hosts and recreate every server'],
   ['upgrade', 'Upgrade without losing an acknowledged write', { second: true }],
   ['adopt-systemd', 'Adopt secured systemd agents, also with a kill in each phase; add a server and rotate'],
+  ['adopt-patroni', 'Keep a Patroni leader through `restart --all`, adoption and a rolling apply'],
   ['adopt-containers', 'Adopt containers that were started by hand, and secure them'],
   ['adopt-upgrade', 'Adopt such containers, and upgrade them', { second: true }],
   ['long-downtime', 'Start servers whose last-seen time is set back by eight days'],

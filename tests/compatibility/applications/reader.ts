@@ -34,18 +34,21 @@ export async function shell(host: string, script: string, input?: string | Reada
 const upload = (host: string, path: string, content: string | Readable, mode: string): Promise<string> =>
   shell(host, `mkdir -p ${dirname(path)}; cat > ${path}; chmod ${mode} ${path}`, content);
 
+/** Builds an image on a host, given by its name or its container. */
+export async function loadImage(host: string, name: ImageName): Promise<void> {
+  const { archive, changes } = await imageArchive(name);
+  const base = `base:${basename(archive)}`;
+  if ((await shell(host, `docker images -q ${base}`)) === '')
+    await shell(host, `docker import - ${base}`, createReadStream(archive));
+  // `docker import --change` does not know STOPSIGNAL.
+  const dockerfile = [`FROM ${base}`, ...changes].join('\n');
+  await shell(host, `DOCKER_BUILDKIT=0 docker build -q -t ${name} -`, dockerfile);
+}
+
 /** Installs Compose and these images on a host. They are kept for the next story. */
 async function equip(host: string, images: readonly ImageName[]): Promise<void> {
   await upload(host, PLUGIN, createReadStream(await conda(COMPOSE)), '755');
-  for (const name of images) {
-    const { archive, changes } = await imageArchive(name);
-    const base = `base:${basename(archive)}`;
-    if ((await shell(host, `docker images -q ${base}`)) === '')
-      await shell(host, `docker import - ${base}`, createReadStream(archive));
-    // `docker import --change` does not know STOPSIGNAL.
-    const dockerfile = [`FROM ${base}`, ...changes].join('\n');
-    await shell(host, `DOCKER_BUILDKIT=0 docker build -q -t ${name} -`, dockerfile);
-  }
+  for (const name of images) await loadImage(host, name);
 }
 
 class Reader {
