@@ -13,6 +13,9 @@ export const CLIENTS = 4;
 const EVERY_MS = 25;
 /** A longer time between two acknowledged writes is a pause. */
 const PAUSE_MS = 200;
+const SERVICE = { name: 'web', port: 8089, checks: [{ http: 'http://127.0.0.1:8089/', interval: '5s' }] };
+const START_SERVICE = `systemctl is-active -q web || systemd-run -q --collect --unit web -p StandardError=null -p RuntimeDirectory=web \\
+  python3 -m http.server --bind 127.0.0.1 --directory /run/web ${SERVICE.port}`;
 
 const TITLES = {
   election: 'an election: `docker stop` of the leader',
@@ -47,9 +50,36 @@ function keepAsking(ask) {
   return { answers, end };
 }
 
+/** Asks the servers in turn until one answers. */
+async function readFromServers(hosts, path) {
+  let found = null;
+  let turn = 0;
+  await until(path, async () => {
+    found = await hosts.ask(turn++ % SERVERS, path);
+    return found !== null;
+  });
+  return found;
+}
+
+/** Takes a lock through the nth agent, with a session that ends if its node leaves or fails. @returns the session's ID */
+async function holdLock(hosts, nth, folder) {
+  let session;
+  await until('a lock', async () => {
+    session ??= (await hosts.ask(nth, 'session/create', { method: 'PUT' }))?.ID;
+    return session && (await hosts.ask(nth, `${folder}lock-${nth}?acquire=${session}`, { method: 'PUT' }));
+  });
+  return session;
+}
+
+/** Waits for the nth agent's own result, because the catalog keeps the one from before a kill. */
+const checkPasses = (hosts, nth) =>
+  until('a passing check', async () =>
+    Object.values((await hosts.ask(nth, 'agent/checks')) ?? {}).some(({ Status }) => Status === 'passing'),
+  );
+
 /**
- * Runs a change under read and write traffic, until both have recovered.
- * @param change may return the start and end of each node's re-creation
+ * Runs a change under read and write traffic, until both have recovered. Each client holds a lock.
+ * @param change may return `turns`, the start and end of each node's re-creation, and the `summary` of Raftyard's run
  */
 async function noticed(hosts, clients, change) {
   const folder = `kv/${randomUUID()}/`;
@@ -69,25 +99,27 @@ async function noticed(hosts, clients, change) {
     );
   try {
     await served(0);
+    const sessions = await Promise.all(clients.map((_, nth) => holdLock(hosts, SERVERS + nth, folder)));
     const began = performance.now();
-    const turns = await change();
+    const { turns, summary } = (await change()) ?? {};
     const whole = performance.now() - began;
+    await Promise.all(clients.map((_, nth) => checkPasses(hosts, SERVERS + nth)));
     await served(performance.now() + PAUSE_MS);
     await writer.end();
     const gaps = writer.answers
       .slice(1)
       .flatMap(({ at }, index) => (at > began ? [at - writer.answers[index].at] : []));
-    let keys = null;
-    let turn = 0;
-    await until('the keys', async () => {
-      keys = await hosts.ask(turn++ % SERVERS, `${folder}?keys&consistent`);
-      return keys !== null;
-    });
-    const kept = new Set(keys.map((key) => `kv/${key}`));
+    const entries = await readFromServers(hosts, `${folder}?recurse&consistent`);
+    const kept = new Set(entries.map(({ Key }) => `kv/${Key}`));
+    for (const id of sessions) await hosts.ask(0, `session/destroy/${id}`, { method: 'PUT' });
+    const waited = summary?.applications?.waitedMs ?? 0;
     const inTurn = (node, at) => at >= turns?.[node]?.running && at <= turns[node].done;
     const read = reader.answers.filter(({ at }) => at > began);
     return {
       whole,
+      waited,
+      working: whole - waited,
+      lostLocks: sessions.filter((id) => !entries.some(({ Session }) => Session === id)).length,
       longest: Math.max(...gaps),
       sum: gaps.filter((gap) => gap > PAUSE_MS).reduce((all, gap) => all + gap, 0),
       lost: writer.answers.filter((_, count) => !kept.has(`${folder}${count}`)).length,
@@ -106,12 +138,15 @@ async function measureForm(hosts, folder, text, rounds) {
   const topology = parse(text);
   const [{ nodes }] = topology.datacenters;
   const clients = nodes.slice(SERVERS);
-  for (const node of clients) node.services = [{ name: 'web', port: 22 }];
+  for (const node of clients) node.services = [structuredClone(SERVICE)];
   const document = join(folder, 'rolling.raftyard');
   const write = () =>
     writeFileSync(document, stringify({ ...topology, agentOptions: [`-node-meta=round:${randomUUID()}`] }));
   write();
   await hosts.bare();
+  const onClients = (command) =>
+    Promise.all(clients.map((_, nth) => hosts.ssh(hosts.list[SERVERS + nth], command, { shared: true })));
+  await onClients(START_SERVICE);
   const { steps } = JSON.parse(await raftyard(['plan', document, '--json'])).plan;
   const starts = nodes.map(({ name, container }) => {
     const { commands } = steps.find(({ node, action }) => node === name && action.kind === 'container-run');
@@ -132,8 +167,8 @@ async function measureForm(hosts, folder, text, rounds) {
         const { name } = nodes.find((node) => node.host === host);
         turns[name] = { [state]: performance.now(), ...turns[name] };
       };
-      await raftyard(['apply', document, '--yes', '--json'], { onLine });
-      return turns;
+      const output = await raftyard(['apply', document, '--yes', '--json'], { onLine });
+      return { turns, summary: JSON.parse(output.trim().split('\n').at(-1)).summary };
     },
     hand: async () => {
       for (const [nth, start] of starts.entries()) await hosts.ssh(hosts.list[nth], start);
@@ -141,9 +176,10 @@ async function measureForm(hosts, folder, text, rounds) {
     ansible: ansible(hosts, starts, folder, 1),
   };
   const results = {};
-  for (const [method, count] of Object.entries(rounds)) {
-    results[method] = [];
-    for (let round = 0; round < count; round++) {
+  // The methods take turns, so that a change in the computer's load affects all of them.
+  for (let round = 0; round < Math.max(...Object.values(rounds)); round++) {
+    for (const method of Object.keys(rounds).filter((name) => round < rounds[name])) {
+      results[method] ??= [];
       await until('healthy voters', async () => {
         const health = await hosts.ask(0, 'operator/autopilot/health');
         leader = nodes.findIndex(({ name }) =>
@@ -164,10 +200,11 @@ async function measureForm(hosts, folder, text, rounds) {
       if (method === 'election') await onLeader('start');
       results[method].push(found);
       console.log(
-        `${method.padEnd(9)} ${nodes.length} agents: longest pause ${s(found.longest)} s, all ${s(found.sum)} s, lost ${found.lost}`,
+        `${method.padEnd(9)} ${nodes.length} agents: ${s(found.whole)} s, ${s(found.waited)} s for checks; longest pause ${s(found.longest)} s, all ${s(found.sum)} s, lost ${found.lost} writes and ${found.lostLocks} locks`,
       );
     }
   }
+  await onClients('systemctl stop web');
   return results;
 }
 
@@ -197,6 +234,13 @@ function judgeRolling({ servers, all }) {
   const of = (method, key) => median(each(servers[method], key));
   return [
     none('acknowledged writes lost', total([...servers.raftyard, ...all.raftyard], 'lost')),
+    none('locks lost', total(all.raftyard, 'lostLocks')),
+    atMost(
+      'time with clients, without waiting for checks ÷ Ansible',
+      median(each(all.raftyard, 'working')),
+      median(each(all.ansible, 'whole')),
+      1,
+    ),
     atMost(
       'longest pause of writes ÷ an election',
       of('raftyard', 'longest'),
@@ -216,11 +260,13 @@ export function rollingSection(measured) {
       const cells = ['longest', 'sum'].map(
         (key) => `${s(median(each(runs, key)))} (${spread(each(runs, key))})`,
       );
-      const fewest = clients === 0 ? '' : Math.min(...each(runs, 'fewest'));
-      return `| ${[TITLES[method], clients, runs.length, ...cells, s(median(each(runs, 'whole'))), total(runs, 'lost'), fewest].join(' | ')} |`;
+      const times = ['whole', 'waited'].map((key) => s(median(each(runs, key))));
+      const ofClients =
+        clients === 0 ? ['', ''] : [total(runs, 'lostLocks'), Math.min(...each(runs, 'fewest'))];
+      return `| ${[TITLES[method], clients, runs.length, ...cells, ...times, total(runs, 'lost'), ...ofClients].join(' | ')} |`;
     });
-  const body = `| Method | Clients | Runs | Longest pause, s | All pauses, s | Total, s | Writes lost | Fewest services |
-|---|---|---|---|---|---|---|---|
+  const body = `| Method | Clients | Runs | Longest pause, s | All pauses, s | Total, s | Of that, waiting for checks, s | Writes lost | Locks lost | Fewest services |
+|---|---|---|---|---|---|---|---|---|---|
 ${[...rows(measured.servers, 0), ...rows(measured.all, CLIENTS)].join('\n')}`;
   return section(
     'rolling --consul FILE',
