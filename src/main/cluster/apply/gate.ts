@@ -10,8 +10,7 @@ import { Absent } from '../../consul/refusals.js';
 import { agentApi, errorText, type NodeLocation } from '../sessions/servers.js';
 import { verifiedAgent } from '../sessions/verified-agent.js';
 import { keepAnonymousToken } from './anonymous-token.js';
-import type { ChangeTraits } from './applications/differences.js';
-import { withApplicationCheck } from './applications/index.js';
+import { type CheckOptions, withApplicationCheck } from './applications/index.js';
 import { verifyOrRollBack } from './applications/rollback.js';
 import { type GateContext, pollInStep } from './context.js';
 import { type LogPosition, LostLog, lossEvidence } from './raft-log.js';
@@ -320,7 +319,9 @@ export async function withRollingGate<T>(
   return place?.role === 'server' ? await oneServerAtATime(context, place.datacenter, work) : await work();
 }
 
-interface RestartOptions extends Pick<Expected, 'version'>, Pick<ChangeTraits, 'restartsApplications'> {
+interface RestartOptions
+  extends Pick<Expected, 'version'>,
+    Pick<CheckOptions, 'restartsApplications' | 'moreProbes'> {
   /** Does not ask whether quorum holds without it: it is down already, or the user insists. */
   readonly ungated?: boolean | undefined;
   /** No other server follows, so their health is not waited for. */

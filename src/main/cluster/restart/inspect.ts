@@ -21,7 +21,7 @@ export interface Inspected extends Pick<Restartable, 'target' | 'running' | 'unc
   /** Contains secrets, like `next`. */
   readonly process: AgentProcess | undefined;
   /** What an imported agent will read; absent unless all of it is known. */
-  readonly next?: AgentConfiguration['config'] | undefined;
+  readonly next?: AgentConfiguration | undefined;
 }
 
 const refusal = ({ host }: HostConnection, reason: Message, hint?: Message): RaftyardError =>
@@ -51,9 +51,10 @@ async function validVersion(...[connection, command]: Parameters<typeof validate
 async function sameAgent(
   connection: HostConnection,
   { node, datacenter }: Place,
-  { config, unread }: AgentConfiguration,
+  configuration: AgentConfiguration,
   { root, cwd }: { readonly root: string | undefined; readonly cwd: string },
 ): Promise<Inspected['next']> {
+  const { config, unread } = configuration;
   if (unread.length > 0) return undefined;
   const expected = { node_name: node.name, datacenter: datacenter.name, server: node.role === 'server' };
   for (const [key, value] of Object.entries(expected)) {
@@ -66,7 +67,7 @@ async function sameAgent(
       );
   }
   const { data_dir: folder } = config;
-  if (typeof folder !== 'string' || root === undefined) return config;
+  if (typeof folder !== 'string' || root === undefined) return configuration;
   const dataDir = root + posix.resolve('/', cwd, folder);
   if ((await connection.exec(['test', '-d', `${dataDir}/serf`], { root: true })).code !== 0)
     throw refusal(
@@ -74,7 +75,7 @@ async function sameAgent(
       msg`its data_dir ${folder} has no Consul data, so it would start as a new node`,
       CORRECT,
     );
-  return config;
+  return configuration;
 }
 
 async function ofUnit(connection: HostConnection, place: Place, name: string): Promise<Inspected> {

@@ -50,7 +50,7 @@ async function restartable(
       (process?.nested === false ? await versionOfProcess(connection, process) : undefined) ??
       (await lastVersion(topology, place, context)),
     // If this is unknown, nothing is announced, and whatever disappears stops the run.
-    removed: next && (await removedDefinitions(connection, api, next).catch(() => undefined)),
+    removed: next && (await removedDefinitions(connection, api, next.config).catch(() => undefined)),
   };
 }
 

@@ -11,6 +11,7 @@ import { assertRunning } from '../apply/steps/containers.js';
 import { restartWithoutLeaving } from '../apply/steps/halt.js';
 import { type Inspected, inspectAgent } from './inspect.js';
 import { asOverridable } from './overridable.js';
+import { tokenProbes } from './tokens.js';
 import { assertUnitRuns, readUnit, restartUnit } from './unit.js';
 
 const DEPENDENTS = { everyMs: 500, withinMs: 120_000 };
@@ -66,7 +67,7 @@ export async function restartAgent(
   const { connection, step } = context;
   const { node = '' } = step;
   const { alone, anyway = false, quorumWaitMs } = action;
-  const { target, running, process } = await inspectAgain(action.target, node, context);
+  const { target, running, process, next } = await inspectAgain(action.target, node, context);
   const { name, version, dependents } = target;
   const ungated = anyway || !running;
   if (alone && !ungated) await waitUntilSafeToStop(context, node, quorumWaitMs).catch(asOverridable);
@@ -92,6 +93,7 @@ export async function restartAgent(
     version,
     ungated,
     alone,
+    moreProbes: next && process && ((before) => tokenProbes(context, next, process.pid, before)),
     restartsApplications: dependents.length > 0,
   });
   await waitForDependents(context, dependents);

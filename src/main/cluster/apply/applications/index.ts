@@ -6,7 +6,7 @@ import { type GateContext, pollInStep } from '../context.js';
 import type { ChangeTraits, Difference } from './differences.js';
 import { watchLeader } from './leaderless.js';
 import { recordLocks } from './locks.js';
-import { workingProbes } from './probes.js';
+import { type Probe, workingProbes } from './probes.js';
 import { type Finding, findingsText, Regression } from './regression.js';
 import { type AgentReport, healthyIn, readReport } from './report.js';
 import { ApplicationRun, findingsOn } from './run.js';
@@ -26,6 +26,11 @@ export interface ApplicationCheck {
   afterRollback(): Promise<Text | null>;
 }
 
+export interface CheckOptions extends ChangeTraits {
+  /** Returns further requests that must succeed after the change. */
+  readonly moreProbes?: ((before: AgentReport) => Promise<readonly Probe[]>) | undefined;
+}
+
 interface Recorded extends Baseline {
   /** Nothing worked. */
   readonly isDown: boolean;
@@ -36,7 +41,7 @@ interface Recorded extends Baseline {
 const READ_AGAIN = { everyMs: 250, withinMs: 1000 };
 const CURRENT_MS = 1000;
 
-async function record(context: GateContext, node: string): Promise<Recorded> {
+async function record(context: GateContext, node: string, { moreProbes }: CheckOptions): Promise<Recorded> {
   const read = await pollInStep(
     context,
     READ_AGAIN,
@@ -50,6 +55,7 @@ async function record(context: GateContext, node: string): Promise<Recorded> {
     return { report, probes: [], gaps, isDown: code === 'connection-lost', at: performance.now() };
   }
   const { probes, gaps } = await workingProbes(context, node, report);
+  probes.push(...((await moreProbes?.(report)) ?? []));
   if (report.filtered) gaps.push({ id: 'agent', message: msg`ACLs hide some entries from this token` });
   return { report, probes, gaps, isDown: false, at: performance.now() };
 }
@@ -99,7 +105,7 @@ class Check implements ApplicationCheck {
     readonly context: GateContext,
     readonly node: string,
     readonly run: ApplicationRun,
-    readonly traits: ChangeTraits,
+    readonly traits: CheckOptions,
     private recorded: Recorded,
   ) {}
 
@@ -123,7 +129,7 @@ class Check implements ApplicationCheck {
 
   async refresh(): Promise<void> {
     if (this.recorded.isDown || performance.now() - this.recorded.at < CURRENT_MS) return;
-    const again = await record(this.context, this.node);
+    const again = await record(this.context, this.node, this.traits);
     if (again.report !== undefined) this.recorded = again;
   }
 
@@ -190,10 +196,10 @@ export async function withApplicationCheck<T>(
   context: GateContext,
   node: string,
   work: (applications: ApplicationCheck) => Promise<T>,
-  traits: ChangeTraits = {},
+  traits: CheckOptions = {},
 ): Promise<T> {
   const run = context.apply.applications ?? new ApplicationRun();
-  const recorded = await record(context, node);
+  const recorded = await record(context, node, traits);
   const check = new Check(context, node, run, traits, recorded);
   let endWatch: (() => number) | undefined;
   let locks: Awaited<ReturnType<typeof recordLocks>> | undefined;

@@ -26,7 +26,7 @@ const OUT_OF_REACH = { withinMs: 2000, outcome: 'unverified' } as const;
 const failureOf = ({ id }: Pick<Probe, 'id'>, error: unknown): Text =>
   id === 'dns' ? msg`DNS cannot be queried: ${toEnvelope(error).message}` : toEnvelope(error).message;
 
-const onePerName = (instances: readonly NodeInstance[]): NodeInstance[] =>
+export const onePerName = (instances: readonly NodeInstance[]): NodeInstance[] =>
   [...new Map(instances.map((one) => [one.name, one])).values()].slice(0, MAX_NAMES);
 
 function dnsProbe(
