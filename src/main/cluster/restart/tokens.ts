@@ -31,7 +31,9 @@ export async function tokenProbes(
   // Persisted tokens replace those in the files.
   const { data } = before.self.paths;
   const persisted = `/proc/${pid}/${data.startsWith('/') ? 'root' : 'cwd'}/${data}/acl-tokens.json`;
-  const persists = writtenAt(config, ['acl', 'enable_token_persistence']) === true && (await connection.exec(['test', '-s', persisted], { root: 'if-possible' })).code === 0;
+  const persists =
+    writtenAt(config, ['acl', 'enable_token_persistence']) === true &&
+    (await connection.exec(['test', '-s', persisted], { root: 'if-possible' })).code === 0;
   const agentsOwn = (kind: string): string => text(writtenAt(config, ['acl', 'tokens', kind])) ?? '';
   const paths = files.flatMap(({ name }) => (name.startsWith('/') ? [name, posix.dirname(name)] : []));
   const isEdited =
