@@ -15,7 +15,7 @@ const LEADER_SECONDS = 60;
  */
 const STAND_IN = `PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/snap/bin
 label=label=${CLUSTER_LABEL}=$2
-stopped=/run/raftyard-stand-in-$2
+stopped=/run/consul-stand-in-$2
 fail() { echo "$1" >&2; exit 69; }
 agent() { timeout 20 docker ps -q --filter "$label" "$@" | head -n 1; }
 reload() {
