@@ -13,7 +13,7 @@ export interface VaultOptions {
   readonly vaultPassphraseFile?: string;
   readonly vaultPassphraseFd?: number;
   readonly vaultPassphraseCommand?: string;
-  /** For a new secrets file, while the options above unlock the vault. */
+  /** For a new secrets file or a change of passphrase, while the options above unlock the store. */
   readonly newPassphraseFile?: string;
   /** A recovery kit has its own passphrase. */
   readonly kitPassphraseFile?: string;
@@ -68,7 +68,7 @@ function readDescriptor(fd: number): string {
 }
 
 /** Prompts for a new passphrase, twice; null if none was entered. */
-async function typeTwice(terminal: Terminal, path: string): Promise<string | null> {
+async function typeTwice(terminal: Terminal, path: Text): Promise<string | null> {
   const { passphraseProblem } = await import('../store/secrets/vault.js');
   for (let attempt = 1; attempt <= TRIES; attempt += 1) {
     const typed = await terminal.askSecret(msg`New passphrase for ${path}:`);
@@ -114,20 +114,40 @@ export function passphrases(options: VaultOptions, terminal: Terminal): SecretOp
     const { passphraseFrom } = await import('./passphrase-command.js');
     return await passphraseFrom(command, terminal.interactive, terminal.signal);
   };
+  let triedNew = false;
   return async (of, path, wrong) => {
-    const source = /kit|snapshot|other-shared/.test(of) ? kit : of === 'new-shared' ? newShared : vault;
+    const source = /^new-(for|shared)/.test(of)
+      ? newShared
+      : /kit|snapshot|other-shared/.test(of)
+        ? kit
+        : vault;
+    // A command that changed the passphrase can be repeated as it is.
+    if (source === vault && wrong !== null && newShared.file !== undefined && !triedNew) {
+      triedNew = true;
+      return readPassphrase(newShared.file);
+    }
     const given = (source.file ?? source.fd ?? source.command) !== undefined;
     // Retrying with the same option would not help.
     if (given && wrong !== null) throw wrong;
-    const subject = of === 'other-shared' ? msg`the other version in ${path}` : path;
+    const subject =
+      of === 'other-shared'
+        ? msg`the other version in ${path}`
+        : of === 'new-for-copies'
+          ? msg`new snapshots`
+          : path;
     if (!given && !terminal.interactive)
-      throw new NoPassphrase(msg`${subject} requires a passphrase, but no terminal is attached`, {
-        hint: source.hint,
-      });
+      throw new NoPassphrase(
+        of.startsWith('new-for')
+          ? msg`the new secrets need a new passphrase, but no terminal is attached`
+          : msg`${subject} requires a passphrase, but no terminal is attached`,
+        {
+          hint: source.hint,
+        },
+      );
     if (of === 'new-vault') terminal.notify(msg`Cluster secrets are stored in the new vault ${path}.`);
     if (given && !supplied.has(source)) supplied.set(source, supply(source));
     const passphrase = await (supplied.get(source) ??
-      (of.startsWith('new-') ? typeTwice(terminal, path) : typeOnce(terminal, subject, wrong !== null)));
+      (of.startsWith('new-') ? typeTwice(terminal, subject) : typeOnce(terminal, subject, wrong !== null)));
     if (of === 'new-vault' && passphrase !== null)
       terminal.notify(
         msg`If you lose the vault or its passphrase, the secrets are lost. Create a recovery kit with raftyard secrets kit.`,

@@ -70,13 +70,15 @@ export interface AclApi {
   aclToken(accessor: string, from?: OtherDatacenter): Promise<AclTokenAnswer | null>;
   /** Reads the token used for the request; null if Consul does not know it. */
   aclSelf(): Promise<AclTokenAnswer | null>;
-  aclTokens(): Promise<z.output<typeof tokensAnswer>>;
+  aclTokens(from?: OtherDatacenter): Promise<z.output<typeof tokensAnswer>>;
   aclPutToken(token: AclTokenSpec, exists: boolean): Promise<void>;
   /** Creates a token that Consul deletes after `ttlMs`. Returns when that is; null if this Consul ignores the limit (before 1.5). */
   aclCreateExpiring(token: Omit<AclTokenSpec, 'services' | 'local'>, ttlMs: number): Promise<string | null>;
   /** Adds a policy to a token, which keeps its other policies, its roles and its identities. Does nothing if there is no such token. */
   aclGrant(accessor: string, policy: string): Promise<void>;
-  aclDeleteToken(accessor: string): Promise<void>;
+  aclDeleteToken(accessor: string, from?: OtherDatacenter): Promise<void>;
+  /** Returns the names of the auth methods. */
+  aclAuthMethods(): Promise<readonly string[]>;
   /** Sets one of the agent's tokens immediately; it lasts until the agent stops. */
   setAgentToken(kind: 'agent' | 'replication' | 'default' | 'dns', token: string): Promise<void>;
 }
@@ -88,7 +90,7 @@ const policyAnswer = z
 /** An update replaces the whole token, so fields that Raftyard does not know are sent back unchanged. */
 const wholeToken = z.looseObject({ Policies: z.array(z.looseObject({ Name: z.string() })).nullish() });
 
-const rolesAnswer = z.array(z.object({ Name: z.string() }).transform(({ Name }) => Name));
+const namesAnswer = z.array(z.object({ Name: z.string() }).transform(({ Name }) => Name));
 
 /** Returns the fields for a token's roles and identities. Empty ones are left out, since older versions reject fields that they lack. */
 function linkFields({ roles = [], identities = [], services = [] }: AclTokenSpec): object {
@@ -133,7 +135,7 @@ export function aclMethods({ send, get, put, write, read, refuse }: Requester): 
     async aclDeletePolicy(id) {
       await write('DELETE', `/v1/acl/policy/${id}`);
     },
-    aclRoles: () => get(rolesAnswer, '/v1/acl/roles'),
+    aclRoles: () => get(namesAnswer, '/v1/acl/roles'),
     aclRole: (name) => get(roleAnswer, `/v1/acl/role/name/${encodeURIComponent(name)}`),
     async aclToken(accessor, from) {
       const path = `/v1/acl/token/${accessor}${datacenterQuery(from)}`;
@@ -149,7 +151,7 @@ export function aclMethods({ send, get, put, write, read, refuse }: Requester): 
         return null;
       return response.status === 200 ? read(tokenAnswer, path, response) : refuse(path, response);
     },
-    aclTokens: () => get(tokensAnswer, '/v1/acl/tokens'),
+    aclTokens: (from) => get(tokensAnswer, `/v1/acl/tokens${datacenterQuery(from)}`),
     async aclPutToken(token, exists) {
       const { accessor, secret, description, policies, local = false } = token;
       const body = JSON.stringify({
@@ -185,9 +187,10 @@ export function aclMethods({ send, get, put, write, read, refuse }: Requester): 
       const body = JSON.stringify({ ...token, Policies: [...policies, { Name: policy }] });
       await put(path, body, { secret: true });
     },
-    async aclDeleteToken(accessor) {
-      await write('DELETE', `/v1/acl/token/${accessor}`);
+    async aclDeleteToken(accessor, from) {
+      await write('DELETE', `/v1/acl/token/${accessor}${datacenterQuery(from)}`);
     },
+    aclAuthMethods: () => get(namesAnswer, '/v1/acl/auth-methods'),
     async setAgentToken(kind, token) {
       await put(`/v1/agent/token/${kind}`, JSON.stringify({ Token: token }), { secret: true });
     },

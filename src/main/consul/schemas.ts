@@ -294,8 +294,14 @@ export const tokenAnswer = links
 /** Before 1.10 the list does not include secrets. */
 export const tokensAnswer = z.array(
   z
-    .object({ AccessorID: text, Description: words, Legacy: z.boolean().exactOptional() })
-    .transform(({ AccessorID, Description, Legacy = false }) => ({
+    .object({
+      AccessorID: text,
+      Description: words,
+      Legacy: z.boolean().exactOptional(),
+      Local: z.boolean().exactOptional(),
+    })
+    .transform(({ AccessorID, Description, Legacy = false, Local }) => ({
+      ...(Local === true && { local: true }),
       accessor: AccessorID,
       description: Description,
       /** Of the ACL system before 1.4, which 1.11 removes; 1.4 to 1.10 mark these tokens. */

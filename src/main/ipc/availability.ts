@@ -32,6 +32,8 @@ const OPERATIONS: Partial<Record<Channel | Area, Operation>> = {
   secrets: 'secrets kit',
   'secrets:ca': 'secrets ca',
   'secrets:certificates': 'secrets certificates',
+  'secrets:other-tokens': 'rotate',
+  'secrets:prepare-replacement': 'rotate',
   'secrets:prometheus': 'secrets prometheus',
   'secrets:reclaim': 'secrets reclaim',
   'secrets:restore': 'secrets restore',

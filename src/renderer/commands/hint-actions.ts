@@ -4,7 +4,15 @@ import { applyOptions, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { planGoingBack, showPlan } from './commands.js';
 import { askAdoption, importOverSsh, reviewNewCluster } from './connection.js';
-import { importCa, mergeSecrets, reclaimSecrets, restoreKit, saveKit, showKeys } from './keys.js';
+import {
+  importCa,
+  mergeSecrets,
+  reclaimSecrets,
+  replaceAllSecrets,
+  restoreKit,
+  saveKit,
+  showKeys,
+} from './keys.js';
 import { restoreBackup } from './pages.js';
 import { askNewId, askOverwrite, askStartEmpty, pullDocument, pullFromHost } from './pull.js';
 import { chooseUpgrade } from './upgrade.js';
@@ -77,6 +85,8 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
     run: () => showPlan({ restart: { fromStart: true } }),
   },
   'restore-kit': { label: msg`Import recovery kit…`, run: restoreKit },
+  'revoke-privileged': { label: msg`Replace all secrets…`, run: replaceAllSecrets },
+  'rotate-all': { label: msg`Replace all secrets…`, run: replaceAllSecrets },
   rotate: { label: msg`Rotate gossip key…`, run: () => showPlan({ rotate: true }) },
   'snapshot-list': { label: msg`Show snapshots`, run: () => useUi.getState().show('backups') },
   'snapshot-restore': { label: msg`Restore…`, run: restoreBackup },

@@ -15,6 +15,7 @@ declare module '../stores/ui.js' {
   interface FeatureDialogs {
     readonly replaceKeys: { readonly kind: 'replace-keys'; readonly conflict: ErrorEnvelope };
     readonly reclaim: { readonly kind: 'reclaim' };
+    readonly replaceAll: { readonly kind: 'replace-all' };
     readonly createCa: { readonly kind: 'create-ca' };
   }
 }
@@ -30,6 +31,12 @@ export function showKeys(): void {
 export function reclaimSecrets(): void {
   showKeys();
   useUi.getState().openDialog({ kind: 'reclaim' });
+}
+
+/** Opens the steps that come before the plan to replace all secrets. */
+export function replaceAllSecrets(): void {
+  showKeys();
+  useUi.getState().openDialog({ kind: 'replace-all' });
 }
 
 export function importCa(): void {

@@ -58,7 +58,13 @@ export interface RunState {
 }
 
 /** Operations whose plan is discarded when its page is left, and that always need an explicit click to run. */
-const DESTRUCTIVE: ReadonlySet<PlannedOperation> = new Set(['destroy', 'recovery', 'token-reset', 'restart']);
+const DESTRUCTIVE: ReadonlySet<PlannedOperation> = new Set([
+  'destroy',
+  'recovery',
+  'token-reset',
+  'secret-replacement',
+  'restart',
+]);
 
 /** Returns whether a plan deploys a cluster of which nothing is on the hosts yet. */
 export const isFirstApply = ({

@@ -263,6 +263,7 @@ export function applyOptions(): PlanOptionsInput {
     image: _later,
     rotate: _key,
     resetAcl: _tokens,
+    replaceAll: _secrets,
     restart: _agents,
     minQuorum: _autopilot,
     ...rest

@@ -10,10 +10,12 @@ export const KEPT_TOKENS = [
   ['agent_recovery', 'recoveryTokenOf'],
 ] as const;
 
+export const KEPT_TOKEN_PREFIX = 'acl-kept/';
+
 export type KeptTokenKind = (typeof KEPT_TOKENS)[number][0];
 
 /** Returns the name, in the secret store, of a token that a node had when it was adopted. */
-export const keptToken = (kind: KeptTokenKind, node: string): string => `acl-kept/${kind}/${node}`;
+export const keptToken = (kind: KeptTokenKind, node: string): string => `${KEPT_TOKEN_PREFIX}${kind}/${node}`;
 
 /** Returns the kinds and store names of an agent's kept tokens. */
 export const keptTokensOf = (kept: KeptSettings = {}): readonly (readonly [KeptTokenKind, string])[] =>

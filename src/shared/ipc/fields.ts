@@ -28,6 +28,7 @@ export const options = z.strictObject({
     })
     .optional(),
   resetAcl: z.boolean().optional(),
+  replaceAll: z.strictObject({ revoke: z.array(name).max(100_000).readonly() }).optional(),
   installDocker: z.boolean().optional(),
   minQuorum: z.boolean().optional(),
   keepData: z.boolean().optional(),

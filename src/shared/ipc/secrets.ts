@@ -1,8 +1,10 @@
 /** Channels for recovery kits, the CA, and credentials for other tools. */
 import { z } from 'zod';
+import type { OtherToken } from '../features/secrets/exposure.js';
 import type { MergeOutcome } from '../features/secrets/merge.js';
 import type { ReclaimReview } from '../features/secrets/reclaim.js';
 import type { KitState } from '../live/index.js';
+import type { Message } from '../text/index.js';
 import { ask } from './channel.js';
 import { documentText, task } from './fields.js';
 
@@ -47,6 +49,12 @@ export const secretChannels = {
   'secrets:review-reclaim': ask(z.strictObject({ task, text: documentText })).answers<ReclaimReview>(),
   /** Stores the secrets of the last review, which must be of this document. */
   'secrets:reclaim': ask(z.strictObject({ text: documentText })),
+  /** Returns the tokens that Raftyard did not create; null if they cannot be read. */
+  'secrets:other-tokens': ask(z.strictObject({ task, text: documentText })).answers<
+    readonly OtherToken[] | null
+  >(),
+  /** Asks for a new passphrase before all secrets are replaced, and returns what the user should know. */
+  'secrets:prepare-replacement': ask(z.strictObject({ text: documentText })).answers<readonly Message[]>(),
   /** Asks for a file and a passphrase. null if dismissed. */
   'secrets:kit': ask(z.strictObject({ text: documentText })).answers<{ readonly path: string } | null>(),
   /** Asks for a recovery kit and imports it. `replace`: imports the last one again, over different keys on this computer. */

@@ -112,6 +112,8 @@ export interface PlanOptionsInput {
   readonly rotation?: Rotation | undefined;
   /** Create a new management token, and any other missing tokens. */
   readonly resetAcl?: boolean | undefined;
+  /** Replace every secret, and revoke the tokens with these accessor IDs. */
+  readonly replaceAll?: { readonly revoke: readonly string[] } | undefined;
   /** Install Docker on the hosts that have none. */
   readonly installDocker?: boolean | undefined;
   /** Restarts one agent or all, instead of applying the document. */
@@ -220,6 +222,9 @@ export type Question =
         | 'shared'
         | 'new-shared'
         | 'other-shared'
+        /** Replace a passphrase that leaked: of a vault or secrets file, or only of the kit copies beside snapshots. */
+        | 'new-for-store'
+        | 'new-for-copies'
         | 'snapshot'
         | 'new-snapshot';
       readonly path: string;

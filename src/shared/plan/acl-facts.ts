@@ -1,4 +1,5 @@
 /** Preflight facts about a cluster's ACLs. Contains no secrets. */
+import type { ExposedAccess } from '../features/secrets/exposure.js';
 import type { Registrations } from './capability-data/applications.js';
 
 interface FoundToken {
@@ -31,6 +32,8 @@ export interface AclFacts {
   readonly found: TokenFacts | 'no-token' | 'rejected';
   /** Collected only if an application loses a service, or has two tokens. */
   readonly registrations?: Registrations;
+  /** Collected only while all secrets are being replaced. */
+  readonly exposed?: ExposedAccess;
   /** Nodes whose agents no longer use their replaced tokens, which are still valid; absent if there are none. */
   readonly settled?: readonly string[];
 }

@@ -283,6 +283,8 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
     case 'acl-tokens':
       // Tokens that could not be compared are all written again.
       return tokensUnread(facts) ? null : { cause: 'security', what: step.before };
+    case 'exposure-check':
+      return { cause: 'security', what: step.before };
     case 'acl-token-remove':
       return { cause: 'access', what: msg`still valid: ${[...action.tokens, ...(action.accessors ?? [])]}` };
     case 'application-revoke':

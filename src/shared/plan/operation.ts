@@ -9,6 +9,7 @@ const PLANNED = [
   'images',
   'key-rotation',
   'token-reset',
+  'secret-replacement',
   'docker-install',
   'adoption',
   'adoption-undo',

@@ -36,6 +36,7 @@ import { checkListen } from './listen.js';
 import { networkIssues } from './networks.js';
 import { withSafetySnapshots } from './safety-snapshots.js';
 import { addTokens } from './security/acl.js';
+import { addExposureCheck, afterExposedTokens, exposureIssues, unlessExposed } from './security/exposure.js';
 import { keepGossipKeys } from './security/kept-gossip-keys.js';
 import { removeKeysAfterRotation, repairKeyrings, warnOfQueuedRequests } from './security/keyring.js';
 import { unfulfilledRequestIssue } from './security/requested.js';
@@ -177,6 +178,13 @@ const rollOutSecurity = phase((builder, draft) => {
     addRotation(builder, works, options.secrets, ordered.ended);
 });
 
+/** Changes the keys that agents use among each other. */
+const changeAgentKeys: Phase = (draft) =>
+  [rollOutSecurity, phase(removeKeysAfterRotation), phase(warnOfQueuedRequests)].reduce(
+    (before, next) => next(before),
+    draft,
+  );
+
 /** Registers services. */
 const registerServices = phase((builder, draft) => {
   const { topology, rollOut, ordered } = draft;
@@ -285,6 +293,7 @@ export const APPLY = {
   checkVersions,
   checkImages,
   checkSecrets,
+  checkExposure: phase(exposureIssues),
   checkFormerNodes,
   checkDataLoss,
   writeTokens,
@@ -297,9 +306,7 @@ export const APPLY = {
   moveNodes,
   startAgents,
   removeFormerNodes,
-  rollOutSecurity,
-  removeKeysAfterRotation: phase(removeKeysAfterRotation),
-  warnOfQueuedRequests: phase(warnOfQueuedRequests),
+  changeAgentKeys: unlessExposed(changeAgentKeys),
   registerServices,
   ...capability('applications'),
   ...capability('dns'),
@@ -309,6 +316,8 @@ export const APPLY = {
   ...capability('registrar'),
   removeLeftoverContainers,
   revokeFormerAccess,
+  changeExposedKeys: afterExposedTokens(changeAgentKeys),
+  checkReplacement: phase(addExposureCheck),
   repeatFailedChecks,
   ...capability('container-api'),
   moveWorkdirs,

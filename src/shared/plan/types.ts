@@ -147,9 +147,13 @@ export type StepAction =
   | {
       readonly kind: 'acl-token-remove';
       readonly tokens: readonly string[];
-      /** Earlier management tokens, which have no name. */
+      /** Earlier management tokens, and tokens that Raftyard did not create. */
       readonly accessors?: readonly string[];
+      /** Tokens that are local to a secondary datacenter. */
+      readonly local?: readonly { readonly accessor: string; readonly datacenter: string }[];
     }
+  /** Checks that no exposed secret of Raftyard is in use, and ends the replacement of all secrets. */
+  | { readonly kind: 'exposure-check' }
   /** Removes catalog entries that have these names with other IDs, and waits until the agents have registered again. */
   | {
       readonly kind: 'node-register';

@@ -135,6 +135,8 @@ export interface ApplyClock {
   readonly restartQueues: Map<string, PQueue>;
   /** Paths of the snapshots that were saved, by step ID. */
   readonly snapshots?: Map<string, string>;
+  /** What steps have to say in the summary. */
+  readonly notes?: Text[];
   /** Interval of an agent's retry-join, in milliseconds. */
   readonly retryIntervalMs: number;
 }

@@ -21,6 +21,7 @@ import { bootstrapAcl, giveAgentToken, makeTokens, removeTokens } from './steps/
 import { setAutopilot } from './steps/autopilot.js';
 import { removeContainer, runContainer, startContainer } from './steps/containers.js';
 import { restoreChains } from './steps/engine.js';
+import { checkExposure } from './steps/exposure.js';
 import { federate } from './steps/federation.js';
 import { removeFile, writeDirectory, writeFileStep, writeRecord } from './steps/files.js';
 import { backUpFile, restoreBackups } from './steps/former-files.js';
@@ -101,6 +102,7 @@ const HANDLERS: StepHandlers = {
   'acl-bootstrap': bootstrapAcl,
   'acl-tokens': makeTokens,
   'acl-token-remove': removeTokens,
+  'exposure-check': checkExposure,
   leave: makeLeave,
   'server-rename': renameServer,
   'data-copy': copyData,

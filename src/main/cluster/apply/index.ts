@@ -182,6 +182,7 @@ export async function applyPlan(
   const clock: ApplyClock = {
     applications,
     snapshots,
+    notes: [],
     absent: new Set(),
     clients: new Set(
       plan.steps.flatMap(({ node, action }) =>
@@ -327,8 +328,17 @@ export async function applyPlan(
             : []),
         ]);
         const failure = journal.failure?.text ?? recorder?.failure;
-        const notes = failure === undefined ? {} : { notes: [...(ended.notes ?? []), failure] };
-        return withSavedSnapshots({ ...ended, ...notes }, plan, snapshots, topology.datacenters);
+        const notes = [
+          ...(ended.notes ?? []),
+          ...(clock.notes ?? []),
+          ...(failure === undefined ? [] : [failure]),
+        ];
+        return withSavedSnapshots(
+          { ...ended, ...(notes.length > 0 && { notes }) },
+          plan,
+          snapshots,
+          topology.datacenters,
+        );
       },
     );
     emit({ type: 'summary', summary });

@@ -4,7 +4,7 @@ import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import { doneTitles } from '../../../shared/run/history.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { operationOfPlan } from '../apply/run-record.js';
-import { type Change, undoesAdoption } from '../secrets/change.js';
+import { type Change, replacesAll, undoesAdoption } from '../secrets/change.js';
 import type { PlannedChange } from './types.js';
 
 /** The requested operation for each kind of change. */
@@ -21,7 +21,11 @@ const OPERATION_OF_CHANGE: Readonly<Record<Change['kind'], PlannedOperation>> = 
 };
 
 export const operationOfChange = (change: Change): PlannedOperation =>
-  undoesAdoption(change) ? 'adoption-undo' : OPERATION_OF_CHANGE[change.kind];
+  undoesAdoption(change)
+    ? 'adoption-undo'
+    : replacesAll(change)
+      ? 'secret-replacement'
+      : OPERATION_OF_CHANGE[change.kind];
 
 type Planned = Pick<PlannedChange, 'change' | 'plan'>;
 
@@ -40,6 +44,7 @@ const PURPOSES: Readonly<Record<PlannedOperation, (cluster: string) => Message>>
   'docker-install': (cluster) => msg`This installs Docker on hosts of ${cluster}.`,
   adoption: (cluster) => msg`This replaces the agents of ${cluster} with Raftyard’s containers.`,
   'adoption-undo': (cluster) => msg`This goes back to the old agents of ${cluster}.`,
+  'secret-replacement': (cluster) => msg`This replaces all secrets of ${cluster}.`,
   'token-reset': (cluster) => msg`This resets the ACL tokens of ${cluster}.`,
 };
 

@@ -37,6 +37,7 @@ import {
   type KeptSecrets,
   planChange,
   refuseChange,
+  replacesAll,
   undoesAdoption,
 } from '../secrets/change.js';
 import { ClusterSecrets } from '../secrets/index.js';
@@ -240,6 +241,7 @@ export class Planner {
       throw new RaftyardError('secrets-needed', msg`there is no vault yet, so there is no key to rotate`, {
         hint: msg`Apply the document first. If the cluster already runs, restore its recovery kit${suggest('restore-kit')}, or take the secrets from the hosts${suggest('reclaim')}.`,
       });
+    if (replacesAll(change)) secrets?.assumeExposed();
     return secrets;
   }
 

@@ -14,6 +14,7 @@ import { gapFrom } from '../../consul/reading.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { retry, stopIfAborted } from '../../lib/wait.js';
 import { describeLinks } from '../acl/additions.js';
+import { readExposedAccess } from '../acl/exposed.js';
 import { readInventory } from '../acl/inventory.js';
 import { LEGACY_MODE } from '../acl/outdated.js';
 import { MAIN_PARTS } from '../capabilities.js';
@@ -97,7 +98,13 @@ function askServer(
       hooks(MAIN_PARTS, 'aclFacts').map((read) => read(topology, facts, context, known)),
     );
     const settled = await nodesOnCurrentToken(topology, facts, context, known);
-    return { found: tokens, ...combined(capabilities), ...(settled.length === 0 ? {} : { settled }) };
+    const exposed = secrets.exposure && (await readExposedAccess(apiWith(MANAGEMENT_TOKEN), secrets));
+    return {
+      found: tokens,
+      ...(exposed && { exposed }),
+      ...combined(capabilities),
+      ...(settled.length === 0 ? {} : { settled }),
+    };
   });
 }
 

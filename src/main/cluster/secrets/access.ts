@@ -4,7 +4,7 @@ import { RaftyardError } from '../../../shared/errors.js';
 import type { SecretsState } from '../../../shared/ipc/secrets.js';
 import { KIT_OR_HOSTS } from '../../../shared/plan/security/lost.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import { msg, suggest } from '../../../shared/text/index.js';
+import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { HostConnection } from '../../host/types.js';
 import type { Changes, SecretStore } from '../../store/secrets/types.js';
@@ -12,7 +12,7 @@ import { isEmptyVault, newSeal, readVaultText, sealParts, Vault } from '../../st
 import { sealOfArchive } from '../../store/snapshots/encrypted.js';
 import { refuseCopy } from '../lineage/copies.js';
 import type { Change, KeptSecrets } from './change.js';
-import { changesTo, clusterPrefix, contentsOf } from './history.js';
+import { changedAt, changesTo, clusterPrefix, contentsOf, EXPOSURE, RETIRED_SEAL } from './history.js';
 import { ClusterSecrets } from './index.js';
 import { keyStates } from './key-states.js';
 import {
@@ -25,6 +25,8 @@ import {
   sealName,
 } from './kits.js';
 import { restored } from './merge.js';
+import { prepareReplacement } from './passphrase.js';
+import { isRetired, refuseLeaked, retiredIn } from './retired.js';
 import { hasConflict, hasUsedSharedFile, isSharedFile, SharedFile } from './shared-file.js';
 import { type MergedSecrets, mergeSecrets, type SharedSecrets, shareSecrets } from './sharing.js';
 import { type DocumentLocator, type SecretOptions, Stores } from './stores.js';
@@ -183,6 +185,11 @@ export class SecretAccess {
     };
   }
 
+  /** See {@link prepareReplacement}. */
+  prepareReplacement({ id }: Topology): Promise<readonly Message[]> {
+    return prepareReplacement(this.#stores, id);
+  }
+
   /** See {@link shareSecrets}. */
   share({ id }: Topology): Promise<SharedSecrets> {
     return shareSecrets(this.#stores, id);
@@ -223,12 +230,19 @@ export class SecretAccess {
     const shared = await this.#stores.sharedSeal(salt).catch(() => undefined);
     if (shared !== undefined) return shared;
     // Ignore a locked or broken store: the kit has its own passphrase.
-    const seals = await this.#stores
-      .existingLocal()
-      .then((store) => store?.read(sealName('')))
-      .catch(() => undefined);
-    const known = Object.values(seals ?? {}).find((seal) => sealParts(seal).salt === salt);
-    if (known !== undefined) return known;
+    for (const open of [
+      () => (cluster === undefined ? Promise.resolve(null) : this.#stores.shared(cluster)),
+      () => this.#stores.existingLocal(),
+    ]) {
+      const entries = await open()
+        .then((store) => store?.read('') ?? {})
+        .catch(() => ({}));
+      const current = Object.entries<string>(entries).flatMap(([name, seal]) =>
+        name.startsWith(sealName('')) ? seal : [],
+      );
+      const known = [...current, ...retiredIn(entries)].find((seal) => sealParts(seal).salt === salt);
+      if (known !== undefined) return known;
+    }
     if (kit !== null) return (await this.#stores.open(kit, 'kit')).seal;
     if (archive !== undefined)
       return this.#remembered(
@@ -284,9 +298,14 @@ export class SecretAccess {
             hint: msg`You can replace them with the secrets in the recovery kit${suggest('replace-kit')}.`,
           },
         );
+      // A kit from before an exposure may have a passphrase that leaked.
+      const isEarlier =
+        changedAt(contents, EXPOSURE) === 0
+          ? changedAt(there, EXPOSURE) > 0
+          : retiredIn(present).some((seal) => !isRetired(secrets, seal));
       return {
         ...changesTo(id, present, restored(there, contents, Date.now())),
-        [sealName(id)]: opened.seal,
+        ...(!isEarlier && { [sealName(id)]: opened.seal }),
         [exportName(id)]: exportRecord(contents),
       };
     });
@@ -305,9 +324,11 @@ export class SecretAccess {
    * @throws RaftyardError cancelled, usage, io
    */
   async createKit({ id }: Topology, path: string, content: SecretValues): Promise<number> {
-    const kit = await Vault.create(path, await this.#stores.passphrase('new-kit', path), content);
-    const contents = contentsOf(id, content);
     const store = await this.#stores.made(id);
+    const passphrase = await this.#stores.passphrase('new-kit', path);
+    await refuseLeaked(passphrase, retiredIn({ ...content, ...(await store.read(RETIRED_SEAL)) }));
+    const kit = await Vault.create(path, passphrase, content);
+    const contents = contentsOf(id, content);
     await store.write({ [sealName(id)]: kit.seal, [exportName(id)]: exportRecord(contents, new Date()) });
     return Object.keys(contents.values).length;
   }

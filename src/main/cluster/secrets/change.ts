@@ -1,8 +1,9 @@
 /** Changes to a cluster, planned in the same way for the command line and the app. */
 
 import { overlappingTokensOf } from '../../../shared/desired/acl.js';
-import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
+import { hasSecrets, MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
+import type { Exposure } from '../../../shared/features/secrets/exposure.js';
 import { planAdoption } from '../../../shared/plan/adoption/plan.js';
 import { planUndo } from '../../../shared/plan/adoption/undo.js';
 import type { Rotation } from '../../../shared/plan/capability-data/applications.js';
@@ -29,6 +30,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { Adoption } from '../adoption/types.js';
 import type { ClusterSecrets } from './index.js';
 import { recognizeGossipKey } from './on-hosts.js';
+import { beginReplacement, replacementOf } from './replacement.js';
 
 export type Change =
   | {
@@ -47,8 +49,8 @@ export type Change =
   | { readonly kind: 'install-docker' }
   /** Restarts agents as their hosts have them. `confirmed`: the caller has already asked for a production cluster's name. */
   | { readonly kind: 'restart'; readonly request: RestartRequest; readonly confirmed?: true }
-  /** Rotates the gossip key. */
-  | { readonly kind: 'rotate' }
+  /** Rotates the gossip key. `all`: replaces every secret, and revokes the tokens with these accessor IDs. */
+  | { readonly kind: 'rotate'; readonly all?: Pick<Exposure, 'revoke'> }
   /** Creates a new management token and all missing tokens. */
   | { readonly kind: 'reset-acl' }
   /** Gives the remaining servers of a datacenter without quorum a new list of voters. */
@@ -68,6 +70,8 @@ const NOTHING_YET: PlanSecrets = { rotate: false, digest: () => undefined };
 
 export const undoesAdoption = (change: Change): boolean => change.kind === 'adopt' && change.adoption.undo;
 
+export const replacesAll = (change: Change): boolean => change.kind === 'rotate' && change.all !== undefined;
+
 const rotationOf = (change: Change): Rotation | undefined =>
   change.kind === 'apply' ? change.options.rotation : undefined;
 
@@ -77,7 +81,9 @@ export function refuseChange(topology: Topology, change: Change): void {
   const { kind } = change;
   const rotation = rotationOf(change);
   if (rotation !== undefined) applicationNamed(topology, rotation.application);
-  if (kind === 'rotate' && !secure.gossip)
+  if (replacesAll(change) && !hasSecrets(topology))
+    throw new RaftyardError('usage', msg`${name} uses no secrets`);
+  if (kind === 'rotate' && !replacesAll(change) && !secure.gossip)
     throw new RaftyardError('usage', msg`${name} has no gossip key to rotate`, {
       hint: msg`Set secure.gossip to true in the document, and apply it first.`,
     });
@@ -133,6 +139,12 @@ export function planChange(
     ...(secrets?.forPlan() ?? NOTHING_YET),
     ...(legacy === undefined ? {} : { legacy }),
   };
+  const replacing =
+    secrets === null || change.kind === 'reset-acl'
+      ? undefined
+      : replacementOf(secrets, change.kind === 'rotate' ? change.all?.revoke : []);
+  if (replacing !== undefined)
+    return planApply(topology, facts, { ...options, secrets: { ...known, ...replacing } });
   if (change.kind === 'apply') return planApply(topology, facts, { ...options, secrets: known });
   const rotate = known.rotate || change.kind === 'rotate';
   return planApply(topology, facts, { ...options, secrets: { ...known, rotate, asked: change.kind } });
@@ -150,7 +162,9 @@ export async function makeSecretsFor(change: Change, secrets: KeptSecrets, plan?
   await secrets?.admit();
   await secrets?.keepRecognized();
   await secrets?.make({ gossipKey: plan === undefined || !keepsGossipKeys(plan) });
-  if (kind === 'rotate') await secrets?.makeNextKey();
+  if (secrets?.exposure !== undefined && kind !== 'reset-acl')
+    await beginReplacement(secrets, plan, change.kind === 'rotate' ? change.all?.revoke : []);
+  else if (kind === 'rotate') await secrets?.makeNextKey();
   const rotation = rotationOf(change);
   if (rotation?.step === 'begin')
     for (const name of overlappingTokensOf(rotation.application)) await secrets?.overlapToken(name);

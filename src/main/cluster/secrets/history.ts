@@ -14,6 +14,10 @@ export const GOSSIP_GENERATION = 'gossip-key-generation';
 export const TOKENS_AHEAD = 'acl-ahead';
 /** Not a secret: the record of the cluster that the secrets belong to. It is stored with them, so that recovery kits carry it. */
 export const LINEAGE = 'lineage';
+/** Present while the replacement of all secrets is unfinished. */
+export const EXPOSURE = 'exposure';
+/** Prefix of the seals of passphrases that have leaked. */
+export const RETIRED_SEAL = 'retired-seal/';
 const HISTORY = 'history';
 
 /** Former values kept of an agent's certificate and key. They are large, may be renewed daily, and the CA can issue new ones. */
@@ -42,7 +46,7 @@ export interface Contents {
 export const clusterPrefix = (id: string): string => `cluster/${id}/`;
 
 /** Returns whether a value records progress, and is no secret. */
-export const isMarker = (name: string): boolean => name === GOSSIP_GENERATION || name === TOKENS_AHEAD;
+export const isMarker = (name: string): boolean => [GOSSIP_GENERATION, TOKENS_AHEAD, EXPOSURE].includes(name);
 
 /** Returns whether a value is an agent's certificate or its key. */
 export const isAgentCertificate = (name: string): boolean => /^tls-\w+\//.test(name);

@@ -15,6 +15,7 @@ import {
 import { SECONDARY_KEY_PREFIX } from '../../../shared/desired/kept-security.js';
 import { tlsPaths } from '../../../shared/desired/tls.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import type { Exposure } from '../../../shared/features/secrets/exposure.js';
 import type { PlanSecrets } from '../../../shared/plan/index.js';
 import { KIT_OR_HOSTS } from '../../../shared/plan/security/lost.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
@@ -31,12 +32,14 @@ import {
   serverIdentityOf,
   suppliedEntries,
 } from './certificates.js';
+import { exposureIn, isPending, newExposure } from './exposure.js';
 import { planSecretsOf } from './for-plan.js';
 import {
   type Contents,
   changesTo,
   clusterPrefix,
   contentsOf,
+  EXPOSURE,
   formerOf,
   GOSSIP_GENERATION,
   LINEAGE,
@@ -75,6 +78,8 @@ export class ClusterSecrets {
   #consulBehind = false;
   /** Secrets of a cluster that is being adopted, which are not stored yet. */
   #inherited: SecretValues = {};
+  /** Stands in for the record of an exposure in a plan that is made before the passphrase is changed. */
+  #assumed: Exposure | undefined;
 
   private constructor(
     store: SecretStore,
@@ -287,11 +292,50 @@ export class ClusterSecrets {
 
   /** Gives an ACL token a new secret, which Consul does not have yet, and keeps the present one as {@link formerToken}. */
   async overlapToken(name: string): Promise<void> {
-    await this.#set({
-      [formerToken(name)]: this.value(name),
-      [name]: randomUUID(),
-      [TOKENS_AHEAD]: randomUUID(),
-    });
+    await this.#set(this.#overlapping([name]));
+  }
+
+  #overlapping(names: readonly string[]): Changes {
+    return Object.fromEntries(
+      names.flatMap((name) => [
+        [formerToken(name), this.value(name)],
+        [name, randomUUID()],
+        [TOKENS_AHEAD, randomUUID()],
+      ]),
+    );
+  }
+
+  /** Makes plans with these secrets replace all of them. */
+  assumeExposed(): void {
+    this.#assumed = newExposure({ history: this.#history });
+  }
+
+  /** The stored record of a replacement of all secrets. */
+  get recordedExposure(): Exposure | undefined {
+    return exposureIn({ values: this.#values });
+  }
+
+  /** The replacement of all secrets that a plan begins or continues. */
+  get exposure(): Exposure | undefined {
+    const recorded = this.recordedExposure;
+    if (this.#assumed !== undefined) return recorded ?? this.#assumed;
+    return recorded?.stage === 'prepared' ? undefined : recorded;
+  }
+
+  /** Returns whether a secret was stored before the exposure. */
+  isExposed(name: string): boolean {
+    return this.has(name) && (this.#history[name]?.changed ?? 0) < (this.exposure?.since ?? 0);
+  }
+
+  /** Records the progress of a replacement, or its end. @param handedOver tokens that begin to overlap in the same write */
+  async recordExposure(exposure: Exposure | null, handedOver: readonly string[] = []): Promise<void> {
+    await this.#set({ ...this.#overlapping(handedOver), [EXPOSURE]: exposure && JSON.stringify(exposure) });
+    if (exposure === null) this.#assumed = undefined;
+  }
+
+  /** Whether the store has a next gossip key or CA that is exposed too. */
+  get hasExposedPending(): boolean {
+    return this.names.some((name) => isPending(name) && this.isExposed(name));
   }
 
   /** Names of the stored secrets. */
@@ -398,7 +442,10 @@ export class ClusterSecrets {
     let history = this.#history;
     // Based on the store's present values: another process may have changed them since they were read.
     await this.#store.change(this.#prefix, (present) => {
-      const next = withChanges(contentsOf(id, present), changes, Date.now(), displaced);
+      const contents = contentsOf(id, present);
+      // Even if this computer's clock is behind, a new secret is later than an exposure.
+      const now = Math.max(Date.now(), exposureIn(contents)?.since ?? 0);
+      const next = withChanges(contents, changes, now, displaced);
       history = next.history;
       return changesTo(id, present, next);
     });

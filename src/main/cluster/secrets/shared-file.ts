@@ -22,6 +22,7 @@ import { clusterPrefix, contentsOf, entriesOf } from './history.js';
 import { holdersName, mergedHolders } from './holders.js';
 import { sealName } from './kits.js';
 import { merged } from './merge.js';
+import { isRetired, retiredName } from './retired.js';
 
 /** The entry that tells a secrets file from a vault or a kit; its value is the cluster's ID. */
 const OWNER = 'secrets-file-of';
@@ -93,6 +94,13 @@ export function mergedEntries(id: string, ours: SecretValues, theirs: SecretValu
 const only = (entries: SecretValues, wanted: (name: string) => boolean): SecretValues =>
   Object.fromEntries(Object.entries(entries).filter(([name]) => wanted(name)));
 
+const withEntries = (present: SecretValues, changes: Changes): SecretValues =>
+  Object.fromEntries(
+    Object.entries({ ...present, ...changes }).filter(
+      (entry): entry is [string, string] => entry[1] !== null,
+    ),
+  );
+
 async function save(path: string, text: string): Promise<void> {
   await writeFileAtomic(path, text, 0o600).catch(cannotWrite(path));
 }
@@ -147,15 +155,12 @@ export class SharedFile implements SecretStore {
       }
       const present = this.#withCopy(this.#lastRead);
       const changes = changesOf(only(present, (name) => name.startsWith(prefix)));
-      const next = Object.fromEntries(
-        Object.entries({ ...present, ...changes }).filter(
-          (entry): entry is [string, string] => entry[1] !== null,
-        ),
-      );
-      await save(this.#copy, sealedVault(this.#seal, next));
-      if (failure !== undefined) throw failure;
+      const next = withEntries(present, changes);
       // Approved hosts alone do not change the file: `status` records them too.
       const isSecret = Object.keys(changes).some((name) => name.startsWith(clusterPrefix(this.#id)));
+      if (isSecret) this.#refuseRetired(next);
+      await save(this.#copy, sealedVault(this.#seal, next));
+      if (failure !== undefined) throw failure;
       if (isSecret && !this.#sameSecrets(this.#lastRead, next)) await this.#writeFile(next);
     });
   }
@@ -171,10 +176,37 @@ export class SharedFile implements SecretStore {
       const known = this.#withCopy(file);
       const next = { ...this.#local(known), ...mergedEntries(this.#id, known, entries) };
       if (!rewrite && this.#sameSecrets(file, next)) return false;
+      this.#refuseRetired(next);
       await save(this.#copy, sealedVault(this.#seal, next));
       await this.#writeFile(next);
       return true;
     });
+  }
+
+  /**
+   * Rewrites the file under another passphrase, with changes. This computer's old copy learns only that its passphrase is retired, so that
+   * nothing is written under it if git brings the old file back.
+   */
+  async handOver(next: SharedFile, changesOf: (present: SecretValues) => Changes): Promise<void> {
+    await this.#locked(async () => {
+      const present = this.#withCopy(this.#readFile());
+      const changes = changesOf({ ...present, [sealName(this.#id)]: this.#seal });
+      await next.absorb(withEntries(present, changes), { rewrite: true });
+      await next.write(only(this.#local(present), (name) => name !== holdersName(this.#id)));
+      const retired = { [`${clusterPrefix(this.#id)}${retiredName(this.#seal)}`]: this.#seal };
+      await save(this.#copy, sealedVault(this.#seal, { ...present, ...retired }));
+    });
+  }
+
+  #refuseRetired(entries: SecretValues): void {
+    if (isRetired(entries, this.#seal))
+      throw new RaftyardError(
+        'conflict',
+        msg`${this.place} has the passphrase that leaked, so no secret is written to it`,
+        {
+          hint: msg`Get the current file from your team, or merge it, which sets a new passphrase${suggest('merge-secrets')}.`,
+        },
+      );
   }
 
   /** The lock is beside the copy, to leave nothing in the repository. */

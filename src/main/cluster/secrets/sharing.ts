@@ -11,6 +11,8 @@ import { clusterPrefix, contentsOf } from './history.js';
 import { holdersName } from './holders.js';
 import { exportName, noKeysYet } from './kits.js';
 import { areRelated, disputed } from './merge.js';
+import { isRetired, refuseLeaked, retiredIn } from './retired.js';
+import type { SharedFile } from './shared-file.js';
 import {
   isPresent,
   localCopies,
@@ -37,6 +39,13 @@ export interface MergedSecrets extends SharedSecrets, MergeOutcome {
 const countIn = (id: string, entries: SecretValues): number =>
   Object.keys(contentsOf(id, entries).values).length;
 
+/** Asks for the passphrase of a secrets file, which must not be one that these entries have retired. */
+async function newSharedSeal(stores: Stores, path: string, entries: SecretValues): Promise<string> {
+  const passphrase = await stores.passphrase('new-shared', path);
+  await refuseLeaked(passphrase, retiredIn(entries));
+  return await newSeal(passphrase);
+}
+
 /**
  * Creates a cluster's secrets file from this computer's store, which stays as it is.
  * @throws RaftyardError usage, conflict if the file exists, secrets-needed, cancelled, io
@@ -55,7 +64,7 @@ export async function shareSecrets(stores: Stores, id: string): Promise<SharedSe
   const entries = { ...(await store?.read(clusterPrefix(id))), ...(await store?.read(holdersName(id))) };
   // An empty file would hide the keys that another store has.
   if (countIn(id, entries) === 0) throw noKeysYet();
-  const seal = await newSeal(await stores.passphrase('new-shared', path));
+  const seal = await newSharedSeal(stores, path, (await store?.read('')) ?? {});
   requireAbsent();
   const file = stores.fileAt(path, id, seal);
   await file.absorb(entries, { rewrite: true });
@@ -77,6 +86,17 @@ const MERGED_COPY = 'merged-copy/';
 
 const mergedName = (text: string): string => `${MERGED_COPY}${sha256(text)}`;
 
+/** Records that a file has everything from this computer's copies under a seal. */
+export async function markCopiesMerged(
+  file: SharedFile,
+  id: string,
+  seal: string | undefined,
+): Promise<void> {
+  const salt = seal && sealParts(seal).salt;
+  const copies = localCopies(id).filter(({ text }) => saltOfVault(text) === salt);
+  await file.write(Object.fromEntries(copies.map(({ text }) => [mergedName(text), ''])));
+}
+
 /**
  * Merges into a cluster's secrets file: the two sides of its conflict markers, this computer's changes that it lacks, and another file.
  * @param other another version of the file, or a recovery kit
@@ -87,18 +107,27 @@ export async function mergeSecrets(stores: Stores, id: string, other?: string): 
   if (path === undefined)
     throw new RaftyardError('usage', msg`there is no secrets file beside this document`);
   const texts = readVersions(path);
-  const { all: own, seal, passphrase } = await openVersions(stores, id, path, texts, 'shared');
+  const { all: own, ...chosen } = await openVersions(stores, id, path, texts, 'shared');
   for (const { entries } of own) requireSharedFile(path, id, entries);
   const given = [...own, ...(other === undefined ? [] : await readOther(stores, id, other))];
-  const copies = localCopies(id).filter(({ text }) => saltOfVault(text) !== sealParts(seal).salt);
   // Only those of the merged versions: a file from someone else must not receive this computer's other secrets.
-  const opened = copies.flatMap(({ path: copy, text }) => {
+  const opened = localCopies(id).flatMap(({ path: copy, text }) => {
     const fitting = given.find((one) => sealParts(one.seal).salt === saltOfVault(text));
-    return fitting === undefined ? [] : { text, entries: openWithSeal(copy, text, fitting.seal) };
+    return fitting === undefined
+      ? []
+      : { text, seal: fitting.seal, entries: openWithSeal(copy, text, fitting.seal) };
   });
   let all = own[0].entries;
   const names = new Set<string>();
-  for (const { entries: version } of [...given.slice(1), ...opened]) {
+  const known = Object.assign({}, ...[...given, ...opened].map(({ entries }) => entries));
+  const leaked = isRetired(known, chosen.seal);
+  const seal = leaked
+    ? (own.find((one) => !isRetired(known, one.seal))?.seal ?? (await newSharedSeal(stores, path, known)))
+    : chosen.seal;
+  const passphrase = own.some((one) => isRetired(known, one.seal)) ? 'new' : chosen.passphrase;
+  const others = opened.filter((one) => one.seal !== seal);
+  const copies = localCopies(id).filter(({ text }) => saltOfVault(text) !== sealParts(seal).salt);
+  for (const { entries: version } of [...given.slice(1), ...others]) {
     const sides = [contentsOf(id, all), contentsOf(id, version)] as const;
     if (!areRelated(...sides))
       throw new RaftyardError(
@@ -112,9 +141,10 @@ export async function mergeSecrets(stores: Stores, id: string, other?: string): 
     all = mergedEntries(id, all, version);
   }
   const file = stores.fileAt(path, id, seal);
-  const changed = await file.absorb(all, { rewrite: texts.length > 1 });
-  if (opened.length > 0)
-    await file.write(Object.fromEntries(opened.map(({ text }) => [mergedName(text), ''])));
+  const changed = await file.absorb(all, { rewrite: texts.length > 1 || leaked });
+  stores.remember(sealParts(seal).salt, seal);
+  if (others.length > 0)
+    await file.write(Object.fromEntries(others.map(({ text }) => [mergedName(text), ''])));
   const done = await file.read(MERGED_COPY);
   return {
     file: path,

@@ -160,6 +160,12 @@ export async function sealWithSalt(salt: string, passphrase: string): Promise<st
   return sealText(kdf, await derive(passphrase, kdf));
 }
 
+/** Returns whether a seal was derived from a passphrase. */
+export async function isSealOf(of: string, passphrase: string): Promise<boolean> {
+  const { key, kdf } = sealSchema.parse(JSON.parse(of));
+  return (await derive(passphrase, kdf)).equals(Buffer.from(key, 'base64'));
+}
+
 /** Returns whether a file is a vault without secrets, which the length of its ciphertext shows. */
 export function isEmptyVault(path: string): boolean {
   try {
@@ -196,8 +202,8 @@ const lockOf = (path: string): string => `${path}.lock`;
 
 /** Secrets in a file that is encrypted with a passphrase (scrypt and AES-GCM). */
 export class Vault implements SecretStore {
-  readonly #key: Buffer;
-  readonly #kdf: Kdf;
+  #key: Buffer;
+  #kdf: Kdf;
 
   private constructor(
     readonly place: string,
@@ -250,6 +256,20 @@ export class Vault implements SecretStore {
   }
 
   async change(prefix: string, changesOf: (present: Secrets) => Changes): Promise<void> {
+    await this.#rewrite(prefix, changesOf);
+  }
+
+  /** Encrypts the vault under a new passphrase, with these changes. @throws RaftyardError usage if it is too short; io */
+  async changePassphrase(passphrase: string, changesOf: (present: Secrets) => Changes): Promise<void> {
+    const { key, kdf } = sealSchema.parse(JSON.parse(await newSeal(passphrase)));
+    await this.#rewrite('', changesOf, { key: Buffer.from(key, 'base64'), kdf });
+  }
+
+  async #rewrite(
+    prefix: string,
+    changesOf: (present: Secrets) => Changes,
+    next?: { readonly key: Buffer; readonly kdf: Kdf },
+  ): Promise<void> {
     // The lock keeps concurrent Raftyard processes from losing each other's changes.
     await withLock(lockOf(this.place), async () => {
       const all = new Map(Object.entries(await this.read('')));
@@ -257,7 +277,9 @@ export class Vault implements SecretStore {
       for (const [name, value] of Object.entries(changesOf(present)))
         if (value === null) all.delete(name);
         else all.set(name, value);
-      await save(this.place, seal(this.#key, this.#kdf, Object.fromEntries(all)));
+      const { key, kdf } = next ?? { key: this.#key, kdf: this.#kdf };
+      await save(this.place, seal(key, kdf, Object.fromEntries(all)));
+      [this.#key, this.#kdf] = [key, kdf];
     });
   }
 }

@@ -9,6 +9,7 @@ import {
   importCa,
   reclaimSecrets,
   renewPrometheusToken,
+  replaceAllSecrets,
   replaceKeys,
   restoreKit,
   saveCertificates,
@@ -81,10 +82,17 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
         </Part>
         <SecretsFile busy={busy} />
         <Part
-          title={msg`Lost secrets`}
-          actions={button(msg`Take secrets from the hosts…`, reclaimSecrets, busy)}
+          title={msg`Lost or exposed secrets`}
+          actions={
+            <>
+              {button(msg`Take secrets from the hosts…`, reclaimSecrets, busy)}
+              {button(msg`Replace all secrets…`, replaceAllSecrets, busy)}
+            </>
+          }
         >
-          {text(msg`If nobody has the current secrets, root on the hosts is enough to regain control.`)}
+          {text(
+            msg`If nobody has the current secrets, take them from the hosts. If someone else may have them, replace them all.`,
+          )}
         </Part>
         {secure.gossip && (
           <Part

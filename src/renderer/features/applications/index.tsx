@@ -25,6 +25,7 @@ import { ClusterKeys, CreateCaDialog, PrometheusTokenDialog, ReplaceKeysDialog }
 import { errorsOf, writtenApplications } from './form.js';
 import { ReclaimDialog } from './ReclaimDialog.js';
 import { RemoveDialog } from './RemoveDialog.js';
+import { ReplaceAllDialog } from './ReplaceAllDialog.js';
 import { TokenDialog } from './TokenDialog.js';
 
 /** Shows who can use the cluster: the document's applications, temporary tokens for operators, and the cluster's own keys. */
@@ -41,6 +42,7 @@ export function AccessView() {
   const editable = useCan('apply');
   const creatingCa = usePageDialog('create-ca') !== null;
   const reclaiming = usePageDialog('reclaim') !== null;
+  const replacing = usePageDialog('replace-all') !== null;
   if (topology !== undefined)
     return (
       <>
@@ -57,6 +59,7 @@ export function AccessView() {
         {open === 'token' && <TokenDialog cluster={topology.name} onClose={closeDialog} />}
         {conflict !== undefined && <ReplaceKeysDialog conflict={conflict} onClose={closeDialog} />}
         {reclaiming && <ReclaimDialog />}
+        {replacing && <ReplaceAllDialog />}
         {creatingCa && <CreateCaDialog onClose={closeDialog} />}
       </>
     );

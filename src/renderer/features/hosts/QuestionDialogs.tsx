@@ -101,6 +101,8 @@ const PASSPHRASE_TITLE = {
   shared: msg`Unlock the secrets file`,
   'new-shared': msg`Set a passphrase for the secrets file`,
   'other-shared': msg`Unlock the other version`,
+  'new-for-store': msg`Set a new passphrase`,
+  'new-for-copies': msg`Set a new passphrase`,
   snapshot: msg`Open the encrypted snapshot`,
   'new-snapshot': msg`Set a passphrase for the snapshot`,
 };
@@ -113,6 +115,8 @@ const PASSPHRASE_TEXT = {
   shared: msg`This file contains the cluster’s secrets. Enter the passphrase that your team uses for it.`,
   'new-shared': msg`Anyone with this file and its passphrase controls the cluster. Choose a long passphrase, and keep it out of the repository.`,
   'other-shared': msg`The two versions in this file have different passphrases. Enter the other one.`,
+  'new-for-store': msg`The new secrets are not stored under the passphrase that leaked. This one replaces it now.`,
+  'new-for-copies': msg`It encrypts new snapshots and their kit copies, instead of the recovery kit’s passphrase.`,
   snapshot: msg`Enter the passphrase of this snapshot, or of the recovery kit that encrypted it.`,
   'new-snapshot': msg`Raftyard does not store the passphrase. Without it, the snapshot cannot be restored.`,
 };

@@ -2,11 +2,10 @@
 
 import type { DiscoveredSettings } from '../../desired/discovered.js';
 import type { AclToken, DesiredNode } from '../../desired/types.js';
-import type { TokenFacts } from '../../plan/acl-facts.js';
 import type { Lane, PlanBuilder } from '../../plan/builder.js';
 import type { Subject } from '../../plan/checks/types.js';
 import type { Draft } from '../../plan/draft.js';
-import type { ReachableFacts } from '../../plan/facts.js';
+import type { Facts, ReachableFacts } from '../../plan/facts.js';
 import type { CapabilityState } from '../../plan/host/steps.js';
 import type { NodeWork } from '../../plan/host/work.js';
 import type { Planned, Purpose } from '../../plan/request/types.js';
@@ -50,11 +49,7 @@ export interface TokenSteps {
 /** Plans a capability's overlapping tokens. */
 export interface TokenPlanning {
   /** Returns the previous tokens that stay valid through this plan. */
-  stillValid(
-    topology: Topology,
-    secrets: PlanSecrets | undefined,
-    found: TokenFacts | undefined,
-  ): readonly AclToken[];
+  stillValid(topology: Topology, secrets: PlanSecrets | undefined, facts: Facts): readonly AclToken[];
   /** Adds the steps that precede the writing of tokens, and returns those that it must wait for. */
   beforeWrites(builder: PlanBuilder, draft: Draft, server: QueriedServer | undefined): readonly string[];
   /** Adds the steps that revoke unused tokens, and returns the tokens' names. */

@@ -15,6 +15,7 @@ import type { TokenFacts } from '../facts.js';
 import { fileAt } from '../host/files.js';
 import type { NodeWork } from '../host/work.js';
 import type { StepAction } from '../types.js';
+import { isHandedOver } from './exposure.js';
 import { addSecretFile, type PlanSecrets } from './secrets.js';
 import { tokensUnread } from './seen.js';
 import { type Wanted, wantedAcls } from './token-state.js';
@@ -146,7 +147,9 @@ export function addAllTokens(
   reset: boolean,
 ): string {
   const wanted = wantedAcls(inputs);
-  const renew = wanted.tokens.map(({ secret }) => secret);
+  const renew = wanted.tokens.flatMap(({ secret }) =>
+    isHandedOver(secret, inputs.facts, inputs.options.secrets) ? [] : secret,
+  );
   // Other datacenters receive the new tokens by replication, which must keep working until their servers have the new replication token.
   const keepFormer = renew.filter((name) => name === REPLICATION_TOKEN);
   const writes = reset ? { ...wanted, renew, keepFormer, reset } : wanted;

@@ -8,7 +8,7 @@ import type { Phase } from '../draft.js';
 import type { Facts } from '../facts.js';
 import { fileAt } from '../host/files.js';
 import type { Plan, PlanIssue, Step } from '../types.js';
-import type { PlanSecrets } from './secrets.js';
+import { type PlanSecrets, resetsOnlyTokens } from './secrets.js';
 
 /** Returns the digests of the gossip keys in the agents' configurations. */
 export function configuredGossipKeys(facts: Facts): readonly string[] {
@@ -20,7 +20,7 @@ export function configuredGossipKeys(facts: Facts): readonly string[] {
 
 /** Returns whether a plan is a reset that leaves the gossip keys alone. An unfinished rotation needs the tokens, so it waits too. */
 export function mustKeepGossipKeys(facts: Facts, secrets: PlanSecrets | undefined): boolean {
-  if (secrets?.asked !== 'reset-acl') return false;
+  if (secrets === undefined || !resetsOnlyTokens(secrets)) return false;
   const stored = secrets.digest(secretPlaceholder(GOSSIP_KEY));
   return configuredGossipKeys(facts).some((key) => secrets.rotate || key !== stored);
 }

@@ -25,6 +25,7 @@ import { type HostInput, securedParts } from '../host/steps.js';
 import type { IssueCode } from '../issue-codes.js';
 import { isSkipped } from '../skipped.js';
 import { type CertificateDates, caIssue } from './certificate-dates.js';
+import type { PlannedExposure } from './exposure.js';
 import { keptSecurityIssues } from './kept.js';
 import type { LegacyTokens } from './legacy-tokens.js';
 import { KIT_OR_HOSTS } from './lost.js';
@@ -44,6 +45,8 @@ export interface PlanSecrets {
    * The requested change: a new gossip key, or a new management token to replace a lost one. A plan that cannot make it reports an issue.
    */
   readonly asked?: 'rotate' | 'reset-acl';
+  /** Set while all secrets are being replaced. Its reset of the tokens hands over those of applications. */
+  readonly exposure?: PlannedExposure;
   /** The requested rotation of an application's token. */
   readonly rotation?: Rotation;
   /** Undefined if the cluster cannot have legacy tokens, or is not being upgraded to a version without them. */
@@ -54,6 +57,10 @@ export interface PlanSecrets {
   /** Digests of the other keys in an adopted keyring. */
   readonly secondaryKeys?: readonly string[];
 }
+
+/** Returns whether the request is a token reset that is no part of replacing all secrets. */
+export const resetsOnlyTokens = (secrets: PlanSecrets | undefined): boolean =>
+  secrets?.asked === 'reset-acl' && secrets.exposure === undefined;
 
 /** A host, with the details that distinguish it from another host of the same name. */
 export interface NewHolder {
@@ -127,7 +134,7 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
     );
   const key = there(secret.path)?.gossipKey;
   // A reset leaves this key in the file: see keepGossipKeys.
-  const needsKey = secrets.asked !== 'reset-acl' || key === undefined;
+  const needsKey = !resetsOnlyTokens(secrets) || key === undefined;
   if (needsKey && lost('gossip', GOSSIP_KEY))
     block(
       'secrets-missing',

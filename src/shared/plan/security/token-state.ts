@@ -9,7 +9,6 @@ import type { Topology } from '../../topology/types.js';
 import { PLAN_PARTS } from '../capabilities.js';
 import type { Facts, TokenFacts } from '../facts.js';
 import type { PlanSecrets } from './secrets.js';
-import { tokensSeen } from './seen.js';
 
 /** Message and hint for a secret store that is older than the cluster's tokens. */
 export const OUTDATED_STORE = {
@@ -38,7 +37,7 @@ export function wantedAcls({ topology, nodes, facts, options }: Wanted): ReturnT
   const fallback = nodes.find(({ version }) => version !== undefined)?.version;
   const { policies, tokens } = aclObjects(topology, (name) => versions.get(name) ?? fallback);
   const previous = hooks(PLAN_PARTS, 'overlappingTokens').flatMap(({ stillValid }) =>
-    stillValid(topology, options.secrets, tokensSeen(facts)),
+    stillValid(topology, options.secrets, facts),
   );
   return { policies, tokens: [...previous, ...tokens] };
 }

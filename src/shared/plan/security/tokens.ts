@@ -24,6 +24,7 @@ import { fileAt } from '../host/files.js';
 import type { IssueCode } from '../issue-codes.js';
 import type { Step } from '../types.js';
 import { addAllTokens, addTokenWrites } from './acl.js';
+import { addPrivilegedRevocation } from './exposure.js';
 import type { PlanSecrets } from './secrets.js';
 import { isStored } from './secrets.js';
 import { aclSeen, type Seen, tokensSeen } from './seen.js';
@@ -53,15 +54,16 @@ function refuseOutdated(builder: PlanBuilder, message: Message): void {
 }
 
 /** Reports which tokens stop working after a reset. */
-function reportAffected(builder: PlanBuilder, { topology, nodes, facts }: Draft): void {
+function reportAffected(builder: PlanBuilder, { topology, nodes, facts, options }: Draft): void {
   const found = tokensSeen(facts);
   const warn = (code: IssueCode, message: Message, hint: Message): void =>
     builder.issue({ severity: 'warning', code, message, hint });
-  warn(
-    'kits-outdated',
-    msg`Every token that Raftyard created is replaced. Agents and snapshot timers get their new ones; other computers and existing recovery kits do not`,
-    msg`Create a new recovery kit afterwards, and restore it on the other computers. Tokens created by users stay valid: check them with consul acl token list.`,
-  );
+  if (options.secrets?.exposure === undefined)
+    warn(
+      'kits-outdated',
+      msg`Every token that Raftyard created is replaced. Agents and snapshot timers get their new ones; other computers and existing recovery kits do not`,
+      msg`Create a new recovery kit afterwards, and restore it on the other computers. Tokens created by users stay valid: check them with consul acl token list.`,
+    );
   if (found === undefined || found.tokens[PROMETHEUS_POLICY.name] !== undefined)
     warn(
       'prometheus-token',
@@ -135,7 +137,8 @@ export const writeTokens: Phase = (draft) => {
   const asked = typeof seen?.found === 'object' ? { ...seen, found: seen.found } : undefined;
   const overlapping = hooks(PLAN_PARTS, 'overlappingTokens');
   const rotated = overlapping.flatMap(({ beforeWrites }) => beforeWrites(builder, draft, asked));
-  const needs = [...builder.before('revoking'), ...rotated];
+  const revoked = seen === undefined ? [] : addPrivilegedRevocation(builder, draft, seen);
+  const needs = [...builder.before('revoking'), ...rotated, ...revoked];
   let renewed: readonly string[] = [];
   if (secrets.asked === 'reset-acl') {
     renewed = wantedAcls(draft).tokens.map(({ secret }) => secret);

@@ -269,6 +269,9 @@ export async function makeTokens(action: Action<'acl-tokens'>, context: StepCont
     if (action.reset === true) await resetOthers(action, api, secrets);
   });
   await secrets.setTokensAhead(false);
+  const exposure = secrets.recordedExposure;
+  if (action.reset === true && exposure?.stage === 'tokens')
+    await secrets.recordExposure({ ...exposure, stage: 'rest' });
   return 'done';
 }
 
@@ -282,9 +285,13 @@ export async function removeTokens(
   let removed = action.tokens.some((name) => secrets.has(name));
   await retryUntilReady(context, async () => {
     const named = action.tokens.map((name) => accessorOf(secrets.clusterId, name));
-    for (const accessor of [...named, ...(action.accessors ?? [])]) {
-      if ((await api.aclToken(accessor)) === null) continue;
-      await api.aclDeleteToken(accessor);
+    const all = [
+      ...[...named, ...(action.accessors ?? [])].map((accessor) => [accessor, undefined] as const),
+      ...(action.local ?? []).map(({ accessor, datacenter }) => [accessor, { datacenter }] as const),
+    ];
+    for (const [accessor, from] of all) {
+      if ((await api.aclToken(accessor, from)) === null) continue;
+      await api.aclDeleteToken(accessor, from);
       removed = true;
     }
   });

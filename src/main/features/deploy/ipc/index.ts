@@ -79,6 +79,7 @@ export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: 
 function changeOf({
   rotate,
   resetAcl,
+  replaceAll,
   restart,
   installDocker,
   recover: gone,
@@ -93,6 +94,7 @@ function changeOf({
     (restart !== undefined ||
       rotate === true ||
       resetAcl === true ||
+      replaceAll !== undefined ||
       gone !== undefined ||
       image !== undefined)
   )
@@ -101,6 +103,7 @@ function changeOf({
   if (gone !== undefined)
     return { kind: 'recover', options: { gone, at: new Date().toISOString(), snapshot: options.snapshot } };
   if (restart !== undefined) return { kind: 'restart', request: { ...restart, snapshot: options.snapshot } };
+  if (replaceAll !== undefined) return { kind: 'rotate', all: replaceAll };
   if (resetAcl === true) return { kind: 'reset-acl' };
   return rotate === true ? { kind: 'rotate' } : { kind: 'apply', options };
 }

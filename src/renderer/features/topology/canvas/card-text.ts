@@ -36,6 +36,7 @@ const STEP_PROGRESS: Record<StepKind, Message> = {
   'secret-file': msg`writing its secrets…`,
   'acl-bootstrap': msg`creating the management token…`,
   'acl-tokens': msg`creating tokens…`,
+  'exposure-check': msg`checking the new secrets…`,
   'acl-token-remove': msg`deleting tokens…`,
   'application-env': msg`writing an application’s env file…`,
   'application-deregister': msg`deregistering an application’s services…`,

@@ -1,10 +1,12 @@
 /** Plans the env files of applications, and reports their access. */
+
 import { sha256Hex } from '../../../digest.js';
 import { oncePer } from '../../../memo.js';
 import type { Lane, PlanBuilder } from '../../../plan/builder.js';
 import type { EnvFileFacts } from '../../../plan/capability-data/applications.js';
 import { type Draft, nodeWorkOf } from '../../../plan/draft.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
+import { isHandedOver } from '../../../plan/security/exposure.js';
 import { tokensSeen } from '../../../plan/security/seen.js';
 import { commandLine } from '../../../shell/quote.js';
 import { type Message, msg, suggest } from '../../../text/index.js';
@@ -173,11 +175,12 @@ function reportNewTokens(builder: PlanBuilder, { topology, facts, options, rollO
   if (affected.length === 0) return;
   const names = affected.map(({ name }) => name);
   const reset = options.secrets?.asked === 'reset-acl';
-  if (reset || (rollOut.change === 'roll-out' && rollOut.active.has('acl')))
+  const cutOff = affected.filter(({ name }) => !isHandedOver(applicationToken(name), facts, options.secrets));
+  if (cutOff.length > 0 && (reset || (rollOut.change === 'roll-out' && rollOut.active.has('acl'))))
     builder.issue({
       severity: 'warning',
       code: 'application-restart',
-      message: msg`These applications lose their access until they have their new token: ${affected.map(({ name, hosts }) => (hosts.length === 0 ? name : msg`${name} (${hosts})`))}`,
+      message: msg`These applications lose their access until they have their new token: ${cutOff.map(({ name, hosts }) => (hosts.length === 0 ? name : msg`${name} (${hosts})`))}`,
       hint: msg`Their env files are rewritten: recreate their containers. Wherever else the token is used, copy the new one${suggest('app-env')}.`,
     });
   if (!reset && tokensSeen(facts) !== undefined)

@@ -3,9 +3,11 @@ import { type AclToken, formerToken, REPLACED } from '../../../desired/index.js'
 import type { TokenFacts } from '../../../plan/acl-facts.js';
 import type { PlanBuilder } from '../../../plan/builder.js';
 import type { Rotation } from '../../../plan/capability-data/applications.js';
+import type { Facts } from '../../../plan/facts.js';
+import { isHandedOver } from '../../../plan/security/exposure.js';
 import type { PlanSecrets } from '../../../plan/security/secrets.js';
 import { isStored } from '../../../plan/security/secrets.js';
-import type { AclServer } from '../../../plan/security/seen.js';
+import { type AclServer, tokensSeen } from '../../../plan/security/seen.js';
 import { type Message, msg, suggest } from '../../../text/index.js';
 import type { Topology } from '../../../topology/types.js';
 import { applicationAcls, applicationToken } from '../desired/acl.js';
@@ -23,17 +25,17 @@ const asPrevious = (token: AclToken): AclToken => ({
 const isOpen = (name: string, secrets: PlanSecrets | undefined, found: TokenFacts | undefined): boolean =>
   isStored(secrets, name) && (found === undefined || found.storeAhead || found.tokens[name] !== undefined);
 
-/** Returns the previous tokens that stay valid through this plan. @param found undefined for a cluster that has no tokens yet */
+/** Returns the previous tokens that stay valid through this plan. */
 export function overlapTokens(
   topology: Topology,
   secrets: PlanSecrets | undefined,
-  found: TokenFacts | undefined,
+  facts: Facts,
 ): readonly AclToken[] {
-  if (secrets?.asked === 'reset-acl') return [];
+  const previous = applicationAcls(topology).tokens.map(asPrevious);
+  if (secrets?.asked === 'reset-acl')
+    return previous.filter(({ secret }) => isHandedOver(secret, facts, secrets));
   const ending = secrets?.rotation?.step === 'finish' ? previousToken(secrets.rotation.application) : '';
-  return applicationAcls(topology)
-    .tokens.map(asPrevious)
-    .filter(({ secret }) => secret !== ending && isOpen(secret, secrets, found));
+  return previous.filter(({ secret }) => secret !== ending && isOpen(secret, secrets, tokensSeen(facts)));
 }
 
 /** Returns why a rotation is not possible now; null if it is. */

@@ -151,7 +151,7 @@ export function addRevocations(builder: PlanBuilder, draft: Draft, asked: Querie
   const { topology, options } = draft;
   const { secrets } = options;
   const names = (topology.applications ?? []).map(({ name }) => name);
-  const open = overlapTokens(topology, secrets, found).map(({ secret }) => secret);
+  const open = overlapTokens(topology, secrets, draft.facts).map(({ secret }) => secret);
   const rotated = secrets?.rotation?.application;
   for (const name of names)
     if (open.includes(previousToken(name)) && name !== rotated)

@@ -1,0 +1,79 @@
+import { RaftyardError } from '../../../../shared/errors.js';
+import {
+  type OtherToken,
+  otherTokenText,
+  SSH_KEYS_FIRST,
+} from '../../../../shared/features/secrets/exposure.js';
+import { type Message, msg } from '../../../../shared/text/index.js';
+import type { Topology } from '../../../../shared/topology/types.js';
+import type { App } from '../../../cli/app.js';
+import { changeCluster, type ExecuteOptions } from '../../../cli/execute.js';
+import { declined } from '../../../cli/exit.js';
+import { prepareReplacement, tokensToOffer } from '../replace-all.js';
+
+export interface RotateAllOptions extends ExecuteOptions {
+  /** Accessor IDs, `privileged` or `all`. */
+  readonly revoke?: readonly string[];
+}
+
+/** Returns the tokens that `--revoke` names. @throws RaftyardError usage */
+export function namedTokens(tokens: readonly OtherToken[], names: readonly string[]): readonly OtherToken[] {
+  const unknown = names.filter(
+    (name) => !['all', 'privileged'].includes(name) && !tokens.some(({ accessor }) => accessor === name),
+  );
+  if (unknown.length > 0)
+    throw new RaftyardError('usage', msg`--revoke names no token that can be revoked: ${unknown}`, {
+      hint: msg`Use privileged, all, or an accessor ID that raftyard rotate --all --dry-run lists.`,
+    });
+  return tokens.filter(
+    ({ accessor, privileged }) =>
+      names.includes('all') || names.includes(accessor) || (privileged && names.includes('privileged')),
+  );
+}
+
+async function offer(
+  app: App,
+  tokens: readonly OtherToken[],
+  heading: Message,
+): Promise<readonly OtherToken[]> {
+  if (tokens.length === 0) return [];
+  app.err.line(heading);
+  for (const token of tokens) app.err.foreign(`  ${otherTokenText(token)}  ${token.links.join(', ')}`);
+  return (await app.confirm(msg`Revoke these tokens? Whatever uses them loses its access.`)) ? tokens : [];
+}
+
+async function chooseTokens(app: App, topology: Topology, { revoke, yes, dryRun }: RotateAllOptions) {
+  if (revoke === undefined && (yes === true || dryRun === true)) return [];
+  const cluster = await app.cluster();
+  const tokens = await tokensToOffer(cluster, topology, app.signal);
+  if (tokens === null) return [];
+  // An interrupted run may have revoked them already.
+  const earlier = (await cluster.secrets.opened(topology))?.recordedExposure?.revoke ?? [];
+  if (revoke !== undefined)
+    return namedTokens(
+      tokens,
+      revoke.filter((name) => !earlier.includes(name)),
+    );
+  const privileged = tokens.filter((token) => token.privileged);
+  const plain = tokens.filter((token) => !token.privileged);
+  return [
+    ...(await offer(app, privileged, msg`Privileged tokens that Raftyard did not create:`)),
+    ...(await offer(app, plain, msg`Other tokens that Raftyard did not create:`)),
+  ];
+}
+
+/** `raftyard rotate FILE --all`: replaces every secret that Raftyard created, under a new passphrase. */
+export async function rotateAll(app: App, topology: Topology, options: RotateAllOptions): Promise<number> {
+  const { yes, dryRun } = options;
+  if (yes !== true && dryRun !== true) {
+    app.err.line(SSH_KEYS_FIRST);
+    if (!(await app.confirm(msg`Have you removed them?`))) throw declined();
+  }
+  const revoke = (await chooseTokens(app, topology, options)).map(({ accessor }) => accessor);
+  if (dryRun !== true)
+    for (const line of await prepareReplacement(await app.cluster(), topology)) app.err.line(line);
+  return await changeCluster(app, topology, options, {
+    change: { kind: 'rotate', all: { revoke } },
+    question: msg`Replace all secrets?`,
+  });
+}

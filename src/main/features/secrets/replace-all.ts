@@ -1,0 +1,31 @@
+/** What the command line and the window share when they replace all secrets of a cluster. */
+import { hasSecrets } from '../../../shared/desired/index.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import { type OtherToken, revocableTokens } from '../../../shared/features/secrets/exposure.js';
+import { aclSeen } from '../../../shared/plan/security/seen.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { ClusterOperations } from '../../cluster/index.js';
+import { refuseCopy } from '../../cluster/lineage/copies.js';
+
+/** Changes the passphrase, and returns what the user should know. @throws RaftyardError usage, secrets-needed, cancelled, io */
+export async function prepareReplacement(
+  { secrets }: ClusterOperations,
+  topology: Topology,
+): Promise<readonly Message[]> {
+  if (!hasSecrets(topology)) throw new RaftyardError('usage', msg`${topology.name} uses no secrets`);
+  refuseCopy(topology, await secrets.of(topology, { create: false }));
+  return await secrets.prepareReplacement(topology);
+}
+
+/** Returns the tokens that the user can choose to revoke; null if they cannot be read, which the plan explains. */
+export async function tokensToOffer(
+  cluster: ClusterOperations,
+  topology: Topology,
+  signal: AbortSignal,
+): Promise<readonly OtherToken[] | null> {
+  if (!topology.secure.acl) return [];
+  const { facts } = await cluster.plan(topology, { kind: 'rotate', all: { revoke: [] } }, { signal });
+  const access = aclSeen(facts)?.exposed;
+  return access === undefined ? null : revocableTokens(access);
+}

@@ -1,0 +1,108 @@
+/** What comes before the plan to replace all secrets: the SSH keys, the tokens that Raftyard did not create, and a new passphrase. */
+import { Badge, Button, Checkbox, Loader, Stack } from '@mantine/core';
+import { useEffect, useState } from 'react';
+import { type OtherToken, SSH_KEYS_FIRST } from '../../../shared/features/secrets/exposure.js';
+import { msg } from '../../../shared/text/index.js';
+import { showPlan } from '../../commands/commands.js';
+import { notify } from '../../commands/notify.js';
+import { useSay } from '../../i18n/index.js';
+import { call } from '../../lib/ipc.js';
+import { useTask } from '../../lib/tasks.js';
+import { validText } from '../../stores/document.js';
+import { useIsAsking } from '../../stores/questions.js';
+import { closeDialog } from '../../stores/ui.js';
+import { DialogButtons, FormDialog } from '../../ui/dialogs.js';
+import { ErrorNote } from '../../ui/parts.js';
+import styles from '../../ui/pull-review.module.css';
+
+export function ReplaceAllDialog() {
+  const say = useSay();
+  const asking = useIsAsking();
+  const { error, run, cancel } = useTask('replace-all');
+  /** Undefined while they are being read; null if they cannot be. */
+  const [tokens, setTokens] = useState<readonly OtherToken[] | null>();
+  const [revoke, setRevoke] = useState<string[]>([]);
+  const [removed, setRemoved] = useState(false);
+  useEffect(() => {
+    void run(async (task) => setTokens(await call('secrets:other-tokens', { task, text: validText() })));
+    return cancel;
+  }, [run, cancel]);
+  const prepare = (): void =>
+    void run(async () => {
+      for (const note of await call('secrets:prepare-replacement', { text: validText() })) notify(note);
+      closeDialog();
+      void showPlan({ replaceAll: { revoke } });
+    });
+  return (
+    <FormDialog size={640} closeOnEscape={!asking} onClose={closeDialog} title={msg`Replace all secrets`}>
+      <p className={styles.text}>
+        {say(
+          msg`Replaces the passphrase now, then plans to replace the tokens, the gossip key and the CA. Applications keep their old token until you end its overlap.`,
+        )}
+      </p>
+      <p className={styles.text}>{say(SSH_KEYS_FIRST)}</p>
+      <Checkbox
+        label={say(msg`I have removed them`)}
+        checked={removed}
+        onChange={(event) => setRemoved(event.currentTarget.checked)}
+      />
+      {tokens === undefined && error === null && (
+        <p className={styles.text} role="status">
+          <Loader size={14} /> {say(msg`Reading the tokens…`)}
+        </p>
+      )}
+      {tokens === null && (
+        <p className={styles.text}>{say(msg`The tokens cannot be read. The plan says why.`)}</p>
+      )}
+      {tokens != null && tokens.length > 0 && (
+        <TokenChoice tokens={tokens} value={revoke} onChange={setRevoke} />
+      )}
+      {error !== null && <ErrorNote error={error} />}
+      <DialogButtons onCancel={closeDialog} focusCancel>
+        <Button color="red" disabled={!removed || tokens === undefined} onClick={prepare}>
+          {say(msg`Continue`)}
+        </Button>
+      </DialogButtons>
+    </FormDialog>
+  );
+}
+
+interface TokenChoiceProps {
+  readonly tokens: readonly OtherToken[];
+  readonly value: string[];
+  onChange(accessors: string[]): void;
+}
+
+function TokenChoice({ tokens, value, onChange }: TokenChoiceProps) {
+  const say = useSay();
+  return (
+    <Checkbox.Group
+      value={value}
+      onChange={onChange}
+      label={say(msg`Also revoke tokens that Raftyard did not create`)}
+      description={say(
+        msg`Whatever uses them loses its access. A privileged token may be able to read the new secrets.`,
+      )}
+    >
+      <Stack gap="xs" mt="xs" mah={220} style={{ overflowY: 'auto' }}>
+        {tokens.map(({ accessor, description, links, privileged, datacenter }) => (
+          <Checkbox
+            key={accessor}
+            value={accessor}
+            label={
+              <>
+                {description || say(msg`No description`)}{' '}
+                {privileged && (
+                  <Badge component="span" color="red" size="xs" variant="light">
+                    {say(msg`privileged`)}
+                  </Badge>
+                )}
+              </>
+            }
+            description={[accessor, ...links, ...(datacenter === undefined ? [] : [datacenter])].join(' · ')}
+          />
+        ))}
+      </Stack>
+    </Checkbox.Group>
+  );
+}

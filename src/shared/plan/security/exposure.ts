@@ -1,0 +1,236 @@
+/**
+ * The replacement of all secrets in a plan. Privileged tokens are revoked first, then the other tokens are replaced, and only then the gossip
+ * key and the CA: the old tokens could read those.
+ */
+import { currentOverlappingToken } from '../../desired/acl.js';
+import { formerToken, MANAGEMENT_TOKEN, REPLICATION_TOKEN } from '../../desired/index.js';
+import {
+  type ExposedAccess,
+  type Exposure,
+  notReplaced,
+  otherTokensText,
+  revocableTokens,
+  SSH_KEYS_FIRST,
+} from '../../features/secrets/exposure.js';
+import { type Message, msg, nameList, suggest } from '../../text/index.js';
+import { canonicalAddress } from '../../values/index.js';
+import type { PlanBuilder } from '../builder.js';
+import { agentsOf } from '../cluster/migration.js';
+import { type Draft, nodeWorkOf, type Phase } from '../draft.js';
+import type { Facts } from '../facts.js';
+import type { IssueCode } from '../issue-codes.js';
+import { isStored, type PlanSecrets } from './secrets.js';
+import { aclSeen, type Seen, tokensSeen } from './seen.js';
+
+export interface PlannedExposure extends Omit<Exposure, 'since'> {
+  /** The store has a pending gossip key or CA from before the exposure. */
+  readonly exposedPending: boolean;
+}
+
+const accessSeen = (facts: Facts): ExposedAccess | undefined => aclSeen(facts)?.exposed;
+
+/** Returns whether an application's present token stays valid until its handover is finished. A privileged one does not. */
+export function isHandedOver(name: string, facts: Facts, secrets: PlanSecrets | undefined): boolean {
+  if (secrets?.exposure === undefined || currentOverlappingToken(name) === undefined) return false;
+  const current = currentOverlappingToken(name) ?? name;
+  if (secrets.exposure.stage !== 'prepared') return isStored(secrets, formerToken(current));
+  const { privileged = [] } = accessSeen(facts) ?? {};
+  return (
+    tokensSeen(facts)?.tokens[current]?.stored === true &&
+    ![current, formerToken(current)].some((one) => privileged.includes(one))
+  );
+}
+
+/** Adds the first step, and returns its ID if there is one. The replication token is needed until the other datacenters have the new one. */
+export function addPrivilegedRevocation(
+  builder: PlanBuilder,
+  { facts, options: { secrets } }: Draft,
+  { host, node, exposed }: Seen,
+): readonly string[] {
+  const exposure = secrets?.exposure;
+  if (exposure === undefined || exposed === undefined) return [];
+  const needed = [MANAGEMENT_TOKEN, REPLICATION_TOKEN, formerToken(REPLICATION_TOKEN)];
+  const own = exposed.privileged.filter(
+    (name) => exposure.stage !== 'rest' && !needed.includes(name) && !isHandedOver(name, facts, secrets),
+  );
+  // An application's two tokens take turns with their accessor IDs.
+  const tokens = [
+    ...new Set(
+      own.flatMap((name) => {
+        const current = currentOverlappingToken(name);
+        return current === undefined ? name : [current, formerToken(current)];
+      }),
+    ),
+  ];
+  const chosen = revocableTokens(exposed).filter(({ accessor }) => exposure.revoke.includes(accessor));
+  if (tokens.length + chosen.length === 0) return [];
+  const accessors = chosen.flatMap(({ accessor, datacenter }) => (datacenter === undefined ? accessor : []));
+  const local = chosen.flatMap(({ accessor, datacenter }) =>
+    datacenter === undefined ? [] : { accessor, datacenter },
+  );
+  const id = builder.add(
+    host,
+    { kind: 'acl-token-remove', tokens, accessors, ...(local.length > 0 && { local }) },
+    {
+      node,
+      title:
+        chosen.length === 0
+          ? msg`Revoke the privileged tokens`
+          : msg`Revoke the privileged tokens, and those that you chose`,
+      before: msg`still valid: ${[...own, ...(chosen.length === 0 ? [] : [otherTokensText(chosen)])]}`,
+      after: msg`these tokens no longer have any permissions`,
+      risk: 'medium',
+      commands: [
+        ...own.map((name) => `consul acl token delete -id …   # ${name}`),
+        ...chosen.map(({ accessor }) => `consul acl token delete -id ${accessor}`),
+      ],
+      needs: builder.before('revoking'),
+    },
+  );
+  builder.last.set(host, id);
+  return [id];
+}
+
+/** Reports members that the document does not have: the new gossip key is sent to every member. */
+function confirmStrangers(builder: PlanBuilder, { nodes, facts, rollOut, membership }: Draft): void {
+  if (rollOut.change !== 'rotation') return;
+  const known = new Set([
+    ...nodes.map(({ node, advertise }) => `${node} ${canonicalAddress(advertise)}`),
+    ...membership.leaving.map(({ name, address }) => `${name} ${canonicalAddress(address)}`),
+  ]);
+  const strangers = agentsOf(facts)
+    .flatMap(({ members = [] }) => members)
+    .filter(({ alive, name, address }) => alive && !known.has(`${name} ${canonicalAddress(address)}`))
+    .map(({ name, address }) => `${name} (${address})`);
+  if (strangers.length > 0)
+    builder.issue({
+      severity: 'confirm',
+      code: 'unknown-members',
+      message: msg`These members are not in the document, and would receive the new gossip key: ${[...new Set(strangers)]}`,
+      hint: msg`If one is not yours, block its address in your firewall and wait until it has failed.`,
+    });
+}
+
+function refuseTokens(builder: PlanBuilder, { facts, topology, options }: Draft): void {
+  const block = (code: IssueCode, message: Message, hint: Message): void =>
+    builder.issue({ severity: 'blocker', code, message, hint });
+  const [seen, access] = [aclSeen(facts), accessSeen(facts)];
+  if (access === undefined) {
+    if (typeof seen?.found === 'string')
+      block(
+        'other-tokens',
+        msg`this computer has no valid management token, so it cannot check which other tokens exist`,
+        msg`Reset the tokens first${suggest('acl-reset')}, then replace all secrets.`,
+      );
+    else
+      block(
+        'server-needed',
+        msg`the tokens of every datacenter must be read before all secrets are replaced`,
+        msg`Restore the servers, then plan again.`,
+      );
+    return;
+  }
+  if (access.anonymous.privileged)
+    block(
+      'exposed-access',
+      msg`requests without a token are privileged, and could read the new secrets: ${access.anonymous.links}`,
+      msg`Remove that access from the anonymous token with consul acl token update.`,
+    );
+  if (options.secrets?.exposure?.stage !== 'prepared') return;
+  for (const { name } of topology.applications ?? []) {
+    const open = Object.keys(tokensSeen(facts)?.tokens ?? {}).some(
+      (token) =>
+        token.split('/')[1] === name &&
+        token === formerToken(currentOverlappingToken(token) ?? '') &&
+        isHandedOver(token, facts, options.secrets),
+    );
+    if (open)
+      block(
+        'token-rotation',
+        msg`the previous token of ${name} is still valid`,
+        msg`Finish that rotation first${suggest('app-finish', name)}.`,
+      );
+  }
+}
+
+/** Reports what must happen before all secrets are replaced, and what stays exposed. */
+export function exposureIssues(builder: PlanBuilder, draft: Draft): void {
+  const exposure = draft.options.secrets?.exposure;
+  if (exposure === undefined) return;
+  const { stage, revoke, exposedPending } = exposure;
+  if (stage === 'prepared')
+    builder.issue({ severity: 'warning', code: 'ssh-keys-first', message: SSH_KEYS_FIRST });
+  else
+    builder.issue({
+      severity: 'note',
+      code: 'exposure-unfinished',
+      message: msg`This plan continues the replacement of all secrets`,
+    });
+  if (exposedPending)
+    builder.issue({
+      severity: 'blocker',
+      code: 'exposed-pending',
+      message: msg`an earlier rotation is unfinished, and its new secret is exposed too`,
+      hint: msg`Apply the document to finish it${suggest('apply')}, then replace all secrets.`,
+    });
+  if (draft.topology.secure.acl && stage !== 'rest') refuseTokens(builder, draft);
+  confirmStrangers(builder, draft);
+  const access = accessSeen(draft.facts);
+  const others = access?.others.filter((token) => token.usedByAgents || !revoke.includes(token.accessor));
+  for (const left of notReplaced(access && others && { ...access, others }))
+    builder.issue({ ...left, code: 'not-replaced' });
+}
+
+/** Returns the steps that no other step waits for. */
+function lastSteps({ steps }: Pick<Draft, 'steps'>): readonly string[] {
+  const awaited = new Set(steps.flatMap(({ needs }) => needs));
+  return steps.flatMap(({ id }) => (awaited.has(id) ? [] : id));
+}
+
+const waitsForTokens = ({ options, rollOut }: Draft): boolean =>
+  options.secrets?.exposure !== undefined && rollOut.change !== 'roll-out';
+
+/** Runs a phase that changes the agents' keys in its usual place, unless all secrets are being replaced. */
+export const unlessExposed =
+  (phase: Phase): Phase =>
+  (draft) =>
+    waitsForTokens(draft) ? draft : phase(draft);
+
+/** Runs that phase after all steps so far, if all secrets are being replaced. */
+export const afterExposedTokens =
+  (phase: Phase): Phase =>
+  (draft) =>
+    waitsForTokens(draft)
+      ? phase({ ...draft, ordered: { ...draft.ordered, ended: lastSteps(draft) } })
+      : draft;
+
+/** Adds the last step, which checks the result and ends the replacement. */
+export function addExposureCheck(builder: PlanBuilder, draft: Draft): void {
+  if (!waitsForTokens(draft)) return;
+  const works = nodeWorkOf(draft);
+  const away = draft.nodes.filter(({ node }) => !works.some((work) => work.node.node === node));
+  const server = works.find(({ node }) => node.role === 'server')?.node;
+  if (server === undefined || away.length > 0) {
+    builder.issue({
+      severity: draft.options.secrets?.exposure?.stage === 'prepared' ? 'blocker' : 'warning',
+      code: 'exposure-waits',
+      message: msg`not every secret can be replaced without ${nameList(away.map(({ node }) => node))}`,
+      hint: draft.topology.secure.acl
+        ? msg`Restore these nodes, or remove them from the document. Exposed tokens can be replaced meanwhile${suggest('acl-reset')}.`
+        : msg`Restore these nodes, or remove them from the document.`,
+    });
+    return;
+  }
+  builder.add(
+    server.host,
+    { kind: 'exposure-check' },
+    {
+      node: server.node,
+      title: msg`Check that the exposed secrets are replaced`,
+      before: msg`the replacement of all secrets is unfinished`,
+      after: msg`the summary names what is still valid`,
+      risk: 'none',
+      needs: lastSteps(builder),
+    },
+  );
+}
