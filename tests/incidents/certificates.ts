@@ -44,8 +44,11 @@ async function create(name: string, days: Days, extensions: x509.Extension[], ca
   return { subject, certificate: made.toString('pem'), key, signingKey: privateKey };
 }
 
-export const newAuthority = (days: Days = [-400, 1400]): Promise<Issued> =>
-  create(`Consul Agent CA ${randomBytes(4).readUInt32BE()}`, days, [
+export const newAuthority = (
+  days: Days = [-400, 1400],
+  name = `Consul Agent CA ${randomBytes(4).readUInt32BE()}`,
+): Promise<Issued> =>
+  create(name, days, [
     new x509.BasicConstraintsExtension(true, undefined, true),
     new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.digitalSignature, true),
   ]);

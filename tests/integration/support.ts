@@ -228,7 +228,7 @@ interface RunOptions extends Pick<ApplyOptions, 'secrets' | 'imageArchive' | 'br
 }
 
 /** Makes a change as a user does: plans it, then applies the plan, which the product makes again under the hosts' locks. */
-async function runChange(topology: Topology, change: Change, options: RunOptions): Promise<Applied> {
+export async function runChange(topology: Topology, change: Change, options: RunOptions): Promise<Applied> {
   const { secrets, imageArchive, breakLock = false, signal = new AbortController().signal } = options;
   setMaxListeners(0, signal);
   const events: Rendered<ProgressEvent>[] = [];

@@ -10,6 +10,10 @@ export const BACKDATED_MS = 3_600_000;
 /** Certificates state their dates in whole seconds. */
 const ROUNDING_MS = 2000;
 
+/** The start of the name, and the lifetime, of a CA that Raftyard creates. */
+export const CA_NAME = 'Consul CA of ';
+export const CA_LIFETIME_MS = 3650 * 86_400_000;
+
 export interface KeyPair {
   /** PEM. */
   readonly certificate: string;
@@ -28,6 +32,13 @@ export type Renewal = 'key' | 'issuer' | 'expiry' | 'lifetime' | 'names' | 'unre
 /** Returns the time from a certificate's issue to its expiry, in milliseconds. */
 const lifetimeOf = ({ validFrom, validTo }: X509Certificate): number =>
   Math.max(0, Date.parse(validTo) - Date.parse(validFrom) - BACKDATED_MS);
+
+/**
+ * Returns whether Raftyard created a CA, also if only its certificate is left. A user's CA may have the same name and number of days, but is
+ * not backdated as well.
+ */
+export const isMadeByRaftyard = (ca: X509Certificate): boolean =>
+  ca.subject.startsWith(`CN=${CA_NAME}`) && Math.abs(lifetimeOf(ca) - CA_LIFETIME_MS) <= ROUNDING_MS;
 
 /** Returns whether a certificate is within its renewal window, or has expired. @param now milliseconds since 1970 */
 export const isDue = (certificate: X509Certificate, now: number): boolean =>

@@ -78,6 +78,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   },
   'restore-kit': { label: msg`Import recovery kit…`, run: restoreKit },
   rotate: { label: msg`Rotate gossip key…`, run: () => showPlan({ rotate: true }) },
+  'rotate-ca': { label: msg`Replace the CA…`, run: () => showPlan({ rotateCa: true }) },
   'snapshot-list': { label: msg`Show snapshots`, run: () => useUi.getState().show('backups') },
   'snapshot-restore': { label: msg`Restore…`, run: restoreBackup },
   'snapshot-restore-other': null,

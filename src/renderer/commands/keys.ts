@@ -34,8 +34,13 @@ export function reclaimSecrets(): void {
 
 export function importCa(): void {
   call('secrets:ca', document()).then((done) => {
-    if (done !== null)
-      notify(msg`The cluster uses this CA, which is valid until ${dateText(done.ends, languageNow())}.`);
+    if (done === null) return;
+    const ends = dateText(done.ends, languageNow());
+    notify(
+      done.pending
+        ? msg`The new CA is valid until ${ends}. Apply to replace the current one.`
+        : msg`The cluster uses this CA, which is valid until ${ends}.`,
+    );
   }, notifyError);
 }
 

@@ -262,6 +262,7 @@ export function applyOptions(): PlanOptionsInput {
     recover: _gone,
     image: _later,
     rotate: _key,
+    rotateCa: _ca,
     resetAcl: _tokens,
     restart: _agents,
     minQuorum: _autopilot,

@@ -11,7 +11,7 @@ import type { Settings, Stage } from './types.js';
 /** Names of the cluster's CA in the secret store. */
 export const CA_CERTIFICATE = 'tls-ca';
 export const CA_KEY = 'tls-ca-key';
-/** The certificate of a CA that was replaced at its expiry; hosts that still have it get the new one. */
+/** What some hosts may still have as their CA file, after a change without rounds; they get the current one. */
 export const FORMER_CA = 'tls-ca-former';
 /** Prefix of the names of the agents' certificates; the node's name follows. */
 export const CERTIFICATE_PREFIX = 'tls-cert/';

@@ -19,6 +19,7 @@ export const options = z.strictObject({
     .optional(),
   imageArchive: path.optional(),
   rotate: z.boolean().optional(),
+  rotateCa: z.boolean().optional(),
   rotation: z.strictObject({ application: name, step: z.enum(['begin', 'finish']) }).optional(),
   restart: z
     .strictObject({

@@ -54,7 +54,10 @@ export const secretChannels = {
     readonly secrets: number;
   } | null>(),
   /** Asks for the CA’s files. null if dismissed; `ends`: expiry, ISO 8601. */
-  'secrets:ca': ask(z.strictObject({ text: documentText })).answers<{ readonly ends: string } | null>(),
+  'secrets:ca': ask(z.strictObject({ text: documentText })).answers<{
+    readonly ends: string;
+    readonly pending: boolean;
+  } | null>(),
   /** The same for a node's certificate and key. */
   'secrets:supply': ask(z.strictObject({ text: documentText, node: z.string().max(253) })).answers<{
     readonly ends: string;

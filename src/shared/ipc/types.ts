@@ -108,6 +108,8 @@ export interface PlanOptionsInput {
   readonly startEmpty?: readonly string[] | undefined;
   /** Rotate the gossip key. */
   readonly rotate?: boolean | undefined;
+  /** Replace the CA. */
+  readonly rotateCa?: boolean | undefined;
   /** Give an application a new token, or revoke its previous one. */
   readonly rotation?: Rotation | undefined;
   /** Create a new management token, and any other missing tokens. */

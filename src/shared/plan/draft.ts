@@ -6,6 +6,7 @@ import type { Membership } from './cluster/former-nodes.js';
 import type { Facts } from './facts.js';
 import type { Datacenter, NodeWork } from './host/work.js';
 import type { PlanOptions } from './options.js';
+import type { CaProgress } from './security/ca-progress.js';
 import type { RollOut } from './security/stages.js';
 
 export interface Draft extends Written {
@@ -18,6 +19,8 @@ export interface Draft extends Written {
   readonly nodes: readonly DesiredNode[];
   /** Progress of the TLS, gossip and ACL rollout, and what this plan does about it. */
   readonly rollOut: RollOut;
+  /** Progress of the replacement of the CA; absent if there is none. */
+  readonly ca?: CaProgress;
   /** Current and former nodes. */
   readonly membership: Membership;
   /** Datacenters with the nodes that can be worked on; empty before the hosts are prepared. */

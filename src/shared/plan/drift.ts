@@ -276,6 +276,7 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
     }
     case 'keyring':
     case 'secret-promote':
+    case 'ca-promote':
     case 'agent-token':
     case 'container-restart':
       return { cause: 'security', what: msg`${node}: ${step.before}` };

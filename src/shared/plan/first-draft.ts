@@ -11,6 +11,7 @@ import type { Draft } from './draft.js';
 import type { Facts } from './facts.js';
 import { withAcceptedScripts } from './host/earlier-script.js';
 import type { PlanOptions } from './options.js';
+import { withCaProgress } from './security/ca-progress.js';
 import { mustKeepGossipKeys } from './security/kept-gossip-keys.js';
 import { rollOutOf } from './security/stages.js';
 
@@ -21,9 +22,10 @@ import { rollOutOf } from './security/stages.js';
 export function draftOf(topology: Topology, observed: Facts, options: PlanOptions = {}): Draft {
   const placed = placedHosts(topology);
   const facts = withoutReturnedAgents(topology.id, observed, placed);
-  const nodes = withJoiningServers(desiredOn(topology, facts), facts).map((node) =>
+  const desired = withJoiningServers(desiredOn(topology, facts), facts).map((node) =>
     withAcceptedScripts(node, facts),
   );
+  const { nodes, ca } = withCaProgress(desired, facts, options.secrets);
   const rotate = options.secrets?.rotate === true && !mustKeepGossipKeys(facts, options.secrets);
   const rollOut = rollOutOf(nodes, facts, rotate);
   return {
@@ -33,6 +35,7 @@ export function draftOf(topology: Topology, observed: Facts, options: PlanOption
     options,
     nodes,
     rollOut,
+    ...(ca && { ca }),
     membership: membershipOf(topology, nodes, facts),
     datacenters: [],
     saved: [],

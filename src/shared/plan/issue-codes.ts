@@ -8,6 +8,7 @@ import type { ContainerApiIssueCode } from './capability-data/container-api.js';
 import type { RegistrarIssueCode } from './capability-data/registrar.js';
 import type { DockerInstallIssueCode } from './docker-install/types.js';
 import type { RestartIssueCode } from './restart/types.js';
+import type { CaIssueCode } from './security/ca-types.js';
 import type { KeyringIssueCode } from './security/keyring-types.js';
 
 /** A host whose Docker cannot be used reports the code of that error. */
@@ -30,8 +31,7 @@ export type IssueCode =
   | 'archive-unproven'
   | 'at-next-re-creation'
   | 'autopilot-unknown'
-  | 'ca-expired'
-  | 'ca-expires'
+  | CaIssueCode
   | 'cluster-remains'
   | 'config-adopted'
   | 'config-lockout'

@@ -36,6 +36,7 @@ import { checkListen } from './listen.js';
 import { networkIssues } from './networks.js';
 import { withSafetySnapshots } from './safety-snapshots.js';
 import { addTokens } from './security/acl.js';
+import { addCaReplacement } from './security/ca-replacement.js';
 import { keepGossipKeys } from './security/kept-gossip-keys.js';
 import { removeKeysAfterRotation, repairKeyrings, warnOfQueuedRequests } from './security/keyring.js';
 import { unfulfilledRequestIssue } from './security/requested.js';
@@ -123,6 +124,10 @@ const startAgents = findingPhase((builder, draft) => ({
 /** Returns the leaderless datacenters, where no agent may be stopped; none if a user typed the cluster's name. */
 const leaderlessDatacenters = ({ datacenters, options, topology }: Draft): Draft['datacenters'] =>
   options.withoutLeader === topology.name ? [] : datacenters.filter(isLeaderless);
+
+/** Returns whether the cluster has its leaders. Agents that reject the read token report none, although there is one. */
+const isLed = (draft: Draft): boolean =>
+  leaderlessDatacenters(draft).length === 0 || aclSeen(draft.facts) !== undefined;
 
 /** Returns whether ACLs are in force: not while they are being turned on. */
 const hasAcls = ({ topology, rollOut }: Draft): boolean => topology.secure.acl && !rollOut.active.has('acl');
@@ -230,9 +235,11 @@ function capability<Name extends CapabilityName>(name: Name): Record<Name, Phase
   const own = phase((builder, draft) => {
     const revoke = (node: string, token: string): readonly string[] =>
       hasAcls(draft) ? addNodeTokenRemoval(builder, draft, [node], [token]) : [];
-    // Agents that reject the read token report no leader, although there is one.
-    const led = leaderlessDatacenters(draft).length === 0 || aclSeen(draft.facts) !== undefined;
-    PLAN_PARTS[name].phase(builder, draft, led ? { make: tokenMaker(builder, draft), revoke } : null);
+    PLAN_PARTS[name].phase(
+      builder,
+      draft,
+      isLed(draft) ? { make: tokenMaker(builder, draft), revoke } : null,
+    );
   });
   return { [name]: own } as Record<Name, Phase>;
 }
@@ -244,6 +251,9 @@ const removeLeftoverContainers = phase((builder, draft) =>
 
 /** Repeats the checks that failed in an earlier run. */
 const repeatFailedChecks = phase(addFailedChecks);
+
+/** Replaces the CA. That takes long, so it comes after everything that replaces or revokes a token. */
+const replaceCa = phase((builder, draft) => addCaReplacement(builder, draft, isLed(draft)));
 
 /** Reports consequences of the steps: interrupted writes, upgrades, and requested actions that the plan does not perform. */
 const reportConsequences = phase((builder, draft) => {
@@ -311,6 +321,7 @@ export const APPLY = {
   revokeFormerAccess,
   repeatFailedChecks,
   ...capability('container-api'),
+  replaceCa,
   moveWorkdirs,
   keepGossipKeys,
   reportConsequences,

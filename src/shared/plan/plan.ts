@@ -93,6 +93,7 @@ const LEFT_OUT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'restarts-wait',
   'leave-waits',
   'keyring-waits',
+  'ca-waits',
 ]);
 
 /**

@@ -48,6 +48,7 @@ const BEGINS: Partial<Record<StepKind, Phase>> = {
   'docker-chains': 'prepare',
   'raft-peers': 'recover',
   keyring: 'secure',
+  'connect-ca': 'secure',
   'keyring-repair': 'secure',
   'keyring-reset': 'secure',
   'acl-bootstrap': 'secure',
@@ -103,4 +104,6 @@ export const isRisky = ({ risk }: Pick<StepGroup, 'risk'>): boolean => risk === 
 
 /** Returns whether a step is Raftyard's own housekeeping, which is shown only if it fails. */
 export const isHousekeeping = ({ steps: [{ action }] }: StepGroup): boolean =>
-  ['record', 'secret-promote', 'join', 'baseline-record', 'restart-marks-remove'].includes(action.kind);
+  ['record', 'secret-promote', 'ca-promote', 'join', 'baseline-record', 'restart-marks-remove'].includes(
+    action.kind,
+  );

@@ -17,6 +17,7 @@ import type { DockerInstallAction } from './docker-install/types.js';
 import type { HostState, InForce } from './facts.js';
 import type { IssueCode } from './issue-codes.js';
 import type { RestartAction, RestartMarksAction } from './restart/types.js';
+import type { CaAction } from './security/ca-types.js';
 import type { KeyringRepairAction, KeyringResetAction } from './security/keyring-types.js';
 import type { DataBackupAction, SnapshotSource } from './snapshot-source.js';
 import type { WorkdirAction } from './workdir-facts.js';
@@ -122,6 +123,7 @@ export type StepAction =
       /** Name of the key in the secret store. */
       readonly key: string;
     }
+  | CaAction
   | KeyringRepairAction
   | KeyringResetAction
   /** Creates the management token and stores it. */

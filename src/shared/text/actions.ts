@@ -46,6 +46,7 @@ const COMMANDS = {
   'restart-from-start': 'raftyard restart FILE --all --from-start',
   'restore-kit': 'raftyard secrets restore KIT',
   rotate: 'raftyard rotate',
+  'rotate-ca': 'raftyard rotate --ca',
   'snapshot-list': 'raftyard snapshot list FILE',
   'snapshot-restore': 'raftyard snapshot restore FILE *',
   'snapshot-restore-other': 'raftyard snapshot restore OTHER-FILE *',

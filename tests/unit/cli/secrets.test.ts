@@ -357,13 +357,15 @@ describe('certificates on the command line', () => {
     for (const ran of [imported, written]) expect(ran.stdout + ran.stderr).not.toContain(key);
   });
 
-  it('refuse a second CA, a document without TLS, and an invalid CA', async () => {
+  it('keep a second CA as the next one, and refuse a third, a document without TLS, and an invalid CA', async () => {
     const kept = vault();
     expect(
       (await raftyard(['secrets', 'ca', tlsDocument, ...own(), ...kept], fakeIo(), services())).code,
     ).toBe(0);
     const second = await raftyard(['secrets', 'ca', tlsDocument, ...own(), ...kept], fakeIo(), services());
-    expect(second.stderr).toContain('already has a CA');
+    expect(second.stdout).toContain('Apply to replace the current one');
+    const third = await raftyard(['secrets', 'ca', tlsDocument, ...own(), ...kept], fakeIo(), services());
+    expect(third.stderr).toContain('already has a new CA');
     const without = await raftyard(['secrets', 'ca', document, ...own(), ...kept], fakeIo(), services());
     expect(without.code).toBe(64);
     expect(without.stderr).toContain('secure.tls');

@@ -230,7 +230,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   'app env': ['applications:env', { '--host': 'host' }],
   'app check': ['applications:check', { '--host': 'host', '--network': 'network' }],
   'app rotate': ['cluster:plan', { '--finish': 'options.rotation' }],
-  rotate: ['cluster:plan'],
+  rotate: ['cluster:plan', { '--ca': 'options.rotateCa' }],
   'acl-reset': ['cluster:plan'],
   'secrets kit': ['secrets:kit', { '--out': DIALOG }],
   'secrets restore': ['secrets:restore', { '--force': 'replace', '--into': because('the open document') }],

@@ -5,7 +5,7 @@ import type PQueue from 'p-queue';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { PastRun } from '../../../shared/plan/facts.js';
 import type { Step, StepAction, StepKind } from '../../../shared/plan/types.js';
-import type { Text } from '../../../shared/text/index.js';
+import type { Message, Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
 import type { HostConnection, HostConnector } from '../../host/types.js';
@@ -135,6 +135,10 @@ export interface ApplyClock {
   readonly restartQueues: Map<string, PQueue>;
   /** Paths of the snapshots that were saved, by step ID. */
   readonly snapshots?: Map<string, string>;
+  /** Findings of steps, for the summary. */
+  readonly notes?: Message[];
+  /** Datacenters whose Connect CA this run has rotated. */
+  readonly connectRotated?: Set<string>;
   /** Interval of an agent's retry-join, in milliseconds. */
   readonly retryIntervalMs: number;
 }

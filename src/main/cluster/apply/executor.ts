@@ -19,6 +19,8 @@ import { waitUntilSafeToStop } from './gate.js';
 import type { StepResult } from './scheduler.js';
 import { bootstrapAcl, giveAgentToken, makeTokens, removeTokens } from './steps/acl.js';
 import { setAutopilot } from './steps/autopilot.js';
+import { checkCa, promoteCa } from './steps/ca.js';
+import { rotateConnectCa } from './steps/connect-ca.js';
 import { removeContainer, runContainer, startContainer } from './steps/containers.js';
 import { restoreChains } from './steps/engine.js';
 import { federate } from './steps/federation.js';
@@ -112,6 +114,9 @@ const HANDLERS: StepHandlers = {
   'keyring-repair': repairKeyring,
   'keyring-reset': resetKeyring,
   'secret-promote': promoteSecret,
+  'ca-check': checkCa,
+  'ca-promote': promoteCa,
+  'connect-ca': rotateConnectCa,
   'container-restart': restartContainer,
   'container-run': runContainer,
   'container-start': startContainer,

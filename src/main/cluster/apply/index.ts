@@ -182,6 +182,8 @@ export async function applyPlan(
   const clock: ApplyClock = {
     applications,
     snapshots,
+    notes: [],
+    connectRotated: new Set(),
     absent: new Set(),
     clients: new Set(
       plan.steps.flatMap(({ node, action }) =>
@@ -327,7 +329,8 @@ export async function applyPlan(
             : []),
         ]);
         const failure = journal.failure?.text ?? recorder?.failure;
-        const notes = failure === undefined ? {} : { notes: [...(ended.notes ?? []), failure] };
+        const more = [...(clock.notes ?? []), ...(failure === undefined ? [] : [failure])];
+        const notes = more.length === 0 ? {} : { notes: [...(ended.notes ?? []), ...more] };
         return withSavedSnapshots({ ...ended, ...notes }, plan, snapshots, topology.datacenters);
       },
     );

@@ -6,6 +6,7 @@ import { KIT_OR_HOSTS } from '../../../shared/plan/security/lost.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { expiryOf } from '../../consul/certificates.js';
 import type { HostConnection } from '../../host/types.js';
 import type { Changes, SecretStore } from '../../store/secrets/types.js';
 import { isEmptyVault, newSeal, readVaultText, sealParts, Vault } from '../../store/secrets/vault.js';
@@ -101,12 +102,15 @@ export class SecretAccess {
   }
 
   /**
-   * Imports the user's own CA, which signs the cluster's certificates from then on.
+   * Imports the user's own CA, which signs the cluster's certificates from then on, or replaces its CA at the next apply.
    * @param files PEM certificate and key, in one text or two
-   * @returns its expiry date, ISO 8601
-   * @throws RaftyardError usage, with the reason; conflict if the cluster has another CA
+   * @returns its expiry date, ISO 8601, and whether an apply has yet to install it
+   * @throws RaftyardError usage, with the reason; conflict if it cannot replace the cluster's CA now
    */
-  async importCa(topology: Topology, files: readonly string[]): Promise<string> {
+  async importCa(
+    topology: Topology,
+    files: readonly string[],
+  ): Promise<{ readonly ends: string; readonly pending: boolean }> {
     requireTls(topology);
     // Loaded on demand: the certificate library is large.
     const ca = await (await import('./ca.js')).readCaFiles(files, Date.now());
@@ -114,7 +118,7 @@ export class SecretAccess {
     refuseCopy(topology, secrets);
     await secrets?.importCa(ca);
     this.#learn(secrets);
-    return secrets?.certificates.find(({ node }) => node === null)?.ends ?? '';
+    return { ends: expiryOf(ca.certificate) ?? '', pending: secrets?.replacingCa === true };
   }
 
   /**

@@ -5,11 +5,17 @@ import 'reflect-metadata';
 import { createPrivateKey, type KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
 import { RaftyardError } from '../../../shared/errors.js';
-import { BACKDATED_MS, type CertificateOrder, type KeyPair, RENEW_MS } from '../../consul/certificates.js';
+import {
+  BACKDATED_MS,
+  CA_LIFETIME_MS,
+  CA_NAME,
+  type CertificateOrder,
+  type KeyPair,
+  RENEW_MS,
+} from '../../consul/certificates.js';
 import { keyIn, pemBlocks, pkcs8, signerIn } from './supplied.js';
 
 const DAY_MS = 86_400_000;
-const CA_DAYS = 3650;
 
 const CURVE = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 const ECDSA = { name: 'ECDSA', hash: 'SHA-256' } as const;
@@ -39,9 +45,9 @@ export async function makeCa(cluster: string): Promise<KeyPair> {
   const made = await x509.X509CertificateGenerator.createSelfSigned(
     {
       serialNumber: serialNumber(),
-      name: commonName(`Consul CA of ${cluster}`.slice(0, 64)),
+      name: commonName(`${CA_NAME}${cluster}`.slice(0, 64)),
       notBefore: new Date(now - BACKDATED_MS),
-      notAfter: new Date(now + CA_DAYS * DAY_MS),
+      notAfter: new Date(now + CA_LIFETIME_MS),
       keys,
       signingAlgorithm: ECDSA,
       extensions: [

@@ -9,7 +9,8 @@ import {
   tlsAgents,
 } from '../../../shared/desired/index.js';
 import { SUPPLIED_PREFIX, suppliedCertificate } from '../../../shared/desired/kept-security.js';
-import { CERTIFICATE_PREFIX, FORMER_CA, type TlsAgent } from '../../../shared/desired/tls.js';
+import { CA_CERTIFICATE_NEXT } from '../../../shared/desired/next-ca.js';
+import { CERTIFICATE_PREFIX, type TlsAgent } from '../../../shared/desired/tls.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { CertificateDates } from '../../../shared/plan/security/certificate-dates.js';
 import { msg } from '../../../shared/text/index.js';
@@ -19,7 +20,7 @@ import {
   type CertificateOrder,
   expiryOf,
   isDue,
-  type KeyPair,
+  isMadeByRaftyard,
   RENEW_MS,
   renewalReason,
 } from '../../consul/certificates.js';
@@ -35,10 +36,14 @@ import {
 } from './supplied.js';
 
 /** Returns the CA that counts among the trusted ones: the one whose key is stored, else the last to expire. */
-function caOf({ [CA_CERTIFICATE]: trusted, [CA_KEY]: key = '' }: SecretValues): string | undefined {
+export function caOf({ [CA_CERTIFICATE]: trusted, [CA_KEY]: key = '' }: SecretValues): string | undefined {
   const all = certificatesIn(trusted ?? '').toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo));
   return trusted === undefined || all.length < 2 ? trusted : String(signerIn(trusted, keyIn(key)) ?? all[0]);
 }
+
+/** Returns the CAs that may have signed a server's certificate: two during a replacement. */
+export const trustedCas = (values: SecretValues): string | undefined =>
+  values[CA_CERTIFICATE]?.concat(values[CA_CERTIFICATE_NEXT] ?? '');
 
 interface Needed extends CertificateOrder {
   readonly agent: TlsAgent;
@@ -93,22 +98,6 @@ export async function newCertificates(topology: Topology, values: SecretValues):
   return made;
 }
 
-/**
- * Returns the entries for the user's own CA; only its key if an adopted cluster trusts it already.
- * @throws RaftyardError conflict if the cluster has another CA that is not about to expire, because agents trust that one
- */
-export function ownCaEntries(values: SecretValues, { certificate, key }: KeyPair): SecretValues {
-  const trusted = values[CA_CERTIFICATE];
-  if (trusted === undefined) return { [CA_CERTIFICATE]: certificate, [CA_KEY]: key };
-  if (values[CA_KEY] === undefined && trusted.includes(certificate)) return { [CA_KEY]: key };
-  if (caOf(values) === certificate) return {};
-  if (!replacesCa(caOf(values) ?? ''))
-    throw new RaftyardError('conflict', msg`this cluster already has a CA, which its agents may trust`, {
-      hint: msg`Import a CA before the cluster is applied with TLS for the first time.`,
-    });
-  return { [FORMER_CA]: trusted, [CA_CERTIFICATE]: certificate, [CA_KEY]: key };
-}
-
 /** Returns the entries for a certificate and key that the user supplies. @throws RaftyardError usage with the reason */
 export function suppliedEntries(
   topology: Topology,
@@ -142,7 +131,7 @@ export function suppliedEntries(
  */
 export function serverIdentityOf(topology: Topology, values: SecretValues, node: string) {
   const spec = certificatesFor(topology).find((one) => one.node === node);
-  const ca = values[CA_CERTIFICATE];
+  const ca = trustedCas(values);
   if (spec === undefined || ca === undefined || spec.agent.kept?.verifyIncomingHttps) return null;
   return Object.keys(values).some((name) => name.startsWith(SUPPLIED_PREFIX))
     ? null
@@ -164,8 +153,8 @@ export function expiriesOf(
   });
 }
 
-/** Returns whether a CA may be replaced: it has expired, or will within the longest renewal window. */
-const replacesCa = (certificate: string): boolean =>
+/** Returns whether a CA has expired, or will within the longest renewal window. */
+export const endsSoon = (certificate: string): boolean =>
   Date.parse(expiryOf(certificate) ?? '') - Date.now() < RENEW_MS;
 
 /** Returns the expiry dates for a plan. */
@@ -187,10 +176,11 @@ export function certificatesForPlan(topology: Topology, values: SecretValues): C
     ),
   );
   const ca = caOf(values);
-  const ends = ca !== undefined && replacesCa(ca) ? expiryOf(ca) : undefined;
+  const ends = ca !== undefined && endsSoon(ca) ? expiryOf(ca) : undefined;
   return {
     nodes,
     ...(ca !== undefined && values[CA_KEY] === undefined && { cannotIssue: true }),
+    ...(!certificatesIn(values[CA_CERTIFICATE] ?? '').every(isMadeByRaftyard) && { ownCa: true }),
     ...(supplied.size > 0 && { supplied }),
     ...(ends !== undefined && { ca: { ends, expired: Date.parse(ends) < Date.now() } }),
   };

@@ -47,10 +47,10 @@ export type Change =
   | { readonly kind: 'install-docker' }
   /** Restarts agents as their hosts have them. `confirmed`: the caller has already asked for a production cluster's name. */
   | { readonly kind: 'restart'; readonly request: RestartRequest; readonly confirmed?: true }
-  /** Rotates the gossip key. */
-  | { readonly kind: 'rotate' }
-  /** Creates a new management token and all missing tokens. */
-  | { readonly kind: 'reset-acl' }
+  /** Replaces these secrets; by default, the gossip key. */
+  | { readonly kind: 'rotate'; readonly secrets?: readonly ('gossip' | 'ca')[] }
+  /** Creates a new management token and all missing tokens, and then replaces `secrets`. */
+  | { readonly kind: 'reset-acl'; readonly secrets?: readonly 'ca'[] }
   /** Gives the remaining servers of a datacenter without quorum a new list of voters. */
   | { readonly kind: 'recover'; readonly options: RecoverOptions }
   | {
@@ -71,15 +71,25 @@ export const undoesAdoption = (change: Change): boolean => change.kind === 'adop
 const rotationOf = (change: Change): Rotation | undefined =>
   change.kind === 'apply' ? change.options.rotation : undefined;
 
+/** Returns whether a change asks for a new gossip key or CA. */
+function replaces(change: Change, secret: 'gossip' | 'ca'): boolean {
+  if (change.kind === 'rotate') return (change.secrets ?? ['gossip']).includes(secret);
+  return change.kind === 'reset-acl' && change.secrets?.some((one) => one === secret) === true;
+}
+
 /** Rejects a change of keys that the document does not use. @throws RaftyardError usage */
 export function refuseChange(topology: Topology, change: Change): void {
   const { secure, name } = topology;
   const { kind } = change;
   const rotation = rotationOf(change);
   if (rotation !== undefined) applicationNamed(topology, rotation.application);
-  if (kind === 'rotate' && !secure.gossip)
+  if (replaces(change, 'gossip') && !secure.gossip)
     throw new RaftyardError('usage', msg`${name} has no gossip key to rotate`, {
       hint: msg`Set secure.gossip to true in the document, and apply it first.`,
+    });
+  if (replaces(change, 'ca') && !secure.tls)
+    throw new RaftyardError('usage', msg`${name} has no CA to replace`, {
+      hint: msg`Set secure.tls to true in the document, and apply it first.`,
     });
   if ((kind === 'reset-acl' || rotation !== undefined) && !secure.acl)
     throw new RaftyardError('usage', msg`ACLs are not enabled in ${name}`, {
@@ -132,8 +142,10 @@ export function planChange(
     ...(rotation === undefined ? {} : { rotation }),
     ...(secrets?.forPlan() ?? NOTHING_YET),
     ...(legacy === undefined ? {} : { legacy }),
+    ...(replaces(change, 'ca') && { replaceCa: true }),
   };
-  if (change.kind === 'apply') return planApply(topology, facts, { ...options, secrets: known });
+  if (change.kind === 'apply' || (change.kind === 'rotate' && !replaces(change, 'gossip')))
+    return planApply(topology, facts, { ...options, secrets: known });
   const rotate = known.rotate || change.kind === 'rotate';
   return planApply(topology, facts, { ...options, secrets: { ...known, rotate, asked: change.kind } });
 }
@@ -149,8 +161,11 @@ export async function makeSecretsFor(change: Change, secrets: KeptSecrets, plan?
   if (kind === 'restart' || undoesAdoption(change)) return;
   await secrets?.admit();
   await secrets?.keepRecognized();
-  await secrets?.make({ gossipKey: plan === undefined || !keepsGossipKeys(plan) });
-  if (kind === 'rotate') await secrets?.makeNextKey();
+  await secrets?.make({
+    gossipKey: plan === undefined || !keepsGossipKeys(plan),
+    nextCa: replaces(change, 'ca'),
+  });
+  if (replaces(change, 'gossip')) await secrets?.makeNextKey();
   const rotation = rotationOf(change);
   if (rotation?.step === 'begin')
     for (const name of overlappingTokensOf(rotation.application)) await secrets?.overlapToken(name);

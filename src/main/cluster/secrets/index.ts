@@ -13,6 +13,7 @@ import {
   secretDirectory,
 } from '../../../shared/desired/index.js';
 import { SECONDARY_KEY_PREFIX } from '../../../shared/desired/kept-security.js';
+import { CA_CERTIFICATE_NEXT } from '../../../shared/desired/next-ca.js';
 import { tlsPaths } from '../../../shared/desired/tls.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import type { PlanSecrets } from '../../../shared/plan/index.js';
@@ -27,9 +28,9 @@ import type { SnapshotKeys } from '../../store/snapshots/index.js';
 import {
   expiriesOf,
   newCertificates,
-  ownCaEntries,
   serverIdentityOf,
   suppliedEntries,
+  trustedCas,
 } from './certificates.js';
 import { planSecretsOf } from './for-plan.js';
 import {
@@ -46,6 +47,7 @@ import {
 } from './history.js';
 import { Holders } from './holders.js';
 import { kitNotCopied, sealName } from './kits.js';
+import { nextCaEntries, ownCaEntries, promotedCa, withoutRetiredCa } from './next-ca.js';
 import { recognizeCa } from './on-hosts.js';
 
 /** AES-256, same as `consul keygen`. https://developer.hashicorp.com/consul/commands/keygen */
@@ -86,7 +88,7 @@ export class ClusterSecrets {
     this.#store = store;
     this.#prefix = clusterPrefix(topology.id);
     this.topology = topology;
-    this.#values = values;
+    this.#values = withoutRetiredCa({ values, history });
     this.#history = history;
     this.#lineage = lineage;
     this.#holders = holders;
@@ -231,12 +233,18 @@ export class ClusterSecrets {
   /**
    * Creates secrets that the document needs and that are missing or no longer valid; saves them before they are used.
    * @param options.gossipKey false if the hosts have one of their own
+   * @param options.nextCa begins a replacement of the CA, unless one is pending
    */
-  async make({ gossipKey = true } = {}): Promise<void> {
+  async make({ gossipKey = true, nextCa = false } = {}): Promise<void> {
     const { secure } = this.topology;
     const made = { ...this.#inherited };
     if (secure.gossip && gossipKey && !this.has(GOSSIP_KEY)) made[GOSSIP_KEY] = newGossipKey();
-    if (secure.tls) Object.assign(made, await newCertificates(this.topology, this.#values));
+    if (secure.tls)
+      Object.assign(
+        made,
+        await newCertificates(this.topology, this.#values),
+        await nextCaEntries(this.topology, this.#values, nextCa),
+      );
     if (secure.acl)
       for (const { secret } of aclObjects(this.topology).tokens)
         if (!this.has(secret)) made[secret] = randomUUID();
@@ -246,7 +254,22 @@ export class ClusterSecrets {
 
   /** Uses the user's own CA instead of creating one. See {@link ownCaEntries}. */
   async importCa(ca: KeyPair): Promise<void> {
-    await this.#set(ownCaEntries(this.#values, ca));
+    await this.#set(ownCaEntries(this.topology, { values: this.#values, history: this.#history }, ca));
+  }
+
+  /** Whether a replacement of the CA is pending. */
+  get replacingCa(): boolean {
+    return this.has(CA_CERTIFICATE_NEXT);
+  }
+
+  /** See {@link trustedCas}. */
+  get trustedCas(): string {
+    return trustedCas(this.#values) ?? '';
+  }
+
+  /** Makes the next CA and its certificates the current ones. */
+  async promoteCa(): Promise<void> {
+    await this.#set(promotedCa(this.#values));
   }
 
   /** Uses a certificate that the user's CA issued for a node. See {@link suppliedEntries}. */

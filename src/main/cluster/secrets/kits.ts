@@ -11,6 +11,7 @@ import {
   MANAGEMENT_TOKEN_NEXT,
 } from '../../../shared/desired/index.js';
 import { SUPPLIED_PREFIX } from '../../../shared/desired/kept-security.js';
+import { CA_CERTIFICATE_NEXT } from '../../../shared/desired/next-ca.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { KitState } from '../../../shared/live/index.js';
 import { ifManaged, type Message, msg, type Text } from '../../../shared/text/index.js';
@@ -68,7 +69,7 @@ export function kitState(contents: Contents, record: string | undefined): KitSta
     .filter(differs)
     .map(([name]) => name);
   const keys = names.filter((name) => name === GOSSIP_KEY || name === GOSSIP_KEY_NEXT);
-  const ca = names.filter((name) => name === CA_CERTIFICATE || name === CA_KEY);
+  const ca = names.filter((name) => [CA_CERTIFICATE, CA_KEY, CA_CERTIFICATE_NEXT].includes(name));
   const supplied = names.filter((name) => name.startsWith(SUPPLIED_PREFIX));
   const tokens = names.filter(
     (name) => name.startsWith('acl-') && !isMarker(name) && name !== MANAGEMENT_TOKEN_NEXT,

@@ -1,6 +1,7 @@
 /** Credentials for other tools. */
 
-import { desiredNodes } from '../../../shared/desired/index.js';
+import { desiredNodes, type SecretFile } from '../../../shared/desired/index.js';
+import { filesDuringReplacement } from '../../../shared/desired/next-ca.js';
 import type { ExportedFile } from '../../../shared/export/types.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/index.js';
@@ -33,8 +34,11 @@ export async function writeCertificates(
   destination: Destination,
 ): Promise<WrittenSecrets> {
   const secrets = await cluster.secrets.withCertificates(topology);
+  // These hosts take no part in rounds, so they get the files that work beside most others.
+  const wanted = (own: SecretFile['files']) =>
+    secrets.replacingCa ? filesDuringReplacement(own, 'both', true) : own;
   const files = desiredNodes(topology).flatMap(({ host, secret }) =>
-    (secret?.files ?? []).map(({ path, template }) => ({
+    wanted(secret?.files ?? []).map(({ path, template }) => ({
       path: `${host}/${path.slice(path.lastIndexOf('/') + 1)}`,
       mode: 0o600,
       content: secrets.render(template),

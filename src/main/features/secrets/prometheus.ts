@@ -45,9 +45,7 @@ export async function scrapeCredentials(
     throw new RaftyardError('secrets-needed', msg`this cluster has no secrets yet`, {
       hint: msg`Apply the document first, or restore its recovery kit.`,
     });
-  const files = tls
-    ? [{ path: scrapeFiles(topology).ca, mode: 0o644, content: secrets.value(CA_CERTIFICATE) }]
-    : [];
+  const files = tls ? [{ path: scrapeFiles(topology).ca, mode: 0o644, content: secrets.trustedCas }] : [];
   if (!acl) return files;
   const token = await queryWithManagementToken(
     topology,

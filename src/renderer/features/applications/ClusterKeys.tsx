@@ -100,6 +100,7 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
             title={msg`Certificates`}
             actions={
               <>
+                {button(msg`Replace the CA…`, () => showPlan({ rotateCa: true }), busy)}
                 {button(msg`Use your own CA…`, importCa)}
                 <SupplyCertificate topology={topology} />
                 {button(msg`Save certificates…`, saveCertificates)}
@@ -111,7 +112,7 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
               keyFact(stored?.keys?.ca, msg`CA certificate`, language),
             )}
             {text(
-              msg`Apply installs and renews them. Save them only for exported scripts and playbooks. Set your own CA before TLS is first applied, or when the CA is about to expire.`,
+              msg`Apply installs and renews them. Save them only for exported scripts and playbooks. If you import your own CA, the next apply replaces the current one.`,
             )}
           </Part>
         )}

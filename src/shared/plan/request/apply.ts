@@ -40,6 +40,9 @@ const isRestart = ({ action }: Step): boolean =>
 const isRenewal = ({ action }: Step): boolean =>
   action.kind === 'agent-reload' && action.certificate !== undefined;
 
+const isOfCaRounds = ({ action: { kind } }: Step): boolean =>
+  kind === 'agent-reload' || kind === 'container-restart' || kind === 'connect-ca';
+
 /** Describes steps that nothing explains. Minor ones are named only if the plan has no other purpose. */
 function repairs(steps: readonly Step[], alone: boolean): Purpose[] {
   const titles = (some: readonly Step[]): Purpose[] =>
@@ -84,7 +87,10 @@ export function describeApply(
     described.has(node) ||
     (members.length > 0 &&
       (covered.has(host) || ['leave', 'container-start', 'autopilot', 'acl-bootstrap'].includes(kind)));
-  const left = steps.filter((step) => !explained.has(step) && !isImplied(step));
+  const replacesCa = plan.issues.some(({ code }) => code === 'ca-clients') && steps.some(isOfCaRounds);
+  const left = steps.filter(
+    (step) => !explained.has(step) && !isImplied(step) && !(replacesCa && isOfCaRounds(step)),
+  );
   const renewed = nodesOf(left.filter(isRenewal));
   const reconfigured = [
     ...edits.flatMap(({ kind, target }) =>
@@ -97,6 +103,7 @@ export function describeApply(
     ...(settings.length > 0 ? ofCapabilities.filter(isEdited) : ofCapabilities),
     ...servicePurposes(edits),
     ...settings,
+    ...(replacesCa ? [{ text: msg`Replace the CA` }] : []),
     ...aboutAgents(reconfigured, (which) => msg`Reconfigure ${which}`),
     ...aboutAgents(renewed, (which) => msg`Renew the certificates of ${which}`, 1),
   ];

@@ -12,6 +12,8 @@ export interface CertificateDates {
   readonly nodes: ReadonlyMap<string, string>;
   /** The store has the CA's certificate, but not its key. */
   readonly cannotIssue?: true;
+  /** Raftyard did not create the CA. */
+  readonly ownCa?: true;
   /** The certificates in use that Raftyard did not issue, by node. The digest excludes intermediates. */
   readonly supplied?: ReadonlyMap<string, { readonly sha256: string; readonly due: boolean }>;
 }
@@ -41,6 +43,8 @@ export function caIssue(builder: PlanBuilder, dates: CertificateDates | undefine
     message: expired
       ? msg`the CA of this cluster expired at ${ends}: it cannot issue valid certificates`
       : msg`the CA of this cluster expires at ${ends}, along with all its certificates`,
-    hint: msg`Create a new CA, import it${suggest('import-ca')}, and apply. See “Replace the CA” in the guide.`,
+    hint: dates.ownCa
+      ? msg`Create a new CA, import it${suggest('import-ca')}, and apply. See “Replace the CA” in the guide.`
+      : msg`Replace the CA${suggest('rotate-ca')}.`,
   });
 }

@@ -1,5 +1,6 @@
 /** Certificates of running agents in a plan: reloading them, and recovering a datacenter whose certificates have expired. */
 import type { DesiredNode } from '../../desired/index.js';
+import { isFromNextCa } from '../../desired/next-ca.js';
 import { commandLine } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
@@ -34,7 +35,8 @@ export function certificateNeed(
   const had = existing !== undefined && workdir.files.some(({ path }) => path === own?.path);
   if (own === undefined || secrets === undefined || !had)
     return { files, outdated: files.length > 0, unusable: false };
-  const stored = secrets.certificates?.supplied?.get(node.node)?.sha256 ?? secrets.digest(own.template);
+  const supplied = isFromNextCa(own) ? undefined : secrets.certificates?.supplied?.get(node.node);
+  const stored = supplied?.sha256 ?? secrets.digest(own.template);
   const outdated = files.length > 0 || (presented !== undefined && presented.sha256 !== stored);
   const broken = presented === undefined ? (agent?.leader ?? '') === '' : presented.expired;
   return { files, outdated, unusable: node.role === 'server' && outdated && broken };

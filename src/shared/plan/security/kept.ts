@@ -1,6 +1,7 @@
 /** Plan issues of a cluster that kept its security settings when it was adopted. */
 import type { DesiredNode } from '../../desired/index.js';
 import { keptTokensOf, WAIVERS } from '../../desired/kept-security.js';
+import { isFromNextCa } from '../../desired/next-ca.js';
 import { msg, suggest } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { AgentFacts, Facts } from '../facts.js';
@@ -47,7 +48,8 @@ export function keptSecurityIssues(
         message: msg`${node} uses tokens from before its adoption, and this computer does not have them: ${lost}`,
         hint: msg`Restore the recovery kit of this cluster${suggest('restore-kit')}, take the tokens from the hosts${suggest('reclaim')}, or remove them from keptSecurity.`,
       });
-    if (!dates?.cannotIssue || !secret?.files.some(({ path }) => path.endsWith('/agent.pem'))) continue;
+    const own = secret?.files.find(({ path }) => path.endsWith('/agent.pem'));
+    if (!dates?.cannotIssue || own === undefined || isFromNextCa(own)) continue;
     const supplied = dates.supplied?.get(node);
     // No step needs the certificate of a host that the plan leaves out.
     if (supplied === undefined && found?.reachable !== true) continue;
@@ -55,7 +57,7 @@ export function keptSecurityIssues(
       supplied === undefined &&
       found?.reachable === true &&
       found.workdir.files.some(({ path }) => path.endsWith('/agent.pem'));
-    const issue = msg`Have your CA issue a certificate, import it${suggest('supply-certificate', node)}, and apply. Or import the CA with its key${suggest('import-ca')}. If that key is lost, restore a snapshot into a new cluster.`;
+    const issue = msg`Have your CA issue a certificate, import it${suggest('supply-certificate', node)}, and apply. Or import the CA with its key${suggest('import-ca')}. If that key is lost, replace the CA${suggest('rotate-ca')}.`;
     if (supplied?.due !== false)
       builder.issue({
         severity: supplied === undefined ? 'blocker' : 'warning',

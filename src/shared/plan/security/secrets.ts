@@ -1,7 +1,6 @@
 /** Plans secrets: the non-secret information that a plan uses, its blockers, and the files that contain secrets. */
 
 import {
-  CA_CERTIFICATE,
   type DesiredNode,
   freshTemplateOf,
   GOSSIP_KEY,
@@ -11,6 +10,7 @@ import {
   secretPlaceholder,
   templateOf,
 } from '../../desired/index.js';
+import { TRUSTED } from '../../desired/next-ca.js';
 import { FORMER_CA } from '../../desired/tls.js';
 import { sha256Hex } from '../../digest.js';
 import { commandLine } from '../../shell/quote.js';
@@ -24,6 +24,7 @@ import { fileAt } from '../host/files.js';
 import { type HostInput, securedParts } from '../host/steps.js';
 import type { IssueCode } from '../issue-codes.js';
 import { isSkipped } from '../skipped.js';
+import { caFileOf, replacesCa } from './ca-progress.js';
 import { type CertificateDates, caIssue } from './certificate-dates.js';
 import { keptSecurityIssues } from './kept.js';
 import type { LegacyTokens } from './legacy-tokens.js';
@@ -44,6 +45,8 @@ export interface PlanSecrets {
    * The requested change: a new gossip key, or a new management token to replace a lost one. A plan that cannot make it reports an issue.
    */
   readonly asked?: 'rotate' | 'reset-acl';
+  /** A new CA is requested. Without this, a plan still continues a replacement that has begun. */
+  readonly replaceCa?: boolean;
   /** The requested rotation of an application's token. */
   readonly rotation?: Rotation;
   /** Undefined if the cluster cannot have legacy tokens, or is not being upgraded to a version without them. */
@@ -139,11 +142,11 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
   // An outdated store would restore a key that was replaced, perhaps because it had leaked.
   if (needsKey && key !== undefined && known[0] !== undefined && !known.includes(key))
     block('other-key', OTHER_KEY.message, OTHER_KEY.hint, node.host);
-  const ca = secret.files.find((file) => file.template === secretPlaceholder(CA_CERTIFICATE));
+  const ca = caFileOf(node);
   const have = ca === undefined ? undefined : there(ca.path)?.sha256;
   if (ca === undefined || have === undefined) return;
-  const kept = secrets.digest(ca.template);
-  if (kept === undefined)
+  const stored = [...Object.values(TRUSTED), secretPlaceholder(FORMER_CA)].map((one) => secrets.digest(one));
+  if (secrets.digest(TRUSTED.old) === undefined)
     block(
       'secrets-missing',
       msg`this host has a certificate from the cluster’s CA, and this computer does not have that CA`,
@@ -151,7 +154,7 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
       node.host,
     );
   // An empty file is damaged, and names no other CA.
-  else if (![kept, secrets.digest(secretPlaceholder(FORMER_CA)), sha256Hex('')].includes(have))
+  else if (![...stored, sha256Hex('')].includes(have))
     block(
       'other-ca',
       msg`the agent on this host trusts a different CA than the one stored for this cluster; certificates from the stored CA would disconnect it`,
@@ -185,7 +188,7 @@ export function secretIssues(
   const usesStoredCa = topology.hosts.some(
     ({ name, runtime }) => placed.has(name) && runtime?.tls === undefined,
   );
-  if (topology.secure.tls && usesStoredCa) caIssue(builder, secrets.certificates);
+  if (topology.secure.tls && usesStoredCa && !replacesCa(secrets)) caIssue(builder, secrets.certificates);
   for (const node of nodes) missingSecrets(node, facts, secrets, block);
   keptSecurityIssues(builder, nodes, facts, (name) => isStored(secrets, name), secrets.certificates);
   for (const { host, address, hostKey } of secrets.newcomers ?? [])

@@ -161,7 +161,6 @@ describe('TLS', () => {
     await expect(supply({ ...own, key: ca.key })).rejects.toThrow('does not match');
     await supply(await issued(ca));
     expect(lacking()).toEqual(['docker03']);
-    await expect(secrets.importCa(await makeCa('other'))).rejects.toThrow('already has a CA');
     await secrets.importCa(ca);
     await secrets.make();
     expect(lacking()).toEqual([]);

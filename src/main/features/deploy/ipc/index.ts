@@ -78,6 +78,7 @@ export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: 
 /** Returns the change that the user has asked for. */
 function changeOf({
   rotate,
+  rotateCa,
   resetAcl,
   restart,
   installDocker,
@@ -92,6 +93,7 @@ function changeOf({
     options.limit !== undefined &&
     (restart !== undefined ||
       rotate === true ||
+      rotateCa === true ||
       resetAcl === true ||
       gone !== undefined ||
       image !== undefined)
@@ -102,6 +104,7 @@ function changeOf({
     return { kind: 'recover', options: { gone, at: new Date().toISOString(), snapshot: options.snapshot } };
   if (restart !== undefined) return { kind: 'restart', request: { ...restart, snapshot: options.snapshot } };
   if (resetAcl === true) return { kind: 'reset-acl' };
+  if (rotateCa === true) return { kind: 'rotate', secrets: rotate === true ? ['gossip', 'ca'] : ['ca'] };
   return rotate === true ? { kind: 'rotate' } : { kind: 'apply', options };
 }
 

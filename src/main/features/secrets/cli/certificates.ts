@@ -23,11 +23,15 @@ export interface CaOptions extends VaultOptions {
 export async function importOwnCa(app: App, file: string, options: CaOptions): Promise<number> {
   const topology = await loadTopology(file);
   const { secrets } = await app.cluster();
-  const ends = await secrets.importCa(topology, [
+  const { ends, pending } = await secrets.importCa(topology, [
     await readSmall(options.cert),
     await readSmall(options.key),
   ]);
   if (app.json) app.result<'secrets ca'>({ ca: options.cert, ends });
+  else if (pending)
+    app.out.line(
+      msg`The new CA is valid until ${dateText(ends, app.language)}. Apply to replace the current one.`,
+    );
   else
     app.out.line(
       msg`${topology.name} uses this CA, which is valid until ${dateText(ends, app.language)}. Its key is in the vault.`,

@@ -25,7 +25,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     document: Argument,
     description: Message,
     load: () => Promise<Change>,
-  ): void => {
+  ): Command =>
     vaultOptions(program.command(name))
       .description(description.template)
       .addArgument(document)
@@ -36,13 +36,12 @@ export function addSecretCommands(program: Command, act: Act): void {
       .option(...VERBOSE)
       .option(...JSON_LINES)
       .action(lazily(act, load));
-  };
   change(
     'rotate',
     documentArgument(),
     msg`Rotate the gossip key of a secured cluster without restarting agents`,
     async () => (await import('./rotate.js')).rotate,
-  );
+  ).option('--ca', msg`Replace the CA and all certificates instead, with a rolling restart`.template);
   change(
     'acl-reset',
     documentArgument('<file>'),
@@ -100,7 +99,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     .action(lazily(act, async () => (await import('./commands.js')).writeScrapeCredentials));
   vaultOptions(secrets.command('ca'))
     .description(
-      msg`Use your own CA for the cluster’s certificates; run before TLS is first applied`.template,
+      msg`Use your own CA for the cluster’s certificates; the next apply replaces an existing one`.template,
     )
     .addArgument(documentArgument())
     .requiredOption('--cert <pem>', msg`CA certificate`.template)

@@ -72,7 +72,7 @@ export function secretHandlers(cluster: ClusterOperations, tasks: Tasks, dialogs
     'secrets:ca': async ({ text }) => {
       const topology = topologyOf(text);
       const files = await choosePems(topology);
-      return files && { ends: await secrets.importCa(topology, files) };
+      return files && (await secrets.importCa(topology, files));
     },
     'secrets:supply': async ({ text, node }) => {
       const topology = topologyOf(text);

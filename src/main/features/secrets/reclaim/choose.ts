@@ -9,6 +9,7 @@ import {
   tlsPaths,
 } from '../../../../shared/desired/index.js';
 import { keptTokensOf } from '../../../../shared/desired/kept-security.js';
+import { CA_CERTIFICATE_NEXT } from '../../../../shared/desired/next-ca.js';
 import { FORMER_CA } from '../../../../shared/desired/tls.js';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
 import { groupBy } from '../../../../shared/group-by.js';
@@ -16,8 +17,9 @@ import { type Message, msg, nameList, suggest } from '../../../../shared/text/in
 import { allNodes } from '../../../../shared/topology/index.js';
 import { keptSettingsOf } from '../../../../shared/topology/kept-security.js';
 import type { Topology } from '../../../../shared/topology/types.js';
-import { certificatesFor } from '../../../cluster/secrets/certificates.js';
+import { certificatesFor, trustedCas } from '../../../cluster/secrets/certificates.js';
 import { GOSSIP_GENERATION } from '../../../cluster/secrets/history.js';
+import { withoutNextCa } from '../../../cluster/secrets/next-ca.js';
 import {
   certificatesIn,
   isTrusted,
@@ -73,20 +75,32 @@ function gossipChanges({ workdir }: Topology, hosts: readonly HostSecrets[], val
   };
 }
 
+/**
+ * Returns the CA file that suits all hosts, then the one that it replaces on some; empty if there is none. An unfinished replacement leaves
+ * two: the old CA and both, or both and the new one. The later of them is taken.
+ */
+function inCommon(files: readonly string[]): readonly string[] {
+  if (files.length < 2) return files;
+  const [one = '', both = '', more] = files.toSorted((a, b) => a.length - b.length);
+  if (more !== undefined || certificatesIn(one).length === 0) return [];
+  if (both.startsWith(one)) return [both, one];
+  return both.endsWith(one) ? [one, both] : [];
+}
+
 /** Takes the CA's certificate. No host has its key, so a stored one stays only if it fits. */
 function caChanges({ workdir }: Topology, hosts: readonly HostSecrets[], stored: Stored): Changes {
   const { values, formerCaKeys } = stored;
   const groups = byValue(hosts, 'ca');
-  const [ca = '', other] = groups.keys();
-  if ([...groups.keys()].every((one) => one === values[CA_CERTIFICATE] || one === values[FORMER_CA]))
-    return {};
+  const known = [values[CA_CERTIFICATE], values[FORMER_CA], values[CA_CERTIFICATE_NEXT], trustedCas(values)];
+  if ([...groups.keys()].every((one) => known.includes(one))) return {};
+  const [ca = '', former = null] = inCommon([...groups.keys()]);
   const path = tlsPaths(secretDirectory(workdir)).ca;
-  if (other !== undefined || certificatesIn(ca).length === 0)
+  if (certificatesIn(ca).length === 0)
     throw new RaftyardError('conflict', msg`the hosts have no valid CA in common: ${groupsOf(groups)}`, {
       hint: msg`Give every host the same ${path}, with each CA that has signed an agent’s certificate, and try again.`,
     });
   const key = [values[CA_KEY] ?? '', ...formerCaKeys].find((one) => signerIn(ca, keyIn(one)) !== undefined);
-  return { [CA_CERTIFICATE]: ca, [CA_KEY]: key ?? null };
+  return { ...withoutNextCa(values), [CA_CERTIFICATE]: ca, [CA_KEY]: key ?? null, [FORMER_CA]: former };
 }
 
 /** Takes the agents' certificates, which cannot be issued again without the CA's key. A stored one that lasts longer stays. */

@@ -44,7 +44,7 @@ export function remainingAfter(
     .sort();
   const ca = {
     message: msg`No host has the CA’s key. Without it, Raftyard cannot issue certificates for new servers, or renew the present ones, of which the first expires at ${utcText(ends ?? '')}`,
-    hint: msg`Restore a recovery kit that has it, however old${suggest('replace-kit')}, or import it${suggest('import-ca')}. If it is lost, restore a snapshot into a new cluster before that date.`,
+    hint: msg`Restore a recovery kit that has it, however old${suggest('replace-kit')}, or import it${suggest('import-ca')}. If it is lost or exposed, replace the CA${suggest('rotate-ca')}.`,
   };
   return [
     ...(topology.secure.acl ? [tokens] : []),

@@ -133,7 +133,7 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
           leftSection={<FileKey size={13} />}
           disabled={!valid}
           onClick={importCa}
-          title={say(msg`Issues certificates from your own CA. Available only before TLS is first applied.`)}
+          title={say(msg`Issues certificates from your own CA. The next apply replaces the current one.`)}
           data-testid="own-ca"
         />
       )}
