@@ -262,6 +262,7 @@ export function applyOptions(): PlanOptionsInput {
     recover: _gone,
     image: _later,
     rotate: _key,
+    rotateCa: _ca,
     resetAcl: _tokens,
     replaceAll: _secrets,
     restart: _agents,

@@ -26,6 +26,12 @@ export interface Written {
   readonly last: ReadonlyMap<string, string>;
 }
 
+/** Returns the IDs of the steps so far that no other step needs. */
+export function lastSteps({ steps }: Pick<Written, 'steps'>): readonly string[] {
+  const needed = new Set(steps.flatMap(({ needs }) => needs));
+  return steps.flatMap(({ id }) => (needed.has(id) ? [] : id));
+}
+
 /** Initial state, before the first phase. */
 export const NOTHING: Written = { steps: [], issues: [], last: new Map() };
 

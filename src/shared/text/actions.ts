@@ -48,6 +48,7 @@ const COMMANDS = {
   'revoke-privileged': 'raftyard rotate --all --revoke privileged',
   rotate: 'raftyard rotate',
   'rotate-all': 'raftyard rotate --all',
+  'rotate-ca': 'raftyard rotate --ca',
   'snapshot-list': 'raftyard snapshot list FILE',
   'snapshot-restore': 'raftyard snapshot restore FILE *',
   'snapshot-restore-other': 'raftyard snapshot restore OTHER-FILE *',

@@ -183,6 +183,7 @@ export async function applyPlan(
     applications,
     snapshots,
     notes: [],
+    connectRotated: new Set(),
     absent: new Set(),
     clients: new Set(
       plan.steps.flatMap(({ node, action }) =>
@@ -328,17 +329,9 @@ export async function applyPlan(
             : []),
         ]);
         const failure = journal.failure?.text ?? recorder?.failure;
-        const notes = [
-          ...(ended.notes ?? []),
-          ...(clock.notes ?? []),
-          ...(failure === undefined ? [] : [failure]),
-        ];
-        return withSavedSnapshots(
-          { ...ended, ...(notes.length > 0 && { notes }) },
-          plan,
-          snapshots,
-          topology.datacenters,
-        );
+        const more = [...(clock.notes ?? []), ...(failure === undefined ? [] : [failure])];
+        const notes = more.length === 0 ? {} : { notes: [...(ended.notes ?? []), ...more] };
+        return withSavedSnapshots({ ...ended, ...notes }, plan, snapshots, topology.datacenters);
       },
     );
     emit({ type: 'summary', summary });

@@ -49,8 +49,8 @@ export type Change =
   | { readonly kind: 'install-docker' }
   /** Restarts agents as their hosts have them. `confirmed`: the caller has already asked for a production cluster's name. */
   | { readonly kind: 'restart'; readonly request: RestartRequest; readonly confirmed?: true }
-  /** Rotates the gossip key. `all`: replaces every secret, and revokes the tokens with these accessor IDs. */
-  | { readonly kind: 'rotate'; readonly all?: Pick<Exposure, 'revoke'> }
+  /** Replaces the gossip key, or these secrets. `all`: replaces every secret, and revokes the tokens with these accessor IDs. */
+  | { readonly kind: 'rotate'; readonly secrets?: readonly ('gossip' | 'ca')[]; readonly all?: Pick<Exposure, 'revoke'> }
   /** Creates a new management token and all missing tokens. */
   | { readonly kind: 'reset-acl' }
   /** Gives the remaining servers of a datacenter without quorum a new list of voters. */
@@ -75,6 +75,12 @@ export const replacesAll = (change: Change): boolean => change.kind === 'rotate'
 const rotationOf = (change: Change): Rotation | undefined =>
   change.kind === 'apply' ? change.options.rotation : undefined;
 
+/** Returns whether a change asks for a new gossip key or CA on its own. */
+const replaces = (change: Change, secret: 'gossip' | 'ca'): boolean =>
+  change.kind === 'rotate' && change.all === undefined && (change.secrets ?? ['gossip']).includes(secret);
+
+const revokedBy = (change: Change): readonly string[] => (change.kind === 'rotate' && change.all?.revoke) || [];
+
 /** Rejects a change of keys that the document does not use. @throws RaftyardError usage */
 export function refuseChange(topology: Topology, change: Change): void {
   const { secure, name } = topology;
@@ -83,9 +89,13 @@ export function refuseChange(topology: Topology, change: Change): void {
   if (rotation !== undefined) applicationNamed(topology, rotation.application);
   if (replacesAll(change) && !hasSecrets(topology))
     throw new RaftyardError('usage', msg`${name} uses no secrets`);
-  if (kind === 'rotate' && !replacesAll(change) && !secure.gossip)
+  if (replaces(change, 'gossip') && !secure.gossip)
     throw new RaftyardError('usage', msg`${name} has no gossip key to rotate`, {
       hint: msg`Set secure.gossip to true in the document, and apply it first.`,
+    });
+  if (replaces(change, 'ca') && !secure.tls)
+    throw new RaftyardError('usage', msg`${name} has no CA to replace`, {
+      hint: msg`Set secure.tls to true in the document, and apply it first.`,
     });
   if ((kind === 'reset-acl' || rotation !== undefined) && !secure.acl)
     throw new RaftyardError('usage', msg`ACLs are not enabled in ${name}`, {
@@ -138,16 +148,13 @@ export function planChange(
     ...(rotation === undefined ? {} : { rotation }),
     ...(secrets?.forPlan() ?? NOTHING_YET),
     ...(legacy === undefined ? {} : { legacy }),
+    ...(replaces(change, 'ca') && { replaceCa: true }),
   };
-  const replacing =
-    secrets === null || change.kind === 'reset-acl'
-      ? undefined
-      : replacementOf(secrets, change.kind === 'rotate' ? change.all?.revoke : []);
-  if (replacing !== undefined)
-    return planApply(topology, facts, { ...options, secrets: { ...known, ...replacing } });
-  if (change.kind === 'apply') return planApply(topology, facts, { ...options, secrets: known });
-  const rotate = known.rotate || change.kind === 'rotate';
-  return planApply(topology, facts, { ...options, secrets: { ...known, rotate, asked: change.kind } });
+  if (change.kind === 'reset-acl')
+    return planApply(topology, facts, { ...options, secrets: { ...known, asked: change.kind } });
+  const rotating = replaces(change, 'gossip') && ({ rotate: true, asked: 'rotate' } as const);
+  const replacing = secrets && replacementOf(secrets, revokedBy(change));
+  return planApply(topology, facts, { ...options, secrets: { ...known, ...rotating, ...replacing } });
 }
 
 /**
@@ -161,10 +168,12 @@ export async function makeSecretsFor(change: Change, secrets: KeptSecrets, plan?
   if (kind === 'restart' || undoesAdoption(change)) return;
   await secrets?.admit();
   await secrets?.keepRecognized();
-  await secrets?.make({ gossipKey: plan === undefined || !keepsGossipKeys(plan) });
-  if (secrets?.exposure !== undefined && kind !== 'reset-acl')
-    await beginReplacement(secrets, plan, change.kind === 'rotate' ? change.all?.revoke : []);
-  else if (kind === 'rotate') await secrets?.makeNextKey();
+  await secrets?.make({
+    gossipKey: plan === undefined || !keepsGossipKeys(plan),
+    nextCa: replaces(change, 'ca'),
+  });
+  if (replaces(change, 'gossip')) await secrets?.makeNextKey();
+  if (secrets?.exposure !== undefined && kind !== 'reset-acl') await beginReplacement(secrets, plan, revokedBy(change));
   const rotation = rotationOf(change);
   if (rotation?.step === 'begin')
     for (const name of overlappingTokensOf(rotation.application)) await secrets?.overlapToken(name);

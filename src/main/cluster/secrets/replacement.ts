@@ -14,15 +14,16 @@ const union = (a: readonly string[], b: readonly string[]): readonly string[] =>
  */
 export function replacementOf(
   secrets: ClusterSecrets,
-  revoke: readonly string[] = [],
+  revoke: readonly string[],
 ): Partial<PlanSecrets> | undefined {
   const { exposure, topology, hasExposedPending: exposedPending } = secrets;
   if (exposure === undefined) return undefined;
   const { stage } = exposure;
-  const { gossip, acl } = topology.secure;
+  const { gossip, tls, acl } = topology.secure;
   return {
     exposure: { stage, revoke: union(exposure.revoke, revoke), exposedPending },
     ...(stage === 'prepared' && gossip && { rotate: true, asked: 'rotate' }),
+    ...(stage === 'prepared' && tls && { replaceCa: true }),
     ...(stage !== 'rest' && acl && { asked: 'reset-acl' }),
   };
 }
@@ -40,7 +41,7 @@ const handedOver = (plan: Plan | undefined): readonly string[] =>
 export async function beginReplacement(
   secrets: ClusterSecrets,
   plan: Plan | undefined,
-  chosen: readonly string[] = [],
+  chosen: readonly string[],
 ): Promise<void> {
   const exposure = secrets.recordedExposure;
   if (exposure === undefined)
@@ -49,7 +50,8 @@ export async function beginReplacement(
     });
   const revoke = union(exposure.revoke, chosen);
   if (exposure.stage !== 'prepared') return await secrets.recordExposure({ ...exposure, revoke });
-  const { gossip, acl } = secrets.topology.secure;
+  const { gossip, tls, acl } = secrets.topology.secure;
+  if (tls) await secrets.make({ nextCa: true });
   if (gossip) await secrets.makeNextKey();
   await secrets.recordExposure({ ...exposure, revoke, stage: acl ? 'tokens' : 'rest' }, handedOver(plan));
 }

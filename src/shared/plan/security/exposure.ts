@@ -14,7 +14,7 @@ import {
 } from '../../features/secrets/exposure.js';
 import { type Message, msg, nameList, suggest } from '../../text/index.js';
 import { canonicalAddress } from '../../values/index.js';
-import type { PlanBuilder } from '../builder.js';
+import { lastSteps, type PlanBuilder } from '../builder.js';
 import { agentsOf } from '../cluster/migration.js';
 import { type Draft, nodeWorkOf, type Phase } from '../draft.js';
 import type { Facts } from '../facts.js';
@@ -179,12 +179,6 @@ export function exposureIssues(builder: PlanBuilder, draft: Draft): void {
   const others = access?.others.filter((token) => token.usedByAgents || !revoke.includes(token.accessor));
   for (const left of notReplaced(access && others && { ...access, others }))
     builder.issue({ ...left, code: 'not-replaced' });
-}
-
-/** Returns the steps that no other step waits for. */
-function lastSteps({ steps }: Pick<Draft, 'steps'>): readonly string[] {
-  const awaited = new Set(steps.flatMap(({ needs }) => needs));
-  return steps.flatMap(({ id }) => (awaited.has(id) ? [] : id));
 }
 
 const waitsForTokens = ({ options, rollOut }: Draft): boolean =>

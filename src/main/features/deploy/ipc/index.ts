@@ -78,6 +78,7 @@ export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: 
 /** Returns the change that the user has asked for. */
 function changeOf({
   rotate,
+  rotateCa,
   resetAcl,
   replaceAll,
   restart,
@@ -93,6 +94,7 @@ function changeOf({
     options.limit !== undefined &&
     (restart !== undefined ||
       rotate === true ||
+      rotateCa === true ||
       resetAcl === true ||
       replaceAll !== undefined ||
       gone !== undefined ||
@@ -105,6 +107,7 @@ function changeOf({
   if (restart !== undefined) return { kind: 'restart', request: { ...restart, snapshot: options.snapshot } };
   if (replaceAll !== undefined) return { kind: 'rotate', all: replaceAll };
   if (resetAcl === true) return { kind: 'reset-acl' };
+  if (rotateCa === true) return { kind: 'rotate', secrets: rotate === true ? ['gossip', 'ca'] : ['ca'] };
   return rotate === true ? { kind: 'rotate' } : { kind: 'apply', options };
 }
 
