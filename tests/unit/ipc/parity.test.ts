@@ -230,7 +230,15 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   'app env': ['applications:env', { '--host': 'host' }],
   'app check': ['applications:check', { '--host': 'host', '--network': 'network' }],
   'app rotate': ['cluster:plan', { '--finish': 'options.rotation' }],
-  rotate: ['cluster:plan', { '--ca': 'options.rotateCa' }],
+  rotate: [
+    'cluster:plan',
+    {
+      '--ca': 'options.rotateCa',
+      '--all': 'options.replaceAll',
+      '--revoke': 'options.replaceAll',
+      '--new-passphrase-file': because('the app asks for the passphrase'),
+    },
+  ],
   'acl-reset': ['cluster:plan'],
   'secrets kit': ['secrets:kit', { '--out': DIALOG }],
   'secrets restore': ['secrets:restore', { '--force': 'replace', '--into': because('the open document') }],

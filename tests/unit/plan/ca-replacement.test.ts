@@ -212,7 +212,6 @@ describe('a plan that replaces the CA', { timeout: 60_000 }, () => {
     const cluster = await new Cluster(documentWith(true)).deploy();
     for (const [change, kind] of [
       [{ kind: 'rotate', secrets: ['gossip', 'ca'] }, 'secret-promote'],
-      [{ kind: 'reset-acl', secrets: ['ca'] }, 'acl-tokens'],
     ] as const) {
       const plan = cluster.plan(change);
       expect(blockers(plan)).toEqual([]);

@@ -50,7 +50,11 @@ export type Change =
   /** Restarts agents as their hosts have them. `confirmed`: the caller has already asked for a production cluster's name. */
   | { readonly kind: 'restart'; readonly request: RestartRequest; readonly confirmed?: true }
   /** Replaces the gossip key, or these secrets. `all`: replaces every secret, and revokes the tokens with these accessor IDs. */
-  | { readonly kind: 'rotate'; readonly secrets?: readonly ('gossip' | 'ca')[]; readonly all?: Pick<Exposure, 'revoke'> }
+  | {
+      readonly kind: 'rotate';
+      readonly secrets?: readonly ('gossip' | 'ca')[];
+      readonly all?: Pick<Exposure, 'revoke'>;
+    }
   /** Creates a new management token and all missing tokens. */
   | { readonly kind: 'reset-acl' }
   /** Gives the remaining servers of a datacenter without quorum a new list of voters. */
@@ -79,7 +83,8 @@ const rotationOf = (change: Change): Rotation | undefined =>
 const replaces = (change: Change, secret: 'gossip' | 'ca'): boolean =>
   change.kind === 'rotate' && change.all === undefined && (change.secrets ?? ['gossip']).includes(secret);
 
-const revokedBy = (change: Change): readonly string[] => (change.kind === 'rotate' && change.all?.revoke) || [];
+const revokedBy = (change: Change): readonly string[] =>
+  (change.kind === 'rotate' && change.all?.revoke) || [];
 
 /** Rejects a change of keys that the document does not use. @throws RaftyardError usage */
 export function refuseChange(topology: Topology, change: Change): void {
@@ -173,7 +178,8 @@ export async function makeSecretsFor(change: Change, secrets: KeptSecrets, plan?
     nextCa: replaces(change, 'ca'),
   });
   if (replaces(change, 'gossip')) await secrets?.makeNextKey();
-  if (secrets?.exposure !== undefined && kind !== 'reset-acl') await beginReplacement(secrets, plan, revokedBy(change));
+  if (secrets?.exposure !== undefined && kind !== 'reset-acl')
+    await beginReplacement(secrets, plan, revokedBy(change));
   const rotation = rotationOf(change);
   if (rotation?.step === 'begin')
     for (const name of overlappingTokensOf(rotation.application)) await secrets?.overlapToken(name);

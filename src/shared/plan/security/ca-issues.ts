@@ -94,7 +94,11 @@ export function reportCaConsequences(builder: PlanBuilder, { topology, nodes, op
       message: msg`RPC needs no certificate on ${nameList(open.map(({ node }) => node))}, so a new CA keeps nobody out`,
       hint: msg`Remove verifyIncoming from keptSecurity, and apply the document.`,
     });
-  if (options.secrets?.replaceCa === true && options.secrets.exposure === undefined && options.secrets.digest(TRUSTED.new) !== undefined)
+  if (
+    options.secrets?.replaceCa === true &&
+    options.secrets.exposure === undefined &&
+    options.secrets.digest(TRUSTED.new) !== undefined
+  )
     builder.issue({
       severity: 'warning',
       code: 'ca-pending',

@@ -41,10 +41,22 @@ export function addSecretCommands(program: Command, act: Act): void {
     documentArgument(),
     msg`Rotate the gossip key without restarting agents, or replace the CA or all secrets`,
     async () => (await import('./rotate.js')).rotate,
-  ).option('--ca', msg`Replace the CA and all certificates instead, with a rolling restart`.template)
-    .option('--all', msg`Replace the passphrase, all tokens, the gossip key and the CA, after a leak`.template)
-    .option('--revoke <token>', msg`With --all, also revoke tokens that Raftyard did not create: an accessor ID, privileged or all (repeatable)`.template, (token: string, earlier: readonly string[] = []): string[] => [...earlier, token])
-    .option('--new-passphrase-file <file>', msg`With --all, a file containing the new passphrase; must be readable only by you`.template);
+  )
+    .option('--ca', msg`Replace the CA and all certificates instead, with a rolling restart`.template)
+    .option(
+      '--all',
+      msg`Replace the passphrase, all tokens, the gossip key and the CA, after a leak`.template,
+    )
+    .option(
+      '--revoke <token>',
+      msg`With --all, also revoke tokens that Raftyard did not create: an accessor ID, privileged or all (repeatable)`
+        .template,
+      (token: string, earlier: readonly string[] = []): string[] => [...earlier, token],
+    )
+    .option(
+      '--new-passphrase-file <file>',
+      msg`With --all, a file containing the new passphrase; must be readable only by you`.template,
+    );
   change(
     'acl-reset',
     documentArgument('<file>'),
