@@ -8,7 +8,10 @@ import { saveSnapshot } from '../../src/main/cluster/snapshots/save.js';
 import { scrapeCredentials } from '../../src/main/features/secrets/prometheus.js';
 import { planRestore, restoreSnapshot } from '../../src/main/features/snapshots/restore.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
+import { readSnapshot } from '../../src/main/store/snapshots/index.js';
+import { applicationToken } from '../../src/shared/capabilities/applications/desired/acl.js';
 import { agentToken, MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
+import { ArchivedCredentials } from '../../src/shared/snapshots/archived-credentials.js';
 import { english } from '../../src/shared/text/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
@@ -19,7 +22,10 @@ import { applyTo, bareHosts, planFor, rangeDocument, rootScript, sharedContext, 
 
 const folder = temporaryFolder('raftyard-tokens-');
 const file = (): string => join(folder, `${randomUUID()}.snap`);
+const HOUR = 3600_000;
 const APP = randomUUID();
+/** A user's token that is revoked after the first snapshot. */
+const LAPTOP = { accessor: randomUUID(), secret: randomUUID(), description: 'laptop' };
 
 describe('the tokens of a secured cluster', () => {
   beforeEach(afterEarlierSteps);
@@ -29,11 +35,23 @@ describe('the tokens of a secured cluster', () => {
   let secrets: ClusterSecrets;
   let first: string;
   let prometheus: string;
+  /** The secrets of Raftyard's tokens in the first snapshot. */
+  let inFirst: readonly string[];
 
   /** One server, and a client on each of these hosts. */
   const withClients = (clients: Readonly<Record<string, string>>): Topology => ({
     ...three,
     snapshotToken: true,
+    applications: [
+      {
+        name: 'shop',
+        hosts: ['docker01'],
+        services: ['shop'],
+        keys: { read: [], write: ['shop/'] },
+        locks: false,
+        readAgent: false,
+      },
+    ],
     datacenters: three.datacenters.map(({ name, nodes }) => ({
       name,
       nodes: nodes.flatMap((node, index) => {
@@ -54,10 +72,8 @@ describe('the tokens of a secured cluster', () => {
   const restore = async (archive: string) => {
     const context = sharedContext(topology);
     const planned = await planRestore(topology, archive, undefined, context, secrets);
-    return await restoreSnapshot(topology, planned, context, secrets, {
-      onPart: () => undefined,
-      before: file(),
-    });
+    const options = { onPart: () => undefined, before: file() };
+    return { ...planned, ...(await restoreSnapshot(topology, planned, context, secrets, options)) };
   };
   const scrapeToken = async (): Promise<string> =>
     (await scrapeCredentials(topology, sharedContext(topology), secrets, false)).at(-1)?.content.trim() ?? '';
@@ -110,10 +126,25 @@ describe('the tokens of a secured cluster', () => {
         { accessor: randomUUID(), secret: APP, description: 'app', policies: ['app'] },
         false,
       );
+      const role = JSON.stringify({ Name: 'admins', Policies: [{ Name: 'global-management' }] });
+      await curl('docker01', secrets.value(MANAGEMENT_TOKEN), `-X PUT -d '${role}' /v1/acl/role`);
+      await api.aclPutToken({ ...LAPTOP, policies: [], roles: ['admins'] }, false);
+      await api.aclCreateExpiring({ accessor: randomUUID(), description: 'guest', policies: ['app'] }, HOUR);
     });
     prometheus = await scrapeToken();
+    inFirst = [...stored(), prometheus];
     first = (await saveSnapshot(topology, { out: file() }, sharedContext(topology), secrets)).path;
   }, 400_000);
+
+  it('are read from a snapshot, except those that have expired', async () => {
+    const at = async (now: number) => {
+      const credentials = new ArchivedCredentials(now);
+      await readSnapshot(first, undefined, { credentials });
+      return credentials.tokens.filter(({ description }) => description === 'guest');
+    };
+    expect(await at(Date.now())).toMatchObject([{ privileged: false }]);
+    expect(await at(Date.now() + HOUR)).toEqual([]);
+  });
 
   it('are replaced for a node that moves to another machine', async () => {
     const old = secrets.value(agentToken('web1'));
@@ -141,7 +172,22 @@ describe('the tokens of a secured cluster', () => {
   }, 240_000);
 
   it('survive the restore of a snapshot from before the reset and the move', async () => {
-    expect(await restore(first)).toMatchObject({ tokens: false, notes: [] });
+    await asking(topology, 'docker01', secrets.token(MANAGEMENT_TOKEN), (api) =>
+      api.aclDeleteToken(LAPTOP.accessor),
+    );
+    const { oldCredentials, ...restored } = await restore(first);
+    expect(restored).toMatchObject({ tokens: false, notes: [] });
+    expect(oldCredentials).toEqual({
+      replacedTokens: inFirst.map(() =>
+        expect.objectContaining({ description: expect.stringMatching(/^Raftyard/) }),
+      ),
+      otherTokens: [{ accessor: LAPTOP.accessor, description: 'laptop', privileged: true }],
+      connectRoot: null,
+      unknown: [],
+    });
+    expect(await valid([...inFirst, LAPTOP.secret])).toEqual([...inFirst.map(() => false), true]);
+    const shop = secrets.value(applicationToken('shop'));
+    expect(await curl('docker01', shop, '-X PUT -d 1 /v1/kv/shop/a')).toContain('true');
     await works();
   }, 240_000);
 
@@ -152,7 +198,10 @@ describe('the tokens of a secured cluster', () => {
       Object.fromEntries(secrets.names.map((name) => [clusterPrefix(topology.id) + name, null])),
     );
     await apply();
-    const { notes } = await restore(saved.path);
+    const { notes, oldCredentials } = await restore(saved.path);
+    expect(oldCredentials.connectRoot).toMatch(/^[\da-f:]+$/);
+    expect(await valid([prometheus])).toEqual([false]);
+    prometheus = await scrapeToken();
     expect(notes.map((note) => english(note))).toEqual([expect.stringContaining('new certificate: web1')]);
     await works();
   }, 400_000);

@@ -70,7 +70,7 @@ export interface AclApi {
   aclToken(accessor: string, from?: OtherDatacenter): Promise<AclTokenAnswer | null>;
   /** Reads the token used for the request; null if Consul does not know it. */
   aclSelf(): Promise<AclTokenAnswer | null>;
-  aclTokens(): Promise<z.output<typeof tokensAnswer>>;
+  aclTokens(from?: OtherDatacenter): Promise<z.output<typeof tokensAnswer>>;
   aclPutToken(token: AclTokenSpec, exists: boolean): Promise<void>;
   /** Creates a token that Consul deletes after `ttlMs`. Returns when that is; null if this Consul ignores the limit (before 1.5). */
   aclCreateExpiring(token: Omit<AclTokenSpec, 'services' | 'local'>, ttlMs: number): Promise<string | null>;
@@ -149,7 +149,7 @@ export function aclMethods({ send, get, put, write, read, refuse }: Requester): 
         return null;
       return response.status === 200 ? read(tokenAnswer, path, response) : refuse(path, response);
     },
-    aclTokens: () => get(tokensAnswer, '/v1/acl/tokens'),
+    aclTokens: (from) => get(tokensAnswer, `/v1/acl/tokens${datacenterQuery(from)}`),
     async aclPutToken(token, exists) {
       const { accessor, secret, description, policies, local = false } = token;
       const body = JSON.stringify({

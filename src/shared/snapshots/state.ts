@@ -3,6 +3,8 @@
  * Source: https://github.com/hashicorp/consul/blob/main/agent/consul/fsm/snapshot.go
  */
 import { Decoder } from '@msgpack/msgpack';
+import { ArchivedCredentials } from './archived-credentials.js';
+import { inside, textOf } from './record-fields.js';
 import { valueEnd } from './value-end.js';
 
 /** Consul's message types by number, named as by `consul snapshot inspect`; those that no snapshot has are left out. */
@@ -48,8 +50,6 @@ const MAX_RECORD = 16 << 20;
 /** Marks types that older servers may ignore. */
 const IGNORABLE = 0x80;
 
-const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
-
 const newDecoder = (): Decoder =>
   new Decoder({
     // Consul writes texts and binary values alike.
@@ -63,9 +63,6 @@ const newDecoder = (): Decoder =>
     },
   });
 
-const textOf = (value: unknown): string | undefined =>
-  value instanceof Uint8Array ? UTF8.decode(value) : undefined;
-
 const joined = (first: Uint8Array, second: Uint8Array): Uint8Array => {
   if (first.length === 0) return second;
   const both = new Uint8Array(first.length + second.length);
@@ -73,9 +70,6 @@ const joined = (first: Uint8Array, second: Uint8Array): Uint8Array => {
   both.set(second, first.length);
   return both;
 };
-
-const inside = (value: unknown, key: string): unknown =>
-  (value as Readonly<Record<string, unknown>> | null | undefined)?.[key];
 
 export interface ArchivedKey {
   readonly key: string;
@@ -112,8 +106,11 @@ export class RecordCounter {
   #hasHeader = false;
   #readable = true;
 
-  /** @param onKey receives each key; they are complete only if {@link counts} is not null at the end */
-  constructor(readonly onKey?: (key: ArchivedKey) => void) {}
+  /** What `onKey` and `credentials` receive is complete only if {@link counts} is not null at the end. */
+  constructor(
+    readonly onKey?: (key: ArchivedKey) => void,
+    readonly credentials?: ArchivedCredentials,
+  ) {}
 
   add(piece: Uint8Array): void {
     if (!this.#readable) return;
@@ -152,8 +149,9 @@ export class RecordCounter {
     const number = (bytes[from] ?? 0) & ~IGNORABLE;
     const type = TYPES[number] ?? `type ${number}`;
     this.#counts.set(type, (this.#counts.get(type) ?? 0) + 1);
-    const decodes =
-      type === 'KVS'
+    const decodes = ArchivedCredentials.TYPES.has(type)
+      ? this.credentials !== undefined
+      : type === 'KVS'
         ? this.onKey !== undefined
         : (type === 'Register' || type === 'ConnectCAConfig') && end - from <= MAX_SERVICE;
     if (decodes) this.#learn(type, bytes.subarray(from + 1, end));
@@ -171,6 +169,10 @@ export class RecordCounter {
       const key = archivedKey(record);
       if (key === null) this.#readable = false;
       else this.onKey?.(key);
+      return;
+    }
+    if (ArchivedCredentials.TYPES.has(type)) {
+      this.credentials?.add(type, record);
       return;
     }
     const service = textOf(inside(inside(record, 'Service'), 'Service'));

@@ -1,6 +1,7 @@
 /** Messages about restores and restore drills. */
 import type { Gap } from '../reading.js';
 import { ago, dateTimeText, type Language, type Message, msg } from '../text/index.js';
+import { type CredentialsNote, credentialsText } from './credentials-text.js';
 import { keyCountOf, keyCountText, reasonText, STALE_NOTE } from './label.js';
 import type { DrillReport, PlannedRestore, Restored } from './types.js';
 
@@ -19,10 +20,14 @@ interface Target {
 /** Describes the data that a restore replaces and the snapshot that replaces it. @param cluster the target of the restore */
 export function restoreText(
   cluster: Target,
-  { datacenter, consul, content, record, to, mayLoseToken, otherCluster }: PlannedRestore,
+  { datacenter, consul, content, record, to, mayLoseToken, otherCluster, oldCredentials }: PlannedRestore,
   now: number,
   language: Language,
-): { readonly lines: readonly Message[]; readonly notes: readonly Message[] } {
+): {
+  readonly lines: readonly Message[];
+  readonly notes: readonly Message[];
+  readonly credentials: readonly CredentialsNote[];
+} {
   const of = record?.cluster;
   const keys = keyCountOf(content);
   const reason = record === null ? undefined : reasonText(record);
@@ -30,6 +35,7 @@ export function restoreText(
     ({ name, nodes }) => name === datacenter && nodes.some(({ role }) => role === 'client'),
   );
   return {
+    credentials: credentialsText(oldCredentials, cluster.secure.tls),
     lines: [
       record === null
         ? msg`Snapshot with index ${content.index}.`

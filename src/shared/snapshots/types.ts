@@ -97,6 +97,26 @@ export interface Receiver {
   readonly hostKey: string;
 }
 
+/** An ACL token, without its secret. */
+export interface NamedToken {
+  readonly accessor: string;
+  readonly description: string;
+  /** It may change ACLs, the Raft configuration or the keyrings. */
+  readonly privileged: boolean;
+}
+
+/** Credentials that are in a snapshot, but no longer in the cluster. Privileged tokens come first. */
+export interface OldCredentials {
+  /** Raftyard's tokens, which the restore revokes again; null if unknown. */
+  readonly replacedTokens: readonly NamedToken[] | null;
+  /** Tokens that become valid again; null if unknown. */
+  readonly otherTokens: readonly NamedToken[] | null;
+  /** ID of a Connect CA root that becomes active again; null if there is none, or if `unknown` says so. */
+  readonly connectRoot: string | null;
+  /** What could not be compared, and why. */
+  readonly unknown: readonly Message[];
+}
+
 /** A restore that has passed all checks. */
 export interface PlannedRestore {
   readonly archive: string;
@@ -112,6 +132,7 @@ export interface PlannedRestore {
   readonly mayLoseToken?: boolean;
   /** For a cluster that is connected by address: the archive is not of the cluster that answers. */
   readonly otherCluster?: boolean;
+  readonly oldCredentials: OldCredentials;
 }
 
 /** Result of a restore. */

@@ -77,6 +77,7 @@ const use: Partial<Fakes> = {
     content: await readSnapshot(archive),
     record: null,
     to: null,
+    oldCredentials: { replacedTokens: [], otherTokens: [], connectRoot: null, unknown: [] },
   }),
   restoreSnapshot: async (_topology, _planned, _context, secrets, { before }) => {
     tokens.push(secrets?.token(MANAGEMENT_TOKEN));

@@ -26,6 +26,12 @@ const document = join(folder, 'shop.raftyard');
 writeFileSync(document, serialiseTopology(topology));
 
 const ON_HOST = 'docker01:2026-12-21T03-04-05Z.snap';
+const OLD = {
+  replacedTokens: [{ accessor: 'a-1', description: 'Raftyard: management', privileged: true }],
+  otherTokens: [{ accessor: 'b-2', description: 'laptop', privileged: true }],
+  connectRoot: '0a:1b',
+  unknown: [],
+};
 let onHosts: readonly StoredSnapshot[] = [];
 const deleted: string[] = [];
 const restores: string[] = [];
@@ -48,6 +54,7 @@ const services = fakeServices({
     content: await readSnapshot(archive),
     record: null,
     to: { node: 'consul01', host: 'docker01', address: '192.0.2.1', hostKey: 'SHA256:key' },
+    oldCredentials: OLD,
   }),
   restoreSnapshot: async (_topology, { archive }, { signal }, _secrets, { onSend }) => {
     restores.push(archive);
@@ -74,6 +81,13 @@ describe('raftyard snapshot restore', () => {
     expect(io.out.join('')).toContain('Keys in Consul: 40; in the snapshot: 40.');
     expect(io.out.join('')).toContain('/before.snap');
     expect(io.errors.join('')).toContain('docker01 (192.0.2.1, host key SHA256:key)');
+  });
+
+  it('names old credentials in a preview, as text and as JSON', async () => {
+    const { stdout, stderr } = await restore(fakeIo(), '--dry-run', '--json');
+    expect(JSON.parse(stdout)).toEqual({ type: 'restore-preview', oldCredentials: OLD });
+    expect(stderr).toMatch(/“management”.*laptop \(accessor b-2, privileged\).*root 0a:1b/s);
+    expect(restores).toEqual([]);
   });
 
   it('is completed after Ctrl-C, once Consul receives the archive', async () => {

@@ -1,6 +1,8 @@
 /** A restore: which hosts receive the archive, and with which tokens they are asked. */
-import { readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
 import { accessorOf } from '../../../src/main/cluster/secrets/tokens.js';
@@ -8,8 +10,10 @@ import type { UseCaseContext } from '../../../src/main/cluster/types.js';
 import { planRestore, restoreSnapshot } from '../../../src/main/features/snapshots/restore.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
+import { readSnapshot } from '../../../src/main/store/snapshots/index.js';
 import { agentToken, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
 import { type ErrorCode, RaftyardError } from '../../../src/shared/errors.js';
+import { ArchivedCredentials } from '../../../src/shared/snapshots/archived-credentials.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { Host, Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
@@ -174,6 +178,38 @@ describe('the archive of a restore', () => {
       restoreSnapshot(plain, planned, hosts.context(plain), undefined, { onPart: () => undefined });
     await expect(restore()).rejects.toMatchObject({ code: 'host-key-changed' });
     expect(hosts.sent).toEqual([]);
+  });
+});
+
+describe('the old credentials in an archive', () => {
+  const OLDER = fileURLToPath(
+    new URL(
+      '../../fixtures/stored-by/d4b97d6e/home/snapshots/6d1c35ed-ad7b-44d2-a724-5650c7fad6a9/dc1-2026-12-26T23-53-30Z.snap',
+      import.meta.url,
+    ),
+  );
+  async function compared() {
+    const archive = join(temporaryFolder('raftyard-restore-'), 'older.snap');
+    copyFileSync(OLDER, archive);
+    const secrets = await heldBy('docker01');
+    return await planRestore(secured, archive, undefined, hosts.context(secured), secrets);
+  }
+
+  it('are named without their secrets, privileged ones first', async () => {
+    const planned = await compared();
+    expect(planned.oldCredentials.replacedTokens?.[0]).toMatchObject({ privileged: true });
+    expect(planned.oldCredentials.replacedTokens?.at(-1)).toMatchObject({ privileged: false });
+    const credentials = new ArchivedCredentials();
+    await readSnapshot(OLDER, undefined, { credentials });
+    expect(credentials.tokens.length).toBeGreaterThan(3);
+    for (const { secret } of credentials.tokens) expect(JSON.stringify(planned)).not.toContain(secret);
+  });
+
+  it('are unknown if the cluster cannot be read', async () => {
+    hosts.failing = /acl\/tokens|ca\/roots/;
+    const { oldCredentials } = await compared();
+    expect(oldCredentials).toMatchObject({ replacedTokens: null, otherTokens: null, connectRoot: null });
+    expect(oldCredentials.unknown.map((note) => english(note)).join()).toMatch(/revoked tokens.*Connect CA/);
   });
 });
 

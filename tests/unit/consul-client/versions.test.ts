@@ -126,7 +126,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
  */
 const OTHERS =
   'aclGrant aclPolicy connectRoots permissions allows ownToken monitor ' +
-  'aclRole findLocks sessionsWithChecks destroySession reportedConfig ' +
+  'activeConnectRoot aclRole findLocks sessionsWithChecks destroySession reportedConfig ' +
   'aclCreateExpiring aclDeletePolicy deregisterAtAgent deregisterInCatalog ' +
   'aclBootstrap aclDeleteToken aclPutPolicy aclPutToken aclRoles changeKeyring deregisterNode forceLeave join leave reload removePeer ' +
   'kvCommit sessions restoreSnapshot setAgentToken setAutopilot setMaintenance snapshot transferLeader verifyQueries';

@@ -47,12 +47,12 @@ function namesFor(description: string): readonly string[] {
   return [...names, ...names.map(formerToken)];
 }
 
-/** Lists all tokens. Raftyard's are recognized by their accessor IDs, so a user's copy with the same description is not one of them. */
-export async function listTokens(api: ConsulApi, secrets: ClusterSecrets): Promise<readonly ListedToken[]> {
+/** Returns a function that recognizes Raftyard's tokens by their accessor IDs, so a user's copy with the same description is not one of them. */
+export function tokenNamer(secrets: ClusterSecrets): (token: Omit<ListedToken, 'name'>) => ListedToken {
   const { clusterId } = secrets;
   const names = secrets.names.flatMap((name) => [name, formerToken(name)]);
   const stored = new Map(names.map((name) => [accessorOf(clusterId, name), name]));
-  return (await api.aclTokens()).map(({ accessor, description }) => {
+  return ({ accessor, description }) => {
     const name =
       stored.get(accessor) ??
       (description.startsWith('Raftyard: ')
@@ -64,8 +64,12 @@ export async function listTokens(api: ConsulApi, secrets: ClusterSecrets): Promi
       description,
       name: current === undefined ? name : nameByDescription(current, description),
     };
-  });
+  };
 }
+
+/** Lists all tokens. */
+export const listTokens = async (api: ConsulApi, secrets: ClusterSecrets): Promise<readonly ListedToken[]> =>
+  (await api.aclTokens()).map(tokenNamer(secrets));
 
 /** Returns the management tokens that Raftyard created, except the current one. */
 export const earlierManagement = (all: readonly ListedToken[], current: string): readonly ListedToken[] =>

@@ -22,7 +22,7 @@ import { type AgentAccess, allowBootstrap } from '../apply/steps/acl.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { isDerivedAccessor } from '../secrets/tokens.js';
 import { withoutDanglingLinks, withPermissionsOf } from './additions.js';
-import { earlierManagement, type ListedToken, listTokens, readInventory } from './inventory.js';
+import { earlierManagement, type ListedToken, listTokens, readInventory, tokenNamer } from './inventory.js';
 import { acceptedManagement } from './outdated.js';
 import { allowAnonymousDns, putPolicies, putToken, scrapeToken, type WantedToken } from './write.js';
 
@@ -109,9 +109,51 @@ async function regainManagement(reach: AgentAccess, apiWith: ApiWith, secret: st
   });
 }
 
+/** How a snapshot relates to the cluster. */
+interface Origin {
+  /** It may have tokens that Raftyard created under another cluster ID. */
+  readonly otherCluster: boolean;
+  /** It has the stored management token, so no reset has followed it. */
+  readonly hasManagement: boolean;
+}
+
+/** Returns whether Raftyard created a token, other than a management token. A temporary one may have been revoked since the snapshot. */
+const isOwn = ({ name, accessor, description }: ListedToken, otherCluster: boolean): boolean =>
+  name !== undefined ||
+  isTemporary({ description }) ||
+  (otherCluster && description.startsWith('Raftyard: ') && isDerivedAccessor(accessor));
+
 /**
- * Makes Raftyard's valid tokens exactly the carried ones. User-created tokens stay as in the snapshot, and so does the Prometheus token if
- * the cluster had none before.
+ * Returns whether a token is the snapshot's Prometheus token, and stays valid. Only Consul stores it, so a rebuilt cluster has none. If the
+ * management token has changed since the snapshot, a reset may have revoked it.
+ */
+const isKeptScrapeToken = (
+  { name, description }: ListedToken,
+  carried: PreservedAcls,
+  hasManagement: boolean,
+): boolean =>
+  description === PROMETHEUS_POLICY.description &&
+  !carried.tokens.some((token) => token.name === PROMETHEUS_POLICY.name) &&
+  (hasManagement || name === undefined);
+
+/** Returns a test for whether {@link restoreTokens} revokes a token of the snapshot whose secret is not a current one. */
+export function revokedByRestore(
+  secrets: ClusterSecrets,
+  carried: PreservedAcls,
+  origin: Origin,
+): (token: Omit<ListedToken, 'name'>) => boolean {
+  const withName = tokenNamer(secrets);
+  return (archived) => {
+    const token = withName(archived);
+    return (
+      token.description === MANAGEMENT_DESCRIPTION ||
+      (isOwn(token, origin.otherCluster) && !isKeptScrapeToken(token, carried, origin.hasManagement))
+    );
+  };
+}
+
+/**
+ * Makes Raftyard's valid tokens exactly the carried ones. User-created tokens stay as in the snapshot.
  * @param otherCluster the snapshot may have tokens that Raftyard created under another cluster ID
  * @returns whether the snapshot had the stored management token
  * @throws RaftyardError consul-api, command-failed, and connection errors
@@ -133,18 +175,15 @@ export async function restoreTokens(
   });
   if (!known) await regainManagement(reach, apiWith, management);
   const tokens = new Map(carried.tokens.map((token) => [token.name, token]));
-  const unwanted = ({ name, accessor, description }: ListedToken): boolean =>
-    name === undefined
-      ? // A temporary token may have been revoked since the snapshot.
-        isTemporary({ description }) ||
-        (otherCluster && description.startsWith('Raftyard: ') && isDerivedAccessor(accessor))
-      : !tokens.has(name) && name !== PROMETHEUS_POLICY.name;
+  const isKept = (token: ListedToken): boolean => isKeptScrapeToken(token, carried, known);
+  const unwanted = (token: ListedToken): boolean =>
+    isOwn(token, otherCluster) && (token.name === undefined || !(tokens.has(token.name) || isKept(token)));
   await retryUntilReady(reach, async () => {
     const all = await listTokens(api, secrets);
     await putPolicies(api, carried.policies);
     await allowAnonymousDns(api, secrets.topology);
     for (const token of [...earlierManagement(all, await acceptedManagement(api)), ...all.filter(unwanted)]) {
-      if (token.description === PROMETHEUS_POLICY.description && !tokens.has(PROMETHEUS_POLICY.name)) {
+      if (isKept(token)) {
         const found = await api.aclToken(token.accessor);
         if (found !== null) tokens.set(PROMETHEUS_POLICY.name, scrapeToken(found.secret));
       }

@@ -5,6 +5,7 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { complete, gapOf, type Reading, visibleIn } from '../../../shared/reading.js';
 import type { PlannedRestore, Receiver, Restored, SavedSnapshot } from '../../../shared/snapshots/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
 import type { ManagementAccess } from '../../cluster/access/management.js';
 import { type PreservedAcls, restoreTokens, tokensToPreserve } from '../../cluster/acl/restore.js';
 import { retryUntilReady } from '../../cluster/apply/context.js';
@@ -54,13 +55,20 @@ interface Present {
   readonly autopilot: Reading<{ readonly values: AutopilotValues } | null>;
 }
 
+export const unlessConnectIsOff = <T>(request: Promise<T>, otherwise: T): Promise<T> =>
+  request.catch((error: unknown) => {
+    if (error instanceof Error && error.message.includes('Connect must be enabled')) return otherwise;
+    throw error;
+  });
+
 const readRoots = (api: ConsulApi, place: OtherDatacenter | undefined): Promise<Present['roots']> =>
-  attempt(
-    api.connectRoots(place).catch((error: unknown) => {
-      if (error instanceof Error && error.message.includes('Connect must be enabled')) return [];
-      throw error;
-    }),
-  );
+  attempt(unlessConnectIsOff(api.connectRoots(place), []));
+
+/** Returns whether an archive may have tokens that Raftyard created under another cluster ID. */
+export const mayHaveForeignTokens = (
+  topology: Topology,
+  { datacenter, record }: Pick<PlannedRestore, 'datacenter' | 'record'>,
+): boolean => datacenter === primaryDatacenter(topology) && record?.cluster.id !== topology.id;
 
 /** Reads the state to preserve across a restore. @throws RaftyardError secrets-needed if the store is outdated */
 export function readPresent(
@@ -105,7 +113,7 @@ export function repair(
     if (carried !== null && secrets !== undefined) {
       await refuseUnknownHost(connection, null, secrets);
       onPart(msg`Restoring this computer’s tokens`);
-      const other = datacenter === primaryDatacenter(topology) && record?.cluster.id !== topology.id;
+      const other = mayHaveForeignTokens(topology, { datacenter, record });
       tokens = await restoreTokens(reach, apiWith, secrets, carried, other);
     }
     const notes: Message[] = [];

@@ -4,6 +4,7 @@ import { createReadStream } from 'node:fs';
 import { canRun, offersOf } from '../../../shared/availability.js';
 import { type ErrorCode, RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { visibleIn } from '../../../shared/reading.js';
+import { ArchivedCredentials } from '../../../shared/snapshots/archived-credentials.js';
 import type { PlannedRestore, Restored, SavedSnapshot } from '../../../shared/snapshots/index.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -23,6 +24,7 @@ import { NotSent, UnknownToken } from '../../consul/refusals.js';
 import { withHosts } from '../../host/with-host.js';
 import { pollUntil, stopIfAborted } from '../../lib/wait.js';
 import { readSnapshot, recordOf, type SnapshotKeys } from '../../store/snapshots/index.js';
+import { readOldCredentials } from './restore-credentials.js';
 import { type RepairOptions, readPresent, refuseUnknownHost, repair } from './restore-repair.js';
 
 /** After a restore, the leader needs up to a minute. */
@@ -60,7 +62,8 @@ export async function planRestore(
 ): Promise<PlannedRestore> {
   const cluster = openManagement(topology, context, secrets);
   const { tokens } = cluster;
-  const content = await readSnapshot(archive, context.signal);
+  const credentials = new ArchivedCredentials();
+  const content = await readSnapshot(archive, context.signal, { credentials });
   const record = recordOf(archive);
   const datacenter = await cluster.datacenter(wanted ?? record?.datacenter);
   if (record !== null && record.datacenter !== datacenter)
@@ -82,7 +85,7 @@ export async function planRestore(
       hint: msg`Restore the snapshot into a cluster that runs Consul ${record.consul}.`,
     });
   const token = tokens === undefined ? visibleIn(accessor) : null;
-  return {
+  const planned = {
     archive,
     datacenter,
     consul,
@@ -92,6 +95,7 @@ export async function planRestore(
     ...(token !== null && { mayLoseToken: token === undefined || token !== record?.managementToken }),
     ...(await compareOrigin(cluster, content, isLocal)),
   };
+  return { ...planned, oldCredentials: await readOldCredentials(cluster, planned, credentials) };
 }
 
 /** Sends the archive. @throws RaftyardError that says whether Consul may have restored it */

@@ -115,6 +115,8 @@ interface ReadOptions {
   readonly seal?: string | undefined;
   /** Receives each key, before the checksums are verified. */
   readonly onKey?: RecordCounter['onKey'];
+  /** Receives the tokens and the Connect CA root in the same way. */
+  readonly credentials?: RecordCounter['credentials'];
 }
 
 /**
@@ -124,9 +126,9 @@ interface ReadOptions {
 export async function readSnapshot(
   path: string,
   signal?: AbortSignal,
-  { name = path, seal, onKey }: ReadOptions = {},
+  { name = path, seal, onKey, credentials }: ReadOptions = {},
 ): Promise<SnapshotContent> {
-  const counter = new RecordCounter(onKey);
+  const counter = new RecordCounter(onKey, credentials);
   const packed = () =>
     seal === undefined ? createReadStream(path, { highWaterMark: CHUNK }) : decrypted(path, seal);
   try {

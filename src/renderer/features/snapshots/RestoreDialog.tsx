@@ -151,6 +151,18 @@ export function RestoreDialog({ cluster, snapshots, own, complete, snapshot, onC
               {say(line)}
             </p>
           ))}
+          {offer?.credentials.map(({ note, items }) => (
+            <div key={note.template} data-testid="old-credentials">
+              <p className={`${styles.text} warn`}>{say(note)}</p>
+              {items.length > 0 && (
+                <ul className={styles.tokens}>
+                  {[...new Set(items.map((item) => say(item)))].map((item) => (
+                    <li key={item}>{item}</li>
+                  ))}
+                </ul>
+              )}
+            </div>
+          ))}
           <div role="status">
             {plan.loading && (
               <Group gap={8}>

@@ -18,9 +18,13 @@ export interface RestoreSnapshotOptions extends VaultOptions {
 
 /** Shows the data to be replaced and the snapshot that replaces it. */
 function show(app: App, topology: Topology, planned: PlannedRestore): void {
-  const { lines, notes } = restoreText(topology, planned, Date.now(), app.language);
+  const { lines, notes, credentials } = restoreText(topology, planned, Date.now(), app.language);
   for (const line of lines) app.err.line(line);
   for (const note of notes) app.note(note);
+  for (const { note, items } of credentials) {
+    app.note(note);
+    for (const item of items) app.err.line(`  ${app.errStyle.say(item)}`);
+  }
 }
 
 const confirm = (app: App, topology: Topology, given: string | undefined): Promise<void> =>
@@ -44,7 +48,11 @@ export async function restoreSnapshot(
   await snapshots.open(cluster, wanted, topology, signal, async (archive) => {
     const planned = await snapshots.planRestore(cluster, topology, archive, options.datacenter, signal);
     show(app, topology, planned);
-    if (options.dryRun === true) return app.notify(NOTHING_CHANGED);
+    const { oldCredentials } = planned;
+    if (options.dryRun === true) {
+      if (app.json) app.event({ type: 'restore-preview', oldCredentials });
+      return app.notify(NOTHING_CHANGED);
+    }
     await cluster.connections.verifyCluster(topology, signal);
     await confirm(app, topology, options.replace);
     const restored = await snapshots.restore(cluster, topology, planned, {
@@ -59,7 +67,7 @@ export async function restoreSnapshot(
     app.completing = false;
     const { before, found } = restored;
     if (app.json) {
-      app.event({ type: 'restored', before: before.path, tokens: restored.tokens, found });
+      app.event({ type: 'restored', before: before.path, tokens: restored.tokens, found, oldCredentials });
       for (const note of restored.notes) app.note(note);
     } else for (const line of restoredText(planned, restored)) app.out.line(line);
   });

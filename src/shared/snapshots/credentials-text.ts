@@ -1,0 +1,53 @@
+/** Names the old credentials that a restore would bring back. */
+import { type Message, msg, plural, type Text } from '../text/index.js';
+import type { NamedToken, OldCredentials } from './types.js';
+
+export interface CredentialsNote {
+  readonly note: Message;
+  readonly items: readonly Text[];
+}
+
+/** Tokens that a note lists; `--json` has all. */
+const LISTED = 20;
+
+function listOf(all: readonly NamedToken[], item: (one: NamedToken) => Text): Text[] {
+  const more = all.length - LISTED;
+  return [...all.slice(0, LISTED).map(item), ...(more > 0 ? [msg`and ${more} more{#tokens}`] : [])];
+}
+
+function tokenText({ description, accessor, privileged }: NamedToken): Message {
+  const name = description === '' ? msg`no description` : description;
+  return privileged ? msg`${name} (accessor ${accessor}, privileged)` : msg`${name} (accessor ${accessor})`;
+}
+
+/** @param canRotate whether Raftyard can replace the cluster's Connect CA */
+export function credentialsText(
+  { replacedTokens, otherTokens, connectRoot, unknown }: OldCredentials,
+  canRotate: boolean,
+): readonly CredentialsNote[] {
+  const notes: CredentialsNote[] = [];
+  if (replacedTokens !== null && replacedTokens.length > 0) {
+    const names = listOf(replacedTokens, ({ description }) => `“${description.replace(/^Raftyard: /, '')}”`);
+    notes.push({
+      note: msg`Raftyard revokes its old tokens again right after the restore: ${names}`,
+      items: [],
+    });
+  }
+  if (otherTokens !== null && otherTokens.length > 0)
+    notes.push({
+      note: plural(
+        otherTokens.length,
+        msg`1 token that the cluster no longer has becomes valid again. If it was revoked, delete it afterwards with consul acl token delete:`,
+        msg`${otherTokens.length} tokens that the cluster no longer has become valid again. Delete revoked ones afterwards with consul acl token delete:`,
+      ),
+      items: listOf(otherTokens, tokenText),
+    });
+  if (connectRoot !== null)
+    notes.push({
+      note: canRotate
+        ? msg`The Connect CA root ${connectRoot} becomes active again, with its key. If that key was exposed, run raftyard rotate --ca afterwards.`
+        : msg`The Connect CA root ${connectRoot} becomes active again, with its key. If that key was exposed, replace the root afterwards.`,
+      items: [],
+    });
+  return [...notes, ...unknown.map((note) => ({ note, items: [] }))];
+}
