@@ -17,15 +17,18 @@ import { more } from './steps.js';
 import {
   applyTo,
   bareHosts,
+  firstNodes,
   onHost,
   planFor,
   RESTART_DOCKER,
   rangeDocument,
   rootScript,
+  serverAndClient,
   sharedContext,
   statusOf,
   until,
 } from './support.js';
+import { wayTo } from './three-ways.js';
 
 withFirewalld();
 
@@ -216,6 +219,64 @@ more.describe('a cluster on its hosts’ second addresses', () => {
     LONG,
   );
 });
+
+more.it(
+  'reports that a server’s data is gone only once its anonymous volume is',
+  async () => {
+    const topology = firstNodes(await rangeDocument({ data: 'anonymous' }), 1);
+    await bareHosts(topology);
+    onTestFinished(() => bareHosts(topology), LONG);
+    expect((await applyTo(topology)).summary.failed).toEqual([]);
+    const read = wayTo(topology);
+    const after = async (script: string) => {
+      await rootScript(topology, 'docker01', script);
+      return (await read()).live.datacenters[0]?.nodes[0];
+    };
+    expect(await after('docker rm -f consul01')).not.toHaveProperty('noVolume');
+    expect(await after('docker volume prune -f')).toMatchObject({ noVolume: true });
+  },
+  LONG,
+);
+
+more.it(
+  'warns of what stays behind: the services of an application without ACLs, and a sole agent’s old gossip key',
+  async () => {
+    const secure = { ...NOT_SECURED, gossip: true };
+    const two = serverAndClient(await rangeDocument({ secure }));
+    const topology = firstNodes(two, 1);
+    const secrets = await secretsFor(topology);
+    await bareHosts(two);
+    onTestFinished(() => bareHosts(two), LONG);
+    const consul = (args: string) => rootScript(topology, 'docker01', `docker exec consul01 consul ${args}`);
+    const warnings = async (...change: Parameters<typeof applyTo>) => {
+      const { plan, summary } = await applyTo(...change);
+      expect(summary.failed).toEqual([]);
+      return plan.issues.map(({ code }) => code);
+    };
+    const keys = { read: [], write: [] };
+    const shop = {
+      name: 'shop',
+      hosts: ['docker01'],
+      services: ['shop'],
+      keys,
+      locks: false,
+      readAgent: false,
+    };
+    await warnings({ ...topology, applications: [shop] }, { secrets });
+    await consul('services register -name shop');
+    expect(await warnings(topology, { secrets })).toContain('application-services-stay');
+    expect(await consul('catalog services')).toContain('shop');
+
+    const old = secrets.value('gossip-key');
+    expect(await warnings(topology, { secrets, asked: 'rotate' })).toContain('keyring-queued');
+    await rootScript(topology, 'docker01', 'docker restart consul01');
+    await until('the cluster is healthy', 120_000, async () => (await statusOf(topology)).healthy);
+    expect(await warnings(two, { secrets })).not.toContain('keyring-queued');
+    const keyring = await consul('keyring -list');
+    expect([keyring.includes(old), keyring.includes(secrets.value('gossip-key'))]).toEqual([false, true]);
+  },
+  LONG,
+);
 
 more.it(
   'finds blocked UDP although a stateful firewall takes the agents’ gossip for replies',
