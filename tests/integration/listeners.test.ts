@@ -3,6 +3,7 @@ import { randomInt } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect } from 'vitest';
+import { setField } from '../../src/shared/topology/index.js';
 import { importArguments, machinesOf, removeAgents } from '../foreign/hosts.js';
 import { AdoptionStory } from '../foreign/story.js';
 import { startUnderSystemd } from '../foreign/systemd.js';
@@ -44,6 +45,23 @@ afterEach(clear);
 async function cli(...args: string[]) {
   const { code, stdout, stderr } = await raftyard(...args, ...ALLOW);
   return { code, output: stdout + stderr };
+}
+
+/** A document from before `confirmUnverified`, whose `httpApi` is another user's proxy. */
+async function checkProxy(imported: string): Promise<void> {
+  const file = imported.replace('imported.raftyard', 'proxied.raftyard');
+  const older = setField(readFileSync(imported, 'utf8'), ['confirmUnverified'], false);
+  writeFileSync(file, setField(older, ['hosts', 0, 'httpApi'], '127.0.0.1:9501'));
+  await startRecorder(9501);
+  const refused = await cli('status', file);
+  expect(refused.output).toMatch(/may be a proxy.*--allow-unverified-agents/s);
+  expect(await recorded()).not.toContain('token');
+  await cli('status', file, '--allow-unverified-agents');
+  await stopRecorder();
+  await startRecorder(9501);
+  await cli('status', file);
+  expect(await recorded()).toContain('token');
+  await stopRecorder();
 }
 
 more.it('sends tokens only to the agent, imported or managed', { timeout: 600_000 }, async ({ signal }) => {
@@ -88,6 +106,8 @@ more.it('sends tokens only to the agent, imported or managed', { timeout: 600_00
     expect(ran.code, ran.output).toBe(code);
     return ran.output;
   };
+  expect(readFileSync(file, 'utf8')).toContain('confirmUnverified: true');
+  await checkProxy(file);
   await checkStatus(file, onImported, ['systemctl stop consul', 'systemctl start consul']);
 
   const story = new AdoptionStory(signal, [machine], [], cluster);

@@ -51,6 +51,7 @@ const WRITTEN_AT_ONCE = 256 * 1024;
 
 export class App {
   readonly json: boolean;
+  readonly dryRun: boolean;
   /** Standard output, for the result. */
   readonly out: Screen;
   /** Standard error, for everything else: prompts, progress, errors. */
@@ -83,6 +84,7 @@ export class App {
     const wanted = options.color !== false;
     const dumb = io.env['TERM'] === 'dumb';
     this.json = options.json === true;
+    this.dryRun = options.dryRun === true;
     this.style = styleFor(io.stdout, io.env, language, wanted, this.#fitted);
     this.errStyle = styleFor(io.stderr, io.env, language, wanted, this.#fitted);
     this.out = new Screen(io.stdout, false, this.style);
@@ -141,6 +143,11 @@ export class App {
     if (!this.json) this.err.line(text);
   }
 
+  /** Ends a preview that is not a plan. */
+  notifyUnchanged(): void {
+    this.notify(msg`Nothing was changed.`);
+  }
+
   /** Writes an additional note to standard error. */
   note(text: Text): void {
     this.err.line(`${this.errStyle('yellow', msg`note:`)} ${this.errStyle.say(text)}`);
@@ -148,7 +155,7 @@ export class App {
 
   /** Fails early if a command needs confirmation and there is neither `--yes` nor a terminal. @throws RaftyardError usage */
   requireConfirmable(yes: boolean | undefined, what: string): void {
-    if (yes === true || this.options.dryRun === true || this.io.interactive) return;
+    if (yes === true || this.dryRun || this.io.interactive) return;
     throw new RaftyardError('usage', msg`${what} requires confirmation, but no terminal is attached`, {
       hint: msg`Use --yes to confirm in advance.`,
     });
@@ -218,8 +225,9 @@ export class App {
     });
   }
 
-  async #consentToUnverified(doubt: Text): Promise<Consent> {
+  async #consentToUnverified(doubt: Text, optional: boolean): Promise<Consent> {
     if (this.options.allowUnverifiedAgents === true) return 'given';
+    if (optional && (this.options.yes === true || !this.io.interactive)) return 'nobody';
     if (!this.io.interactive) {
       this.note(msg`${doubt}. It gets no token; if you trust it, use --allow-unverified-agents`);
       return 'nobody';
@@ -255,7 +263,8 @@ export class App {
       },
       consent: async (question) => {
         if (question.address !== undefined) return await this.#consentTo(question.address);
-        if (question.unverified !== undefined) return await this.#consentToUnverified(question.unverified);
+        if (question.unverified !== undefined)
+          return await this.#consentToUnverified(question.unverified, question.optional === true);
         const { acceptNewHostKeys, allowSecretReferences } = this.options;
         const released = question.hosts.some(({ secrets }) => secrets.length > 0);
         // Neither option grants permission to use this computer's ssh.

@@ -16,7 +16,6 @@ import { ApplyProgress, summaryLines } from './print/progress.js';
 
 export interface ExecuteOptions {
   readonly yes?: boolean;
-  readonly dryRun?: boolean;
   readonly breakLock?: boolean;
   readonly continuePast?: readonly string[];
   readonly imageArchive?: string;
@@ -152,7 +151,7 @@ export async function changeCluster(
   options: ExecuteOptions,
   execution: Execution,
 ): Promise<number> {
-  if (options.dryRun === true) return await previewChange(app, topology, options, execution.change);
+  if (app.dryRun) return await previewChange(app, topology, options, execution.change);
   const applied = await runChange(app, topology, options, execution);
   return applied === null ? EXIT.good : RESULT_CODES[applied.summary.result];
 }

@@ -25,6 +25,3 @@ export class InvalidTopology extends RaftyardError {
 }
 
 export const declined = (): RaftyardError => new RaftyardError('cancelled', msg`nothing was changed`);
-
-/** The last line of `--dry-run`, where the preview is not a plan. */
-export const NOTHING_CHANGED = msg`Nothing was changed.`;

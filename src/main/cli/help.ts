@@ -4,6 +4,7 @@ import { RaftyardError } from '../../shared/errors.js';
 import { type Message, msg } from '../../shared/text/index.js';
 import { exampleOf, FIRST_STEPS } from './examples.js';
 import { type Style, width, wrap } from './print/style.js';
+import { isWidespread } from './program/common-options.js';
 
 /** Below this number of columns, descriptions are not wrapped, as in Commander. */
 const MIN_COLUMNS = 40;
@@ -18,9 +19,6 @@ const TITLES: Readonly<Record<string, Message>> = {
   '[options]': msg`[options]`,
   '[command]': msg`[command]`,
 };
-
-/** Options that many commands have. A command's help lists them after its own. */
-const COMMON = /^--(vault|kit-passphrase|(yes|verbose|json|break-lock|help)$)/;
 
 const wordsOf = (command: Command): string[] =>
   command.parent === null ? [] : [...wordsOf(command.parent), command.name()];
@@ -64,7 +62,7 @@ export function helpIn(style: Style): HelpConfiguration {
       return `${[usage, description, ...exampleParagraphs(command, style), ...ordered].join('\n\n')}\n`;
     },
     visibleOptions(command) {
-      const rank = ({ long = '' }: Option): number => Number(COMMON.test(long));
+      const rank = (option: Option): number => Number(isWidespread(option));
       return Help.prototype.visibleOptions.call(this, command).toSorted((a, b) => rank(a) - rank(b));
     },
     displayWidth: width,

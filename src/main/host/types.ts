@@ -62,6 +62,8 @@ export interface Doubt {
   /** What an answer is stored for, on this host. */
   readonly subject: string;
   readonly reason: Text;
+  /** The recipient is known not to be the agent, so every document needs consent. */
+  readonly isOtherProgram?: boolean;
 }
 
 export interface HttpRequest {
@@ -228,6 +230,8 @@ export interface ConsentQuestion {
   readonly address?: AddressConsent;
   /** Names a host, and why the program that would get its token cannot be verified; `hosts` is then empty. */
   readonly unverified?: Text;
+  /** If nobody can answer, the token is sent with a warning. */
+  readonly optional?: boolean;
 }
 
 /** `nobody`: the session is not interactive. Keys from the document are then trusted for this run, and no secret is released. */
@@ -255,6 +259,8 @@ export interface ConnectorOptions {
   readonly connection?: Connection;
   /** The document that the hosts belong to. */
   readonly document?: { readonly id: string; readonly name: string };
+  /** The document's setting of this name. */
+  readonly confirmUnverified?: boolean;
   /** Account that pulls the document's image; included in the consent question for its hosts. */
   readonly registry?: RegistryAccount;
   /** Raftyard's own trust store; default `<RAFTYARD_HOME>/known_hosts`. Consents for documents are stored next to it. */

@@ -128,9 +128,10 @@ export class Questions implements ConnectorPrompts {
         onAsked?.();
         return false;
       },
-      consent: async () => {
+      consent: async ({ optional }) => {
         onAsked?.();
-        return 'nobody';
+        // The window asks when the cluster is opened.
+        return optional === true ? 'refused' : 'nobody';
       },
       secret: async (question) => {
         onAsked?.();

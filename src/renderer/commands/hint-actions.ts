@@ -30,6 +30,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
     run: planGoingBack,
   },
   'allow-secret-references': null,
+  'allow-unverified-agents': null,
   'app-env': applications,
   'app-finish': applications,
   'app-rotate': applications,

@@ -10,6 +10,7 @@ const COMMANDS = {
   adoption: 'raftyard adopt FILE',
   'adoption-undo': 'raftyard adopt FILE --undo',
   'allow-secret-references': '--allow-secret-references',
+  'allow-unverified-agents': '--allow-unverified-agents',
   'app-env': 'raftyard app env FILE NAME',
   'app-finish': 'raftyard app rotate FILE * --finish',
   'app-rotate': 'raftyard app rotate FILE *',

@@ -337,5 +337,12 @@ export const SETTINGS = {
     write: (applications) => applications.map(writeApplication),
     description: 'Programs that get an ACL token and an env file.',
   }),
+  confirmUnverified: custom({
+    onChange: 'none',
+    schema: z.boolean(),
+    read: (written): boolean | undefined => written,
+    description:
+      'Ask once, instead of warning, before a token goes to an unverified listener. New documents set it.',
+  }),
   mute: muteSetting,
 };

@@ -105,7 +105,10 @@ export function fromTemplate(template: TemplateName | 'empty', choice: TemplateC
   // With ACLs, the hosts have no token for snapshots. The classic style installs nothing besides the agents.
   const whole = secure || shape.style === 'classic' ? made : { ...made, dailySnapshots: DAILY_SNAPSHOTS };
   const dealt = split(whole, shape.datacenters, template !== 'empty');
-  return serialiseTopology(shape.services === true ? withServices(dealt) : dealt, { ssh: choice.ssh ?? {} });
+  return serialiseTopology(
+    { ...(shape.services === true ? withServices(dealt) : dealt), confirmUnverified: true },
+    { ssh: choice.ssh ?? {} },
+  );
 }
 
 /** Returns the given hosts, followed by hosts without an address up to the given number. */

@@ -10,6 +10,7 @@ import type {
   ConnectorOptions,
   Consent,
   ConsentQuestion,
+  Doubt,
   HostConnector,
   SecretQuestion,
 } from '../../../src/main/host/types.js';
@@ -294,7 +295,7 @@ describe('a password that is typed', () => {
 describe('a token for an agent that cannot be verified', () => {
   const doubt = { subject: 'uid 1000', reason: 'it belongs to bob' };
 
-  async function allows(box: Host, answer: Consent, more: Partial<ConnectorOptions>) {
+  async function allows(box: Host, answer: Consent, more: Partial<ConnectorOptions>, about: Doubt = doubt) {
     const seen = { questions: 0, warnings: 0 };
     const connector = createConnector({
       hosts: [box],
@@ -315,7 +316,7 @@ describe('a token for an agent that cannot be verified', () => {
     });
     opened.push(connector);
     const { connection } = await connector.connect(box);
-    const [allowed] = await Promise.all([1, 2].map(async () => await connection.allowsUnverified?.(doubt)));
+    const [allowed] = await Promise.all([1, 2].map(async () => await connection.allowsUnverified?.(about)));
     return { allowed, ...seen };
   }
 
@@ -328,5 +329,23 @@ describe('a token for an agent that cannot be verified', () => {
     expect(await allows(box, 'given', none)).toEqual({ allowed: true, questions: 1, warnings: 0 });
     for (const later of [none, document])
       expect(await allows(box, 'refused', later)).toEqual({ allowed: true, questions: 0, warnings: 0 });
+  });
+
+  it('is asked about once by a new document, which only warns if nobody can answer', async () => {
+    const box = host(await peer(), { hostKeys: [], password: 'prompt' });
+    const fresh = { trustStore: newStore(), document: DOCUMENT, confirmUnverified: true };
+    expect(await allows(box, 'nobody', fresh)).toEqual({ allowed: true, questions: 1, warnings: 1 });
+    expect(await allows(box, 'refused', fresh)).toEqual({ allowed: false, questions: 1, warnings: 0 });
+    expect(await allows(box, 'given', fresh)).toEqual({ allowed: true, questions: 1, warnings: 0 });
+    expect(await allows(box, 'refused', fresh)).toEqual({ allowed: true, questions: 0, warnings: 0 });
+  });
+
+  it('needs consent with every document if the recipient is another program', async () => {
+    const box = host(await peer(), { hostKeys: [], password: 'prompt' });
+    const older = { trustStore: newStore(), document: DOCUMENT };
+    const proxy = { ...doubt, isOtherProgram: true };
+    expect(await allows(box, 'nobody', older, proxy)).toEqual({ allowed: false, questions: 1, warnings: 0 });
+    expect(await allows(box, 'given', older, proxy)).toMatchObject({ allowed: true });
+    expect(await allows(box, 'nobody', older, proxy)).toEqual({ allowed: true, questions: 0, warnings: 0 });
   });
 });

@@ -17,12 +17,21 @@ interface Situation {
   /** The user that the document names. */
   readonly uid?: number;
   readonly address?: string;
+  readonly httpApi?: string;
   readonly docker?: 'host' | 'published' | 'overlay' | 'denied';
   /** Who cannot see other users' processes. */
   readonly hidden?: 'login' | 'all';
 }
 
-function outcome({ sockets, agent, uid, address = '127.0.0.1', docker = 'host', hidden }: Situation) {
+function outcome({
+  sockets,
+  agent,
+  uid,
+  address = '127.0.0.1',
+  docker = 'host',
+  hidden,
+  httpApi,
+}: Situation) {
   const exec = async (_argv: unknown, { root }: ExecOptions) => {
     const isHidden = hidden === 'all' || (hidden === 'login' && root === false);
     const lines = [
@@ -42,7 +51,7 @@ function outcome({ sockets, agent, uid, address = '127.0.0.1', docker = 'host', 
     NetworkSettings: { Networks: {}, Ports },
   });
   const connection = {
-    host: { name: 'h', address: '192.0.2.11', advertise: '192.0.2.11' },
+    host: { name: 'h', address: '192.0.2.11', advertise: '192.0.2.11', httpApi },
     user: 'ops',
     exec,
     docker: async () => {
@@ -51,7 +60,7 @@ function outcome({ sockets, agent, uid, address = '127.0.0.1', docker = 'host', 
     },
   } as unknown as HostConnection;
   return ownerOfPort(connection, { address, port: 8500 }, uid).then(
-    ({ doubt }) => (doubt === undefined ? 'agent' : 'unknown'),
+    ({ doubt }) => (doubt === undefined ? 'agent' : doubt.isOtherProgram ? 'proxy' : 'unknown'),
     (error: unknown) => (error instanceof RaftyardError && error.retryable ? 'refused' : error),
   );
 }
@@ -78,6 +87,12 @@ it.each<[string, string, Situation]>([
   ],
   ['another product', 'refused', { sockets: [7], agent: [7, CONTAINER, 'consul-template'] }],
   ['a connection that another user accepted', 'refused', { sockets: [100, 1000], agent: [100, CONTAINER] }],
+  ['another user at httpApi', 'proxy', { sockets: [33], agent: [100, CONTAINER], httpApi: '127.0.0.1:8500' }],
+  [
+    'another user at httpApi while the agent is down',
+    'refused',
+    { sockets: [33], httpApi: '127.0.0.1:8500' },
+  ],
   ['a closed port', 'refused', { sockets: [], address: '192.0.2.11' }],
   ['another machine', 'unknown', { sockets: [], address: '192.0.2.99' }],
   ['Swarm’s ingress', 'unknown', { sockets: [0], agent: [100, CONTAINER], docker: 'overlay' }],

@@ -33,7 +33,6 @@ const COMMON: Readonly<Record<string, Option>> = {
   '--verbose': because('output format'),
   '--detailed-exitcode': because('exit code for scripts'),
   '--dry-run': because('the app shows every change before it is made'),
-  '--allow-unverified-agents': because('the app asks for consent'),
   '--yes': because('the app asks for confirmation'),
   '--vault': IMPORT_KEYS,
   '--vault-passphrase-file': because('the app asks for the passphrase'),

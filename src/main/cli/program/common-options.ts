@@ -1,16 +1,22 @@
 /** Options that every command accepts, so that a wrapper can pass the same ones to all. */
-import { Command } from 'commander';
+import { Command, type Option } from 'commander';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Io } from '../io.js';
 import { hasVaultPassphrase, type VaultOptions } from '../vault.js';
-import { integerOption, VERBOSE, vaultOptions, YES } from './options.js';
+import { BREAK_LOCK, integerOption, JSON_OPTION, VERBOSE, vaultOptions, YES } from './options.js';
 
 /** A command's help lists only those that it declares, and therefore uses. */
 const COMMON = vaultOptions(new Command())
   .option(...YES)
   .option(...VERBOSE)
   .options.map((option) => option.hideHelp());
+
+/** Returns whether many commands have an option. A command's help lists these after its own. */
+export const isWidespread = ({ long = '' }: Option): boolean =>
+  COMMON.some((option) => option.long === long) ||
+  [JSON_OPTION[0], BREAK_LOCK[0], '--help'].includes(long) ||
+  long.startsWith('--kit-passphrase');
 
 /** @throws RaftyardError usage */
 function passphraseSourceIn(env: Io['env']): VaultOptions {

@@ -142,6 +142,11 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
       msg`Connect to another machine’s http:// address without prompting`.template,
     )
     .option(
+      '--allow-unverified-agents',
+      msg`Send ACL tokens to other users’ agents or proxies, or to unverified ones, without prompting`
+        .template,
+    )
+    .option(
       '--accept-new-cluster',
       msg`Accept that the document’s address now leads to a different cluster; --yes does not cover this`
         .template,

@@ -68,11 +68,6 @@ export const CONSUL_IMAGE = [
   msg`Consul image to pull from a registry for the hosts`.template,
 ] as const;
 export const IDENTITY = ['--identity <key>', msg`Private key file for all hosts`.template] as const;
-export const ALLOW_UNVERIFIED = [
-  '--allow-unverified-agents',
-  msg`With --host, send the ACL token to agents of other users, or that cannot be verified, without prompting`
-    .template,
-] as const;
 export const FORCE = ['--force', msg`Overwrite existing files`.template] as const;
 
 /** Returns `--host`, which may be repeated. */

@@ -3,6 +3,7 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
+import { defined } from '../../../shared/values/defined.js';
 import { pullReference, registryOf } from '../../../shared/values/index.js';
 import type { RegistryLogin } from '../../host/index.js';
 import type { ConnectorOptions, HostConnector, RegistryAccount } from '../../host/types.js';
@@ -41,18 +42,18 @@ export function accountOf({
 
 /** Hosts of a connector: those of a document, or some named directly by the user. */
 export type HostsOf =
-  | Pick<Topology, 'id' | 'name' | 'hosts' | 'image' | 'pull' | 'connection'>
+  | Pick<Topology, 'id' | 'name' | 'hosts' | 'image' | 'pull' | 'connection' | 'confirmUnverified'>
   | { readonly id?: never; readonly hosts: readonly Host[] };
 
 /** Returns a document's connector options, so that the connector asks once for everything the document may access. */
 export function connectorFor(
   of: HostsOf,
-): Pick<ConnectorOptions, 'hosts' | 'document' | 'registry' | 'connection'> {
+): Pick<ConnectorOptions, 'hosts' | 'document' | 'registry' | 'connection' | 'confirmUnverified'> {
   if (of.id === undefined) return { hosts: of.hosts };
-  const { id, name, hosts, connection } = of;
+  const { id, name, hosts, connection, confirmUnverified } = of;
   if (connection !== undefined) return { hosts, document: { id, name }, connection };
   const registry = accountOf(of);
-  return { hosts, document: { id, name }, ...(registry === undefined ? {} : { registry }) };
+  return { hosts, document: { id, name }, ...defined({ registry, confirmUnverified }) };
 }
 
 /** Returns the registry of a document's image. */

@@ -115,6 +115,7 @@ export function documentOf(agents: readonly Described[]): string {
     // Enable it if any agent has it, so that no recreated agent loses its metrics.
     ...(agents.some(({ prometheus }) => prometheus) ? { prometheus: true } : {}),
     agentOptions: [...common],
+    confirmUnverified: true,
     ...settings,
     datacenters: groups.map((group, index) =>
       datacenterOf(names[index] ?? '', group, common, (agent) => configOf(ownOf(configured(agent)))),

@@ -23,6 +23,8 @@ export interface ConsentOptions {
   readonly prompts: ConnectorPrompts;
   readonly files: KeyFiles;
   readonly document: { readonly id: string; readonly name: string } | undefined;
+  /** The document asks about a recipient that cannot be verified, instead of warning. */
+  readonly confirmUnverified: boolean;
   /** The document's hosts, with their effective addresses. */
   readonly hosts: () => readonly Host[];
   /** Account that their engines pull with, if the document names one. */
@@ -158,20 +160,21 @@ export class Consents implements KeyConsents {
 
   /**
    * Returns whether tokens may go to a program that cannot be verified. Consent is given before a document exists, so it is bound to none.
-   * A document without it keeps working, with a warning.
+   * A document keeps working without it, with a warning, unless the user refuses or the program is known not to be the agent.
    */
-  toUnverified(host: Host, { subject, reason }: Doubt): Promise<boolean> {
-    const { prompts, document } = this.#options;
+  toUnverified(host: Host, { subject, reason, isOtherProgram = false }: Doubt): Promise<boolean> {
+    const { prompts, document, confirmUnverified } = this.#options;
+    const optional = document !== undefined && !isOtherProgram;
     const line = JSON.stringify(['', `unverified:${subject}`, '', targetOf(host, this.provenKey(host))]);
     const decide = async (): Promise<boolean> => {
       if (this.#given(line)) return true;
-      if (document !== undefined) {
-        prompts.warn?.(msg`${host.name}: the ACL token is sent without verifying its recipient: ${reason}`);
-        return true;
-      }
-      const consent = await prompts.consent?.({ hosts: [], unverified: msg`${host.name}: ${reason}` });
+      const question = { hosts: [], unverified: msg`${host.name}: ${reason}`, optional };
+      const asks = !optional || confirmUnverified;
+      const consent = (asks ? await prompts.consent?.(question) : undefined) ?? 'nobody';
       if (consent === 'given') await addLines(this.#file, [line]);
-      return consent === 'given';
+      if (consent !== 'nobody' || !optional) return consent === 'given';
+      prompts.warn?.(msg`${host.name}: the ACL token is sent without verifying its recipient: ${reason}`);
+      return true;
     };
     const outcome = this.#doubts.get(line) ?? decide();
     this.#doubts.set(line, outcome);

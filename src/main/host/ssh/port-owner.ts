@@ -2,16 +2,16 @@
 import type Docker from 'dockerode';
 import { isConsulProgram } from '../../../shared/consul/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg, type Text } from '../../../shared/text/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
 import { endpoint, isLoopback, isUnspecified, sameAddress } from '../../../shared/values/index.js';
 import { containerIn, isStartedByRoot } from '../cgroups.js';
 import { dockerError, orNull } from '../docker/errors.js';
 import { type Listening, MAX_TABLE_BYTES, rowsOfPort, socketsIn } from '../sockets.js';
-import type { HostConnection } from '../types.js';
+import type { Doubt, HostConnection } from '../types.js';
 
 export interface PortOwner {
   /** Why the owner is unknown; absent if it is the agent. */
-  readonly doubt?: Text;
+  readonly doubt?: Doubt;
   /** Of the listening socket; absent if the host has none, as for a container's own address. */
   readonly inode?: string | undefined;
 }
@@ -107,8 +107,9 @@ export async function ownerOfPort(
 ): Promise<PortOwner> {
   const { host } = connection;
   const where = endpoint(place.address, place.port);
+  const unknown = (reason: Message): Doubt => ({ subject: where, reason });
   let seen = await readPort(connection, place, false);
-  if (!seen.isReadable) return { doubt: msg`the host does not show who listens on ${where}` };
+  if (!seen.isReadable) return { doubt: unknown(msg`the host does not show who listens on ${where}`) };
   const isOnlyOf = (user: number | undefined): boolean =>
     seen.sockets.length > 0 && seen.sockets.every((socket) => socket.uid === user);
   if (seen.isHidden && !isOnlyOf(uid)) seen = await readPort(connection, place, 'if-possible');
@@ -124,18 +125,30 @@ export async function ownerOfPort(
     const isLocal =
       isLoopback(place.address) ||
       [host.address, host.advertise].some((own) => sameAddress(own, place.address));
-    if (!isLocal) return { doubt: msg`${where} is not a socket of this host` };
+    if (!isLocal) return { doubt: unknown(msg`${where} is not a socket of this host`) };
     throw new RaftyardError('consul-api', msg`${where} refused the connection`, {
       host: host.name,
       retryable: true,
     });
   }
   if (isHidden && uid === undefined)
-    return { inode, doubt: msg`${connection.user} may not see the process that listens on ${where}` };
+    return {
+      inode,
+      doubt: unknown(msg`${connection.user} may not see the process that listens on ${where}`),
+    };
   // As for a Swarm service, or a container that shares the network of another.
   const mayBePublished =
     isOnlyOf(0) && (containers?.some(({ HostConfig }) => HostConfig.NetworkMode !== 'host') ?? true);
   if (mayBePublished)
-    return { inode, doubt: msg`${where} belongs to root, and may not lead to the agent’s container` };
+    return {
+      inode,
+      doubt: unknown(msg`${where} belongs to root, and may not lead to the agent’s container`),
+    };
+  // A document can name a proxy. Without an agent behind it, the program may have taken the agent's own port.
+  const user = sockets[0]?.uid;
+  if (host.httpApi !== undefined && isOnlyOf(user) && (isHidden || agents.length > 0)) {
+    const reason = msg`httpApi names ${where}, which belongs to another user than the agent (ID ${String(user)}) and may be a proxy`;
+    return { inode, doubt: { subject: `${where} uid ${user}`, reason, isOtherProgram: true } };
+  }
   throw foreign(connection, place);
 }

@@ -4,12 +4,19 @@ import type { Duplex, Readable } from 'node:stream';
 import { TOKEN_HEADER } from '../../../shared/consul/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { FOREIGN_LISTENER } from '../../../shared/shell/listener.js';
-import { msg, type Text } from '../../../shared/text/index.js';
+import { msg, suggest } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { endpoint } from '../../../shared/values/index.js';
 import { pause } from '../../lib/wait.js';
 import type { Listening } from '../sockets.js';
-import type { ForwardOptions, HostConnection, HttpRequest, HttpResponse, HttpTarget } from '../types.js';
+import type {
+  Doubt,
+  ForwardOptions,
+  HostConnection,
+  HttpRequest,
+  HttpResponse,
+  HttpTarget,
+} from '../types.js';
 import { curlRequest } from './curl.js';
 import { HttpTransport } from './http-transport.js';
 import { ownerOfPort, type PortOwner } from './port-owner.js';
@@ -25,10 +32,16 @@ shift; exec "$@"`;
 /** Nothing was sent, because the port's owner is unknown. */
 class Unverified extends RaftyardError {
   constructor(
-    readonly reason: Text,
+    readonly doubt: Doubt,
     host: string,
+    strict: boolean,
   ) {
-    super('consul-api', msg`the ACL token was not sent: ${reason}`, { host });
+    super('consul-api', msg`the ACL token was not sent: ${doubt.reason}`, {
+      host,
+      hint: strict
+        ? msg`Set the host’s httpApi to the agent’s own address.`
+        : msg`Set the host’s httpApi to the agent’s own address, or allow this recipient once if you trust it${suggest('allow-unverified-agents')}.`,
+    });
   }
 }
 
@@ -41,7 +54,8 @@ class TokenRoute {
   #witness: Promise<{ readonly isOpen: boolean }> | undefined;
   /** The check that curl's requests rely on. */
   #owner: Promise<PortOwner> | undefined;
-  #acceptsDoubt = false;
+  /** The subjects of the doubts that the user has accepted. */
+  readonly #accepted = new Set<string>();
   #runningChecks = 0;
 
   /** @param strict never accepts an unknown owner */
@@ -85,9 +99,8 @@ class TokenRoute {
       return await send();
     } catch (error) {
       if (!(error instanceof Unverified) || this.strict) throw error;
-      const doubt = { subject: endpoint(this.place.address, this.place.port), reason: error.reason };
-      if ((await this.connection.allowsUnverified?.(doubt)) !== true) throw error;
-      this.#acceptsDoubt = true;
+      if ((await this.connection.allowsUnverified?.(error.doubt)) !== true) throw error;
+      this.#accepted.add(error.doubt.subject);
       return await send();
     }
   }
@@ -97,8 +110,8 @@ class TokenRoute {
     const owner = await ownerOfPort(this.connection, this.place, this.uid).finally(() => {
       this.#runningChecks -= 1;
     });
-    if (owner.doubt === undefined || this.#acceptsDoubt) return owner;
-    throw new Unverified(owner.doubt, this.connection.host.name);
+    if (owner.doubt === undefined || this.#accepted.has(owner.doubt.subject)) return owner;
+    throw new Unverified(owner.doubt, this.connection.host.name, this.strict);
   }
 
   async #openWitness(): Promise<{ readonly isOpen: boolean }> {

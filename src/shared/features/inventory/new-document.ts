@@ -118,5 +118,5 @@ export function documentFromHosts({ name, servers, image, secure = true, ...give
     addresses: compactRanges(members.map(({ address }) => address)),
     ...(Object.keys(members[0]?.ssh ?? {}).length === 0 ? {} : { ssh: members[0]?.ssh }),
   }));
-  return serialiseTopology({ ...topology, datacenters }, { ssh, clients });
+  return serialiseTopology({ ...topology, datacenters, confirmUnverified: true }, { ssh, clients });
 }

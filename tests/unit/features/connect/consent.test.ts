@@ -206,6 +206,18 @@ it.each([
   expect(await prompts.consent?.({ hosts: [], address })).toBe(consent);
 });
 
+it.each([
+  [{}, false, 'nobody'],
+  [{ yes: true }, true, 'nobody'],
+  [{}, true, 'refused'],
+  [{ allowUnverifiedAgents: true }, false, 'given'],
+])('answers for an unverified agent with %j (terminal: %s): %s', async (options, tty, consent) => {
+  const io = fakeIo({ tty, answers: ['n'] });
+  const { prompts } = new App(io, fakeServices(), options, 'en');
+  expect(await prompts.consent?.({ hosts: [], unverified: 'unknown', optional: true })).toBe(consent);
+  expect(io.errors.join('')).not.toContain('gets no token');
+});
+
 it('uses the proxy of the environment only if the document says so', async () => {
   vi.stubEnv('HTTPS_PROXY', 'socks5://proxy.test');
   vi.stubEnv('NO_PROXY', 'other.test');

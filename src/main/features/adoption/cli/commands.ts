@@ -26,7 +26,7 @@ export async function adopt(app: App, file: string, options: AdoptOptions): Prom
   const adoption = await prepareAdoption(cluster, parseTopology(file, document.text), options, app.signal);
   const { topology, source, undo } = adoption;
   const change = { kind: 'adopt', adoption, options: { snapshot } } as const;
-  if (options.dryRun === true) return await previewChange(app, topology, options, change);
+  if (app.dryRun) return await previewChange(app, topology, options, change);
   if (blockingIssues(adoption).length > 0) {
     const planned = await cluster.plan(topology, change, { signal: app.signal, imageArchive });
     showPlan(app, planned, options.verbose === true);

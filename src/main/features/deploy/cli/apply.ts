@@ -52,7 +52,7 @@ export async function apply(app: App, file: string, options: ApplyCommandOptions
       hint: msg`Pass the same --image-archive that was used to create the plan.`,
     });
   const installed =
-    options.installDocker === true && options.dryRun !== true
+    options.installDocker === true && !app.dryRun
       ? await installMissingDocker(app, withinLimit(topology, chosen.limit), options)
       : EXIT.good;
   if (installed !== EXIT.good) return installed;

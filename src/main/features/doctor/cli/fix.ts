@@ -7,7 +7,7 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import type { App } from '../../../cli/app.js';
 import { type ExecuteOptions, previewChange, runChange } from '../../../cli/execute.js';
-import { declined, NOTHING_CHANGED } from '../../../cli/exit.js';
+import { declined } from '../../../cli/exit.js';
 import type { ClusterDiagnosis } from '../diagnose.js';
 import type { DoctorTarget } from '../examine.js';
 import {
@@ -141,7 +141,7 @@ export async function fix(
     const { title, notes, choices } = repair;
     if (choices?.length && options.keep !== undefined) choiceOf(repair, options.keep);
     for (const line of [finding.message, msg`Repair: ${title}`, ...notes]) app.err.line(line);
-    if (options.dryRun === true) {
+    if (app.dryRun) {
       // A plan changes nothing, so its targets need no confirmation.
       const { change, examination } = prepareRepair({
         target,
@@ -171,11 +171,9 @@ export async function fix(
     if (outcome.result !== 'repaired') break;
   }
   const isRepairable = seen.some((one) => repairOf(one, diagnosis.evidence)?.operation !== undefined);
-  if (attempts.length === 0)
-    app.notify(
-      isRepairable
-        ? NOTHING_CHANGED
-        : msg`Nothing was changed: no finding has a repair that Raftyard can run.`,
-    );
+  if (attempts.length === 0) {
+    if (isRepairable) app.notifyUnchanged();
+    else app.notify(msg`Nothing was changed: no finding has a repair that Raftyard can run.`);
+  }
   return { diagnosis, attempts };
 }

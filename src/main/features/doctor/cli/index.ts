@@ -3,7 +3,6 @@ import { type Command, Option } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
 import {
   type Act,
-  ALLOW_UNVERIFIED,
   BREAK_LOCK,
   DRY_RUN,
   FORCE,
@@ -38,7 +37,6 @@ export function addDoctorCommand(program: Command, act: Act): void {
       '--token <reference>',
       msg`ACL token, if ACLs are enabled: env:NAME, file:PATH or prompt`.template,
     )
-    .option(...ALLOW_UNVERIFIED)
     .option('--report <file>', msg`Save the findings and the evidence, without secrets or KV values`.template)
     .option(...FORCE)
     .addOption(

@@ -1,14 +1,7 @@
 /** Defines `raftyard import`. */
 import { type Command, Option } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
-import {
-  type Act,
-  ALLOW_UNVERIFIED,
-  FORCE,
-  hostOption,
-  IDENTITY,
-  JSON_OPTION,
-} from '../../../cli/program/options.js';
+import { type Act, FORCE, hostOption, IDENTITY, JSON_OPTION } from '../../../cli/program/options.js';
 import type { ImportCommandOptions } from './commands.js';
 
 /** Adds `import` to the program. */
@@ -31,7 +24,6 @@ export function addImportCommand(program: Command, act: Act): void {
       msg`ACL token, if ACLs are enabled: env:NAME, file:PATH or prompt; the document stores only the reference`
         .template,
     )
-    .option(...ALLOW_UNVERIFIED)
     .option('--out <file>', msg`Output file (default: standard output)`.template)
     .option(...FORCE)
     .option(...JSON_OPTION)

@@ -16,7 +16,6 @@ import { keysAt, type SourceAccess } from '../sources.js';
 export interface KvOptions {
   readonly datacenter?: string;
   readonly yes?: boolean;
-  readonly dryRun?: boolean;
   readonly anyway?: boolean;
   readonly verbose?: boolean;
   readonly detailedExitcode?: boolean;

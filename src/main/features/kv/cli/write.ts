@@ -70,7 +70,7 @@ async function write(app: App, keys: Keys, plan: TitledPlan, total: number): Pro
 async function carryOut(app: App, keys: Keys, plan: TitledPlan, options: KvOptions): Promise<number> {
   const review = await reviewOf(plan);
   const { title, counts, transactions, complete, warnings, changes } = review;
-  const written = options.dryRun !== true;
+  const written = !app.dryRun;
   const [screen, style] = app.json ? [app.err, app.errStyle] : [app.out, app.style];
   if (!app.json || (written && options.yes !== true)) {
     screen.line(style('bold', msg`${keys.topology.name} (${keys.datacenter}): ${title}`));

@@ -4,7 +4,7 @@ import { type Message, msg, type Text } from '../../../../shared/text/index.js';
 import { allNodes } from '../../../../shared/topology/index.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
-import { declined, EXIT, NOTHING_CHANGED } from '../../../cli/exit.js';
+import { declined, EXIT } from '../../../cli/exit.js';
 import type { VaultOptions } from '../../../cli/vault.js';
 import { changeMaintenance, readEffect } from '../operations.js';
 
@@ -14,7 +14,6 @@ export interface MaintenanceOptions extends VaultOptions {
   readonly on?: boolean;
   readonly off?: boolean;
   readonly reason?: string;
-  readonly dryRun?: boolean;
   readonly yes?: boolean;
 }
 
@@ -30,8 +29,7 @@ export async function maintenance(app: App, file: string, options: MaintenanceOp
   const place = allNodes(topology).find((entry) => entry.node.name === node);
   if (place === undefined) throw new RaftyardError('usage', msg`no node ${node} in the document`);
   const cluster = await app.cluster();
-  const { signal } = app;
-  const dryRun = options.dryRun === true;
+  const { signal, dryRun } = app;
   if (on && (dryRun || options.yes !== true)) {
     const effect = await cluster.open(topology, (access) => readEffect(access, { node, service }), {
       signal,
@@ -43,13 +41,11 @@ export async function maintenance(app: App, file: string, options: MaintenanceOp
       if (!(await app.confirm(msg`Continue?`))) throw declined();
     }
   }
-  if (dryRun) {
-    if (app.json) app.result<'maintenance'>({ node, on, changed: false, told: false });
-    app.notify(NOTHING_CHANGED);
-    return EXIT.good;
-  }
-  const done = await changeMaintenance(cluster, topology, { node, service, on, reason }, signal);
+  const done: Awaited<ReturnType<typeof changeMaintenance>> = dryRun
+    ? { changed: false, told: false }
+    : await changeMaintenance(cluster, topology, { node, service, on, reason }, signal);
   if (app.json) app.result<'maintenance'>({ node, on, ...(on ? { reason } : {}), ...done });
+  else if (dryRun) app.notifyUnchanged();
   else app.out.line(outcome(done.service === undefined ? node : msg`${done.service} on ${node}`, on, done));
   return EXIT.good;
 }

@@ -99,7 +99,7 @@ export async function restart(
   if (!all && fromStart === true) throw new RaftyardError('usage', msg`--from-start needs --all`);
   const topology = await loadTopology(file);
   const change = { kind: 'restart', request: { node, anyway, snapshot, fromStart } } as const;
-  if (options.dryRun === true) return await previewChange(app, topology, options, change);
+  if (app.dryRun) return await previewChange(app, topology, options, change);
   if (node !== undefined) return await restartOne(app, topology, node, options);
   app.requireConfirmable(options.yes, 'restart --all');
   let steps: Plan['steps'] = [];

@@ -13,7 +13,7 @@ import { readModel } from '../../../../shared/topology/index.js';
 import type { Host } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
 import { parseTopology, writeNew } from '../../../cli/documents.js';
-import { EXIT, NOTHING_CHANGED } from '../../../cli/exit.js';
+import { EXIT } from '../../../cli/exit.js';
 import { findDocument } from '../../../cli/find-document.js';
 import { parseHosts } from '../../import/cli/hosts.js';
 import { openDocumentFile } from '../document-file.js';
@@ -30,7 +30,6 @@ export interface PullOptions {
   readonly cluster?: string;
   readonly workdir?: string;
   readonly force?: boolean;
-  readonly dryRun?: boolean;
   readonly yes?: boolean;
 }
 
@@ -78,7 +77,7 @@ function choicesOf(given: readonly string[]): Map<string, Side> {
 
 /** Returns where the review goes: with `--json`, only a prompt needs one. */
 const reviewScreen = (app: App) =>
-  !app.json ? app.out : (app.options.yes ?? app.options.dryRun) === true ? undefined : app.err;
+  !app.json ? app.out : app.options.yes === true || app.dryRun ? undefined : app.err;
 
 async function merge(app: App, file: string, from: Host | undefined, options: PullOptions): Promise<number> {
   const choices = choicesOf(options.resolve ?? []);
@@ -131,9 +130,9 @@ async function merge(app: App, file: string, from: Host | undefined, options: Pu
     );
   }
   if (screen !== undefined) printDiff(screen, diff);
-  if (options.dryRun === true) {
+  if (app.dryRun) {
     if (app.json) report('preview');
-    app.notify(NOTHING_CHANGED);
+    app.notifyUnchanged();
     return EXIT.good;
   }
   if (changed) {
@@ -187,7 +186,7 @@ async function recover(app: App, host: Host, file: string, options: PullOptions)
   const screen = reviewScreen(app);
   screen?.line(revisionText(summaryOf(revision), app.language));
   if (screen !== undefined) printDiff(screen, diff);
-  const dryRun = options.dryRun === true;
+  const { dryRun } = app;
   if (!dryRun) {
     await confirmPull(app, sensitive, msg`Write this document to ${file}?`);
     await writeNew(file, text, options.force === true);
@@ -201,7 +200,7 @@ async function recover(app: App, host: Host, file: string, options: PullOptions)
       diff,
       sensitive,
     });
-  else if (dryRun) app.notify(NOTHING_CHANGED);
+  else if (dryRun) app.notifyUnchanged();
   else
     app.out.line(
       msg`Recovered the document of ${name}. It contains no secrets. To compare it with the hosts: raftyard plan ${file}`,

@@ -46,7 +46,7 @@ export async function recover(app: App, file: string, options: RecoverCommandOpt
   const given = options.gone ?? [];
   const gone = [
     ...given,
-    ...(app.io.interactive && options.dryRun !== true ? await askWhoIsGone(app, topology, given) : []),
+    ...(app.io.interactive && !app.dryRun ? await askWhoIsGone(app, topology, given) : []),
   ];
   let copies: readonly string[] = [];
   const code = await changeCluster(app, topology, options, {

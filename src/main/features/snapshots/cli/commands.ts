@@ -14,7 +14,7 @@ import { ago, type Message, msg, sizeText } from '../../../../shared/text/index.
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
-import { declined, EXIT, NOTHING_CHANGED } from '../../../cli/exit.js';
+import { declined, EXIT } from '../../../cli/exit.js';
 import { table } from '../../../cli/print/style.js';
 import { hasVaultPassphrase, type VaultOptions } from '../../../cli/vault.js';
 import { kitOf, readSnapshot, recordOf } from '../../../store/snapshots/index.js';
@@ -274,10 +274,10 @@ export async function deleteSnapshots(
   const paths: string[] = [];
   for (const one of wanted) paths.push(await snapshots.placeOf(one, topology, { ownOnly: true }));
   app.requireConfirmable(yes, 'snapshot delete');
-  if (app.options.dryRun === true) {
+  if (app.dryRun) {
     for (const path of paths) app.err.line(path);
     if (app.json) app.result<'snapshot delete'>({ deleted: [] as string[] });
-    app.notify(NOTHING_CHANGED);
+    app.notifyUnchanged();
     return EXIT.good;
   }
   if (yes !== true) {

@@ -4,7 +4,7 @@ import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
 import { confirmByName } from '../../../cli/confirm-name.js';
 import { loadTopology } from '../../../cli/documents.js';
-import { EXIT, NOTHING_CHANGED } from '../../../cli/exit.js';
+import { EXIT } from '../../../cli/exit.js';
 import type { VaultOptions } from '../../../cli/vault.js';
 import * as snapshots from '../operations.js';
 
@@ -12,7 +12,6 @@ export interface RestoreSnapshotOptions extends VaultOptions {
   readonly datacenter?: string;
   /** Name of the cluster: consent given in advance. */
   readonly replace?: string;
-  readonly dryRun?: boolean;
   readonly breakLock?: boolean;
 }
 
@@ -49,9 +48,9 @@ export async function restoreSnapshot(
     const planned = await snapshots.planRestore(cluster, topology, archive, options.datacenter, signal);
     show(app, topology, planned);
     const { oldCredentials } = planned;
-    if (options.dryRun === true) {
+    if (app.dryRun) {
       if (app.json) app.event({ type: 'restore-preview', oldCredentials });
-      return app.notify(NOTHING_CHANGED);
+      return app.notifyUnchanged();
     }
     await cluster.connections.verifyCluster(topology, signal);
     await confirm(app, topology, options.replace);

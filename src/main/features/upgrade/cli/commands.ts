@@ -54,7 +54,7 @@ const terminalUi = (app: App, file: string, options: UpgradeOptions): UpgradeUi 
 
 /** Shows the upgrade path, asks for confirmation, and runs the upgrade. */
 export async function upgrade(app: App, file: string, options: UpgradeOptions): Promise<number> {
-  const only = options.dryRun === true;
+  const only = app.dryRun;
   app.requireConfirmable(options.yes, 'upgrade');
   const topology = await loadTopology(file);
   const cluster = await app.cluster();
