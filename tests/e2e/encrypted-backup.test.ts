@@ -1,5 +1,5 @@
-/** Encrypted backups of a cluster that has no managed secrets. */
-import { randomBytes } from 'node:crypto';
+/** Backups of a cluster that has no managed secrets. */
+import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { copyFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -14,8 +14,11 @@ import { QuestionDialogs } from './pages/questions.js';
 
 const PASSPHRASE = 'correct horse battery staple';
 
-async function newComputer({ address }: PlainConsul): Promise<RunningApp> {
-  const app = await RunningApp.launch({ stranger: true, env: { CONSUL_HTTP_ADDR: address } });
+async function newComputer({ address, managementToken }: PlainConsul): Promise<RunningApp> {
+  const app = await RunningApp.launch({
+    stranger: true,
+    env: { CONSUL_HTTP_ADDR: address, ...(managementToken && { CONSUL_HTTP_TOKEN: managementToken }) },
+  });
   onTestFinished(() => app.close());
   await app.page.getByTestId('welcome-connect').click();
   await expect
@@ -59,6 +62,35 @@ it('encrypts with a passphrase, and restores the file alone on another computer'
   await second.page.getByTestId('restore-snapshot').click();
   await second.page.getByTestId('restored').waitFor();
   expect(await agent.http('GET', 'kv/price?raw')).toBe('saved');
+});
+
+more.it('names the revoked tokens and the old Connect CA that a restore brings back', async () => {
+  const agent = await plainConsul({ acl: true, config: { connect: { enabled: true } } });
+  const tokens = [
+    { Description: 'dashboard' },
+    { Description: 'laptop', Policies: [{ Name: 'global-management' }] },
+  ];
+  const created: { AccessorID: string; SecretID: string }[] = [];
+  for (const token of tokens)
+    created.push(JSON.parse(await agent.http('PUT', 'acl/token', JSON.stringify(token))));
+  const app = await newComputer(agent);
+  const { page } = app;
+  await page.getByTestId('open-back-up').click();
+  await page.getByTestId('save-snapshot').click();
+  await new BackupsPage(app).rows.waitFor();
+
+  const { ActiveRootID } = JSON.parse(await agent.http('GET', 'connect/ca/roots'));
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const Config = { PrivateKey: privateKey.export({ type: 'sec1', format: 'pem' }) };
+  await agent.http('PUT', 'connect/ca/configuration', JSON.stringify({ Provider: 'consul', Config }));
+  for (const { AccessorID } of created) await agent.http('DELETE', `acl/token/${AccessorID}`);
+  await page.getByTestId('open-restore').click();
+  await page.getByTestId('old-credentials').getByText(ActiveRootID).waitFor();
+  expect(await page.getByTestId('old-credentials').getByRole('listitem').allTextContents()).toEqual([
+    `laptop (accessor ${created[1]?.AccessorID}, privileged)`,
+    `dashboard (accessor ${created[0]?.AccessorID})`,
+  ]);
+  for (const { SecretID } of created) expect(await page.content()).not.toContain(SecretID);
 });
 
 more.it('uploads a large snapshot in parts, each with its length', async () => {

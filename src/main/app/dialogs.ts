@@ -56,7 +56,9 @@ export function systemDialogs(
         properties: ['openFile', 'multiSelections', 'showHiddenFiles'],
         title: say(msg`Select the certificate and its key together`),
         message: say(msg`Select the certificate and its key together`),
-        filters: [{ name: say(msg`Certificates and keys`), extensions: ['pem', 'crt', 'cer', 'key'] }],
+        filters: [
+          { name: say(msg`Certificates and private keys`), extensions: ['pem', 'crt', 'cer', 'key'] },
+        ],
       }),
     // Consul gives neither file an extension.
     openKeys: () => first({ properties: ['openFile'] }),

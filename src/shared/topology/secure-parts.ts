@@ -47,5 +47,5 @@ export const secureSetting = custom({
   read: secureFrom,
   write: (secure) => (isSecured(secure) ? writeSecure(secure) : undefined),
   section: 'security',
-  description: 'Raftyard creates and stores the keys, certificates and tokens.',
+  description: 'Raftyard creates and stores the secrets and certificates.',
 });

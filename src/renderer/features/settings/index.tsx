@@ -85,7 +85,7 @@ function SettingsDialog() {
       >
         <ActionButton label={msg`Clear all`} onClick={forget} />
       </Row>
-      <Row label={say(msg`Log files`)} text={say(msg`Logs contain no passwords, keys or tokens.`)}>
+      <Row label={say(msg`Log files`)} text={say(msg`Logs contain no passwords or secrets.`)}>
         <ActionButton
           label={msg`Show in folder`}
           onClick={() => call('app:reveal-logs').catch(notifyError)}
