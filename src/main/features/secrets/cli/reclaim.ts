@@ -10,16 +10,15 @@ import { reviewReclaim } from '../reclaim/index.js';
 export interface ReclaimOptions {
   /** The cluster's name. */
   readonly confirm?: string;
-  readonly dryRun?: boolean;
 }
 
 /** `raftyard secrets reclaim FILE`: exit code 1 if a host could not be read, although the others' secrets are stored. */
-export async function reclaim(app: App, file: string, { confirm, dryRun }: ReclaimOptions): Promise<number> {
+export async function reclaim(app: App, file: string, { confirm }: ReclaimOptions): Promise<number> {
   const topology = await loadTopology(file);
   const { review, keep } = await reviewReclaim(await app.cluster(), topology, app.signal);
   const { newcomers, taken, unread, remaining } = review;
   for (const line of reviewLines(review)) (app.json ? app.err : app.out).line(line);
-  const stored = taken.length > 0 && dryRun !== true;
+  const stored = taken.length > 0 && !app.dryRun;
   if (stored) {
     await confirmByName(app, topology, {
       command: 'secrets reclaim',

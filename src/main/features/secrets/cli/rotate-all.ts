@@ -42,8 +42,8 @@ async function offer(
   return (await app.confirm(msg`Revoke these tokens? Whatever uses them loses its access.`)) ? tokens : [];
 }
 
-async function chooseTokens(app: App, topology: Topology, { revoke, yes, dryRun }: RotateAllOptions) {
-  if (revoke === undefined && (yes === true || dryRun === true)) return [];
+async function chooseTokens(app: App, topology: Topology, { revoke, yes }: RotateAllOptions) {
+  if (revoke === undefined && (yes === true || app.dryRun)) return [];
   const cluster = await app.cluster();
   const tokens = await tokensToOffer(cluster, topology, app.signal);
   if (tokens === null) return [];
@@ -64,13 +64,12 @@ async function chooseTokens(app: App, topology: Topology, { revoke, yes, dryRun 
 
 /** `raftyard rotate FILE --all`: replaces every secret that Raftyard created, under a new passphrase. */
 export async function rotateAll(app: App, topology: Topology, options: RotateAllOptions): Promise<number> {
-  const { yes, dryRun } = options;
-  if (yes !== true && dryRun !== true) {
+  if (options.yes !== true && !app.dryRun) {
     app.err.line(SSH_KEYS_FIRST);
     if (!(await app.confirm(msg`Have you removed them?`))) throw declined();
   }
   const revoke = (await chooseTokens(app, topology, options)).map(({ accessor }) => accessor);
-  if (dryRun !== true)
+  if (!app.dryRun)
     for (const line of await prepareReplacement(await app.cluster(), topology)) app.err.line(line);
   return await changeCluster(app, topology, options, {
     change: { kind: 'rotate', all: { revoke } },

@@ -4,7 +4,7 @@ import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
 import { confirmByName } from '../../../cli/confirm-name.js';
 import { loadTopology } from '../../../cli/documents.js';
-import { EXIT, NOTHING_CHANGED } from '../../../cli/exit.js';
+import { EXIT } from '../../../cli/exit.js';
 import type { VaultOptions } from '../../../cli/vault.js';
 import * as snapshots from '../operations.js';
 
@@ -12,15 +12,18 @@ export interface RestoreSnapshotOptions extends VaultOptions {
   readonly datacenter?: string;
   /** Name of the cluster: consent given in advance. */
   readonly replace?: string;
-  readonly dryRun?: boolean;
   readonly breakLock?: boolean;
 }
 
 /** Shows the data to be replaced and the snapshot that replaces it. */
 function show(app: App, topology: Topology, planned: PlannedRestore): void {
-  const { lines, notes } = restoreText(topology, planned, Date.now(), app.language);
+  const { lines, notes, credentials } = restoreText(topology, planned, Date.now(), app.language);
   for (const line of lines) app.err.line(line);
   for (const note of notes) app.note(note);
+  for (const { note, items } of credentials) {
+    app.note(note);
+    for (const item of items) app.err.line(`  ${app.errStyle.say(item)}`);
+  }
 }
 
 const confirm = (app: App, topology: Topology, given: string | undefined): Promise<void> =>
@@ -44,7 +47,11 @@ export async function restoreSnapshot(
   await snapshots.open(cluster, wanted, topology, signal, async (archive) => {
     const planned = await snapshots.planRestore(cluster, topology, archive, options.datacenter, signal);
     show(app, topology, planned);
-    if (options.dryRun === true) return app.notify(NOTHING_CHANGED);
+    const { oldCredentials } = planned;
+    if (app.dryRun) {
+      if (app.json) app.event({ type: 'restore-preview', oldCredentials });
+      return app.notifyUnchanged();
+    }
     await cluster.connections.verifyCluster(topology, signal);
     await confirm(app, topology, options.replace);
     const restored = await snapshots.restore(cluster, topology, planned, {
@@ -59,7 +66,7 @@ export async function restoreSnapshot(
     app.completing = false;
     const { before, found } = restored;
     if (app.json) {
-      app.event({ type: 'restored', before: before.path, tokens: restored.tokens, found });
+      app.event({ type: 'restored', before: before.path, tokens: restored.tokens, found, oldCredentials });
       for (const note of restored.notes) app.note(note);
     } else for (const line of restoredText(planned, restored)) app.out.line(line);
   });
