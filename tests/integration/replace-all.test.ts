@@ -113,7 +113,7 @@ more.describe.each([
       ann.passphrase,
     );
     expect(refused).toMatchObject({
-      code: 2,
+      code: 64,
       text: expect.stringContaining('protected the exposed secrets'),
     });
     expect(readFileSync(file, 'utf8')).toBe(before);
@@ -166,7 +166,7 @@ more.describe.each([
     bob.write(ann.document);
     copyFileSync(file, `${bob.file}.secrets`);
     writeFileSync(bob.passphrase, NEW);
-    const { text } = await bob.must('snapshot', 'restore', bob.file, snapshot, '--confirm', 'shop');
+    const { text } = await bob.must('snapshot', 'restore', bob.file, snapshot, '--replace', 'shop');
     expect(text).toContain('Connect');
     await until('no stolen token works', 60_000, async () => (await workingTokens()).length === 0);
     await bob.must('plan', bob.file, '--detailed-exitcode');
