@@ -9,6 +9,7 @@ import { CA_CERTIFICATE, CA_KEY, MANAGEMENT_TOKEN, WRITE_TOKEN } from '../../src
 import { english } from '../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { issue, newAuthority } from '../incidents/certificates.js';
 import { Computer } from './computer.js';
 import { putKey } from './keys.js';
 import { canCallRpc } from './rpc-call.js';
@@ -184,6 +185,34 @@ more.describe('other clusters', LONG, () => {
       await expectReplaced(topology, secrets);
     });
 
+  more.it('recovers from an expired CA in one apply', async () => {
+    const secrets = await deployed(serverAndClient(await rangeDocument({ ...ALL, firewall: 'leave' })));
+    const ca = await newAuthority([-400, -1]);
+    const own = await issue(ca, { name: 'server.dc1.consul', days: [-300, -1] });
+    const [trusted, certificate] = [`${ca.certificate}\n`, `${own.certificate}\n`];
+    await secrets.reclaim(
+      {
+        [CA_CERTIFICATE]: trusted,
+        [CA_KEY]: ca.key,
+        'tls-cert/node1': certificate,
+        'tls-key/node1': own.key,
+      },
+      [],
+    );
+    const put = (name: string, text: string): string => `cat >${FILES}/${name} <<'END'\n${text}END\n`;
+    const restart = `${put('ca.pem', trusted)}docker restart -t 5 "$(docker ps -q)"`;
+    await rootScript(
+      topology,
+      'docker01',
+      put('agent.pem', certificate) + put('agent-key.pem', own.key) + restart,
+    );
+    await rootScript(topology, 'docker02', restart);
+    await secrets.importCa(await makeCa('own'));
+    const { summary } = await applyTo(topology, { secrets });
+    expect(summary.failed).toEqual([]);
+    await expectReplaced(topology, secrets);
+  });
+
   more.it('issues certificates again after the CA’s key was lost', async () => {
     const document = await rangeDocument({ ...ALL, name: 'shop', firewall: 'leave' });
     const old = pairOf(await deployed(serverAndClient(document)));
@@ -196,7 +225,7 @@ more.describe('other clusters', LONG, () => {
     expect((await bob.must('rotate', bob.file, '--ca', '--yes')).text).toContain('old Connect root');
     expect(await canCallRpc(topology, 'docker01', old)).toBe(false);
     await bob.must('plan', bob.file, '--detailed-exitcode');
-    bob.write({ ...topology, certificateLifetime: '90d' });
+    bob.write({ ...topology, certificateLifetime: '2000h' });
     expect((await bob.must('apply', bob.file, '--yes')).text).toContain('Reload the certificates');
   });
 });

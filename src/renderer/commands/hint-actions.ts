@@ -4,7 +4,15 @@ import { applyOptions, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { planGoingBack, showPlan } from './commands.js';
 import { askAdoption, importOverSsh, reviewNewCluster } from './connection.js';
-import { importCa, mergeSecrets, reclaimSecrets, restoreKit, saveKit, showKeys } from './keys.js';
+import {
+  importCa,
+  mergeSecrets,
+  reclaimSecrets,
+  restoreKit,
+  saveCertificates,
+  saveKit,
+  showKeys,
+} from './keys.js';
 import { restoreBackup } from './pages.js';
 import { askNewId, askOverwrite, askStartEmpty, pullDocument, pullFromHost } from './pull.js';
 import { chooseUpgrade } from './upgrade.js';
@@ -79,6 +87,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'restore-kit': { label: msg`Import recovery kit…`, run: restoreKit },
   rotate: { label: msg`Rotate gossip key…`, run: () => showPlan({ rotate: true }) },
   'rotate-ca': { label: msg`Replace the CA…`, run: () => showPlan({ rotateCa: true }) },
+  'save-certificates': { label: msg`Save certificates…`, run: saveCertificates },
   'snapshot-list': { label: msg`Show snapshots`, run: () => useUi.getState().show('backups') },
   'snapshot-restore': { label: msg`Restore…`, run: restoreBackup },
   'snapshot-restore-other': null,

@@ -47,6 +47,7 @@ const COMMANDS = {
   'restore-kit': 'raftyard secrets restore KIT',
   rotate: 'raftyard rotate',
   'rotate-ca': 'raftyard rotate --ca',
+  'save-certificates': 'raftyard secrets certificates FILE --out DIR',
   'snapshot-list': 'raftyard snapshot list FILE',
   'snapshot-restore': 'raftyard snapshot restore FILE *',
   'snapshot-restore-other': 'raftyard snapshot restore OTHER-FILE *',

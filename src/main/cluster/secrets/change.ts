@@ -132,7 +132,7 @@ export function planChange(
       oldConfigs === undefined
         ? undefined
         : secrets?.names.filter((name) => oldConfigs.includes(secrets.value(name)));
-    return planUndo(topology, facts, { ...given, tokensInOldFiles });
+    return planUndo(topology, facts, { ...given, tokensInOldFiles, caReplaced: secrets?.caReplaced });
   }
   const options = { ...(change.kind === 'apply' ? change.options : {}), snapshotAccess, known: clusters };
   if (secrets === undefined) return planApply(topology, facts, options);

@@ -3,6 +3,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import {
   aclObjects,
+  CA_CERTIFICATE,
   formerToken,
   GOSSIP_KEY,
   GOSSIP_KEY_NEXT,
@@ -260,6 +261,11 @@ export class ClusterSecrets {
   /** Whether a replacement of the CA is pending. */
   get replacingCa(): boolean {
     return this.has(CA_CERTIFICATE_NEXT);
+  }
+
+  /** Whether the cluster has had another CA, or is getting one. */
+  get caReplaced(): boolean {
+    return this.replacingCa || this.formerValues(CA_CERTIFICATE).length > 0;
   }
 
   /** See {@link trustedCas}. */

@@ -213,6 +213,12 @@ export function clusterActions(): readonly Entry[] {
       keys,
     ),
     action(
+      msg`Replace the CA…`,
+      () => showPlan({ rotateCa: true }),
+      msg`certificate authority TLS{#synonyms}`,
+      needs('rotate', tls, busy('rotate')),
+    ),
+    action(
       msg`Use your own CA…`,
       importCa,
       msg`import certificate authority TLS{#synonyms}`,

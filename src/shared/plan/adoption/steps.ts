@@ -19,6 +19,8 @@ export interface AdoptionOptions extends PlanOptions {
   readonly issues: readonly PlanIssue[];
   /** For an undo: names of the stored tokens that the old agents' configurations contain; absent if one could not be read. */
   readonly tokensInOldFiles?: readonly string[] | undefined;
+  /** The CA was replaced since the adoption. */
+  readonly caReplaced?: boolean | undefined;
 }
 
 /** Returns the name of an old container while the new one has its own. */

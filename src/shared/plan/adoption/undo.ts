@@ -124,7 +124,7 @@ function addReturn(builder: PlanBuilder, { node, record }: Turn, needs: readonly
 export function planUndo(
   topology: Topology,
   facts: Facts,
-  { hosts, issues, snapshot, tokensInOldFiles }: AdoptionOptions,
+  { hosts, issues, snapshot, tokensInOldFiles, caReplaced }: AdoptionOptions,
 ): Plan {
   const builder = new PlanBuilder();
   for (const issue of issues) builder.issue(issue);
@@ -173,6 +173,13 @@ export function planUndo(
       code: 'adoption-undo',
       message: msg`The old agents of ${nameList(turns.map(({ node }) => node.node))} start with the current data and their old configuration files. Settings and services that were added to the document since then no longer apply`,
       hint: msg`Their certificates and tokens must still be valid. Docker, the management token, and the files and firewall rules that Raftyard created are kept.`,
+    });
+  if (turns.length > 0 && caReplaced === true)
+    builder.issue({
+      severity: 'confirm',
+      code: 'ca-clients',
+      message: msg`The CA was replaced since the adoption. With their old files, the old agents trust the old CA again, and the other agents refuse them`,
+      hint: msg`First give them the current CA and certificates${suggest('save-certificates')}.`,
     });
   const recorded = all.flatMap((turn) => {
     const state = stateOn(turn.facts);
