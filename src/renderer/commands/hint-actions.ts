@@ -10,6 +10,7 @@ import {
   reclaimSecrets,
   replaceAllSecrets,
   restoreKit,
+  saveCertificates,
   saveKit,
   showKeys,
 } from './keys.js';
@@ -90,6 +91,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'rotate-all': { label: msg`Replace all secrets…`, run: replaceAllSecrets },
   rotate: { label: msg`Rotate gossip key…`, run: () => showPlan({ rotate: true }) },
   'rotate-ca': { label: msg`Replace the CA…`, run: () => showPlan({ rotateCa: true }) },
+  'save-certificates': { label: msg`Save certificates…`, run: saveCertificates },
   'snapshot-list': { label: msg`Show snapshots`, run: () => useUi.getState().show('backups') },
   'snapshot-restore': { label: msg`Restore…`, run: restoreBackup },
   'snapshot-restore-other': null,

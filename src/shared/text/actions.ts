@@ -50,6 +50,7 @@ const COMMANDS = {
   rotate: 'raftyard rotate',
   'rotate-all': 'raftyard rotate --all',
   'rotate-ca': 'raftyard rotate --ca',
+  'save-certificates': 'raftyard secrets certificates FILE --out DIR',
   'snapshot-list': 'raftyard snapshot list FILE',
   'snapshot-restore': 'raftyard snapshot restore FILE *',
   'snapshot-restore-other': 'raftyard snapshot restore OTHER-FILE *',
