@@ -4,6 +4,7 @@ import type { z } from 'zod';
 import type { HostConnection } from '../host/types.js';
 import { type AclApi, aclMethods } from './acl.js';
 import { type AutopilotApi, autopilotMethods } from './autopilot.js';
+import { type ConnectCaApi, connectCaMethods } from './connect-ca.js';
 import { type DiscoveryApi, discoveryMethods } from './discovery.js';
 import { type InstancesApi, instanceMethods } from './instances.js';
 import { type KeyringApi, keyringMethods } from './keyring.js';
@@ -60,6 +61,7 @@ export interface Indexed<T> {
 export interface ConsulApi
   extends AclApi,
     AutopilotApi,
+    ConnectCaApi,
     DiscoveryApi,
     InstancesApi,
     KeyringApi,
@@ -200,6 +202,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
     wanCoordinates: () => orNull(get(wanCoordinatesAnswer, '/v1/coordinate/datacenters?stale')),
     ...kvMethods(requester, host),
     ...aclMethods(requester),
+    ...connectCaMethods(requester),
     ...autopilotMethods(requester, host),
     ...discoveryMethods(requester, host),
     ...instanceMethods(requester),

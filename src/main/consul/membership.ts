@@ -28,8 +28,6 @@ export interface MembershipApi {
   deregisterNode(node: string, from?: OtherDatacenter): Promise<void>;
   /** Returns the IDs of the Connect CA roots, by which servers verify auto-encrypt clients. Fails if Connect is off. */
   connectRoots(from?: OtherDatacenter): Promise<readonly string[]>;
-  /** Returns the ID of the root that signs; null if there is none yet. Fails if Connect is off. */
-  activeConnectRoot(from?: OtherDatacenter): Promise<string | null>;
 }
 
 export interface CatalogNode {
@@ -42,10 +40,6 @@ export interface CatalogNode {
 const rootsAnswer = z
   .object({ Roots: z.array(z.object({ ID: z.string() })).nullish() })
   .transform(({ Roots }) => (Roots ?? []).map(({ ID }) => ID));
-
-const activeRootAnswer = z
-  .object({ ActiveRootID: z.string().nullish() })
-  .transform(({ ActiveRootID }) => ActiveRootID || null);
 
 const nodesAnswer = z.array(
   z
@@ -75,7 +69,6 @@ export function membershipMethods({ get, put, write }: Requester): MembershipApi
     },
     catalogNodes: (from) => get(nodesAnswer, `/v1/catalog/nodes${datacenterQuery(from)}`),
     connectRoots: (from) => get(rootsAnswer, `/v1/connect/ca/roots${datacenterQuery(from)}`),
-    activeConnectRoot: (from) => get(activeRootAnswer, `/v1/connect/ca/roots${datacenterQuery(from)}`),
     async deregisterNode(node, from) {
       await put('/v1/catalog/deregister', JSON.stringify({ Node: node, Datacenter: from?.datacenter }));
     },

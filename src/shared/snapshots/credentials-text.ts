@@ -37,8 +37,8 @@ export function credentialsText(
     notes.push({
       note: plural(
         otherTokens.length,
-        msg`1 token that the cluster no longer has becomes valid again. If it was revoked, delete it afterwards with consul acl token delete:`,
-        msg`${otherTokens.length} tokens that the cluster no longer has become valid again. Delete revoked ones afterwards with consul acl token delete:`,
+        msg`The restore brings back 1 token that the cluster no longer has. It stays valid until you run consul acl token delete:`,
+        msg`The restore brings back ${otherTokens.length} tokens that the cluster no longer has. They stay valid until you run consul acl token delete:`,
       ),
       items: listOf(otherTokens, tokenText),
     });

@@ -16,7 +16,7 @@ export interface PendingChange {
 type Subject = Omit<PendingChange, 'kind'>;
 
 /** Settings that only Raftyard itself uses. */
-const LOCAL: ReadonlySet<string> = new Set(['name', 'label', 'ssh', 'mute']);
+const LOCAL: ReadonlySet<string> = new Set(['name', 'label', 'ssh', 'mute', 'confirmUnverified']);
 
 export const differs = (a: unknown, b: unknown): boolean =>
   a !== b && JSON.stringify(a) !== JSON.stringify(b);

@@ -18,6 +18,7 @@ describe('completion', () => {
         '--accept-new-host-keys',
         '--allow-secret-references',
         '--allow-plain-http',
+        '--allow-unverified-agents',
         '--accept-new-cluster',
       ],
     ],

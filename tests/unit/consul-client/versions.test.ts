@@ -126,7 +126,8 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
  */
 const OTHERS =
   'aclGrant aclPolicy connectRoots permissions allows ownToken monitor ' +
-  'activeConnectRoot aclRole findLocks sessionsWithChecks destroySession reportedConfig ' +
+  'activeConnectRoot connectCa setConnectCa ' +
+  'aclRole findLocks sessionsWithChecks destroySession reportedConfig ' +
   'aclCreateExpiring aclDeletePolicy deregisterAtAgent deregisterInCatalog ' +
   'aclBootstrap aclDeleteToken aclPutPolicy aclPutToken aclRoles changeKeyring deregisterNode forceLeave join leave reload removePeer ' +
   'kvCommit sessions restoreSnapshot setAgentToken setAutopilot setMaintenance snapshot transferLeader verifyQueries';

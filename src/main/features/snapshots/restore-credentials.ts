@@ -74,7 +74,10 @@ export async function readOldCredentials(
       ? complete(null)
       : await attempt(
           cluster.manage({ datacenter: target.datacenter }, ({ api, place }) =>
-            unlessConnectIsOff(api.activeConnectRoot(place), null),
+            unlessConnectIsOff(
+              api.activeConnectRoot(place).then(({ id }) => id || null),
+              null,
+            ),
           ),
         );
   const [found, tokenGap, rootGap] = [visibleIn(old), gapOf(old), gapOf(active)];

@@ -15,6 +15,7 @@ import type { ClusterSecrets } from '../../cluster/secrets/index.js';
 import { nodeLocations } from '../../cluster/sessions/servers.js';
 import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { ConsulApi, OtherDatacenter } from '../../consul/client.js';
+import { isConnectOff } from '../../consul/connect-ca.js';
 import { attempt } from '../../consul/reading.js';
 import type { HostConnection } from '../../host/types.js';
 import type { ConnectionOf } from '../../host/with-host.js';
@@ -57,7 +58,7 @@ interface Present {
 
 export const unlessConnectIsOff = <T>(request: Promise<T>, otherwise: T): Promise<T> =>
   request.catch((error: unknown) => {
-    if (error instanceof Error && error.message.includes('Connect must be enabled')) return otherwise;
+    if (isConnectOff(error)) return otherwise;
     throw error;
   });
 

@@ -27,20 +27,20 @@ const SECTION_SYNONYMS: Readonly<Record<SectionName, Message>> = {
 };
 
 export const settingEntries = (): readonly Entry[] =>
-  NAMED_SETTINGS.filter(({ path }) => path[0] !== 'applications' && path[0] !== 'mute' && offers().hosts).map(
-    ({ path, label, section }) => ({
-      group: 'setting',
-      icon: SlidersHorizontal,
-      title: label,
-      detail: path.join('.'),
-      ...(section && { synonyms: SECTION_SYNONYMS[section] }),
-      run: () => {
-        // The section opens even if another setting hides the field.
-        if (section !== undefined) ui().openSection(section, true);
-        ui().goToField(path);
-      },
-    }),
-  );
+  NAMED_SETTINGS.filter(
+    ({ path }) => !['applications', 'mute', 'confirmUnverified'].includes(path[0] ?? '') && offers().hosts,
+  ).map(({ path, label, section }) => ({
+    group: 'setting',
+    icon: SlidersHorizontal,
+    title: label,
+    detail: path.join('.'),
+    ...(section && { synonyms: SECTION_SYNONYMS[section] }),
+    run: () => {
+      // The section opens even if another setting hides the field.
+      if (section !== undefined) ui().openSection(section, true);
+      ui().goToField(path);
+    },
+  }));
 
 const NODE_SETTINGS = {
   role: msg`Role`,

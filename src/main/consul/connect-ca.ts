@@ -1,0 +1,42 @@
+/** Reads and configures the Connect CA. Source: https://developer.hashicorp.com/consul/api-docs/connect/ca */
+import { z } from 'zod';
+import { datacenterQuery, type OtherDatacenter } from './other-datacenter.js';
+import type { Requester } from './requester.js';
+
+const configurationAnswer = z.object({
+  Provider: z.string(),
+  Config: z
+    .record(z.string(), z.unknown())
+    .nullish()
+    .transform((config) => config ?? {}),
+});
+
+export type ConnectCaConfiguration = z.output<typeof configurationAnswer>;
+
+const activeRootAnswer = z
+  .object({ ActiveRootID: z.string(), TrustDomain: z.string() })
+  .transform(({ ActiveRootID, TrustDomain }) => ({ id: ActiveRootID, trustDomain: TrustDomain }));
+
+/** All methods fail if Connect is off: see {@link isConnectOff}. */
+export interface ConnectCaApi {
+  /** Returns the root that signs now. Datacenters with the same trust domain share their roots. */
+  activeConnectRoot(from?: OtherDatacenter): Promise<z.output<typeof activeRootAnswer>>;
+  /** Needs operator:write, because the answer may contain the CA's key. */
+  connectCa(): Promise<ConnectCaConfiguration>;
+  /** Another key makes Consul create a new root, which the old one cross-signs. Needs operator:write. */
+  setConnectCa(configuration: ConnectCaConfiguration): Promise<void>;
+}
+
+export const isConnectOff = (error: unknown): boolean =>
+  error instanceof Error && error.message.includes('Connect must be enabled');
+
+/** Returns the client's methods for the Connect CA. */
+export function connectCaMethods({ get, put }: Requester): ConnectCaApi {
+  return {
+    activeConnectRoot: (from) => get(activeRootAnswer, `/v1/connect/ca/roots${datacenterQuery(from)}`),
+    connectCa: () => get(configurationAnswer, '/v1/connect/ca/configuration'),
+    async setConnectCa(configuration) {
+      await put('/v1/connect/ca/configuration', JSON.stringify(configuration), { secret: true });
+    },
+  };
+}
