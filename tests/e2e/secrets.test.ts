@@ -170,7 +170,11 @@ describe('keys of a cluster', () => {
       await take.click();
       await questions.passphrase(PASSPHRASE, { isNew: true });
       await dialog.getByText('Stored 1 secret.').waitFor();
-      await dialog.getByRole('button', { name: 'Rotate gossip key…' }).click();
+      await dialog.getByRole('button', { name: 'Replace all secrets…' }).click();
+      await app.page.getByLabel('I have removed them').check();
+      await app.page.getByRole('button', { name: 'Continue' }).click();
+      await questions.passphrase(TEAM_PASSPHRASE, { isNew: true });
+      await plan.counts.waitFor({ timeout: 60_000 });
       expect(await plan.apply()).toBe('done');
     },
   );

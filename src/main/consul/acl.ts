@@ -76,7 +76,7 @@ export interface AclApi {
   aclCreateExpiring(token: Omit<AclTokenSpec, 'services' | 'local'>, ttlMs: number): Promise<string | null>;
   /** Adds a policy to a token, which keeps its other policies, its roles and its identities. Does nothing if there is no such token. */
   aclGrant(accessor: string, policy: string): Promise<void>;
-  aclDeleteToken(accessor: string, from?: OtherDatacenter): Promise<void>;
+  aclDeleteToken(accessor: string): Promise<void>;
   /** Returns the names of the auth methods. */
   aclAuthMethods(): Promise<readonly string[]>;
   /** Sets one of the agent's tokens immediately; it lasts until the agent stops. */
@@ -187,8 +187,8 @@ export function aclMethods({ send, get, put, write, read, refuse }: Requester): 
       const body = JSON.stringify({ ...token, Policies: [...policies, { Name: policy }] });
       await put(path, body, { secret: true });
     },
-    async aclDeleteToken(accessor, from) {
-      await write('DELETE', `/v1/acl/token/${accessor}${datacenterQuery(from)}`);
+    async aclDeleteToken(accessor) {
+      await write('DELETE', `/v1/acl/token/${accessor}`);
     },
     aclAuthMethods: () => get(namesAnswer, '/v1/acl/auth-methods'),
     async setAgentToken(kind, token) {

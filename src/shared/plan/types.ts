@@ -151,8 +151,8 @@ export type StepAction =
       readonly tokens: readonly string[];
       /** Earlier management tokens, and tokens that Raftyard did not create. */
       readonly accessors?: readonly string[];
-      /** Tokens that are local to a secondary datacenter. */
-      readonly local?: readonly { readonly accessor: string; readonly datacenter: string }[];
+      /** They are local to the secondary datacenter of the step's server: Consul does not forward their deletion. */
+      readonly local?: true;
     }
   /** Checks that no exposed secret of Raftyard is in use, and ends the replacement of all secrets. */
   | { readonly kind: 'exposure-check' }

@@ -41,7 +41,7 @@ const other = (accessor: string, more: Partial<OtherToken> = {}): OtherToken => 
 const ACCESS: ExposedAccess = {
   others: [
     other('admin', { privileged: true }),
-    other('eastern', { datacenter: 'east' }),
+    other('local', { datacenter: 'dc1' }),
     other('default', { usedByAgents: true }),
   ],
   privileged: [VAULT, WRITE_TOKEN],
@@ -132,13 +132,13 @@ describe('the replacement of all secrets', () => {
   it('revokes only the chosen tokens of others, never one that agents use, and names the rest', () => {
     expect(first(planWith(), 'acl-token-remove').action).toMatchObject({ accessors: [] });
     expect(said(planWith(), 'not-replaced')).toMatch(
-      /Privileged.*admin\n.*eastern \(east\)\n.*default\n.*kubernetes\n.*KV/,
+      /Privileged.*admin\n.*local \(dc1\)\n.*default\n.*kubernetes\n.*KV/,
     );
-    const plan = planWith({ exposure: { revoke: ['admin', 'eastern', 'default'] } });
-    expect(first(plan, 'acl-token-remove').action).toMatchObject({
-      accessors: ['admin'],
-      local: [{ accessor: 'eastern', datacenter: 'east' }],
-    });
+    const plan = planWith({ exposure: { revoke: ['admin', 'local', 'default'] } });
+    expect(stepsOfKind(plan, 'acl-token-remove').map(({ action }) => action)).toMatchObject([
+      { accessors: ['admin'] },
+      { accessors: ['local'], local: true },
+    ]);
     expect(said(plan, 'not-replaced')).toMatch(/^The agents keep.*default\n/);
   });
 
@@ -187,7 +187,7 @@ describe('the replacement of all secrets', () => {
 it('resolves --revoke, and names what it does not know', () => {
   const named = (...names: string[]) => namedTokens(ACCESS.others, names).map(({ accessor }) => accessor);
   expect(named('privileged')).toEqual(['admin']);
-  expect(named('eastern')).toEqual(['eastern']);
+  expect(named('local')).toEqual(['local']);
   expect(named('all')).toHaveLength(3);
   expect(() => named('all', 'admn')).toThrow('admn');
 });

@@ -22,6 +22,7 @@ import {
 import { planRestart } from '../../../shared/plan/restart/plan.js';
 import type { RestartRequest } from '../../../shared/plan/restart/types.js';
 import { keepsGossipKeys } from '../../../shared/plan/security/kept-gossip-keys.js';
+import { aclSeen } from '../../../shared/plan/security/seen.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
@@ -158,7 +159,10 @@ export function planChange(
   if (change.kind === 'reset-acl')
     return planApply(topology, facts, { ...options, secrets: { ...known, asked: change.kind } });
   const rotating = replaces(change, 'gossip') && ({ rotate: true, asked: 'rotate' } as const);
-  const replacing = secrets && replacementOf(secrets, revokedBy(change));
+  // Without a leader the tokens cannot be replaced, and that must not block the apply that repairs the cluster.
+  const waits =
+    change.kind === 'apply' && secrets?.exposure?.stage === 'tokens' && aclSeen(facts) === undefined;
+  const replacing = waits ? undefined : secrets && replacementOf(secrets, revokedBy(change));
   return planApply(topology, facts, { ...options, secrets: { ...known, ...rotating, ...replacing } });
 }
 

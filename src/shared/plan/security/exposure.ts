@@ -8,10 +8,12 @@ import {
   type ExposedAccess,
   type Exposure,
   notReplaced,
+  type OtherToken,
   otherTokensText,
   revocableTokens,
   SSH_KEYS_FIRST,
 } from '../../features/secrets/exposure.js';
+import { groupBy } from '../../group-by.js';
 import { type Message, msg, nameList, suggest } from '../../text/index.js';
 import { canonicalAddress } from '../../values/index.js';
 import { lastSteps, type PlanBuilder } from '../builder.js';
@@ -41,12 +43,48 @@ export function isHandedOver(name: string, facts: Facts, secrets: PlanSecrets | 
   );
 }
 
-/** Adds the first step, and returns its ID if there is one. The replication token is needed until the other datacenters have the new one. */
+/** Adds the step that deletes tokens on a server, if there are any. @param own Raftyard's tokens; `tokens` has all names that they may go by */
+function addRevocation(
+  builder: PlanBuilder,
+  { host, node }: Pick<Seen, 'host' | 'node'>,
+  own: readonly string[],
+  chosen: readonly OtherToken[],
+  tokens: readonly string[],
+): readonly string[] {
+  if (own.length + chosen.length === 0) return [];
+  const accessors = chosen.map(({ accessor }) => accessor);
+  const local = chosen.some(({ datacenter }) => datacenter !== undefined);
+  const both =
+    chosen.length === 0
+      ? msg`Revoke the privileged tokens`
+      : msg`Revoke the privileged tokens, and those that you chose`;
+  const id = builder.add(
+    host,
+    { kind: 'acl-token-remove', tokens, accessors, ...(local && { local }) },
+    {
+      node,
+      title: own.length === 0 ? msg`Revoke the tokens that you chose` : both,
+      before: msg`still valid: ${[...own, ...(chosen.length === 0 ? [] : [otherTokensText(chosen)])]}`,
+      after: msg`these tokens no longer have any permissions`,
+      risk: 'medium',
+      commands: [
+        ...own.map((name) => `consul acl token delete -id …   # ${name}`),
+        ...accessors.map((accessor) => `consul acl token delete -id ${accessor}`),
+      ],
+      needs: builder.before('revoking'),
+    },
+  );
+  builder.last.set(host, id);
+  return [id];
+}
+
+/** Adds the first steps, and returns their IDs. The replication token is needed until the other datacenters have the new one. */
 export function addPrivilegedRevocation(
   builder: PlanBuilder,
-  { facts, options: { secrets } }: Draft,
-  { host, node, exposed }: Seen,
+  { topology, nodes, facts, options: { secrets } }: Draft,
+  seen: Seen,
 ): readonly string[] {
+  const { exposed } = seen;
   const exposure = secrets?.exposure;
   if (exposure === undefined || exposed === undefined) return [];
   const needed = [MANAGEMENT_TOKEN, REPLICATION_TOKEN, formerToken(REPLICATION_TOKEN)];
@@ -62,33 +100,18 @@ export function addPrivilegedRevocation(
       }),
     ),
   ];
-  const chosen = revocableTokens(exposed).filter(({ accessor }) => exposure.revoke.includes(accessor));
-  if (tokens.length + chosen.length === 0) return [];
-  const accessors = chosen.flatMap(({ accessor, datacenter }) => (datacenter === undefined ? accessor : []));
-  const local = chosen.flatMap(({ accessor, datacenter }) =>
-    datacenter === undefined ? [] : { accessor, datacenter },
+  const chosen = groupBy(
+    revocableTokens(exposed).filter(({ accessor }) => exposure.revoke.includes(accessor)),
+    ({ datacenter }) => datacenter,
   );
-  const id = builder.add(
-    host,
-    { kind: 'acl-token-remove', tokens, accessors, ...(local.length > 0 && { local }) },
-    {
-      node,
-      title:
-        chosen.length === 0
-          ? msg`Revoke the privileged tokens`
-          : msg`Revoke the privileged tokens, and those that you chose`,
-      before: msg`still valid: ${[...own, ...(chosen.length === 0 ? [] : [otherTokensText(chosen)])]}`,
-      after: msg`these tokens no longer have any permissions`,
-      risk: 'medium',
-      commands: [
-        ...own.map((name) => `consul acl token delete -id …   # ${name}`),
-        ...chosen.map(({ accessor }) => `consul acl token delete -id ${accessor}`),
-      ],
-      needs: builder.before('revoking'),
-    },
-  );
-  builder.last.set(host, id);
-  return [id];
+  const ids = [addRevocation(builder, seen, own, chosen.get(undefined) ?? [], tokens)];
+  for (const { name } of topology.datacenters) {
+    const server = nodes.find(
+      ({ datacenter, role, host }) => datacenter === name && role === 'server' && facts[host]?.reachable,
+    );
+    if (server !== undefined) ids.push(addRevocation(builder, server, [], chosen.get(name) ?? [], []));
+  }
+  return ids.flat();
 }
 
 /** Reports members that the document does not have: the new gossip key is sent to every member. */

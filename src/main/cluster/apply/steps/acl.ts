@@ -281,17 +281,14 @@ export async function removeTokens(
   context: StepContext,
 ): Promise<StepResult> {
   const secrets = secretsOf(context);
-  const api = agentWith(context, MANAGEMENT_TOKEN);
+  // Only servers of the primary datacenter get the management token.
+  const api = agentWith(context, action.local ? REPLICATION_TOKEN : MANAGEMENT_TOKEN);
   let removed = action.tokens.some((name) => secrets.has(name));
   await retryUntilReady(context, async () => {
     const named = action.tokens.map((name) => accessorOf(secrets.clusterId, name));
-    const all = [
-      ...[...named, ...(action.accessors ?? [])].map((accessor) => [accessor, undefined] as const),
-      ...(action.local ?? []).map(({ accessor, datacenter }) => [accessor, { datacenter }] as const),
-    ];
-    for (const [accessor, from] of all) {
-      if ((await api.aclToken(accessor, from)) === null) continue;
-      await api.aclDeleteToken(accessor, from);
+    for (const accessor of [...named, ...(action.accessors ?? [])]) {
+      if ((await api.aclToken(accessor)) === null) continue;
+      await api.aclDeleteToken(accessor);
       removed = true;
     }
   });

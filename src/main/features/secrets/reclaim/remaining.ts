@@ -27,7 +27,7 @@ export function remainingAfter(
       MANAGEMENT_TOKEN in values
         ? msg`Tokens are not taken from the hosts. Yours may be outdated, or known to someone else`
         : msg`This computer has no management token, and no host stores one`,
-    hint: msg`Replace all tokens${suggest('acl-reset')}. The cluster’s data is kept.`,
+    hint: msg`If Raftyard’s tokens are rejected or missing, reset them${suggest('acl-reset')}. The cluster’s data is kept.`,
   };
   const gossip = {
     message:
@@ -36,8 +36,8 @@ export function remainingAfter(
         : msg`Whoever has the lost secrets also has this gossip key`,
     hint:
       GOSSIP_KEY_NEXT in values
-        ? msg`Apply the document to finish it${suggest('apply')}. If that computer is in other hands, then rotate the key${suggest('rotate')}.`
-        : msg`If they are in other hands, rotate the key${suggest('rotate')}.`,
+        ? msg`Apply the document to finish it${suggest('apply')}. If that computer is in other hands, then replace all secrets${suggest('rotate-all')}.`
+        : msg`If they are in other hands, replace all secrets${suggest('rotate-all')}.`,
   };
   const [ends] = expiriesOf(topology, values)
     .map((one) => one.ends)
