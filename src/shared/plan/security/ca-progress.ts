@@ -3,7 +3,14 @@ import type { DesiredNode } from '../../desired/index.js';
 import { filesDuringReplacement, fromNextCa, TRUSTED, type Trust } from '../../desired/next-ca.js';
 import type { Facts, ReachableFacts } from '../facts.js';
 import { digestAt } from '../host/files.js';
-import type { PlanSecrets } from './secrets.js';
+import type { CertificateDates } from './certificate-dates.js';
+
+/** The part of `PlanSecrets` that is needed here. */
+interface Secrets {
+  readonly digest: (template: string) => string | undefined;
+  readonly replaceCa?: boolean;
+  readonly certificates?: CertificateDates;
+}
 
 export interface CaProgress {
   /** The latest round that any agent has begun. All agents have completed the earlier ones. */
@@ -15,7 +22,7 @@ export interface CaProgress {
 }
 
 /** Returns whether a plan replaces the CA: on request, or because the store has a next one. */
-export const replacesCa = (secrets: PlanSecrets | undefined): boolean =>
+export const replacesCa = (secrets: Secrets | undefined): boolean =>
   secrets?.replaceCa === true || secrets?.digest(TRUSTED.new) !== undefined;
 
 /** Returns a node's ca.pem. */
@@ -35,7 +42,7 @@ interface OnHost {
   readonly reissued: boolean;
 }
 
-function onHost(node: DesiredNode, facts: Facts, secrets: PlanSecrets): OnHost {
+function onHost(node: DesiredNode, facts: Facts, secrets: Secrets): OnHost {
   const host = facts[node.host];
   const found = host?.reachable === true ? host : undefined;
   const digestOf = (path = ''): string | undefined => found && digestAt(found, path);
@@ -52,7 +59,7 @@ function onHost(node: DesiredNode, facts: Facts, secrets: PlanSecrets): OnHost {
 }
 
 /** Returns whether the servers' certificates have expired, and the old CA cannot renew them. */
-function isBeyondRenewal(hosts: readonly OnHost[], { certificates }: PlanSecrets): boolean {
+function isBeyondRenewal(hosts: readonly OnHost[], { certificates }: Secrets): boolean {
   if (certificates?.ca?.expired === true) return true;
   const servers = hosts.filter(({ node, reissued }) => node.role === 'server' && !reissued);
   return (
@@ -77,7 +84,7 @@ function trustBefore({ node, trust }: OnHost, { round, direct }: CaProgress): Tr
 export function withCaProgress(
   nodes: readonly DesiredNode[],
   facts: Facts,
-  secrets: PlanSecrets | undefined,
+  secrets: Secrets | undefined,
 ): { readonly nodes: readonly DesiredNode[]; readonly ca?: CaProgress } {
   if (secrets === undefined || !replacesCa(secrets) || !nodes.some(caFileOf)) return { nodes };
   const hosts = nodes.map((node) => onHost(node, facts, secrets));
