@@ -5,7 +5,7 @@ import { makeCa } from '../../src/main/cluster/secrets/ca.js';
 import type { Change } from '../../src/main/cluster/secrets/change.js';
 import type { ProgressEvent } from '../../src/main/cluster/types.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
-import { CA_CERTIFICATE, CA_KEY, MANAGEMENT_TOKEN, WRITE_TOKEN } from '../../src/shared/desired/index.js';
+import { CA_CERTIFICATE, CA_KEY, WRITE_TOKEN } from '../../src/shared/desired/index.js';
 import { english } from '../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
@@ -27,7 +27,7 @@ import {
 } from './support.js';
 import { ONE_ELECTION_MS, writingWhile } from './writing.js';
 
-const ROTATE: Change = { kind: 'rotate', secrets: ['ca'] };
+const ROTATE: Change = { kind: 'rotate', ca: true };
 const FILES = '/opt/consul/.secret/agent';
 const LONG = { timeout: 900_000 };
 
@@ -118,16 +118,6 @@ more.describe('two servers and an auto-encrypt client, with ACLs', LONG, () => {
     await writeThroughClient();
     await expectReplaced(topology, secrets);
   });
-
-  more.it('replaces the tokens and the CA in one plan', async () => {
-    const [old, token] = [pairOf(secrets), secrets.token(MANAGEMENT_TOKEN)];
-    const { summary } = await runChange(topology, { kind: 'reset-acl', secrets: ['ca'] }, { secrets });
-    expect(summary.failed).toEqual([]);
-    expect(secrets.token(MANAGEMENT_TOKEN)).not.toBe(token);
-    expect(await callers(old)).toEqual([false, false]);
-    await writeThroughClient();
-    await expectReplaced(topology, secrets);
-  });
 });
 
 more.describe('other clusters', LONG, () => {
@@ -141,15 +131,11 @@ more.describe('other clusters', LONG, () => {
   }
   afterAll(async () => bareHosts(await rangeDocument()), 120_000);
 
-  more.it('keeps accepting writes on three servers, while the gossip key is rotated too', async () => {
+  more.it('keeps accepting writes on three servers', async () => {
     const secrets = await deployed(await rangeDocument({ ...ALL, firewall: 'leave' }));
-    const [old, key, token] = [pairOf(secrets), secrets.value('gossip-key'), secrets.token(WRITE_TOKEN)];
+    const [old, token] = [pairOf(secrets), secrets.token(WRITE_TOKEN)];
     const replace = async (): Promise<void> => {
-      const { summary } = await runChange(
-        topology,
-        { kind: 'rotate', secrets: ['gossip', 'ca'] },
-        { secrets },
-      );
+      const { summary } = await runChange(topology, ROTATE, { secrets });
       expect(summary.failed).toEqual([]);
     };
     const written = await writingWhile(topology, replace, () => token);
@@ -159,7 +145,6 @@ more.describe('other clusters', LONG, () => {
       api.kvKeys(written.folder, { datacenter: 'dc1' }),
     );
     expect(kept).toEqual(expect.arrayContaining([...written.acknowledged]));
-    expect(secrets.value('gossip-key')).not.toBe(key);
     for (const { name } of topology.hosts) expect(await canCallRpc(topology, name, old)).toBe(false);
     await expectReplaced(topology, secrets);
   });

@@ -1,6 +1,8 @@
 /** Two fully secured datacenters: adding the second to a running cluster, and deploying both at once. */
 
+import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { putToken } from '../../src/main/cluster/acl/write.js';
 import type { ClusterSecrets } from '../../src/main/cluster/index.js';
 import { setMaintenance } from '../../src/main/features/maintenance/mode.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
@@ -9,7 +11,7 @@ import type { Topology } from '../../src/shared/topology/types.js';
 import { withFirewalld } from '../shortcuts.js';
 import { putKey } from './keys.js';
 import { ALL, asking, changesLeft, kinds, secretsFor, withEast } from './secured.js';
-import { afterEarlierSteps } from './steps.js';
+import { afterEarlierSteps, more } from './steps.js';
 import {
   applyTo,
   bareHosts,
@@ -19,6 +21,7 @@ import {
   sharedContext,
   statusOf,
   traces,
+  until,
 } from './support.js';
 
 withFirewalld();
@@ -105,6 +108,34 @@ describe('two fully secured datacenters', () => {
     }
     expect(await tokens()).toBe(count);
   });
+
+  more.it(
+    'resets the tokens in both, also if the second has missed a deletion and no longer replicates',
+    async () => {
+      const secrets = await secretsFor(both, store);
+      const worksInEast = (token: string | null): Promise<boolean> =>
+        asking(both, 'docker03', token, async (api) => (await api.aclSelf()) !== null);
+      const [old, missed] = [secrets.token(WRITE_TOKEN), randomUUID()];
+      await rootScript(both, 'docker03', 'docker pause consul03');
+      await asking(both, 'docker01', secrets.token(MANAGEMENT_TOKEN), async (api) => {
+        // The first write ends the request for changes that the second datacenter has left open.
+        await api.aclPutToken({ accessor: randomUUID(), description: 'unused', policies: [] }, false);
+        await putToken(api, both.id, { name: WRITE_TOKEN, secret: missed, description: '', policies: [] });
+      }).finally(() => rootScript(both, 'docker03', 'docker unpause consul03'));
+      await until('replication fails', 60_000, async () =>
+        (await rootScript(both, 'docker03', 'docker logs consul03 2>&1')).includes(
+          'SecretID field is immutable',
+        ),
+      );
+      expect([await worksInEast(old), await worksInEast(missed)]).toEqual([true, false]);
+
+      const { summary } = await applyTo(both, { secrets, asked: 'reset-acl' });
+      expect(summary).toMatchObject({ result: 'done', failed: [] });
+      expect(await worksInEast(old)).toBe(false);
+      await secured(secrets);
+    },
+    400_000,
+  );
 
   it('destroys both cleanly, and deploys both in one apply', async () => {
     expect((await destroyAll(both)).result).toBe('done');

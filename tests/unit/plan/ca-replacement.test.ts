@@ -26,7 +26,7 @@ import { appliedFacts, bareFacts } from './fixture.js';
 import { before, blockers, STAGES, stepsOfKind } from './secured.js';
 
 const APPLY: Change = { kind: 'apply', options: {} };
-const ROTATE: Change = { kind: 'rotate', secrets: ['ca'] };
+const ROTATE: Change = { kind: 'rotate', ca: true };
 const DIRECTORY = '/opt/consul/.secret/agent';
 const TLS = { configured: true, verifyOutgoing: true, verifyIncoming: true, verifyServerHostname: true };
 
@@ -208,18 +208,15 @@ describe('a plan that replaces the CA', { timeout: 60_000 }, () => {
     cluster.expectReplaced(old);
   });
 
-  it('comes after the gossip key and the tokens', async () => {
+  it('comes after an unfinished rotation of the gossip key', async () => {
     const cluster = await new Cluster(documentWith(true)).deploy();
-    for (const [change, kind] of [
-      [{ kind: 'rotate', secrets: ['gossip', 'ca'] }, 'secret-promote'],
-    ] as const) {
-      const plan = cluster.plan(change);
-      expect(blockers(plan)).toEqual([]);
-      const [first] = stepsOfKind(plan, kind);
-      const writes = plan.steps.filter(({ action }) => 'path' in action && action.path.endsWith('/ca.pem'));
-      expect(writes).toHaveLength(8);
-      for (const write of writes) expect(before(plan, write)).toContain(first?.id);
-    }
+    await cluster.secrets.makeNextKey();
+    const plan = cluster.plan(ROTATE);
+    expect(blockers(plan)).toEqual([]);
+    const [promotion] = stepsOfKind(plan, 'secret-promote');
+    const writes = plan.steps.filter(({ action }) => 'path' in action && action.path.endsWith('/ca.pem'));
+    expect(writes).toHaveLength(8);
+    for (const write of writes) expect(before(plan, write)).toContain(promotion?.id);
   });
 
   it('needs the user’s replacement for their own CA, even if it has the name of one of Raftyard’s', async () => {

@@ -4,6 +4,7 @@ import type { AclTokenAnswer } from '../../consul/acl.js';
 import type { ConsulApi } from '../../consul/client.js';
 import { accessorOf } from '../secrets/tokens.js';
 import { grantMissing, withPermissionsOf } from './additions.js';
+import type { UntilDeleted } from './replication.js';
 
 /** Returns the name, in the secret store, of an overlapping token that has this description. */
 export const nameByDescription = (current: string, description: string): string =>
@@ -44,6 +45,7 @@ export async function putOverlappingToken(
   current: string,
   wanted: Omit<AclTokenAnswer, 'accessor'>,
   dropAdditions: boolean,
+  untilDeleted?: UntilDeleted,
 ): Promise<void> {
   const role = nameByDescription(current, wanted.description);
   const found = await readOverlappingTokens(api, clusterId, current);
@@ -54,6 +56,7 @@ export async function putOverlappingToken(
   if (same === undefined) {
     const accessor = accessorsOf(clusterId, current).find((id) => id !== kept?.accessor) ?? '';
     const predecessor = dropAdditions ? null : (others.find((token) => token !== kept) ?? kept);
+    if (found.some((token) => token.accessor === accessor)) await untilDeleted?.([accessor]);
     await api.aclPutToken({ ...withPermissionsOf(wanted, predecessor), accessor }, false);
     return;
   }

@@ -15,6 +15,7 @@ import { accessorOf } from '../secrets/tokens.js';
 import { grantMissing, type Permissions, withPermissionsOf } from './additions.js';
 import { ANONYMOUS } from './inventory.js';
 import { putOverlappingToken } from './overlapping.js';
+import type { UntilDeleted } from './replication.js';
 
 export interface WantedToken extends Permissions {
   readonly name: string;
@@ -60,6 +61,8 @@ interface Replacement {
   readonly formerSecret?: string | null;
   /** The new token does not get the policies, roles and identities that users added to it. */
   readonly dropAdditions?: boolean;
+  /** Called between the deletion and the creation. */
+  readonly untilDeleted?: UntilDeleted;
 }
 
 /** Gives a token this secret and at least these permissions. A secret cannot be changed, so a token with another one is deleted first. */
@@ -67,10 +70,11 @@ export async function putToken(
   api: ConsulApi,
   clusterId: string,
   { name, ...wanted }: WantedToken,
-  { keepFormer = false, formerSecret = null, dropAdditions = false }: Replacement = {},
+  { keepFormer = false, formerSecret = null, dropAdditions = false, untilDeleted }: Replacement = {},
 ): Promise<void> {
   const current = currentOverlappingToken(name);
-  if (current !== undefined) return await putOverlappingToken(api, clusterId, current, wanted, dropAdditions);
+  if (current !== undefined)
+    return await putOverlappingToken(api, clusterId, current, wanted, dropAdditions, untilDeleted);
   const accessor = accessorOf(clusterId, name);
   const found = await api.aclToken(accessor);
   if (found?.secret === wanted.secret) return await grantMissing(api, found, wanted);
@@ -84,6 +88,8 @@ export async function putToken(
       { ...replaced, accessor: former, description: `${wanted.description}${REPLACED}` },
       false,
     );
+  // Not earlier: replication itself may depend on the former token.
+  if (found !== null) await untilDeleted?.([accessor]);
   await api.aclPutToken(
     { accessor, ...withPermissionsOf(wanted, dropAdditions ? null : (found ?? kept)) },
     false,

@@ -50,10 +50,10 @@ export type Change =
   | { readonly kind: 'install-docker' }
   /** Restarts agents as their hosts have them. `confirmed`: the caller has already asked for a production cluster's name. */
   | { readonly kind: 'restart'; readonly request: RestartRequest; readonly confirmed?: true }
-  /** Replaces the gossip key, or these secrets. `all`: replaces every secret, and revokes the tokens with these accessor IDs. */
+  /** Replaces the gossip key, or with `ca` the CA. `all`: replaces every secret, and revokes the tokens with these accessor IDs. */
   | {
       readonly kind: 'rotate';
-      readonly secrets?: readonly ('gossip' | 'ca')[];
+      readonly ca?: boolean | undefined;
       readonly all?: Pick<Exposure, 'revoke'>;
     }
   /** Creates a new management token and all missing tokens. */
@@ -82,7 +82,7 @@ const rotationOf = (change: Change): Rotation | undefined =>
 
 /** Returns whether a change asks for a new gossip key or CA on its own. */
 const replaces = (change: Change, secret: 'gossip' | 'ca'): boolean =>
-  change.kind === 'rotate' && change.all === undefined && (change.secrets ?? ['gossip']).includes(secret);
+  change.kind === 'rotate' && change.all === undefined && (change.ca === true) === (secret === 'ca');
 
 const revokedBy = (change: Change): readonly string[] =>
   (change.kind === 'rotate' && change.all?.revoke) || [];

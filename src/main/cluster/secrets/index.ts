@@ -123,6 +123,11 @@ export class ClusterSecrets {
       .filter((value) => value !== this.#values[name]);
   }
 
+  /** Tells the user something about these secrets. */
+  notify(text: Message): void {
+    this.#notice?.(text);
+  }
+
   /** Returns whether this run has changed a secret. */
   isFresh(name: string): boolean {
     return this.#fresh.has(name);

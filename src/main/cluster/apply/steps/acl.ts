@@ -27,6 +27,7 @@ import { runInContainer } from '../../../consul/exec-http.js';
 import { attempt } from '../../../consul/reading.js';
 import { allInOrder, forEachAtOnce } from '../../../lib/concurrent.js';
 import { listTokens } from '../../acl/inventory.js';
+import { deleteRenewed, deletionWaiter, type UntilDeleted } from '../../acl/replication.js';
 import {
   allowAnonymousDns,
   putPolicies,
@@ -194,6 +195,7 @@ async function resetOthers(
   { tokens, keepFormer = [] }: Action<'acl-tokens'>,
   api: ConsulApi,
   secrets: ClusterSecrets,
+  untilDeleted: UntilDeleted,
 ): Promise<void> {
   const kept = new Set([...tokens.map(({ secret }) => secret), ...keepFormer.map(formerToken)]);
   for (const { name, accessor } of await listTokens(api, secrets)) {
@@ -201,7 +203,10 @@ async function resetOthers(
     // Replaced rather than deleted, so that a later restore does not keep the snapshot's.
     if (name === PROMETHEUS_POLICY.name) {
       await putPolicies(api, [PROMETHEUS_POLICY]);
-      await putToken(api, secrets.clusterId, scrapeToken(randomUUID()), { dropAdditions: true });
+      await putToken(api, secrets.clusterId, scrapeToken(randomUUID()), {
+        dropAdditions: true,
+        untilDeleted,
+      });
     } else {
       await api.aclDeleteToken(accessor);
       await secrets.forget([name]);
@@ -242,6 +247,7 @@ async function putTokens(
   { tokens, renew = [], keepFormer = [], reset }: Action<'acl-tokens'>,
   api: ConsulApi,
   secrets: ClusterSecrets,
+  untilDeleted: UntilDeleted,
 ): Promise<void> {
   // A token in use is absent while it is replaced, and an interruption must not leave several of them so.
   const replaces = reset === true || renew.length > 0 || keepFormer.length > 0;
@@ -253,6 +259,7 @@ async function putTokens(
         keepFormer: keepFormer.includes(name),
         formerSecret: secrets.token(formerToken(name)),
         dropAdditions: reset === true,
+        untilDeleted,
       });
     }
   });
@@ -262,11 +269,22 @@ async function putTokens(
 export async function makeTokens(action: Action<'acl-tokens'>, context: StepContext): Promise<StepResult> {
   const secrets = secretsOf(context);
   const api = serverWith(context, action.container, MANAGEMENT_TOKEN);
+  const { topology } = secrets;
+  const untilDeleted = deletionWaiter(api, topology, context.signal, (note) =>
+    context.apply.notes?.push(note),
+  );
   await renewInStore(action, api, context);
+  if (action.reset === true && topology.datacenters.length > 1)
+    await retryUntilReady(context, async () =>
+      untilDeleted(await deleteRenewed(api, secrets.clusterId, action)),
+    );
   await retryUntilReady(context, async () => {
     const [, listing] = await allInOrder([putPolicies(api, action.policies), skippingAbsentTokens(api)]);
-    await allInOrder([allowAnonymousDns(api, secrets.topology), putTokens(action, listing, secrets)]);
-    if (action.reset === true) await resetOthers(action, api, secrets);
+    await allInOrder([
+      allowAnonymousDns(api, secrets.topology),
+      putTokens(action, listing, secrets, untilDeleted),
+    ]);
+    if (action.reset === true) await resetOthers(action, api, secrets, untilDeleted);
   });
   await secrets.setTokensAhead(false);
   const exposure = secrets.recordedExposure;

@@ -107,7 +107,7 @@ function changeOf({
   if (restart !== undefined) return { kind: 'restart', request: { ...restart, snapshot: options.snapshot } };
   if (replaceAll !== undefined) return { kind: 'rotate', all: replaceAll };
   if (resetAcl === true) return { kind: 'reset-acl' };
-  if (rotateCa === true) return { kind: 'rotate', secrets: rotate === true ? ['gossip', 'ca'] : ['ca'] };
+  if (rotateCa === true) return { kind: 'rotate', ca: true };
   return rotate === true ? { kind: 'rotate' } : { kind: 'apply', options };
 }
 

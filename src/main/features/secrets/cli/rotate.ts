@@ -17,7 +17,7 @@ export async function rotate(
   if ((options.revoke ?? options.newPassphraseFile) !== undefined)
     throw new RaftyardError('usage', msg`--revoke and --new-passphrase-file need --all`);
   return await changeCluster(app, await loadTopology(file), options, {
-    change: { kind: 'rotate', ...(options.ca === true && { secrets: ['ca'] }) },
+    change: { kind: 'rotate', ca: options.ca },
     question: options.ca === true ? msg`Replace the CA?` : msg`Rotate the gossip key?`,
   });
 }

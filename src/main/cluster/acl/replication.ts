@@ -1,0 +1,81 @@
+/**
+ * Waits until other datacenters have replicated the deletion of a token whose accessor ID is about to get another secret. If one misses the
+ * deletion, it sees a token whose secret has changed, refuses that, and replicates no token from then on: the old ones stay valid there.
+ * Source: aclTokenSetTxn in agent/consul/state/acl.go of Consul 1.16.
+ */
+import { currentOverlappingToken } from '../../../shared/desired/acl.js';
+import { formerToken, primaryDatacenter } from '../../../shared/desired/index.js';
+import { type Message, msg, suggest } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { ConsulApi } from '../../consul/client.js';
+import { UnknownToken } from '../../consul/refusals.js';
+import { pollUntil } from '../../lib/wait.js';
+import { accessorOf } from '../secrets/tokens.js';
+
+/** After errors, a datacenter tries again within 64 seconds. It applies deletions even if it refuses the rest. */
+const REPLICATED = { everyMs: 250, withinMs: 75_000 };
+/** A datacenter that does not answer for this long is down, or not deployed yet. */
+const SILENT_MS = 10_000;
+
+export type UntilDeleted = (accessors: readonly string[]) => Promise<void>;
+
+const unconfirmedDeletion = (datacenter: string): Message =>
+  msg`${datacenter} did not confirm that it has dropped the replaced tokens. If it rejects the new ones, reset the tokens while it is reachable${suggest('acl-reset')}.`;
+
+/**
+ * Returns the function that waits. An exposed token must be replaced regardless, so it gives up on a datacenter instead of failing.
+ * @param api uses the management token in the primary datacenter
+ */
+export function deletionWaiter(
+  api: ConsulApi,
+  topology: Topology,
+  signal: AbortSignal | undefined,
+  onUnconfirmed: (note: Message) => void,
+): UntilDeleted {
+  const others = new Set(topology.datacenters.map(({ name }) => name));
+  others.delete(primaryDatacenter(topology));
+  const waitFor = async (datacenter: string, accessors: readonly string[]): Promise<void> => {
+    let answered = performance.now();
+    const ask = async (): Promise<'deleted' | 'present' | 'silent'> => {
+      try {
+        const listed = await api.aclTokens({ datacenter });
+        if (!listed.some(({ accessor }) => accessors.includes(accessor))) return 'deleted';
+      } catch (error) {
+        // It may not have a new management token yet.
+        if (!(error instanceof UnknownToken))
+          return performance.now() - answered > SILENT_MS ? 'silent' : 'present';
+      }
+      answered = performance.now();
+      return 'present';
+    };
+    const state = await pollUntil({ ...REPLICATED, signal }, ask, (now) => now !== 'present');
+    if (state === 'silent') others.delete(datacenter);
+    if (state !== 'deleted') onUnconfirmed(unconfirmedDeletion(datacenter));
+  };
+  return async (accessors) => {
+    await Promise.all([...others].map((datacenter) => waitFor(datacenter, accessors)));
+  };
+}
+
+/**
+ * Deletes the tokens that a reset replaces, so that other datacenters are waited for once. That also repairs one that has missed an earlier
+ * deletion. A token whose secret must stay valid is left, unless its former token has that secret already.
+ * @returns their accessor IDs
+ */
+export async function deleteRenewed(
+  api: ConsulApi,
+  clusterId: string,
+  {
+    renew = [],
+    keepFormer = [],
+  }: { readonly renew?: readonly string[]; readonly keepFormer?: readonly string[] },
+): Promise<readonly string[]> {
+  const present = new Set((await api.aclTokens()).map(({ accessor }) => accessor));
+  const accessors = renew
+    .filter((name) => !keepFormer.includes(name) || present.has(accessorOf(clusterId, formerToken(name))))
+    // An application's two tokens take turns with their accessor IDs.
+    .flatMap((name) => (currentOverlappingToken(name) === undefined ? name : [name, formerToken(name)]))
+    .map((name) => accessorOf(clusterId, name));
+  for (const accessor of accessors) if (present.has(accessor)) await api.aclDeleteToken(accessor);
+  return accessors;
+}
