@@ -66,6 +66,11 @@ it('backs up and stays connected while the document has errors', async ({ app, p
   await backups.rows.first().waitFor();
   await main.healthy();
   await app.menu('undo');
+  await page.getByText('Nothing to undo on this page.').waitFor();
+  await main.show('Topology');
+  await app.menu('undo');
+  await page.getByText('Undone: changing name').waitFor();
+  await main.show('Backups');
   await page.getByTestId('document-notice').waitFor({ state: 'detached' });
 });
 

@@ -45,7 +45,7 @@ function isTyping(target: EventTarget | null): boolean {
   );
 }
 
-/** Returns whether the element is a checkbox or select without text input: there, undo applies to the document. */
+/** Returns whether the element is a checkbox or select without text input: there, undo applies to the page. */
 function isChoosing(target: EventTarget | null): boolean {
   return (
     target instanceof HTMLInputElement && (target.readOnly || /^(checkbox|radio|button)$/.test(target.type))

@@ -11,6 +11,7 @@ import { useUi, VIEWS } from '../stores/ui.js';
 import { closeDocument, openFile, saveFile, showRequested } from './files.js';
 import { backUp, restoreBackup } from './pages.js';
 import { actionLabel, runDisplayedPlan } from './plan-action.js';
+import { canStep, stepDocument } from './undo.js';
 import { chooseUpgrade } from './upgrade.js';
 
 type Handler = () => void;
@@ -73,8 +74,8 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
   save: () => void saveFile(),
   'save-as': () => void saveFile(true),
   'close-document': () => closeDocument(),
-  undo: () => useDocument.getState().undo(),
-  redo: () => useDocument.getState().redo(),
+  undo: () => stepDocument('undo'),
+  redo: () => stepDocument('redo'),
   'check-hosts': () => {
     ui().show('plan');
     void useRun.getState().check();
@@ -145,12 +146,12 @@ export function listenToMenu(): void {
 function keepMenuCurrent(): void {
   let sent = '';
   const update = (): void => {
-    const { key, past, future } = useDocument.getState();
+    const { key } = useDocument.getState();
     const view = planForShortcut();
     const state = {
       document: key !== null,
-      canUndo: past.length > 0,
-      canRedo: future.length > 0,
+      canUndo: canStep('undo'),
+      canRedo: canStep('redo'),
       selection: ui().selection.length > 0 && offers().hosts,
       ...(view === null ? {} : { apply: sayNow(actionLabel(view)) }),
     };

@@ -16,6 +16,7 @@ export interface Toast {
 }
 
 let next = 1;
+let latest = 0;
 const SHOWN_MS = 5000;
 
 export const useToasts = create<{ readonly toasts: readonly Toast[] }>(() => ({ toasts: [] }));
@@ -34,6 +35,13 @@ function add(toast: Omit<Toast, 'id'>): number {
 export function notify(text: Text): void {
   const id = add({ kind: 'done', text: sayNow(text) });
   setTimeout(() => dismissToast(id), SHOWN_MS);
+}
+
+/** Like {@link notify}, for an action that is often repeated: it replaces its previous notification. */
+export function notifyLatest(text: Text): void {
+  dismissToast(latest);
+  latest = next;
+  notify(text);
 }
 
 /** Shows a warning until it is dismissed. */

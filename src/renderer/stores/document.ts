@@ -12,10 +12,17 @@ import { preparePreview, previewModel } from '../../shared/topology/preview.js';
 import { MAX_TEXT } from '../../shared/values/index.js';
 import { newTask } from '../lib/ipc.js';
 import { validateLater } from '../lib/validation.js';
+import { useUi, type View } from './ui.js';
 
 interface Snapshot {
   readonly text: string;
   readonly layout: Layout;
+}
+
+/** The version on the other side of an edit. */
+export interface UndoStep extends Snapshot {
+  /** The page on which the edit was made; `file` for a reload. */
+  readonly origin: View | 'file';
 }
 
 /** A file that another program has changed. */
@@ -35,7 +42,7 @@ export interface DocumentState {
   readonly key: string | null;
   readonly path: string | null;
   readonly text: string;
-  /** Content of the file when it was last read or written; null if there is no file, or a draft's file has changed. */
+  /** Content of the file when it was last read or written; null if there is no file, or the text is older than the file. */
   readonly savedText: string | null;
   /** What has become of the file since then; null if nothing has. */
   readonly disk: ChangedFile | Extract<FileReading, { kind: 'missing' | 'unreadable' }> | null;
@@ -51,8 +58,8 @@ export interface DocumentState {
   readonly valid: ValidVersion | null;
   /** The last version without errors that the file had. An edit passes through valid texts that nobody meant, such as half an address. */
   readonly savedValid: ValidVersion | null;
-  readonly past: readonly Snapshot[];
-  readonly future: readonly Snapshot[];
+  readonly past: readonly UndoStep[];
+  readonly future: readonly UndoStep[];
 }
 
 interface DocumentActions {
@@ -65,6 +72,7 @@ interface DocumentActions {
   change(next: Partial<Snapshot>, merge?: string): void;
   /** Applies an edit of shared/topology to the text. */
   edit(apply: (text: string) => string, merge?: string): void;
+  /** After undoing a reload, the text is older than the file, so saving asks first. */
   undo(): void;
   redo(): void;
   saved(path: string, text: string): void;
@@ -162,8 +170,8 @@ function withText(state: DocumentState, text: string, typing = false): Parsed {
   return { text, model, shown: model.readable ? model : state.shown, valid: state.valid };
 }
 
-function withStep({ past, text, layout }: DocumentState): readonly Snapshot[] {
-  return [...past, { text, layout }].slice(-Math.min(LIMIT, Math.ceil(HISTORY / text.length)));
+function withStep({ past, text, layout }: DocumentState, origin: UndoStep['origin']): readonly UndoStep[] {
+  return [...past, { text, layout, origin }].slice(-Math.min(LIMIT, Math.ceil(HISTORY / text.length)));
 }
 
 export const useDocument = create<DocumentState & DocumentActions>((set, get) => ({
@@ -201,7 +209,7 @@ export const useDocument = create<DocumentState & DocumentActions>((set, get) =>
       return {
         ...withText(state, text, merge === TYPING),
         layout,
-        past: joined ? state.past : withStep(state),
+        past: joined ? state.past : withStep(state, useUi.getState().view),
         future: [],
       };
     }),
@@ -215,7 +223,8 @@ export const useDocument = create<DocumentState & DocumentActions>((set, get) =>
         ...withText(state, before.text),
         layout: before.layout,
         past: state.past.slice(0, -1),
-        future: [{ text: state.text, layout: state.layout }, ...state.future],
+        future: [{ ...before, text: state.text, layout: state.layout }, ...state.future],
+        savedText: before.origin === 'file' ? null : state.savedText,
       };
     }),
   redo: () =>
@@ -226,7 +235,7 @@ export const useDocument = create<DocumentState & DocumentActions>((set, get) =>
       return {
         ...withText(state, after.text),
         layout: after.layout,
-        past: [...state.past, { text: state.text, layout: state.layout }],
+        past: [...state.past, { ...after, text: state.text, layout: state.layout }],
         future: rest,
       };
     }),
@@ -240,7 +249,7 @@ export const useDocument = create<DocumentState & DocumentActions>((set, get) =>
   reload: (text) => {
     lastMerge = null;
     const state = get();
-    set({ ...parsed(state, text), past: withStep(state), future: [], savedText: text, disk: null });
+    set({ ...parsed(state, text), past: withStep(state, 'file'), future: [], savedText: text, disk: null });
     if (state.path !== null) state.saved(state.path, text);
   },
   restoreValid: (text) =>

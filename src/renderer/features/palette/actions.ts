@@ -28,6 +28,7 @@ import {
   scheduleBackups,
 } from '../../commands/pages.js';
 import { openSavedPlan, savePlan, savePlanLabel, whyNotSavable } from '../../commands/plan-file.js';
+import { canStep } from '../../commands/undo.js';
 import { watch } from '../../commands/watch.js';
 import { call } from '../../lib/ipc.js';
 import { can, offers } from '../../stores/connection.js';
@@ -105,7 +106,7 @@ export function appEntries(): readonly Entry[] {
 
 /** Returns the actions on the open cluster. Those that cannot run now are included, with the reason. */
 export function clusterActions(): readonly Entry[] {
-  const { shown, past, future, text } = useDocument.getState();
+  const { shown, text } = useDocument.getState();
   const { gossip, tls, acl } = shown.draft.secure;
   const { watching } = useLive.getState();
   const { invalid, busy, unusable, offline } = obstacles();
@@ -252,8 +253,8 @@ export function clusterActions(): readonly Entry[] {
     action(msg`Edit as YAML`, drawer('yaml'), msg`text source{#synonyms}`),
     action(msg`Arrange Automatically`, () => runOnCanvas('auto-layout'), msg`layout canvas cards{#synonyms}`),
     action(msg`Fit to window`, () => runOnCanvas('zoom-fit'), msg`zoom canvas{#synonyms}`),
-    ...(past.length > 0 ? [action(msg`Undo`, 'undo', msg`revert edit{#synonyms}`)] : []),
-    ...(future.length > 0 ? [action(msg`Redo`, 'redo', msg`revert edit{#synonyms}`)] : []),
+    ...(canStep('undo') ? [action(msg`Undo`, 'undo', msg`revert edit{#synonyms}`)] : []),
+    ...(canStep('redo') ? [action(msg`Redo`, 'redo', msg`revert edit{#synonyms}`)] : []),
     action(msg`Save`, 'save', msg`file document{#synonyms}`),
     action(msg`Save As…`, 'save-as', msg`file document{#synonyms}`),
     action(

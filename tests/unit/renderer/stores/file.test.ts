@@ -189,6 +189,45 @@ describe('an edited document whose file has changed', () => {
   });
 });
 
+describe('undo', () => {
+  const notice = () => useToasts.getState().toasts.at(-1)?.text;
+
+  it('leaves a reload alone on a page that does not show it', async () => {
+    writeFileSync(path, THEIRS);
+    await checkFile();
+    for (const view of ['kv', 'overview', 'backups'] as const) {
+      useUi.setState({ view });
+      runCommand('undo');
+      expect([doc().text, notice()]).toEqual([THEIRS, 'Nothing to undo on this page.']);
+    }
+  });
+
+  it('names a reload, and asks before the older text is saved', async () => {
+    writeFileSync(path, THEIRS);
+    await checkFile();
+    runCommand('undo');
+    expect(notice()).toBe('Undone: reloading shop.raftyard, which changed on disk');
+    const [saved] = await Promise.all([saveDocument(), answer(null)]);
+    expect([saved, doc().text, onDisk()]).toEqual([false, BASE, THEIRS]);
+    runCommand('redo');
+    await checkFile({ quick: true });
+    expect([doc().text, isDirty(doc())]).toEqual([THEIRS, false]);
+  });
+
+  it('takes back an edit on the page where it was made, and names it', () => {
+    useUi.setState({ view: 'access' });
+    doc().change({ text: `${BASE}label: staging\n` });
+    useUi.setState({ view: 'services' });
+    runCommand('undo');
+    expect(doc().text).not.toBe(BASE);
+    useUi.setState({ view: 'access' });
+    runCommand('undo');
+    expect([doc().text, notice()]).toEqual([BASE, 'Undone: changing label']);
+    runCommand('redo');
+    expect(notice()).toBe('Redone: changing label');
+  });
+});
+
 describe('a plan', () => {
   it.each([BASE, OURS])('does not run after the file has changed (%#)', async (text) => {
     doc().change({ text });

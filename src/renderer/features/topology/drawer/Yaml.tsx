@@ -14,6 +14,7 @@ import {
 } from '@codemirror/view';
 import { useEffect, useRef } from 'react';
 import { msg } from '../../../../shared/text/index.js';
+import { stepDocument } from '../../../commands/undo.js';
 import { useSay } from '../../../i18n/index.js';
 import { TYPING, useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
@@ -29,7 +30,7 @@ const doc = () => useDocument.getState();
 
 /** Delegates undo and redo to the document: the editor has no history of its own. */
 const asked = (step: 'undo' | 'redo') => (): boolean => {
-  doc()[step]();
+  stepDocument(step);
   return true;
 };
 const undoKeys = keymap.of([
