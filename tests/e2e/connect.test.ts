@@ -85,7 +85,7 @@ it('opens a cluster by address, and shows what its token allows', async () => {
   await part('lookup-web').waitFor();
 
   await main.show('Key/value');
-  await page.getByRole('button', { name: 'greeting' }).click();
+  await page.getByTitle('greeting').click();
   expect(await part('kv-value').textContent()).toContain('hello');
   await main.show('Backups');
   await new BackupsPage(app).backUp();

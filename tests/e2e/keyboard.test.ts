@@ -112,7 +112,8 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     await keys.activate(button('Review change'));
     await keys.activate(button('Write the value'));
     await dialog().waitFor({ state: 'detached' });
-    await keys.activate(button('currency'), 'Shift+Tab');
+    await keys.activate(button('Close the key'), 'Shift+Tab');
+    await keys.activate(part('kv-list'), 'Shift+Tab');
     await part('kv-value').getByText('EUR').waitFor();
   });
 

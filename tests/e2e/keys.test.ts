@@ -107,7 +107,7 @@ more.describe('the key/value page', () => {
     await page.getByRole('searchbox').fill('Z: 2');
     await keys.click('Search in values');
     await keys.row('text/crlf').getByText('3: z: 2').waitFor();
-    await keys.row('text/crlf').press('Control+a');
+    await keys.table.press('Control+a');
     expect(await findings(page)).toEqual([]);
     await keys.click('Copy to…');
     await keys.dialog.getByLabel('Destination folder').fill('copy');
@@ -118,13 +118,75 @@ more.describe('the key/value page', () => {
 
   it('renames a folder with the keyboard', async () => {
     await keys.open();
-    await keys.row('copy/').press('ArrowRight');
-    await keys.row('text/').and(page.locator(':focus')).waitFor();
-    await page.keyboard.press('F2');
-    await keys.dialog.getByLabel('New name').fill('old');
+    await keys.row('copy/').waitFor();
+    await keys.table.press('ArrowDown');
+    await keys.press('ArrowRight');
+    await keys.row('copy/').waitFor({ state: 'detached' });
+    await keys.press('F2');
+    await keys.dialog.getByLabel('New path').and(page.locator(':focus')).waitFor();
+    await page.keyboard.type('old');
     await page.keyboard.press('Enter');
     await keys.confirm('Rename 2 keys');
     expect(Object.keys(await stored('copy/'))).toEqual(['old/crlf', 'old/mixed']);
+  });
+
+  it('shows a folder’s values in natural order, and writes several edits together', async () => {
+    for (const name of ['f10', 'f2', 'F1']) await put(`flags/${name}`, 'off');
+    await keys.open('flags/');
+    await expect
+      .poll(() => keys.table.locator('tbody tr').allTextContents())
+      .toEqual(['F1off', 'f2off', 'f10off']);
+    await keys.press('e', 'o', 'n', 'Enter', 'ArrowDown', 'e', 'x', 'Escape', 'e', 'y', 'Enter');
+    await keys.press('ArrowDown', 'e', 'z', 'Enter', 'Control+z');
+    await page.getByText('Undone: changing flags/f10').waitFor();
+    expect(await findings(page)).toEqual([]);
+    await app.menu('save');
+    expect(await keys.counts()).toEqual(['2 changed']);
+    await keys.confirm('Write 2 keys');
+    expect(await stored('flags/')).toEqual({ F1: 'on', f2: 'y', f10: 'off' });
+    await keys.table.press('Control+z');
+    await keys.confirm('Revert 2 keys');
+    expect(await stored('flags/')).toEqual({ F1: 'off', f2: 'off', f10: 'off' });
+  });
+
+  it('merges a change to other lines, and lists the overwritten value in the history', async () => {
+    await put('merge/a', 'one\ntwo\nthree');
+    await keys.open('merge/', 'a');
+    await keys.editor.press('Control+End');
+    await page.keyboard.type(' mine');
+    await put('merge/a', 'one secret\ntwo\nthree');
+    await keys.click('Review change', 'Merge');
+    await keys.dialog.getByText('Someone else').waitFor({ state: 'detached' });
+    await keys.confirm('Write the value');
+    expect(await stored('merge/')).toEqual({ a: 'one secret\ntwo\nthree mine' });
+    await page.getByTestId('kv-history').click();
+    await page.getByTestId('kv-edit').getByText('+three').waitFor();
+    expect(await findings(page)).toEqual([]);
+    await keys.click('Restore this value…');
+    await keys.confirm('Revert 1 key');
+    expect(await stored('merge/')).toEqual({ a: 'one secret\ntwo\nthree' });
+  });
+
+  it('hides values in the table, the editor, the history, a review and a search', async () => {
+    const isShown = async () => (await page.locator('body').innerHTML()).includes('one secret');
+    expect(await isShown()).toBe(true);
+    await keys.click('Hide values');
+    expect(await isShown()).toBe(false);
+    for (const button of ['History', 'Delete…']) {
+      await keys.click(button);
+      await keys.dialog.getByText('Values are hidden.').first().waitFor();
+      expect(await isShown()).toBe(false);
+      await keys.dialog.getByRole('button', { name: 'Show this value' }).first().click();
+      expect(await isShown()).toBe(true);
+      await keys.press('Escape');
+      await keys.dialog.waitFor({ state: 'detached' });
+    }
+    await keys.open();
+    await page.getByRole('searchbox').fill('three');
+    await keys.row('merge/a').waitFor();
+    expect(await keys.row('merge/a').textContent()).toBe('merge/a••••••');
+    await keys.click('Show values');
+    await keys.row('merge/a').getByText('3: three').waitFor();
   });
 
   it('restores an earlier value, and chosen keys, from a snapshot', async () => {
@@ -174,7 +236,10 @@ more.describe('the key/value page', () => {
     await keys.click('More', 'Import…');
     await keys.confirm('Import 10,000 keys');
     await keys.open('big/');
-    await keys.click('Move…');
+    await keys.row('0').waitFor();
+    await keys.table.press('End');
+    await keys.row('9999').getByText('x', { exact: true }).waitFor();
+    await keys.click('Move or rename…');
     await keys.dialog.getByLabel('New path').fill('moved/big');
     await keys.click('Review change');
     await keys.dialog.getByText('too large to be atomic').waitFor();
@@ -201,7 +266,7 @@ more.describe('the key/value page', () => {
     await main.show('Key/value');
     await main.view('Key/value').getByTestId('connect').click();
     await page.getByText('ACLs may hide keys of limited').waitFor();
-    expect(await page.getByTestId('kv-count').textContent()).toBe('≥ 1');
+    expect(await page.getByTestId('kv-count').textContent()).toBe('≥ 1 key');
     await keys.click('More', 'Sessions and locks');
     await keys.dialog.getByText('ACLs may hide sessions').waitFor();
     await page.keyboard.press('Escape');

@@ -59,9 +59,9 @@ it('edits a key, detects a concurrent write, and reverts the edit', async ({ pag
   await kv('put -flags=18446744073709551615 app/web/colour red');
   await main.show('Key/value');
   await page.getByRole('searchbox').fill('COL');
-  await keys.row('app/web/colour').click();
+  await keys.name('app/web/colour').click();
   const unasked =
-    await page.evaluate(`raftyard.invoke('kv:plan', { datacenter: 'dc1', request: { kind: 'set', key: 'x', text: '', seen: null } })
+    await page.evaluate(`raftyard.invoke('kv:plan', { datacenter: 'dc1', request: { kind: 'set', values: [{ key: 'x', text: '', seen: null }] } })
     .then(({ value: { id } }) => raftyard.invoke('kv:write', { id }))`);
   expect(unasked).toMatchObject({ error: { code: 'usage' } });
   await keys.click('Allow changes');
@@ -76,7 +76,7 @@ it('edits a key, detects a concurrent write, and reverts the edit', async ({ pag
   await keys.confirm('Write the value');
   expect(await kv('get app/web/colour')).toBe('蓝');
   expect(await kv('get -detailed app/web/colour')).toContain('18446744073709551615');
-  await keys.click('More', 'Your edits', 'Undo…');
+  await keys.click('History', 'Restore this value…');
   await keys.confirm('Revert 1 key');
   await page.getByTestId('kv-value').getByText('green').waitFor();
 });
@@ -103,8 +103,8 @@ it('imports keys, exports them in Consul’s format, and shows who holds a lock'
   await page.getByText('Exported to').waitFor();
   expect(readFileSync(path, 'utf8').trim()).toBe(await kv('export'));
   expect(await kv('get -base64 many/149')).toBe('/wA=');
-  await keys.click('More', 'Your edits');
-  for (const name of ['Undo…', 'Revert 150 keys']) await page.getByRole('button', { name }).first().click();
+  await app.menu('undo');
+  await keys.click('Revert 150 keys');
   await page.getByTestId('production-name').fill('shop');
   await page.keyboard.press('Enter');
   await expect.poll(() => kv('get -keys'), LONG).toBe('app/');
@@ -127,8 +127,8 @@ it('deletes a selected key and folder, and nothing that the review did not show'
   const names = ['old/', 'old/a', 'old/db/1', 'old/db/2', 'old/db2'];
   await kv(`import '${JSON.stringify(names.map((key) => ({ key, value: '' })))}'`);
   await keys.open('old/');
-  await keys.row('db/').getByText('2', { exact: true }).waitFor();
-  await keys.row('a').press('Shift+ArrowDown');
+  await keys.row('db/').getByText('2 keys').waitFor();
+  await keys.table.press('Shift+ArrowDown');
   await page.keyboard.press('Delete');
   expect(await keys.counts()).toEqual(['3 deleted']);
   await kv('put old/db/3 added');

@@ -378,7 +378,6 @@ describe('one node', () => {
         keys: ['app/', 'top'],
         complete: true,
         warnings: [],
-        truncated: false,
         path: [{ kind: 'agent', node: expect.stringMatching(/^node\d$/), role: 'server', datacenter: 'dc1' }],
       });
     expect((await readKv(keysOf('dc1'), 'app/')).keys).toEqual(['app/deep er/', 'app/greeting', 'app/raw']);

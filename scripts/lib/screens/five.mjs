@@ -95,7 +95,7 @@ async function watch(ui, shoot, hosts) {
   await ui.tab('health');
   await shoot('health');
   await ui.menu('view-kv');
-  await ui.page.getByRole('button', { name: 'checkout' }).click();
+  await ui.part('kv-list').getByTitle('checkout').click();
   await ui.part('kv-value').waitFor();
   await shoot('keys');
   await ui.menu('view-services');

@@ -26,7 +26,7 @@ const KEYS = {
   ...Object.fromEntries(['cn', 'eu', 'us'].map((name) => [`regions/${name}`, 'open'])),
 };
 
-/** Reviews an edited value, and the deletion of a folder. */
+/** Reviews edited values, and a deletion. */
 export async function keys(ui, shoot, [host]) {
   const kv = (command) => host.run(`docker exec consul-node1 consul kv ${command}`);
   const row = (name) => ui.part('kv-list').getByTitle(name, { exact: true });
@@ -39,13 +39,21 @@ export async function keys(ui, shoot, [host]) {
   await row('shop/').click();
   await row('checkout.yaml').click();
   await ui.part('kv-value').getByRole('textbox').fill(CHECKOUT.replace('size: 20', 'size: 40'));
-  await row('features/').getByTestId('kv-count').waitFor();
+  await ui.part('kv-count').first().waitFor();
+  await ui.part('kv-list').getByText('port=587').waitFor();
   await shoot('editor');
-  await ui.part('kv-review').click();
+  await row('features/').click();
+  await ui.part('kv-list').getByRole('button', { name: 'on' }).first().click();
+  await ui.page.keyboard.type('off\n');
+  await shoot('folder');
+  await ui.part('kv-review-all').click();
   await ui.part('kv-write').waitFor();
   await shoot('review');
   await ui.closeDialog();
-  await row('features/').press('Delete');
+  await ui.part('kv-history').click();
+  await shoot('history');
+  await ui.closeDialog();
+  await ui.part('kv-list').press('Delete');
   await ui.part('kv-write').waitFor();
   await shoot('delete');
 }

@@ -44,7 +44,7 @@ export async function one(ui, shoot, [host]) {
   await ui.menu('view-topology');
   await shoot('live');
   await ui.menu('view-kv');
-  await ui.page.locator('[aria-busy="false"]').waitFor({ state: 'attached' });
+  await ui.page.getByText('No keys here').waitFor();
   await shoot('no-keys');
   await host.machine.kill();
   await ui.menu('view-topology');

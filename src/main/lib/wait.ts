@@ -33,6 +33,34 @@ export async function pause(ms: number, cancellable: Cancellable = {}): Promise<
   }
 }
 
+const SLICE = { items: 250, ms: 10 };
+
+/** Yields a long sequence in short lists, and lets other requests be served in between. @throws RaftyardError cancelled */
+export async function* inSlices<T>(items: Iterable<T>, cancellable: Cancellable = {}): AsyncGenerator<T[]> {
+  let some: T[] = [];
+  // Also pauses after the first list, so that consecutive loops do not add up.
+  let due = 0;
+  for (const item of items) {
+    if (some.push(item) < SLICE.items) continue;
+    yield some;
+    some = [];
+    if (performance.now() < due) continue;
+    await pause(0, cancellable);
+    due = performance.now() + SLICE.ms;
+  }
+  if (some.length > 0) yield some;
+}
+
+/** Like `flatMap`, {@link inSlices}. */
+export async function flatMapInSlices<T, U>(
+  items: Iterable<T>,
+  map: (item: T) => U | readonly U[],
+): Promise<U[]> {
+  const all: U[] = [];
+  for await (const some of inSlices(items)) all.push(...some.flatMap(map));
+  return all;
+}
+
 /**
  * Returns the result of `work`, or undefined if it takes longer than `ms`. For work that cannot be cancelled: a late result is ignored.
  * @throws errors of `work` within that time

@@ -16,10 +16,9 @@ export type KvTask =
   | 'new-key'
   | 'search-values'
   | 'key-history'
-  | 'key-edits'
   | 'compare-snapshot'
   | 'compare-cluster'
-  | `${'import' | 'export' | 'copy' | 'move' | 'rename' | 'delete'}-keys`;
+  | `${'import' | 'export' | 'copy' | 'move' | 'delete'}-keys`;
 
 /** Tasks that a command asks the page with their controls to begin. */
 type PageRequest = KvTask | 'limit-hosts' | 'show-snippet';

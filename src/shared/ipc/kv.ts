@@ -14,6 +14,7 @@ import { name, path, prefix, snapshot, task, value } from './fields.js';
 import type { KvListing, KvValue } from './types.js';
 
 const MAX_SELECTED = 100_000;
+const MAX_ROWS = 1000;
 const paths = z.array(prefix).max(MAX_SELECTED).readonly();
 const pairs = z
   .array(z.strictObject({ from: prefix, to: prefix }))
@@ -41,6 +42,7 @@ export const kvChannels = {
       datacenter: name,
       prefix,
       search: prefix.optional(),
+      limit: z.number().int().min(1).optional(),
       through: name.optional(),
     }),
   ).answers<KvListing & Completeness>(),
@@ -65,6 +67,14 @@ export const kvChannels = {
       through: name.optional(),
     }),
   ).answers<KvValue | null>(),
+  /** Returns the beginnings of the values of those keys that exist. */
+  'kv:rows': ask(
+    z.strictObject({
+      datacenter: name,
+      keys: z.array(prefix).max(MAX_ROWS).readonly(),
+      through: name.optional(),
+    }),
+  ).answers<readonly KvValue[]>(),
   /** Returns until when keys may be changed, in milliseconds since the epoch; null: they are read-only. */
   'kv:allow': ask(z.strictObject({ allow: z.boolean().optional() })).answers<number | null>(),
   /**
@@ -76,8 +86,15 @@ export const kvChannels = {
       task: task.optional(),
       datacenter: name,
       request: z.discriminatedUnion('kind', [
-        z.strictObject({ kind: z.literal('set'), key: path, text: value, seen: value }),
-        z.strictObject({ kind: z.literal('undo'), edit: task }),
+        z.strictObject({
+          kind: z.literal('set'),
+          values: z
+            .array(z.strictObject({ key: path, text: value, seen: value }))
+            .min(1)
+            .readonly(),
+        }),
+        /** With `key`, only that key of the edit. */
+        z.strictObject({ kind: z.literal('undo'), edit: task, key: path.optional() }),
         z.strictObject({ kind: z.literal('import') }),
         z.strictObject({ kind: z.literal('delete'), paths }),
         z.strictObject({ kind: z.enum(['copy', 'move']), pairs }),
@@ -103,7 +120,8 @@ export const kvChannels = {
   'kv:unfinished': ask(z.strictObject({ datacenter: name, discard: task.optional() })).answers<
     readonly UnfinishedKeys[]
   >(),
-  'kv:edits': ask(z.strictObject({ datacenter: name })).answers<readonly KeyEdit[]>(),
+  /** Lists what was written since the app started, latest first; with `key`, only the edits of that key. */
+  'kv:edits': ask(z.strictObject({ datacenter: name, key: path.optional() })).answers<readonly KeyEdit[]>(),
   'kv:sessions': ask(z.strictObject({ datacenter: name, prefix })).answers<
     { readonly sessions: readonly KeySession[] } & Completeness
   >(),

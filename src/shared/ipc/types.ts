@@ -333,7 +333,6 @@ export interface KvListing {
   readonly prefix: string;
   /** Folders end with `/`. */
   readonly keys: readonly string[];
-  readonly truncated: boolean;
   /** Agents that the request passed through. */
   readonly path: readonly Hop[];
 }

@@ -46,3 +46,16 @@ export function addressable(path: string): string {
 }
 
 export const parentOf = (path: string): string => path.slice(0, path.length - lastPart(path).length);
+
+/**
+ * Returns a text that sorts a path in natural order: folders first, in any case, and `2` before `10`. Comparing such texts is many times
+ * faster than `Intl.Collator`.
+ */
+export const naturalRank = (path: string): string =>
+  (isFolder(path) ? '0' : '1') +
+  path
+    .toLowerCase()
+    .replace(/0*(\d+)/g, (_, digits: string) => `0${String.fromCharCode(digits.length)}${digits}`);
+
+export const byRank = (a: { readonly rank: string }, b: { readonly rank: string }): number =>
+  a.rank < b.rank ? -1 : a.rank > b.rank ? 1 : 0;

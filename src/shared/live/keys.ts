@@ -38,6 +38,10 @@ export interface KeyEdit {
   readonly at: string;
   readonly key: string;
   readonly count: number;
+  /** ID of the edit that this one undid as a whole. */
+  readonly reverts?: string | undefined;
+  /** What it did to the key that was asked for. */
+  readonly change?: KeyChange | undefined;
 }
 
 /** https://developer.hashicorp.com/consul/docs/automate/session */

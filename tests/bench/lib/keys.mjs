@@ -50,42 +50,71 @@ async function plainRequests(hosts) {
   return { names: listed - began, values: ended - listed, parsing: ended - read, matches };
 }
 
-/** Runs in the page. Opens the key/value page for the first time, and searches all values. */
+/** Runs in the page. Opens the key/value page for the first time, plans a move of all keys, and searches all values. */
 async function browse(needle) {
   const part = (id, inside = '') => document.querySelector(`[data-testid="${id}"] ${inside}`);
-  const alert = () => document.querySelector('main [role="alert"]')?.textContent;
+  const button = (text) => [...document.querySelectorAll('button')].find((one) => one.textContent === text);
+  const alert = () =>
+    [...document.querySelectorAll('[role="alert"]')]
+      .map((one) => one.textContent)
+      .find((text) => !text.includes('too large to be atomic'));
   const until = async (isShown) => {
     do await new Promise(requestAnimationFrame);
     while (!isShown() && alert() === undefined);
     await new Promise((done) => setTimeout(done));
     return performance.now();
   };
+  const tick = () => new Promise((done) => setTimeout(done, 4));
+  /** Returns the time until the result of an action is shown, the longest pause of the page, and that of the page or the main process. */
+  const measure = async (act, isShown) => {
+    let running = true;
+    const longestWait = async (turn) => {
+      let longest = 0;
+      while (running) {
+        const began = performance.now();
+        await turn();
+        longest = Math.max(longest, performance.now() - began);
+      }
+      return longest;
+    };
+    // Input reaches the page through the main process, so a pause of either blocks the window.
+    const waits = [tick, () => tick().then(() => window.raftyard.invoke('kv:allow', {}))].map(longestWait);
+    const began = performance.now();
+    act();
+    const took = (await until(isShown)) - began;
+    running = false;
+    return [took, ...(await Promise.all(waits))];
+  };
   const clicked = performance.now();
-  [...document.querySelectorAll('nav button')].find((one) => one.textContent === 'Key/value').click();
-  const tree = (await until(() => part('kv-list', 'li'))) - clicked;
+  button('Key/value').click();
+  const tree = (await until(() => part('kv-list', 'tbody tr'))) - clicked;
   const counts = (await until(() => part('kv-count'))) - clicked;
+  if (alert() !== undefined) return { error: alert() };
+
+  part('kv-list', 'thead input').click();
+  await until(() => button('Move or rename…'));
+  button('Move or rename…').click();
+  await until(() => document.activeElement.matches('[role="dialog"] input'));
+  document.execCommand('insertText', false, 'moved');
+  await until(() => !button('Review change').disabled);
+  const [move, movePage, moveBlocked] = await measure(
+    () => button('Review change').click(),
+    () => part('kv-write'),
+  );
+  if (alert() !== undefined) return { error: alert() };
+  const moved = Number(part('kv-write').textContent.replace(/\D/g, ''));
+  document.querySelector('[role="dialog"] header button').click();
+  await until(() => document.querySelector('[role="dialog"]') === null);
+
   part('kv-in-values').click();
   document.querySelector('main input[type="search"]').focus();
-  let searching = true;
-  const longestWait = async (turn) => {
-    let longest = 0;
-    while (searching) {
-      const began = performance.now();
-      await turn();
-      longest = Math.max(longest, performance.now() - began);
-    }
-    return longest;
-  };
-  const tick = () => new Promise((done) => setTimeout(done, 4));
-  // Input reaches the page through the main process, so a pause of either blocks the window.
-  const waits = [tick, () => tick().then(() => window.raftyard.invoke('kv:allow', {}))].map(longestWait);
-  const typed = performance.now();
-  document.execCommand('insertText', false, needle);
-  const search = (await until(() => part('kv-list', 'mark'))) - typed;
-  searching = false;
-  const [page, blocked] = await Promise.all(waits);
+  const [search, page, blocked] = await measure(
+    () => document.execCommand('insertText', false, needle),
+    () => part('kv-list', 'mark'),
+  );
   if (alert() !== undefined) return { error: alert() };
-  return { tree, counts, search, page, blocked, found: Number(part('kv-list', 'li').ariaSetSize) };
+  const found = part('kv-list').ariaRowCount - 1;
+  return { tree, counts, search, page, blocked, found, move, movePage, moveBlocked, moved };
 }
 
 /** The part `keys` of the bench. */
@@ -115,8 +144,9 @@ export async function keysPart(hosts, text, rounds) {
       if (app.error !== undefined) throw new Stop(`The window shows an error: ${app.error}`);
       if (app.found !== plain.matches)
         throw new Stop(`The search found ${app.found} of ${plain.matches} keys.`);
+      if (app.moved !== KEYS) throw new Stop(`The move covers ${app.moved} of ${KEYS} keys.`);
       console.log(
-        `Round ${round}: folders ${Math.round(app.tree)} ms, counts ${Math.round(app.counts)} ms, longest pause ${Math.round(app.blocked)} ms, of the page ${Math.round(app.page)} ms`,
+        `Round ${round}: folders ${Math.round(app.tree)} ms, counts ${Math.round(app.counts)} ms, longest pause ${Math.round(app.blocked)} ms, of the page ${Math.round(app.page)} ms; in a move ${Math.round(app.moveBlocked)} ms, of the page ${Math.round(app.movePage)} ms`,
       );
       runs.push({ ...plain, ...app });
     }
@@ -130,6 +160,8 @@ export async function keysPart(hosts, text, rounds) {
     values: 'baseline: reading and searching all values',
     blocked: 'longest pause of the page or the main process',
     parsing: 'baseline: parsing and searching all values in one piece',
+    move: 'from the click until the review of a move of all keys is painted',
+    moveBlocked: 'longest pause while that move is planned',
   };
   const body = `Consul ${consul} has ${KEYS.toLocaleString('en')} small JSON values in ${FOLDERS} folders. The app (Electron ${version}) connects by address, through an SSH
 tunnel to a practice host, and is started anew for each of ${rounds} rounds. The baselines are plain requests from Node through the same tunnel.
@@ -148,6 +180,7 @@ ${Object.entries(rows)
       atMost('until the folders are painted ÷ reading all names', of('tree'), of('names'), 2),
       atMost('search ÷ reading and searching all values', of('search'), of('values'), 3),
       atMost('longest pause ÷ searching in one piece', of('blocked'), of('parsing'), 0.5),
+      within('longest pause while a move is planned', of('moveBlocked'), 100, 'ms'),
     ],
     body,
   );

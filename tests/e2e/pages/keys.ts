@@ -11,14 +11,26 @@ export class KeysPage extends Screen {
     return this.page.getByRole('dialog');
   }
 
-  /** A key or folder in the list, by its name below the open folder. */
+  get table(): Locator {
+    return this.page.getByTestId('kv-list');
+  }
+
+  /** The name of a key or folder in the table, below the open folder. */
+  name(name: string): Locator {
+    return this.table.getByTitle(name, { exact: true });
+  }
+
   row(name: string): Locator {
-    return this.page.getByTestId('kv-list').getByTitle(name, { exact: true });
+    return this.table.getByRole('row').filter({ has: this.page.getByTitle(name, { exact: true }) });
+  }
+
+  async press(...keys: string[]): Promise<void> {
+    for (const key of keys) await this.page.keyboard.press(key);
   }
 
   async open(...names: string[]): Promise<void> {
     await this.click('All keys');
-    for (const name of names) await this.row(name).click();
+    for (const name of names) await this.name(name).click();
   }
 
   /** Clicks buttons or menu items in turn. Of two with the same name, that of the dialog. */

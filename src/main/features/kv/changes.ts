@@ -26,7 +26,7 @@ import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { ConsulApi, OtherDatacenter } from '../../consul/client.js';
 import { Absent, NotSent } from '../../consul/refusals.js';
 import { allInOrder } from '../../lib/concurrent.js';
-import { stopIfAborted } from '../../lib/wait.js';
+import { inSlices, stopIfAborted } from '../../lib/wait.js';
 
 /** Folders with all their keys, and single keys, whose names can end with `/`, too. */
 interface KeyScope {
@@ -120,7 +120,8 @@ export class Keys {
         api.kvTree(folder, asked.from),
       );
       const stored = new Map(await asked.agent.api.kvReadMany(scope.keys, asked.from));
-      for (const [key, one] of visibleIn(trees)) stored.set(key, one);
+      for await (const some of inSlices(visibleIn(trees), this))
+        for (const [key, one] of some) stored.set(key, one);
       return { scope, stored, gap: gapOf(trees) };
     });
   }
@@ -165,7 +166,8 @@ export class Keys {
     const reason = msg`ACLs may hide keys of ${this.topology.name}. Only the keys that the token can read are included.`;
     return await readListed(access, agent, { of: 'keys', names, reason, ...this.#place }, async (api) => {
       const entries: T[] = [];
-      for (const folder of names) for (const one of await list(api, folder)) entries.push(one);
+      for (const folder of names)
+        for await (const some of inSlices(await list(api, folder), this)) entries.push(...some);
       return entries;
     });
   }

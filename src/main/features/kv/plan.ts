@@ -12,9 +12,10 @@ import {
   pathOf,
   shownPath,
 } from '../../../shared/live/key-paths.js';
-import { moving, packed } from '../../../shared/live/key-transactions.js';
+import { type KeyTransaction, moving, packed } from '../../../shared/live/key-transactions.js';
 import { type Message, type MessageValue, msg, nameList } from '../../../shared/text/index.js';
 import { importedKeys } from '../../consul/kv-import.js';
+import { flatMapInSlices, inSlices } from '../../lib/wait.js';
 import { readBytes } from '../../store/input-file.js';
 import { completeness, type KeyPlan, type KeyReading, type Keys, planFor, scopeOf } from './changes.js';
 import type { SourceKeys } from './history.js';
@@ -53,14 +54,15 @@ function digestOf(wanted: SourceKeys): string {
   return hash.digest('hex');
 }
 
-function missingOf(paths: readonly string[], { stored }: KeyReading): string[] {
+async function missingOf(paths: readonly string[], { stored }: KeyReading): Promise<string[]> {
   const all = new Set(paths);
-  const found = new Set([...stored.keys()].map((key) => pathOf(key, all)));
+  const found = new Set<string | undefined>();
+  for await (const some of inSlices(stored.keys())) for (const key of some) found.add(pathOf(key, all));
   return paths.filter((path) => !found.has(pathOf(path, all)));
 }
 
-function lockWarnings(wanted: SourceKeys, { stored }: KeyReading): Message[] {
-  const locked = [...wanted].flatMap(([key, one]) =>
+async function lockWarnings(wanted: SourceKeys, { stored }: KeyReading): Promise<Message[]> {
+  const locked = await flatMapInSlices(wanted, ([key, one]) =>
     one.session === undefined || sameContent(one, stored.get(key) ?? null) ? [] : (one.origin ?? key),
   );
   return locked.length === 0
@@ -78,7 +80,7 @@ async function planDelete(keys: Keys, paths: readonly string[]): Promise<Draft> 
     title: msg`Delete ${named(paths)}`,
     whole: paths,
     risks: rootRisks(paths, keys),
-    missing: missingOf(paths, reading),
+    missing: await missingOf(paths, reading),
   };
 }
 
@@ -93,22 +95,23 @@ export async function refuseOddName(keys: Pick<Keys, 'rejectsOuterSpaces'>, path
 }
 
 /** Returns the keys to copy, by their new names. @throws RaftyardError usage */
-function targetsOf(pairs: readonly KeyPair[], { stored }: KeyReading) {
+async function targetsOf(pairs: readonly KeyPair[], { stored }: KeyReading) {
   const places = new Map(pairs.map(({ from, to }) => [from, to]));
   const targets = new Map<string, StoredKey & { readonly origin: string }>();
-  for (const [origin, one] of stored) {
-    const from = pathOf(origin, places);
-    if (from === undefined) continue;
-    const key = `${places.get(from)}${origin.slice(from.length)}`;
-    // After an interruption, the copies could not be told from the originals.
-    if (pathOf(key, places) !== undefined)
-      throw new RaftyardError('usage', msg`the source and the target overlap at ${key}`);
-    if (key === '' && one.base64 !== '')
-      throw new RaftyardError('usage', msg`${origin} has a value, so its new name cannot be empty`);
-    if (targets.has(key))
-      throw new RaftyardError('usage', msg`several keys would be named ${shownPath(key)}`);
-    targets.set(key, { ...one, origin });
-  }
+  for await (const some of inSlices(stored))
+    for (const [origin, one] of some) {
+      const from = pathOf(origin, places);
+      if (from === undefined) continue;
+      const key = `${places.get(from)}${origin.slice(from.length)}`;
+      // After an interruption, the copies could not be told from the originals.
+      if (pathOf(key, places) !== undefined)
+        throw new RaftyardError('usage', msg`the source and the target overlap at ${key}`);
+      if (key === '' && one.base64 !== '')
+        throw new RaftyardError('usage', msg`${origin} has a value, so its new name cannot be empty`);
+      if (targets.has(key))
+        throw new RaftyardError('usage', msg`several keys would be named ${shownPath(key)}`);
+      targets.set(key, { ...one, origin });
+    }
   return targets;
 }
 
@@ -117,28 +120,46 @@ async function planCopy(keys: Keys, given: readonly KeyPair[], move: boolean): P
   const [whole, places] = [pairs.map(({ from }) => from), pairs.map(({ to }) => to)];
   for (const { to } of given) await refuseOddName(keys, to);
   const reading = await keys.read(scopeOf([...whole, ...places]));
-  const targets = targetsOf(pairs, reading);
+  const targets = await targetsOf(pairs, reading);
   // The empty key that stands for a folder has no counterpart at the root.
   const marker = targets.get('');
   targets.delete('');
   const copy = {
-    ...planFor(reading, setting(targets)),
     whole,
-    warnings: [...completeness(reading.gap).warnings, ...lockWarnings(targets, reading)],
-    missing: missingOf(whole, reading),
+    warnings: [...completeness(reading.gap).warnings, ...(await lockWarnings(targets, reading))],
+    missing: await missingOf(whole, reading),
   };
   const parents = [...new Set(places.map(parentOf))];
   const to = named(places.length === 1 ? places : parents);
-  if (!move) return { ...copy, title: msg`Copy ${named(whole)} to ${to}`, source: digestOf(targets) };
-  const moves = [...targets].flatMap(([key, { origin, ...after }]) => {
-    const [change] = keyChanges([{ key, after }], reading.stored);
-    return moving(origin, after, change ?? { key, modifyIndex: reading.stored.get(key)?.modifyIndex ?? 0 });
-  });
-  const rest = planFor(reading, marker === undefined ? [] : [deleting(marker.origin)]).transactions;
+  if (!move)
+    return {
+      ...planFor(reading, setting(targets)),
+      ...copy,
+      title: msg`Copy ${named(whole)} to ${to}`,
+      source: digestOf(targets),
+    };
+  const transactions: KeyTransaction[] = [];
+  // The last transaction may have room for more.
+  const append = (parts: readonly KeyTransaction[]) =>
+    transactions.push(...packed([...transactions.splice(-1), ...parts]));
+  let unchanged = 0;
+  for await (const some of inSlices(targets, keys))
+    append(
+      some.flatMap(([key, { origin, ...after }]) => {
+        const [change] = keyChanges([{ key, after }], reading.stored);
+        if (change === undefined) unchanged += 1;
+        return moving(
+          origin,
+          after,
+          change ?? { key, modifyIndex: reading.stored.get(key)?.modifyIndex ?? 0 },
+        );
+      }),
+    );
+  append(planFor(reading, marker === undefined ? [] : [deleting(marker.origin)]).transactions);
   const renames =
     pairs.length === 1 && pairs.every((one) => one.to !== '' && parentOf(one.from) === parentOf(one.to));
   const title = renames ? msg`Rename ${named(whole)} to ${to}` : msg`Move ${named(whole)} to ${to}`;
-  return { ...copy, title, transactions: packed([...moves, ...rest]) };
+  return { ...reading, ...copy, title, transactions, unchanged };
 }
 
 async function planSync(
@@ -173,7 +194,7 @@ async function planSync(
     warnings: [
       ...other.warnings,
       ...completeness(reading.gap).warnings,
-      ...lockWarnings(wanted, reading),
+      ...(await lockWarnings(wanted, reading)),
       ...(deletes ? [] : empty),
       ...(absent ? [] : [reason]),
     ],
@@ -209,7 +230,9 @@ function draft(keys: Keys, operation: KeyOperation, access: SourceAccess): Promi
 /** @throws RaftyardError blocked */
 async function refuseMisnamed(keys: Keys, { transactions }: KeyPlan): Promise<void> {
   const misnamed = await keys.misnamed(
-    transactions.flatMap(({ changes }) => changes.flatMap(({ key, before }) => (before === null ? [] : key))),
+    await flatMapInSlices(transactions, ({ changes }) =>
+      changes.flatMap(({ key, before }) => (before === null ? [] : key)),
+    ),
   );
   if (misnamed.length > 0)
     throw new RaftyardError(
@@ -278,8 +301,10 @@ export async function planRest(
   return { ...plan, risks: [...(plan.risks ?? []), msg`The source has changed since the operation began.`] };
 }
 
-/** Plans the change of one key. */
-export const planEdit = async (keys: Keys, request: KeyRequest): Promise<TitledPlan> => ({
-  ...(await keys.plan([request])),
-  title: request.after === null ? msg`Delete ${request.key}` : msg`Write ${request.key}`,
-});
+/** Plans changes to single keys. */
+export async function planEdit(keys: Keys, ...requests: readonly KeyRequest[]): Promise<TitledPlan> {
+  const names = requests.map(({ key }) => key);
+  const deletes = requests.every(({ after }) => after === null);
+  const what = requests.length > MAX_NAMED ? msg`${requests.length} keys` : names;
+  return { ...(await keys.plan(requests)), title: deletes ? msg`Delete ${what}` : msg`Write ${what}` };
+}

@@ -3,12 +3,10 @@
 import { changeKind, type KeyChange, textOfValue } from '../../../shared/live/index.js';
 import type { KeyCounts, KeyReview } from '../../../shared/live/key-operations.js';
 import { type Message, msg, nameList } from '../../../shared/text/index.js';
-import { pause } from '../../lib/wait.js';
+import { inSlices } from '../../lib/wait.js';
 import type { TitledPlan } from './plan.js';
 
 const MAX_BROKEN = 5;
-/** Other requests are served after this many values were validated. */
-const SLICE = 500;
 const ORDER = { changed: 1, new: 2, deleted: 3 };
 
 export const changesOf = ({ transactions }: TitledPlan): KeyChange[] =>
@@ -16,13 +14,15 @@ export const changesOf = ({ transactions }: TitledPlan): KeyChange[] =>
 
 export function countsOf(plan: TitledPlan): KeyCounts {
   const counts = { new: 0, changed: 0, deleted: 0, unchanged: plan.unchanged };
-  for (const change of changesOf(plan)) counts[changeKind(change)] += 1;
+  for (const { changes } of plan.transactions) for (const change of changes) counts[changeKind(change)] += 1;
   return counts;
 }
 
 /** Returns the warnings that a confirmation given in advance does not cover. */
 export function risksOf(plan: TitledPlan): readonly Message[] {
-  const locked = changesOf(plan).flatMap(({ key, before }) => (before?.session === undefined ? [] : key));
+  const locked = plan.transactions.flatMap(({ changes }) =>
+    changes.filter(({ before }) => before?.session !== undefined).map(({ key }) => key),
+  );
   return [
     ...(plan.risks ?? []),
     ...(locked.length === 0
@@ -35,14 +35,14 @@ async function brokenValues(changes: readonly KeyChange[]): Promise<Message[]> {
   // Loaded on demand, with its parsers.
   const { brokenValue } = await import('../../../shared/features/kv/formats.js');
   const found: Message[] = [];
-  for (const [index, { key, before, after }] of changes.entries()) {
-    if (index % SLICE === 0) await pause(0);
-    const text = after && textOfValue(after.base64);
-    const warning = text === null ? null : brokenValue(key, text, before && textOfValue(before.base64));
-    if (warning === null) continue;
-    if (found.length === MAX_BROKEN) return [...found, msg`More values are invalid.`];
-    found.push(warning);
-  }
+  for await (const some of inSlices(changes))
+    for (const { key, before, after } of some) {
+      const text = after && textOfValue(after.base64);
+      const warning = text === null ? null : brokenValue(key, text, before && textOfValue(before.base64));
+      if (warning === null) continue;
+      if (found.length === MAX_BROKEN) return [...found, msg`More values are invalid.`];
+      found.push(warning);
+    }
   return found;
 }
 
@@ -57,7 +57,10 @@ function sizeWarnings({ transactions: { length }, operation }: TitledPlan): Mess
 
 export async function reviewOf(plan: TitledPlan): Promise<KeyReview> {
   const rank = (change: KeyChange): number => (change.overtaken ? 0 : ORDER[changeKind(change)]);
-  const changes = changesOf(plan).sort((a, b) => rank(a) - rank(b));
+  const changes: KeyChange[] = [];
+  for (const turn of [0, ...Object.values(ORDER)])
+    for await (const some of inSlices(plan.transactions))
+      for (const one of some) changes.push(...one.changes.filter((change) => rank(change) === turn));
   return {
     title: plan.title,
     complete: plan.gap === undefined,

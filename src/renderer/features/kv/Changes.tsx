@@ -15,8 +15,6 @@ import type { KeyPlan } from './requests.js';
 import styles from './review.module.css';
 
 const KINDS = ['new', 'changed', 'deleted', 'unchanged'] as const;
-/** Up to this many changes are shown with their values. */
-const FEW = 4;
 
 type Labels = Readonly<Record<keyof KeyCounts, Message>>;
 
@@ -66,6 +64,8 @@ export function Counts({ counts, labels, always = KINDS }: CountsProps) {
 interface ChangeListProps {
   readonly plan: KeyPlan;
   readonly labels: Labels;
+  /** Up to this many changes are shown with their values. */
+  readonly few?: number | undefined;
   /** Returns the checkbox of a key. */
   readonly choice?: (key: string) => ReactNode;
 }
@@ -74,6 +74,7 @@ interface ChangeListProps {
 export const ChangeList = memo(function ChangeList({
   plan: { id, total, changes: first },
   labels,
+  few = 4,
   choice,
 }: ChangeListProps) {
   const say = useSay();
@@ -84,7 +85,7 @@ export const ChangeList = memo(function ChangeList({
   return (
     <div className={styles.changes}>
       {changes.map((change) => (
-        <Change key={change.key} change={change} labels={labels} expanded={total <= FEW}>
+        <Change key={change.key} change={change} labels={labels} expanded={total <= few}>
           {choice?.(change.key)}
         </Change>
       ))}

@@ -3,6 +3,7 @@ import { useMemo } from 'react';
 import { type KeyContent, textOfValue } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
+import { Concealed } from './Concealed.js';
 import styles from './review.module.css';
 
 const MAX_EDITS = 2000;
@@ -61,13 +62,15 @@ export function Difference({ before, after }: Sides) {
     [before, after],
   );
   return (
-    <pre className={styles.difference}>
-      {after !== null && after.flags !== (before?.flags ?? '0') && (
-        <div className="muted">{`flags ${before?.flags ?? 0} → ${after.flags}`}</div>
-      )}
-      {lines ?? (
-        <div className="muted">{say(msg`Binary data, or too many differences to show line by line.`)}</div>
-      )}
-    </pre>
+    <Concealed>
+      <pre className={styles.difference}>
+        {after !== null && after.flags !== (before?.flags ?? '0') && (
+          <div className="muted">{`flags ${before?.flags ?? 0} → ${after.flags}`}</div>
+        )}
+        {lines ?? (
+          <div className="muted">{say(msg`Binary data, or too many differences to show line by line.`)}</div>
+        )}
+      </pre>
+    </Concealed>
   );
 }

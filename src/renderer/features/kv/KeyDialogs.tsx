@@ -8,7 +8,6 @@ import { useRead } from '../../lib/queries.js';
 import { useTask } from '../../lib/tasks.js';
 import { documentName, useDocument } from '../../stores/document.js';
 import { useIsAsking } from '../../stores/questions.js';
-import { Edits, Sessions } from './Activity.js';
 import { CompareCluster, CompareSnapshot } from './CompareSources.js';
 import { KeyHistory } from './KeyHistory.js';
 import { KeyReview } from './KeyReview.js';
@@ -17,6 +16,7 @@ import { NewKey, Relocate } from './NameForms.js';
 import { refreshKeys } from './reads.js';
 import type { FormProps, KeyChangeRequest, KeyDialog } from './requests.js';
 import styles from './review.module.css';
+import { Sessions } from './Sessions.js';
 
 interface KeyDialogsProps extends Omit<FormProps, 'onRequest'> {
   readonly dialog: KeyDialog;
@@ -32,13 +32,11 @@ function formOf(dialog: KeyDialog, props: FormProps): { title: Message; form?: R
       return { title: msg`Review change` };
     case 'new':
       return { title: msg`New key`, form: <NewKey {...props} />, narrow: true };
-    case 'edits':
-      return { title: msg`Your edits`, form: <Edits {...props} /> };
     case 'sessions':
       return { title: msg`Sessions and locks`, form: <Sessions {...props} /> };
     case 'history':
       return {
-        title: msg`History of ${shownName(dialog.key)}`,
+        title: msg`History of keys`,
         form: <KeyHistory {...props} name={dialog.key} />,
       };
     case 'snapshot':
@@ -48,7 +46,7 @@ function formOf(dialog: KeyDialog, props: FormProps): { title: Message; form?: R
     default: {
       const { kind, paths } = dialog;
       const what = paths.length > 1 ? msg`${paths.length} items` : shownName(paths[0] ?? '');
-      const title = { copy: msg`Copy ${what}`, move: msg`Move ${what}`, rename: msg`Rename ${what}` }[kind];
+      const title = kind === 'copy' ? msg`Copy ${what}` : msg`Move or rename ${what}`;
       return { title, form: <Relocate {...props} kind={kind} paths={paths} />, narrow: true };
     }
   }

@@ -4,7 +4,7 @@ import { type ReactNode, useMemo, useState } from 'react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
 import { brokenValue } from '../../../shared/features/kv/formats.js';
 import { textOfValue } from '../../../shared/live/index.js';
-import { english, msg } from '../../../shared/text/index.js';
+import { english, msg, nameList } from '../../../shared/text/index.js';
 import { notify } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
@@ -13,8 +13,9 @@ import { ActionButton } from '../../ui/buttons.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import { useSentence } from '../../ui/problem-text.js';
 import { ChangeList, Counts, Waiting, Warning } from './Changes.js';
+import { shownName } from './kv-paths.js';
 import { refreshKeys, useUnfinished } from './reads.js';
-import { type FormProps, type KeyChangeRequest, type KeyPlan, wordsFor } from './requests.js';
+import { type FormProps, type KeyChangeRequest, type KeyPlan, withMerges, wordsFor } from './requests.js';
 import styles from './review.module.css';
 
 const LABELS = { new: msg`new`, changed: msg`changed`, deleted: msg`deleted`, unchanged: msg`unchanged` };
@@ -43,12 +44,17 @@ export function KeyReview({ datacenter, request, plan, error, writing, lock, ...
   const rest = useUnfinished(datacenter).data?.find(
     ({ title }) => failed && request.kind !== 'resume' && english(title) === english(plan.title),
   );
-  const broken = useMemo(() => {
-    const before = plan?.changes[0]?.before?.base64 ?? '';
-    return (
-      request.kind === 'set' && brokenValue(request.key, request.text ?? '', textOfValue(before)) !== null
-    );
-  }, [request, plan]);
+  const broken = useMemo(
+    () =>
+      request.kind === 'set' &&
+      plan?.changes.some(
+        ({ key, before, after }) =>
+          brokenValue(key, textOfValue(after?.base64 ?? '') ?? '', textOfValue(before?.base64 ?? '')) !==
+          null,
+      ),
+    [request, plan],
+  );
+  const merge = useMemo(() => plan && withMerges(request, plan), [request, plan]);
   const write = async (planned: KeyPlan): Promise<void> => {
     const result = await writing.run((task) =>
       call('kv:write', { id: planned.id, task })
@@ -72,7 +78,7 @@ export function KeyReview({ datacenter, request, plan, error, writing, lock, ...
       )}
       {plan !== null && (
         <>
-          {request.kind !== 'set' && (
+          {(request.kind !== 'set' || request.values.length > 1) && (
             <Counts
               counts={plan.counts}
               labels={labels}
@@ -82,12 +88,29 @@ export function KeyReview({ datacenter, request, plan, error, writing, lock, ...
           {plan.warnings.map((warning) => (
             <Warning key={english(warning)} text={warning} />
           ))}
+          {merge !== null && ready && !writing.running && (
+            <div className={styles.merge}>
+              <p>
+                {say(
+                  msg`Someone else changed other lines of ${nameList(merge.keys.map(shownName))}. A merge keeps both changes.`,
+                )}
+              </p>
+              <Button size="compact-sm" onClick={() => on.onRequest(merge.request)}>
+                {say(msg`Merge`)}
+              </Button>
+            </div>
+          )}
           {plan.total === 0 ? (
             <p className="muted">
               {say(plan.complete ? msg`No changes.` : msg`No changes among the visible keys.`)}
             </p>
           ) : (
-            <ChangeList key={plan.id} plan={plan} labels={labels} />
+            <ChangeList
+              key={plan.id}
+              plan={plan}
+              labels={labels}
+              few={request.kind === 'set' ? plan.total : undefined}
+            />
           )}
         </>
       )}

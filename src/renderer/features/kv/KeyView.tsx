@@ -1,21 +1,20 @@
-import { ActionIcon, Button, Menu } from '@mantine/core';
+import { ActionIcon, Button, CloseButton } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
-import { CircleAlert, CircleCheck, ClipboardCopy, Ellipsis, History } from 'lucide-react';
-import { useEffect, useMemo } from 'react';
+import { CircleAlert, CircleCheck, ClipboardCopy } from 'lucide-react';
+import { useMemo } from 'react';
 import { FORMAT_NAMES, formatOf, valueProblem } from '../../../shared/features/kv/formats.js';
 import { indentedJson } from '../../../shared/features/kv/json-text.js';
 import type { KvValue } from '../../../shared/ipc/index.js';
 import { lastPart, parentOf } from '../../../shared/live/key-paths.js';
 import { msg } from '../../../shared/text/index.js';
-import { registerCommand } from '../../commands/commands.js';
 import { copyText } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
-import { dropDraft, keepDraft, useKeyDrafts } from '../../stores/key-drafts.js';
+import { dropDraft, keepDraft, useKeyDraft } from '../../stores/key-drafts.js';
 import { ActionButton } from '../../ui/buttons.js';
-import { PATH_ACTIONS } from './FolderView.js';
+import { Concealed } from './Concealed.js';
 import styles from './kv.module.css';
 import { shownName } from './kv-paths.js';
-import { dialogFor, type KeyDialog } from './requests.js';
+import { type KeyDialog, reviewOfDrafts } from './requests.js';
 import { ValueEditor } from './ValueEditor.js';
 import { decoded, encoded, encodingOf } from './value-text.js';
 
@@ -31,14 +30,13 @@ interface KeyViewProps {
   /** The line that a search found. */
   readonly line: number | null;
   open(dialog: KeyDialog): void;
+  onClose(): void;
 }
 
 /** Shows a key in the editor. Typing makes a draft, which only its review writes. */
-export default function KeyView({ datacenter, name: key, value, line, open }: KeyViewProps) {
+export default function KeyView({ datacenter, name: key, value, line, open, onClose }: KeyViewProps) {
   const say = useSay();
-  const draft = useKeyDrafts(({ drafts }) =>
-    drafts.find((one) => one.datacenter === datacenter && one.key === key),
-  );
+  const draft = useKeyDraft(datacenter, key);
   const base = draft === undefined ? (value ?? null) : draft.base;
   const before = base?.text ?? '';
   const readOnly = base !== null && (base.text === null || base.truncated);
@@ -57,9 +55,6 @@ export default function KeyView({ datacenter, name: key, value, line, open }: Ke
     };
   }, [key, checked, before, readOnly]);
   const edit = (next: string): void => keepDraft({ datacenter, key, base, text: next });
-  const review = (): void =>
-    open({ kind: 'review', request: { kind: 'set', key, text, seen: base?.base64 ?? null } });
-  useEffect(() => (draft === undefined ? undefined : registerCommand('save', review)));
   return (
     <section className={styles.key} aria-label={key}>
       <header>
@@ -79,39 +74,16 @@ export default function KeyView({ datacenter, name: key, value, line, open }: Ke
             {value?.session !== undefined && ` · ${say(msg`locked by session ${value.session}`)}`}
           </p>
         </div>
-        <ActionButton
-          label={msg`History`}
-          size="compact-sm"
-          leftSection={<History size={14} />}
-          onClick={() => open({ kind: 'history', key })}
-          data-testid="kv-history"
-        />
-        <Menu position="bottom-end">
-          <Menu.Target>
-            <ActionIcon variant="default" size={26} aria-label={say(msg`Actions for this key`)}>
-              <Ellipsis size={15} />
-            </ActionIcon>
-          </Menu.Target>
-          <Menu.Dropdown>
-            <Menu.Item
-              leftSection={<ClipboardCopy size={14} />}
-              onClick={() => copyText(text, msg`Copied the value.`)}
-            >
-              {say(msg`Copy the value`)}
-            </Menu.Item>
-            <Menu.Divider />
-            {PATH_ACTIONS.map(({ action, label, Icon }) => (
-              <Menu.Item
-                key={action}
-                leftSection={<Icon size={14} />}
-                disabled={value === null}
-                onClick={() => open(dialogFor(action, [key]))}
-              >
-                {say(label)}
-              </Menu.Item>
-            ))}
-          </Menu.Dropdown>
-        </Menu>
+        <ActionIcon
+          variant="default"
+          size={26}
+          aria-label={say(msg`Copy the value`)}
+          title={say(msg`Copy the value`)}
+          onClick={() => copyText(text, msg`Copied the value.`)}
+        >
+          <ClipboardCopy size={14} />
+        </ActionIcon>
+        <CloseButton aria-label={say(msg`Close the key`)} onClick={onClose} />
       </header>
       {value !== undefined && value?.base64 !== base?.base64 && value?.text !== text && (
         <p className={styles.caution} role="status">
@@ -122,21 +94,23 @@ export default function KeyView({ datacenter, name: key, value, line, open }: Ke
           )}
         </p>
       )}
-      <ValueEditor
-        text={decoded(text, encoding)}
-        version={base?.modifyIndex ?? 0}
-        format={format}
-        problem={problem}
-        readOnly={readOnly}
-        takesFocus={base === null}
-        line={line}
-        onChange={(next) => edit(encoded(next, encoding))}
-      />
+      <Concealed>
+        <ValueEditor
+          text={decoded(text, encoding)}
+          version={base?.modifyIndex ?? 0}
+          format={format}
+          problem={problem}
+          readOnly={readOnly}
+          takesFocus={base === null}
+          line={line}
+          onChange={(next) => edit(encoded(next, encoding))}
+        />
+      </Concealed>
       <footer>
         {/* On the left, because notices appear on the right. */}
         {draft !== undefined && (
           <>
-            <Button size="compact-sm" onClick={review} data-testid="kv-review">
+            <Button size="compact-sm" onClick={() => open(reviewOfDrafts([draft]))} data-testid="kv-review">
               {say(msg`Review change`)}
             </Button>
             <ActionButton

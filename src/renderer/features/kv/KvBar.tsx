@@ -4,6 +4,7 @@ import { ChevronDown, Plus, TriangleAlert } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { dateTimeText, type Message, msg } from '../../../shared/text/index.js';
 import { notify, notifyError } from '../../commands/notify.js';
+import { startKvTask } from '../../commands/pages.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { usePageRequest } from '../../stores/pages.js';
@@ -62,7 +63,6 @@ export function KvBar({ datacenter, prefix, chooser, lock, open }: KvBarProps) {
   usePageRequest('export-keys', exportKeys);
   usePageRequest('compare-snapshot', () => open({ kind: 'snapshot' }));
   usePageRequest('compare-cluster', () => open({ kind: 'cluster' }));
-  usePageRequest('key-edits', () => open({ kind: 'edits' }));
   return (
     <>
       <PageBar title={msg`Key/value`} actions={lock}>
@@ -72,6 +72,12 @@ export function KvBar({ datacenter, prefix, chooser, lock, open }: KvBarProps) {
           size="compact-sm"
           leftSection={<Plus size={14} />}
           onClick={() => open({ kind: 'new' })}
+        />
+        <ActionButton
+          label={msg`History`}
+          size="compact-sm"
+          onClick={() => startKvTask('key-history')}
+          data-testid="kv-history"
         />
         <Dropdown
           label={msg`Compare`}
@@ -85,7 +91,6 @@ export function KvBar({ datacenter, prefix, chooser, lock, open }: KvBarProps) {
           items={[
             [msg`Import…`, importKeys],
             [msg`Export folder…`, exportKeys],
-            [msg`Your edits`, () => open({ kind: 'edits' })],
             [msg`Sessions and locks`, () => open({ kind: 'sessions' })],
           ]}
         />

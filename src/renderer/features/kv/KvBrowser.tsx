@@ -1,7 +1,7 @@
 import { Button, Loader, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
-import { SearchIcon } from 'lucide-react';
-import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
+import { Eye, EyeOff, SearchIcon } from 'lucide-react';
+import { lazy, type ReactNode, Suspense, useEffect, useMemo, useRef, useState } from 'react';
 import { isFolder, parentOf } from '../../../shared/live/key-paths.js';
 import { msg } from '../../../shared/text/index.js';
 import { notify, notifyError } from '../../commands/notify.js';
@@ -9,25 +9,28 @@ import { useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
 import { POLL_MS, useRead } from '../../lib/queries.js';
 import { useUnavailable } from '../../stores/connection.js';
-import { dropDraft, useKeyDrafts } from '../../stores/key-drafts.js';
+import { toggleValues, useValuesHidden } from '../../stores/hidden-values.js';
+import { dropDraft, useKeyDraft } from '../../stores/key-drafts.js';
 import { usePageRequest, usePages } from '../../stores/pages.js';
+import { ActionButton } from '../../ui/buttons.js';
 import { PathLine } from '../../ui/DatacenterBar.js';
-import page from '../../ui/page.module.css';
 import { AllowChanges, ErrorNote } from '../../ui/parts.js';
-import { FolderView, SelectionView } from './FolderView.js';
 import { KeyDialogs } from './KeyDialogs.js';
-import { KeyList } from './KeyList.js';
-import { Drafts, ListHead } from './KeySide.js';
+import { KeyTable } from './KeyTable.js';
 import { KvBar } from './KvBar.js';
 import styles from './kv.module.css';
 import { outermost } from './kv-paths.js';
+import { NoKeys } from './NoKeys.js';
 import { type From, useListing } from './reads.js';
 import { dialogFor, type KeyChangeRequest, type KeyDialog, type PathAction } from './requests.js';
+import { Drafts, Location, PathActions } from './TableBars.js';
+import { useKeyUndo } from './undo.js';
 
 // The list does not wait for the editor's code.
 const KeyView = lazy(() => import('./KeyView.js'));
 
 const TYPING_MS = 300;
+const NONE: ReadonlySet<string> = new Set();
 
 interface KvBrowserProps {
   readonly from: From;
@@ -64,18 +67,21 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
     enabled: key !== null,
     ...(paused ? {} : { pollMs: POLL_MS }),
   });
-  const edited = useKeyDrafts(({ drafts }) =>
-    drafts.some((one) => one.datacenter === datacenter && one.key === key),
-  );
+  const edited = useKeyDraft(datacenter, key) !== undefined;
+  const hidden = useValuesHidden();
   const shownKey = edited || value.data !== null ? key : null;
 
   // A selection holds only rows of the list, and ends when the user opens or searches for something else.
-  const [picked, setPicked] = useState({ place, search, paths: new Set<string>() });
-  const chosen =
-    picked.place === place && picked.search === search && !loading
-      ? (listing?.rows ?? []).map((row) => row.key).filter((path) => picked.paths.has(path))
-      : [];
-  const onSelect = (paths: readonly string[]): void => setPicked({ place, search, paths: new Set(paths) });
+  const [picked, setPicked] = useState({ place, search, paths: NONE });
+  const picks = picked.place === place && picked.search === search && !loading ? picked.paths : NONE;
+  const selected = useMemo(
+    () =>
+      picks.size === 0
+        ? NONE
+        : new Set(listing?.rows.map((row) => row.key).filter((path) => picks.has(path))),
+    [listing, picks],
+  );
+  const onSelect = (paths: ReadonlySet<string>): void => setPicked({ place, search, paths });
   const onOpen = (path: string): void => {
     if (isFolder(path)) setTyped('');
     const folder = search !== '' && path.startsWith(prefix) ? prefix : parentOf(path);
@@ -85,32 +91,28 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
   const open = (next: KeyDialog): void => setDialog((current) => current ?? next);
   const onAction = (action: PathAction, paths: readonly string[]): void =>
     open(dialogFor(action, outermost(paths)));
-  const act = (action: PathAction) => (): void => {
-    const paths = chosen.length > 0 ? chosen : [shownKey ?? (search === '' ? prefix : '')];
-    if (paths[0] === '') notify(msg`Select a key or folder first.`);
-    else onAction(action === 'rename' && paths.length > 1 ? 'move' : action, paths);
-  };
+  const single = shownKey ?? (search === '' ? prefix : '');
+  const targets = selected.size > 0 ? [...selected] : single === '' ? [] : [single];
+  const act = (action: PathAction) => (): void =>
+    targets.length === 0 ? notify(msg`Select a key or folder first.`) : onAction(action, targets);
+  useKeyUndo(datacenter, paused, open);
   usePageRequest('copy-keys', act('copy'));
   usePageRequest('move-keys', act('move'));
-  usePageRequest('rename-keys', act('rename'));
   usePageRequest('delete-keys', act('delete'));
-  usePageRequest('key-history', () =>
-    key === null ? notify(msg`Open a key first.`) : open({ kind: 'history', key }),
-  );
+  usePageRequest('key-history', () => open({ kind: 'history', key }));
   usePageRequest('search-values', () => {
     setInValues(true);
     field.current?.focus();
   });
   const written = (request: KeyChangeRequest): void => {
     setDialog(null);
-    onSelect([]);
-    if (request.kind === 'set') dropDraft(datacenter, request.key);
+    onSelect(NONE);
+    if (request.kind === 'set') for (const one of request.values) dropDraft(datacenter, one.key);
     if (request.kind === 'delete' && request.paths.includes(prefix)) onOpen(parentOf(prefix));
     const moved =
       request.kind === 'move' && request.pairs.find((pair) => pair.from === prefix || pair.from === key);
     if (moved) onOpen(moved.to);
   };
-  const list = { counts, selected: new Set(chosen), onSelect, onOpen };
   const waiting = <Loader size="sm" m="auto" />;
   return (
     <>
@@ -133,67 +135,88 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
           }
         />
       )}
-      <div className={page.split}>
-        <div className={page.side}>
-          <div className={styles.search}>
-            <TextInput
-              ref={field}
-              type="search"
-              size="xs"
-              flex={1}
-              maxLength={1000}
-              leftSection={loading ? <Loader size={13} /> : <SearchIcon size={13} />}
-              aria-label={say(msg`Search in this folder`)}
-              placeholder={say(inValues ? msg`Search names and values` : msg`Search names`)}
-              value={typed}
-              onChange={(event) => setTyped(event.currentTarget.value)}
-            />
-            <Button
-              size="xs"
-              px={10}
-              variant={inValues ? 'filled' : 'default'}
-              aria-pressed={inValues}
-              onClick={() => setInValues(!inValues)}
-              data-testid="kv-in-values"
-            >
-              {say(msg`In values`)}
-            </Button>
-          </div>
-          <ListHead {...list} prefix={prefix} listing={loading ? undefined : listing} />
+      <div className={styles.head}>
+        <Location prefix={prefix} listing={loading ? undefined : listing} counts={counts} onOpen={onOpen} />
+        <TextInput
+          ref={field}
+          type="search"
+          size="xs"
+          w={220}
+          maxLength={1000}
+          leftSection={loading ? <Loader size={13} /> : <SearchIcon size={13} />}
+          aria-label={say(msg`Search in this folder`)}
+          placeholder={say(inValues ? msg`Search names and values` : msg`Search names`)}
+          value={typed}
+          onChange={(event) => setTyped(event.currentTarget.value)}
+        />
+        <Button
+          size="xs"
+          px={10}
+          variant={inValues ? 'filled' : 'default'}
+          aria-pressed={inValues}
+          onClick={() => setInValues(!inValues)}
+          data-testid="kv-in-values"
+        >
+          {say(msg`In values`)}
+        </Button>
+        <ActionButton
+          label={hidden ? msg`Show values` : msg`Hide values`}
+          size="xs"
+          px={10}
+          leftSection={hidden ? <Eye size={14} /> : <EyeOff size={14} />}
+          onClick={toggleValues}
+        />
+      </div>
+      <div className={styles.split}>
+        <div className={styles.folder}>
           {error !== null &&
             (limited ? <p className={styles.note}>{say(error.message)}</p> : <ErrorNote error={error} />)}
-          {listing !== undefined && (
-            <KeyList {...list} listing={listing} loading={loading} current={key} onAction={onAction} />
+          {listing === undefined ? (
+            error === null && waiting
+          ) : listing.rows.length === 0 ? (
+            shownKey === null && <NoKeys listing={listing} />
+          ) : (
+            <KeyTable
+              from={from}
+              listing={listing}
+              counts={counts}
+              paused={paused}
+              current={shownKey}
+              selected={selected}
+              onSelect={onSelect}
+              onOpen={onOpen}
+              onAction={onAction}
+            />
           )}
           {listing?.notes.map((note) => (
             <p key={say(note)} className={styles.note}>
               {say(note)}
             </p>
           ))}
-          <Drafts datacenter={datacenter} />
         </div>
-        <div className={styles.pane}>
-          {value.error !== null && error === null && <ErrorNote error={value.error} />}
-          {chosen.length > 0 ? (
-            <SelectionView paths={chosen} />
-          ) : shownKey === null ? (
-            listing?.prefix === prefix && <FolderView listing={listing} />
-          ) : value.data === undefined && !edited ? (
-            value.error === null && waiting
-          ) : (
-            <Suspense fallback={waiting}>
-              <KeyView
-                key={shownKey}
-                datacenter={datacenter}
-                name={shownKey}
-                value={value.data}
-                line={listing?.rows.find((row) => row.key === key)?.line ?? null}
-                open={open}
-              />
-            </Suspense>
-          )}
-        </div>
+        {shownKey !== null && (
+          <div className={styles.pane}>
+            {value.error !== null && error === null && <ErrorNote error={value.error} />}
+            {value.data === undefined && !edited ? (
+              value.error === null && waiting
+            ) : (
+              <Suspense fallback={waiting}>
+                <KeyView
+                  key={shownKey}
+                  datacenter={datacenter}
+                  name={shownKey}
+                  value={value.data}
+                  line={listing?.rows.find((row) => row.key === key)?.line ?? null}
+                  open={open}
+                  onClose={() => usePages.setState({ kv: { prefix, key: null } })}
+                />
+              </Suspense>
+            )}
+          </div>
+        )}
       </div>
+      <Drafts datacenter={datacenter} current={shownKey} open={open} />
+      {listing !== undefined && listing.rows.length > 0 && <PathActions paths={targets} />}
       <div className={styles.route}>
         <PathLine path={listing?.path ?? []} />
       </div>

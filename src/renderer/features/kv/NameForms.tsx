@@ -1,7 +1,7 @@
 /** Forms that ask for a name: of a new key, or of the place that keys go to. */
 import { Button, TextInput } from '@mantine/core';
-import { type ReactNode, useState } from 'react';
-import { isFolder, lastPart, parentOf } from '../../../shared/live/key-paths.js';
+import { type ReactNode, useRef, useState } from 'react';
+import { isFolder, parentOf } from '../../../shared/live/key-paths.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { openKey } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
@@ -21,6 +21,8 @@ interface NameFormProps {
   readonly label: Message;
   readonly button: Message;
   readonly value: string;
+  /** The characters that are selected at first, so that typing replaces them. */
+  readonly selected?: readonly [from: number, to: number] | undefined;
   readonly problem: Message | null;
   readonly ready: boolean;
   readonly children: ReactNode;
@@ -29,8 +31,9 @@ interface NameFormProps {
   onClose(): void;
 }
 
-function NameForm({ label, button, value, problem, ready, children, ...on }: NameFormProps) {
+function NameForm({ label, button, value, selected, problem, ready, children, ...on }: NameFormProps) {
   const say = useSay();
+  const toSelect = useRef(selected);
   return (
     <Form onSubmit={on.onSubmit}>
       <TextInput
@@ -40,6 +43,10 @@ function NameForm({ label, button, value, problem, ready, children, ...on }: Nam
         label={say(label)}
         error={problem && say(problem)}
         value={value}
+        onFocus={({ currentTarget }) => {
+          if (toSelect.current !== undefined) currentTarget.setSelectionRange(...toSelect.current);
+          toSelect.current = undefined;
+        }}
         onChange={(event) => on.onChange(event.currentTarget.value)}
       />
       {children}
@@ -97,19 +104,19 @@ export function Relocate({
   const say = useSay();
   const [first = ''] = paths;
   const several = paths.length > 1;
-  const renames = kind === 'rename';
-  const [typed, setTyped] = useState(renames ? lastPart(first).replace(/\/$/, '') : several ? prefix : first);
-  const pairs = destinations(paths, prefix, renames ? parentOf(first) + typed : typed);
-  const usable = /^\/?$/.test(typed) || isUsableName(typed.replace(renames ? /\/$/ : /^\/|\/$/g, ''));
+  const [typed, setTyped] = useState(several ? prefix : first);
+  const pairs = destinations(paths, prefix, typed);
+  const usable = /^\/?$/.test(typed) || isUsableName(typed.replace(/^\/|\/$/g, ''));
   return (
     <NameForm
-      label={renames ? msg`New name` : several ? msg`Destination folder` : msg`New path`}
+      label={several ? msg`Destination folder` : msg`New path`}
       button={msg`Review change`}
       value={typed}
+      selected={several ? undefined : [parentOf(first).length, first.replace(/\/$/, '').length]}
       problem={usable ? null : UNUSABLE}
-      ready={pairs.some(({ from, to }) => from !== to) && !(renames && /^\/?$/.test(typed))}
+      ready={pairs.some(({ from, to }) => from !== to)}
       onChange={setTyped}
-      onSubmit={() => onRequest({ kind: kind === 'copy' ? 'copy' : 'move', pairs })}
+      onSubmit={() => onRequest({ kind, pairs })}
       onClose={onClose}
     >
       <ul className={styles.pairs}>

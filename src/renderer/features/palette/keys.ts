@@ -31,8 +31,8 @@ export function useKeys(query: string): Keys {
     () =>
       Promise.allSettled(
         (useLive.getState().liveState?.datacenters ?? []).map(async ({ name: datacenter }) => {
-          const { keys } = await call('kv:list', { datacenter, prefix: '', search });
-          return keys.slice(0, MAX_KEYS).map((key) => ({ key, datacenter }));
+          const { keys } = await call('kv:list', { datacenter, prefix: '', search, limit: MAX_KEYS });
+          return keys.map((key) => ({ key, datacenter }));
         }),
       ),
     { enabled: connected && search.length >= MIN_LENGTH },

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { crumbs, destinations, outermost } from '../../../../src/renderer/features/kv/kv-paths.js';
-import { wordsFor } from '../../../../src/renderer/features/kv/requests.js';
+import { nextToUndo, withMerges, wordsFor } from '../../../../src/renderer/features/kv/requests.js';
 import { decoded, encoded, encodingOf } from '../../../../src/renderer/features/kv/value-text.js';
-import { parentOf } from '../../../../src/shared/live/key-paths.js';
+import { byRank, naturalRank, parentOf } from '../../../../src/shared/live/key-paths.js';
 import { english } from '../../../../src/shared/text/index.js';
 
 it('splits paths into folders', () => {
@@ -49,4 +49,30 @@ it('names deletions on the button, and counts a moved key once', () => {
     'Move 2 keys',
     'Copy 2 keys and delete 2 keys',
   ]);
+});
+
+it('sorts folders first, and numbers by their value', () => {
+  const sorted = ['z/', '9', '010', '11', 'a', 'A2', 'a10', 'a10b', 'b'];
+  const ranked = sorted.toReversed().map((key) => ({ key, rank: naturalRank(key) }));
+  expect(ranked.sort(byRank).map(({ key }) => key)).toEqual(sorted);
+});
+
+it.each([
+  ['1\nb\nc', '1\nb\n3'],
+  ['a\nb\n4', undefined],
+  ['\0\nb\nc', undefined],
+  [null, undefined],
+])('merges an edit with %j', (theirs, text) => {
+  const before = theirs === null ? null : { base64: btoa(theirs), flags: '0', modifyIndex: 2 };
+  const merge = withMerges(
+    { kind: 'set', values: [{ key: 'k', text: 'a\nb\n3', seen: btoa('a\nb\nc') }] },
+    { changes: [{ key: 'k', before, after: null, overtaken: true }] },
+  );
+  expect(merge?.request.values).toEqual(text && [{ key: 'k', text, seen: before?.base64 }]);
+});
+
+it('undoes the latest edit that is not reverted', () => {
+  const edit = (id: string, reverts?: string) => ({ id, reverts, at: '', key: 'k', count: 1 });
+  expect(nextToUndo([edit('c', 'b'), edit('b'), edit('a')])?.id).toBe('a');
+  expect(nextToUndo([edit('c', 'b'), edit('b')])).toBeUndefined();
 });

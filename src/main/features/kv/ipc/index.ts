@@ -22,7 +22,7 @@ import { exportedKeys, readTree } from '../export.js';
 import { keyHistory } from '../history.js';
 import type { KeySource } from '../operation.js';
 import { planEdit, planOperation, planRest, type TitledPlan } from '../plan.js';
-import { countKv, readKv, readKvValue } from '../read.js';
+import { countKv, readKv, readKvRows, readKvValue } from '../read.js';
 import { reviewOf } from '../review.js';
 import { searchKeys } from '../search.js';
 import type { SourceAccess } from '../sources.js';
@@ -39,6 +39,8 @@ interface Planned {
   /** See {@link targetOf}. */
   readonly target: string;
   readonly changes: readonly KeyChange[];
+  /** ID of the edit that this undoes as a whole. */
+  readonly reverts: string | undefined;
 }
 
 /** The latest comparison is kept, because it stays open behind the reviews of its parts. */
@@ -93,12 +95,18 @@ export function keyHandlers(
     switch (request.kind) {
       case 'undo': {
         const edit = editsOf(keys.datacenter).find(({ id }) => id === request.edit);
-        return { ...(await keys.plan(undoing(edit?.changes ?? []))), title: msg`Undo an edit` };
+        const changes = edit?.changes.filter(({ key }) => key === (request.key ?? key)) ?? [];
+        return { ...(await keys.plan(undoing(changes))), title: msg`Undo an edit` };
       }
-      case 'set': {
-        const after = request.text === null ? null : { base64: Buffer.from(request.text).toString('base64') };
-        return await planEdit(keys, { ...request, after });
-      }
+      case 'set':
+        return await planEdit(
+          keys,
+          ...request.values.map(({ key, text, seen }) => ({
+            key,
+            seen,
+            after: text === null ? null : { base64: Buffer.from(text).toString('base64') },
+          })),
+        );
       case 'import': {
         const file = await dialogs.openKeys();
         return file === null ? null : await planOperation(keys, { kind: 'import', file }, access);
@@ -118,8 +126,11 @@ export function keyHandlers(
     }
   };
   return {
-    'kv:list': ({ datacenter, prefix, through, search }) =>
-      readKv(keysOf(datacenter), prefix, through, search),
+    'kv:list': async ({ datacenter, prefix, through, search, limit }) => {
+      const listing = await readKv(keysOf(datacenter), prefix, through, search);
+      return { ...listing, keys: listing.keys.slice(0, limit) };
+    },
+    'kv:rows': ({ datacenter, keys, through }) => readKvRows(keysOf(datacenter), keys, through),
     'kv:counts': ({ datacenter, prefix, through }) => countKv(keysOf(datacenter), prefix, through),
     'kv:search': ({ task, datacenter, prefix, text }) =>
       tasks.run(task, (signal) => searchKeys(keysOf(datacenter, signal), prefix, text, MAX_MATCHES)),
@@ -153,7 +164,8 @@ export function keyHandlers(
         const { changes, ...review } = await reviewOf(plan);
         const id = randomUUID();
         const comparison = held.find(isComparison);
-        held = [{ id, keys, target, changes, plan }, ...held].filter(
+        const reverts = request.kind === 'undo' && request.key === undefined ? request.edit : undefined;
+        held = [{ id, keys, target, changes, plan, reverts }, ...held].filter(
           (one, at) => at < MAX_PLANS || one === comparison,
         );
         return { id, ...review, total: changes.length, changes: changes.slice(0, CHANGES_PAGE) };
@@ -166,6 +178,7 @@ export function keyHandlers(
           keys: { topology, datacenter },
           target,
           changes: all,
+          reverts,
         } = heldPlan(id);
         if (untilFor(topology) === null)
           throw new RaftyardError('usage', msg`keys are read-only: allow changes first`);
@@ -185,10 +198,17 @@ export function keyHandlers(
           });
         } finally {
           if (changes.length > 0)
-            edits = [{ id, keys, target, changes, at: new Date().toISOString() }, ...edits].slice(
-              0,
-              MAX_EDITS,
-            );
+            edits = [
+              {
+                id,
+                keys,
+                target,
+                changes,
+                reverts: changes.length === all.length ? reverts : undefined,
+                at: new Date().toISOString(),
+              },
+              ...edits,
+            ].slice(0, MAX_EDITS);
         }
         return undefined;
       }),
@@ -197,13 +217,12 @@ export function keyHandlers(
       if (discard !== undefined) await forget(keys, (await findUnfinished(keys, discard)).operation);
       return (await unfinished(keys)).map(({ id, at, title }) => ({ id, at, title }));
     },
-    'kv:edits': ({ datacenter }) =>
-      editsOf(datacenter).map(({ id, at, changes }) => ({
-        id,
-        at,
-        key: changes[0]?.key ?? '',
-        count: changes.length,
-      })),
+    'kv:edits': ({ datacenter, key }) =>
+      editsOf(datacenter).flatMap(({ id, at, changes, reverts }) => {
+        const change = key === undefined ? undefined : changes.find((one) => one.key === key);
+        if (key !== undefined && change === undefined) return [];
+        return { id, at, key: changes[0]?.key ?? '', count: changes.length, reverts, change };
+      }),
     'kv:sessions': async ({ datacenter, prefix }) => {
       const sessions = await keysOf(datacenter).sessions(prefix);
       return { sessions: visibleIn(sessions), ...completeness(gapOf(sessions)) };

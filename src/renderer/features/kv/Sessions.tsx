@@ -1,43 +1,13 @@
-/** Lists the user's edits, and Consul's sessions with their locks. */
+/** Lists Consul's sessions with their locks. */
 import { Loader, Table } from '@mantine/core';
 import { cleaned } from '../../../shared/clean.js';
 import { msg } from '../../../shared/text/index.js';
-import { useSay, useTime } from '../../i18n/index.js';
+import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { POLL_MS, useRead } from '../../lib/queries.js';
-import { ActionButton } from '../../ui/buttons.js';
 import { ErrorNote } from '../../ui/parts.js';
 import { Warning } from './Changes.js';
-import type { FormProps, Place } from './requests.js';
-
-export function Edits({ datacenter, onRequest }: FormProps) {
-  const say = useSay();
-  const time = useTime();
-  const { data: edits = [] } = useRead(['kv-edits', datacenter], () => call('kv:edits', { datacenter }));
-  return (
-    <>
-      <p className="muted">
-        {say(
-          msg`Changes made here can be undone until you quit Raftyard. Values are not stored on this computer.`,
-        )}
-      </p>
-      <Table
-        data={{
-          body: edits.map(({ id, at, key, count }) => [
-            time(at),
-            count === 1 ? cleaned(key) : say(msg`${count} keys: ${cleaned(key)}…`),
-            <ActionButton
-              label={msg`Undo…`}
-              key={id}
-              size="compact-xs"
-              onClick={() => onRequest({ kind: 'undo', edit: id })}
-            />,
-          ]),
-        }}
-      />
-    </>
-  );
-}
+import type { Place } from './requests.js';
 
 export function Sessions({ datacenter, prefix }: Place) {
   const say = useSay();
