@@ -241,7 +241,7 @@ it('stops between transactions, and resumes only on the cluster where it began',
 it('guards an open document, whose permission, plans and edits do not pass to an accepted cluster', async () => {
   const { file, leadTo } = await connect(staging);
   const { keys, plan, state, context, topology } = inApp(file);
-  const set = (key: string) => plan({ kind: 'set', key, text: 'value', seen: null });
+  const set = (key: string) => plan({ kind: 'set', values: [{ key, text: 'value', seen: null }] });
   const pool = new ServerPool(context.connector, serversOf(topology), () => undefined);
   const fromUi = (method: 'PUT' | 'DELETE', path: string) =>
     pool.ask({ method, path, headers: {} }, new AbortController().signal);
