@@ -14,6 +14,7 @@ import { APPLY } from './phases.js';
 import { factsDigest } from './relevant.js';
 import { isLarge } from './scale.js';
 import { changesHost } from './step-kinds.js';
+import { changesOnlyServices, withoutStoppedDocker } from './stopped-docker.js';
 import type { Plan, PlanIssue } from './types.js';
 import { isUnread } from './unread.js';
 
@@ -32,11 +33,19 @@ export const HOST_LOCK = '/run/raftyard-host.lock';
 export function planApply(topology: Topology, facts: Facts, options: PlanOptions = {}): Plan {
   const blocked = whileUnmanaged(topology);
   if (blocked !== undefined) return finishPlan('apply', topology, facts, blocked);
-  const draft = Object.values(APPLY).reduce(
-    (before, phase) => phase(before),
-    draftOf(topology, facts, options),
-  );
-  return finishPlan('apply', topology, facts, new PlanBuilder(draft));
+  const planOn = (found: Facts): PlanBuilder =>
+    new PlanBuilder(
+      Object.values(APPLY).reduce((before, phase) => phase(before), draftOf(topology, found, options)),
+    );
+  const whole = planOn(facts);
+  const others = withoutStoppedDocker(topology, facts, blockingIssues(whole));
+  const partial = others && planOn(others);
+  const isSafe =
+    partial !== null &&
+    changesOnlyServices(partial.steps, facts) &&
+    blockingIssues(partial).length === 0 &&
+    partial.issues.filter(isOmission).every(({ code }) => code === 'host-unreachable');
+  return finishPlan('apply', topology, facts, isSafe ? partial : whole);
 }
 
 /** Completes a plan with its digests and its ID. */

@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest';
+import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
+import { blockingIssues, planApply } from '../../../src/shared/plan/index.js';
+import type { Service, Topology } from '../../../src/shared/topology/types.js';
+import { bareFacts } from './fixture.js';
+import { deployed, issuesToResolve, servers, stepsOfKind, withAgents, withNodes } from './six-hosts.js';
+
+const three = servers(3);
+const web: Service = { name: 'web', id: 'web', port: 80, tags: [], meta: {}, checks: [] };
+const serving = (topology: Topology, name: string): Topology =>
+  withNodes(topology, (nodes) => nodes.map((one) => (one.name === name ? { ...one, services: [web] } : one)));
+
+function stopped(facts: Facts): Facts {
+  const { docker: _engine, agent: _agent, volume: _volume, ...rest } = facts['docker03'] as ReachableFacts;
+  const dockerProblem = { code: 'docker-not-running', message: 'stopped', retryable: true } as const;
+  return { ...facts, docker03: { ...rest, containers: [], dockerProblem } };
+}
+
+it('adds a service elsewhere, after a confirmation, while Docker is stopped on a server', () => {
+  const plan = planApply(serving(three, 'node1'), stopped(deployed(three)));
+  expect(issuesToResolve(plan)).toEqual(['confirm host-unreachable']);
+  expect(stepsOfKind(plan, 'services').map(({ host }) => host)).toEqual(['docker01']);
+  expect(plan.steps.filter(({ host }) => host === 'docker03')).toEqual([]);
+});
+
+it.each<[string, Topology, Facts?]>([
+  ['changes nothing', three],
+  ['adds the service on that server', serving(three, 'node3')],
+  ['also restarts agents', serving({ ...three, raftMultiplier: 3 }, 'node1')],
+  ['also adds a server', serving(servers(4), 'node1'), { ...bareFacts(servers(4)), ...deployed(three) }],
+  [
+    'finds no leader',
+    serving(three, 'node1'),
+    withAgents(deployed(three), (one) => ({ ...one, leader: '' })),
+  ],
+])('blocks a plan that %s', (_, topology, facts = deployed(three)) => {
+  const blocking = blockingIssues(planApply(topology, stopped(facts)));
+  expect(blocking).toContainEqual(expect.objectContaining({ code: 'docker-not-running', host: 'docker03' }));
+});
