@@ -19,6 +19,9 @@ const FIRST_MS = 2000;
 /** Raft statistics change constantly; on their own they trigger an update only this often. */
 const METRICS_MS = 5000;
 
+/** How often the time of an unchanged live state is renewed. */
+const QUIET_MS = 10_000;
+
 export interface ClusterWatch {
   /** Stops all requests until `resume`; the SSH connections stay open. */
   pause(): void;
@@ -81,6 +84,7 @@ export class StatePublisher {
   #earlier: Evidence | undefined;
   #running = false;
   #timer: NodeJS.Timeout | undefined;
+  #quiet: NodeJS.Timeout | undefined;
   #emittedAt = Number.NEGATIVE_INFINITY;
   /** When to stop waiting for every datacenter; null once a live state was sent. */
   #waitUntil: number | null = null;
@@ -99,12 +103,15 @@ export class StatePublisher {
   /** A live state is emitted even if nothing changed. */
   start(): void {
     this.#running = true;
+    this.#quiet ??= setInterval(() => this.#renew(), QUIET_MS);
     this.#waitUntil = performance.now() + FIRST_MS;
     this.schedule();
   }
 
   stop(): void {
     this.#running = false;
+    clearInterval(this.#quiet);
+    this.#quiet = undefined;
     clearTimeout(this.#timer);
     this.#timer = undefined;
   }
@@ -113,6 +120,17 @@ export class StatePublisher {
   schedule(): void {
     if (!this.#running || this.#timer !== undefined) return;
     this.#after(Math.max(0, this.#emittedAt + MIN_GAP_MS - performance.now()));
+  }
+
+  /** Dates the latest live state by the last answer. An answer that changes nothing schedules nothing, and building a state is costly. */
+  #renew(): void {
+    const latest = this.#latest;
+    if (latest?.staleSince !== null || this.#timer !== undefined || this.#waitUntil !== null) return;
+    const views = this.seen().datacenters.flatMap(({ servers }) => servers.filter(answers));
+    const answeredAt = Math.max(...views.map((view) => view.answeredAt ?? 0));
+    if (answeredAt - Date.parse(latest.asOf) < METRICS_MS) return;
+    this.#latest = { ...latest, asOf: new Date(answeredAt).toISOString() };
+    this.handlers.onState(this.#latest);
   }
 
   #after(ms: number): void {
