@@ -86,11 +86,8 @@ export function Nodes({ state, current, offered }: ListProps & { readonly offere
                     <NodeActions
                       datacenter={node.datacenter}
                       node={node.name}
-                      only={ROW_ACTIONS.filter((action) =>
-                        action === 'logs'
-                          ? !offered.has(`log of ${node.name}`)
-                          : action !== 'start' || !offered.has('start'),
-                      )}
+                      only={ROW_ACTIONS.filter((action) => action !== 'start' || !offered.has('start'))}
+                      vacant={offered.has(`log of ${node.name}`) ? 'logs' : undefined}
                     />
                   )}
                 </td>

@@ -8,8 +8,7 @@ export type Task =
   | `log of ${string}`
   | 'save'
   | 'secure'
-  | 'connect-application'
-  | 'edit-connection';
+  | 'connect-application';
 
 /** The tasks that have a button further up. */
 export type Offered = ReadonlySet<Task>;

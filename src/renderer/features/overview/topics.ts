@@ -16,7 +16,7 @@ import type { Unavailable } from '../../../shared/live/types.js';
 import { isTooOld } from '../../../shared/snapshots/index.js';
 import { dateText, dateTimeText, type Message, msg, sizeText } from '../../../shared/text/index.js';
 import { showPlan } from '../../commands/commands.js';
-import { editConnection, importOverSsh } from '../../commands/connection.js';
+import { importOverSsh } from '../../commands/connection.js';
 import { mergeSecrets, restoreKit, saveKit } from '../../commands/keys.js';
 import { backUp, connectApplication, restoreBackup } from '../../commands/pages.js';
 import { chooseUpgrade } from '../../commands/upgrade.js';
@@ -117,7 +117,7 @@ function useConnectionTopics(current: boolean): Topic[] {
       icon: Cable,
       title: msg`Connection`,
       fact: connectionFact(connection),
-      actions: [{ task: 'edit-connection', label: msg`Edit connection…`, run: editConnection }],
+      actions: [],
     },
     { id: 'access', icon: KeyRound, title: msg`Access`, fact: tokenFact(connection, limits), actions: [] },
     {
