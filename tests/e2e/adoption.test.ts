@@ -75,8 +75,8 @@ more.it('imports a systemd agent, adopts it, and goes back', { timeout: 900_000 
   await expect.poll(() => part('adoption-ca-key').inputValue()).toBe(caKey);
   await part('plan-adoption').click();
   await plan.issue('adoption-keyring').waitFor(SLOW);
-  await page.getByLabel('I accept the loss watch:nodes:true').check();
-  expect(await page.getByLabel('I accept the loss watch:services:true').isChecked()).toBe(false);
+  expect(await plan.issue('adoption-loses').count()).toBeGreaterThanOrEqual(2);
+  expect(await page.getByRole('checkbox', { name: 'I have read this' }).count()).toBe(1);
   expect(await plan.applyButton.isDisabled()).toBe(true);
   await app.answerSaveDialog(file);
   expect(await plan.apply(), String(await part('summary').textContent())).toBe('done');

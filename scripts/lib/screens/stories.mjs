@@ -73,11 +73,12 @@ export async function adopt(ui, shoot, hosts) {
   await ui.part('import-open').waitFor();
   await shoot('found');
   await ui.part('import-open').click();
-  await ui.plan();
-  await shoot('conflict');
-  await ui.part('issue-foreign-container').getByTestId('hint-adoption').click();
+  await ui.part('adopt').click();
   await ui.page.getByRole('dialog').waitFor();
   await shoot('dialog');
+  await ui.part('plan-adoption').click();
+  await ui.part('review').waitFor();
+  await shoot('review', () => ui.part('review').scrollIntoViewIfNeeded());
 }
 
 /** The plan of 64 nodes. The practice hosts share their addresses, so it is not applied. */

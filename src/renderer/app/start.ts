@@ -8,6 +8,7 @@ import { followFile } from '../commands/follow-file.js';
 import { notify, notifyError, notifyWarning } from '../commands/notify.js';
 import { startDriftPolicy, startLivePolicy } from '../commands/watch.js';
 import { call, listen } from '../lib/ipc.js';
+import { followAdoption } from '../stores/adoption.js';
 import { listenToSettings, useApp } from '../stores/app.js';
 import { followApplied } from '../stores/applied.js';
 import { isDirty, useDocument } from '../stores/document.js';
@@ -37,6 +38,7 @@ export async function startApp(): Promise<void> {
   listenToRuns();
   discardOutOfSight();
   followHostChecks();
+  followAdoption();
   listenToLive();
   listenToMenu();
   listenToKeys();

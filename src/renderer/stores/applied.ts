@@ -31,7 +31,8 @@ const APPLYING: ReadonlySet<PlannedOperation> = new Set([
   'adoption-undo',
 ]);
 
-const setApplied = (topology: Topology | undefined): void =>
+/** Sets the version that the cluster has. */
+export const setApplied = (topology: Topology | undefined): void =>
   useApplied.setState({ topology, at: new Date().toISOString(), earlier: undefined });
 
 /** Returns the version that the cluster has, to be stored with the visit. */
@@ -52,8 +53,11 @@ export function restoreApplied(stored: AppliedVersion | undefined, appliedAt = '
 /** Follows opened documents, plans and runs. Returns a function that unsubscribes. */
 export function followApplied(): () => void {
   const subscriptions = [
-    useDocument.subscribe(({ key, model }, before) => {
+    useDocument.subscribe(({ key, model, valid }, before) => {
       if (key !== before.key) setApplied(model.topology);
+      // An import describes what already runs, so it is no pending change.
+      else if (before.valid?.topology.connection !== undefined && valid?.topology.connection === undefined)
+        setApplied(valid?.topology);
     }),
     onNewClusterId(() => setApplied(useDocument.getState().model.topology)),
     useRun.subscribe(({ view, summary, text }, before) => {

@@ -1,13 +1,6 @@
 /** How much of the open cluster Raftyard can reach and change. */
 
-import {
-  canRun,
-  type Need,
-  type Offers,
-  type Operation,
-  offersOf,
-  unmetNeed,
-} from '../../shared/availability.js';
+import { canRun, type Need, type Offers, type Operation, offersOf } from '../../shared/availability.js';
 import type { AddressFeature, ClusterIdentity, Unavailable } from '../../shared/live/types.js';
 import { oncePer } from '../../shared/memo.js';
 import { type DocumentState, useDocument } from './document.js';
@@ -32,10 +25,6 @@ export const useCan = (operation: Operation): boolean =>
   useDocument(({ shown }) => canRun(operation, offersIn(shown)));
 
 export const useOffers = (need: Need): boolean => useDocument(({ shown }) => offersIn(shown)[need]);
-
-/** Returns whether an adoption is all that the cluster lacks for plans. */
-export const useAdoptable = (): boolean =>
-  useDocument(({ shown }) => unmetNeed('plan', offersIn(shown)) === 'agents');
 
 /** Returns how the agent of a node runs if it is not adopted yet. */
 export function unmanagedAgentOf(node: string, { valid }: DocumentState = useDocument.getState()) {

@@ -33,7 +33,6 @@ export type Dialog =
   | { readonly kind: 'palette' }
   | { readonly kind: 'pending-changes' }
   | { readonly kind: 'add-hosts'; readonly tab?: 'form' | 'paste' | 'ssh-config' }
-  | { readonly kind: 'import' }
   | { readonly kind: 'range' }
   | { readonly kind: 'templates' }
   | FeatureDialogs[keyof FeatureDialogs]

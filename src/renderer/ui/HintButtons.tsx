@@ -6,6 +6,7 @@ import type { HintButton } from '../commands/hint-actions.js';
 import { notifyError } from '../commands/notify.js';
 import { buttonOf } from '../commands/remedies.js';
 import { useSay } from '../i18n/index.js';
+import { useAdoptable } from '../stores/adoption.js';
 import { useDocument } from '../stores/document.js';
 import { useRun } from '../stores/run.js';
 import styles from './parts.module.css';
@@ -35,7 +36,10 @@ const NAVIGATION: ReadonlySet<Remedy['kind']> = new Set(['log', 'place', 'host',
 export function RemedyButtons({ remedies, urgent = false }: RemedyButtonsProps) {
   const busy = useRun((state) => state.phase !== 'idle');
   const hasDocument = useDocument((state) => state.key !== null);
+  const adoptable = useAdoptable();
   const buttons = remedies.flatMap((remedy) => {
+    // The top bar has this button.
+    if (adoptable && remedy.kind === 'hint' && remedy.action === 'adoption') return [];
     const button = buttonOf(remedy);
     const id = remedy.kind === 'hint' ? `hint-${remedy.action}` : `remedy-${remedy.kind}`;
     return button === null ? [] : [{ id, button, disabled: busy && !NAVIGATION.has(remedy.kind) }];

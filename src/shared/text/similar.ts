@@ -33,9 +33,13 @@ export function causeOf(noted: FindingLike): string {
   return severity === 'confirm' ? pattern : pattern.replaceAll(/\d+(\.\d+){3}/g, '#');
 }
 
-/** Returns the items in order, one per group. Many items with the same key are collapsed into one group at the position of the first. */
-export function groupSimilar<T>(items: readonly T[], key: (item: T) => string): (readonly [T, ...T[]])[] {
-  const many = [...groupBy(items, key).values()].filter(({ length }) => length > MAX_UNGROUPED);
+/** Returns the items in order, one per group. More than `most` items with the same key are collapsed at the position of the first. */
+export function groupSimilar<T>(
+  items: readonly T[],
+  key: (item: T) => string,
+  most = MAX_UNGROUPED,
+): (readonly [T, ...T[]])[] {
+  const many = [...groupBy(items, key).values()].filter(({ length }) => length > most);
   const groups = new Map(many.flatMap((group) => group.map((item) => [item, group] as const)));
   return [...new Set(items.map((item) => groups.get(item) ?? ([item] as const)))];
 }

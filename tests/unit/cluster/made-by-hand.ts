@@ -37,6 +37,8 @@ export interface MadeAgent {
   /** Its API speaks HTTPS only. */
   readonly https?: boolean;
   readonly prometheus?: boolean;
+  /** Its node ID in the list of members. */
+  readonly id?: string;
 }
 
 export interface MadeContainer {
@@ -156,11 +158,11 @@ function selfOf(agent: MadeAgent): string {
   return JSON.stringify(output);
 }
 
-const member = ({ name, advertise, client = false, datacenter = 'dc1' }: MadeAgent): object => ({
+const member = ({ id, name, advertise, client = false, datacenter = 'dc1' }: MadeAgent): object => ({
   Name: name,
   Addr: advertise,
   Port: 8301,
-  Tags: { role: client ? 'node' : 'consul', dc: datacenter, build: '1.21.4:' },
+  Tags: { id, role: client ? 'node' : 'consul', dc: datacenter, build: '1.21.4:' },
   Status: 1,
 });
 

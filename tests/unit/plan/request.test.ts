@@ -92,7 +92,9 @@ describe('the request of a plan', () => {
     const picture = ({ nodes }: PlanRequest) => [fourth(nodes?.before), fourth(nodes?.after)];
     expect(picture(edit(three, withClient))).toEqual([[], ['client added']]);
     expect(picture(edit(withClient, three))).toEqual([['client removed'], []]);
-    expect(picture(edit(withClient, servers(4)))).toEqual([['client changed'], ['server changed']]);
+    const promotion = edit(withClient, servers(4));
+    expect(picture(promotion)).toEqual([['client undefined'], ['server changed']]);
+    expect(english(promotion.nodes?.after[3]?.note ?? '')).toBe('Now a server');
     expect(edit(three, serving(web)).nodes).toBeUndefined();
   });
 

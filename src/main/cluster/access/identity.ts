@@ -42,7 +42,7 @@ function unlessRefused(error: unknown): null {
   throw error;
 }
 
-const serversAmong = (members: readonly Member[] | null): IdentifiedServer[] =>
+export const serversAmong = (members: readonly Member[] | null): IdentifiedServer[] =>
   withNodeId(
     (members ?? [])
       .filter(({ server, status }) => server && status !== 'left')
@@ -86,6 +86,10 @@ async function inheritedIds({ id, connection }: AddressDocument): Promise<readon
   const { reason, hint } = snapshots.gap;
   throw new RaftyardError('io', msg`cannot verify the cluster by its earlier snapshots: ${reason}`, { hint });
 }
+
+/** Returns the node IDs of the cluster that a document stands for; empty if none was ever read. @throws RaftyardError io */
+export const knownIds = async (document: AddressDocument): Promise<readonly string[]> =>
+  acceptedCluster(document.id)?.servers ?? (await inheritedIds(document));
 
 /** Compares node IDs with the known ones, and records new servers of the document's cluster. @throws RaftyardError io */
 export async function followServers(

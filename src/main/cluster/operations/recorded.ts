@@ -37,7 +37,8 @@ export class OperationRecord {
       kind: 'apply',
       operation,
       plan: '',
-      image: topology.image,
+      // A document without hosts names no image, and may get its hosts later.
+      image: topology.connection === undefined ? topology.image : '',
       ...recordedTitles([title]),
       agents: 0,
     };

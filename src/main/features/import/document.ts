@@ -69,8 +69,8 @@ export const hasClassicStyle = (agents: readonly Described[]): boolean =>
 const imagesOf = (agents: readonly Described[]): string[] =>
   distinct(agents.map(({ found }) => imageOf(found.running)));
 
-/** Returns the document. */
-export function documentOf(agents: readonly Described[]): string {
+/** Returns the document. @param connected the document that it replaces */
+export function documentOf(agents: readonly Described[], connected?: Topology): string {
   const primaries = agents.map(({ found }) =>
     settingOf(found.running, 'primary_datacenter', 'acl_datacenter'),
   );
@@ -87,7 +87,7 @@ export function documentOf(agents: readonly Described[]): string {
   });
   const { settings, ownOf } = sharedConfigs(agents.map(configured));
   const base: Topology = newTopology({
-    name: 'imported',
+    name: connected?.name ?? 'imported',
     image: imagesOf(agents)[0] ?? '',
     bootstrap: classic ? 'classic' : 'robust',
     api: apiOf(agents),
@@ -107,6 +107,7 @@ export function documentOf(agents: readonly Described[]): string {
   });
   return serialiseTopology({
     ...base,
+    ...defined({ id: connected?.id, label: connected?.label, mute: connected?.mute }),
     ...clusterSettings(agents).settings,
     ...(agents.some(({ unmanaged }) => unmanaged !== undefined) ? { workdir: SEPARATE_WORKDIR } : {}),
     ...(agents.some(({ found }) => found.undone)

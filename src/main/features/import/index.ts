@@ -4,7 +4,7 @@ import { droppedOptions } from '../../../shared/consul/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { readTopology } from '../../../shared/topology/index.js';
-import type { Host } from '../../../shared/topology/types.js';
+import type { Host, Topology } from '../../../shared/topology/types.js';
 import { isHostEntryName } from '../../../shared/values/index.js';
 import { discoverAgents, type RunningAgent } from '../../cluster/discovery/discovery.js';
 import { imageOfContainer, unsupportedOptions } from '../../cluster/preflight/run-options.js';
@@ -14,6 +14,7 @@ import { type HostContext, withHost } from '../../host/with-host.js';
 import { hasUndoneAdoption, whyNotAdoptable } from './adoption.js';
 import { askAgent } from './agent.js';
 import { servesBridgeOnly } from './bridge.js';
+import { verifyConnected } from './connected.js';
 import { answers, describe, type Found } from './describe.js';
 import { documentOf, imageNote, USUAL_WORKDIRS } from './document.js';
 import { looksSick, membershipNotes, refuseTwoClusters } from './membership.js';
@@ -107,13 +108,19 @@ async function findOn(
 
 /**
  * Creates a document from the Consul agents running on the given hosts, based on their own reports; changes nothing.
+ * @param connected their cluster's document by address, whose ID, name and label the new one keeps
  * @throws RaftyardError conflict if a host runs none, or if they are not one cluster; errors of the host connection
  */
-export async function importCluster(hosts: readonly Host[], context: HostContext): Promise<Imported> {
+export async function importCluster(
+  hosts: readonly Host[],
+  context: HostContext,
+  connected?: Topology,
+): Promise<Imported> {
   const machines = await Promise.all(hosts.map((host) => findOn(host, context)));
   const agents = machines.flatMap(({ found }) => found).map(describe);
   refuseTwoClusters(agents);
-  const text = documentOf(agents);
+  const unverified = connected === undefined ? [] : await verifyConnected(connected, agents);
+  const text = documentOf(agents, connected);
   const { findings } = readTopology(text);
   const notAdoptable = whyNotAdoptable(agents);
   return {
@@ -121,6 +128,7 @@ export async function importCluster(hosts: readonly Host[], context: HostContext
     ...(notAdoptable && { notAdoptable }),
     ...(looksSick(agents) && { sick: true }),
     notes: [
+      ...unverified,
       ...membershipNotes(agents),
       ...imageNote(agents),
       ...notesOn(agents),

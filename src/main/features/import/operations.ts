@@ -1,6 +1,6 @@
 /** Imports a running cluster. */
 
-import type { Host } from '../../../shared/topology/types.js';
+import type { Host, Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { type Imported, importCluster } from './index.js';
 
@@ -9,8 +9,11 @@ export async function importDocument(
   cluster: ClusterOperations,
   hosts: readonly Host[],
   signal: AbortSignal,
+  connected?: Topology,
 ): Promise<Imported> {
-  const found = await cluster.connections.use({ hosts }, signal, (context) => importCluster(hosts, context));
+  const found = await cluster.connections.use({ hosts }, signal, (context) =>
+    importCluster(hosts, context, connected),
+  );
   signal.throwIfAborted();
   return found;
 }

@@ -125,7 +125,7 @@ async function diagnose(transports: DockerTransports, socketRefused = false): Pr
     });
   return new RaftyardError('docker-not-running', msg`Docker Engine is not running`, {
     host,
-    hint: msg`Start it with \`systemctl enable --now docker\`; if it does not keep running, see \`journalctl -u docker\`.`,
+    hint: msg`Start Docker on ${host} with \`systemctl enable --now docker\`; if it does not keep running, see \`journalctl -u docker\`.`,
     retryable: true,
   });
 }

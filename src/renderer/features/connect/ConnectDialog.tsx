@@ -6,10 +6,10 @@ import { plainHttpWarning } from '../../../shared/features/connect/consent.js';
 import type { EnteredConnection } from '../../../shared/ipc/connect.js';
 import { english, type Message, msg } from '../../../shared/text/index.js';
 import { baseUrl, isPlainHttp, TLS_KEYS } from '../../../shared/topology/connection.js';
+import { reconnect } from '../../commands/connection.js';
 import { diagnoseEntered } from '../../commands/doctor.js';
 import { guarded, show } from '../../commands/files.js';
 import { notifyError } from '../../commands/notify.js';
-import { watchAnew } from '../../commands/watch.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
@@ -26,13 +26,6 @@ import styles from './connect.module.css';
 import { formOf, isReference, requestOf, urlOf, withField, withPasted } from './form.js';
 
 const EMPTY = formOf({ address: '' });
-
-/** Replaces the open document's connection. What was read with the previous one is discarded. */
-async function reconnect(text: string): Promise<void> {
-  const restarted = watchAnew();
-  useDocument.getState().change({ text });
-  await restarted;
-}
 
 /** Opens a cluster at the address of its HTTP API; with `edit`, changes the connection of the open one. */
 export function ConnectDialog({ edit }: { readonly edit: boolean }) {

@@ -37,6 +37,8 @@ export const NOTHING_ENTERED: Entered = { hosts: [], shared: {}, valid: true };
 
 interface HostSourceProps {
   readonly first?: SourceName;
+  /** The list to begin with. */
+  readonly list?: string;
   /** Hosts that the document already contains. */
   readonly taken?: readonly DraftHost[];
   /** The document's SSH settings for all hosts. */
@@ -54,7 +56,7 @@ export function HostSource(props: HostSourceProps) {
   const say = useSay();
   const root = useRef<HTMLDivElement>(null);
   const [source, setSource] = useState(first);
-  const [text, setText] = useState('');
+  const [text, setText] = useState(props.list ?? '');
   const [form, setForm] = useState(EMPTY_LOGIN);
   const [entered, setHosts] = useState<readonly EnteredHost[]>(NO_HOSTS);
   const { states, running, start, stop } = useHostTests();

@@ -22,7 +22,7 @@ export function HostDialogs() {
   if (dialog?.kind === 'templates') return <NewClusterDialog />;
   if (dialog?.kind === 'add-hosts') return <AddHostsDialog tab={dialog.tab ?? 'paste'} />;
   if (dialog?.kind === 'pull-host') return <RecoverDialog merge={dialog.merge} />;
-  return dialog?.kind === 'import' ? <ImportDialog /> : null;
+  return dialog?.kind === 'import' ? <ImportDialog connected={dialog.connected} /> : null;
 }
 
 /** Adds hosts to the inventory, all in one undo step. */

@@ -1,14 +1,12 @@
 /** The Overview's sections for a cluster that Raftyard does not manage. */
 import { LockKeyhole } from 'lucide-react';
 import { msg } from '../../../shared/text/index.js';
-import { askAdoption } from '../../commands/connection.js';
 import { useSay } from '../../i18n/index.js';
-import { useAdoptable } from '../../stores/connection.js';
+import { useAdoptable } from '../../stores/adoption.js';
 import { useLive } from '../../stores/live.js';
-import { useRun } from '../../stores/run.js';
 import { useSentence } from '../../ui/problem-text.js';
 import { Needed } from '../../ui/Unavailable.js';
-import { Action, Card } from './Card.js';
+import { Card } from './Card.js';
 import styles from './overview.module.css';
 
 /** Lists what the connection cannot do, each with the permission or step that it needs. */
@@ -32,17 +30,12 @@ export function Limits() {
   );
 }
 
-/** Offers to adopt imported agents. */
+/** Says what imported agents lack. The top bar has the button that adopts them. */
 export function Adoption() {
   const say = useSay();
-  const busy = useRun(({ phase }) => phase !== 'idle');
   if (!useAdoptable()) return null;
   return (
-    <Card
-      title={say(msg`Not adopted yet`)}
-      testId="overview-adoption"
-      actions={<Action label={msg`Adopt…`} disabled={busy} run={askAdoption} />}
-    >
+    <Card title={say(msg`Not adopted yet`)} testId="overview-adoption">
       <p className={styles.none}>
         {say(
           msg`You can watch this cluster, read its logs and back it up. Adopt it to also upgrade, grow and secure it.`,

@@ -4,7 +4,13 @@ import { Settings } from 'lucide-react';
 import type { Operation } from '../../../shared/availability.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { planGoingBack, runCommand, runOnCanvas, showPlan } from '../../commands/commands.js';
-import { askAdoption, connectByAddress, editConnection, importOverSsh } from '../../commands/connection.js';
+import {
+  askAdoption,
+  connectByAddress,
+  editConnection,
+  importCluster,
+  importOverSsh,
+} from '../../commands/connection.js';
 import { diagnose } from '../../commands/doctor.js';
 import {
   importCa,
@@ -76,7 +82,7 @@ export function appEntries(): readonly Entry[] {
     action(msg`Connect to a cluster…`, connectByAddress, msg`address URL token existing{#synonyms}`, {
       suggested,
     }),
-    action(msg`Import a running cluster…`, importOverSsh, msg`adopt take over existing{#synonyms}`, {
+    action(msg`Import a running cluster…`, importCluster, msg`adopt take over existing{#synonyms}`, {
       suggested,
     }),
     action(msg`Try on this computer`, dialog({ kind: 'range' }), msg`practice range demo{#synonyms}`, {
@@ -122,7 +128,10 @@ export function clusterActions(): readonly Entry[] {
       suggested: true,
     }),
     ...(!offers().hosts
-      ? [action(msg`Edit connection…`, editConnection, msg`address token TLS certificate{#synonyms}`)]
+      ? [
+          action(msg`Edit connection…`, editConnection, msg`address token TLS certificate{#synonyms}`),
+          action(msg`Import over SSH…`, importOverSsh, msg`adopt take over existing{#synonyms}`),
+        ]
       : []),
     action(msg`Plan{#verb}`, 'plan', msg`apply deploy changes drift diff renew certificates{#synonyms}`, {
       unavailable: busy('plan'),

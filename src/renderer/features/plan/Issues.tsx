@@ -1,12 +1,11 @@
 import { Button, Checkbox, TextInput } from '@mantine/core';
 import { CircleAlert, Info, TriangleAlert } from 'lucide-react';
-import { useMemo, useState } from 'react';
+import { Fragment, type ReactNode, useState } from 'react';
 import type { PlanView } from '../../../shared/ipc/index.js';
 import { type Remedy, suggestedBy } from '../../../shared/live/index.js';
 import type { IssueCode } from '../../../shared/plan/issue-codes.js';
-import { issuesToShow } from '../../../shared/plan/request/notes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
-import { causeOf, english, groupSimilar, msg, nameList, subjectOf } from '../../../shared/text/index.js';
+import { english, msg, nameList, plural, subjectOf } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
@@ -19,10 +18,10 @@ import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import { useSentence } from '../../ui/problem-text.js';
 import { SimilarFindings } from '../../ui/SimilarFindings.js';
 import { withCode } from '../../ui/with-code.js';
+import { issueGroups } from './issue-groups.js';
 import styles from './plan.module.css';
 import { limitWithout } from './without-hosts.js';
 
-const ORDER: readonly PlanIssue['severity'][] = ['blocker', 'conflict', 'confirm', 'warning', 'note'];
 const MAX_NAMED = 30;
 const ICON = {
   blocker: CircleAlert,
@@ -48,20 +47,49 @@ function remediesOf(issue: PlanIssue): readonly Remedy[] {
 /** Lists blocking issues, confirmations and notes, most severe first. */
 export function Issues({ view }: { readonly view: PlanView }) {
   const say = useSay();
-  const groups = useMemo(() => {
-    const shown = issuesToShow(view.plan, view.request);
-    return groupSimilar(
-      shown.toSorted((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity)),
-      causeOf,
-    );
-  }, [view]);
+  const groups = issueGroups(view);
   if (groups.length === 0) return null;
+  const reviewed = view.operation === 'adoption' ? groups.filter(([one]) => one.severity === 'confirm') : [];
   return (
     <ul className={styles.issues} aria-label={say(msg`Plan notes`)}>
-      {groups.map(([issue, ...others]) => (
-        <IssueRow key={`${issueKey(issue)}/${english(issue.message)}`} issue={issue} others={others} />
-      ))}
+      {groups.map((group) => {
+        const [issue, ...others] = group;
+        return (
+          <Fragment key={`${issueKey(issue)}/${english(issue.message)}`}>
+            <IssueRow issue={issue} others={others}>
+              {!reviewed.includes(group) && <IssueChoice issue={issue} others={others} />}
+            </IssueRow>
+            {group === reviewed.at(-1) && <Review groups={reviewed} />}
+          </Fragment>
+        );
+      })}
     </ul>
+  );
+}
+
+/** Confirms all warnings of an adoption together. */
+function Review({ groups }: { readonly groups: readonly (readonly PlanIssue[])[] }) {
+  const say = useSay();
+  const { confirmed, confirm, phase } = useRun();
+  const keys = groups.flat().map(issueKey);
+  const given = new Set(confirmed);
+  const count = groups.length;
+  return (
+    <li className={styles.issue} data-severity="confirm" data-testid="review">
+      <Checkbox
+        size="xs"
+        label={say(
+          plural(
+            count,
+            msg`I have read this and confirm it`,
+            msg`I have read this and accept all ${count} warnings above`,
+          ),
+        )}
+        disabled={phase !== 'idle'}
+        checked={keys.every((key) => given.has(key))}
+        onChange={(event) => confirm(keys, event.currentTarget.checked)}
+      />
+    </li>
   );
 }
 
@@ -79,7 +107,7 @@ const SEVERITY_LABELS = {
   note: msg`Note`,
 };
 
-function IssueRow({ issue, others }: IssueProps) {
+function IssueRow({ issue, others, children }: IssueProps & { readonly children: ReactNode }) {
   const say = useSay();
   const sentence = useSentence();
   const Icon = ICON[issue.severity];
@@ -100,7 +128,7 @@ function IssueRow({ issue, others }: IssueProps) {
         {issue.severity === 'confirm' && others.length > 0 && (
           <p>{say(msg`${nameList([issue, ...others].map(subjectOf), MAX_NAMED)}`)}</p>
         )}
-        <IssueChoice issue={issue} others={others} />
+        {children}
         <RemedyButtons remedies={remediesOf(issue)} />
       </div>
     </li>

@@ -9,11 +9,12 @@ import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useNow } from '../../lib/now.js';
 import { useDocument } from '../../stores/document.js';
-import { canApply, isDestructive, isPending, unconfirmed, useRun } from '../../stores/run.js';
+import { canApply, isDestructive, isPending, issueKey, unconfirmed, useRun } from '../../stores/run.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { RehearsalReport, TwinDialog } from '../../ui/Twin.js';
 import { MAX_BUTTONS } from './HostFilter.js';
 import styles from './head.module.css';
+import { issueGroups } from './issue-groups.js';
 import { PlanFileMenu } from './PlanFile.js';
 import { lanesOf, progressOf, tallyOf } from './steps.js';
 
@@ -49,7 +50,8 @@ export function PlanHead({ view, onDiscard }: { readonly view: PlanView; onDisca
     applying && lanes.length > MAX_BUTTONS
       ? tallyText(tallyOf(lanes, run.steps, now - (run.startedAt ?? now)))
       : null;
-  const open = unconfirmed(run).length;
+  const missing = new Set(unconfirmed(run).map(issueKey));
+  const open = issueGroups(view).filter((group) => group.some((one) => missing.has(issueKey(one)))).length;
   const waiting = !applying && run.summary === null;
   return (
     <div className={styles.head}>
@@ -85,7 +87,7 @@ export function PlanHead({ view, onDiscard }: { readonly view: PlanView; onDisca
         {waiting && isPending(run) && (
           <Button
             color={isDestructive(view) ? 'red' : 'raft'}
-            disabled={open > 0 || !canApply(run, text)}
+            disabled={missing.size > 0 || !canApply(run, text)}
             onClick={() => void runDisplayedPlan()}
             data-testid="apply-button"
           >

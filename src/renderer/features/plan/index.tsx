@@ -8,7 +8,7 @@ import { msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { useUpgrade } from '../../commands/upgrade.js';
 import { useSay } from '../../i18n/index.js';
-import { useAdoptable } from '../../stores/connection.js';
+import { useAdoptable } from '../../stores/adoption.js';
 import { isDirty, useDocument } from '../../stores/document.js';
 import { canApply, isCurrent, isPending, useRun } from '../../stores/run.js';
 import { ActionButton } from '../../ui/buttons.js';

@@ -7,12 +7,14 @@ import { type Difference, mergeDocuments, type Side } from '../../../shared/feat
 import { NO_BASE, NOT_SET, revisionText } from '../../../shared/features/pull/text.js';
 import type { HostInput, Response } from '../../../shared/ipc/index.js';
 import { english, msg, namesOr } from '../../../shared/text/index.js';
+import { readTopology } from '../../../shared/topology/index.js';
 import { showPlan } from '../../commands/commands.js';
 import { notify, notifyError } from '../../commands/notify.js';
 import { pullFromHost, savePulled } from '../../commands/pull.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
+import { setApplied } from '../../stores/applied.js';
 import { isDirty, useDocument } from '../../stores/document.js';
 import { useIsAsking } from '../../stores/questions.js';
 import { useRun } from '../../stores/run.js';
@@ -83,6 +85,9 @@ function Review({ applied: { revision, base, theirs, notes } }: { readonly appli
   const finish = async (text: string): Promise<void> => {
     closeDialog();
     useDocument.getState().change({ text });
+    // What was pulled is applied already; only the edits that stay are pending.
+    const { topology } = readTopology(theirs);
+    if (topology !== undefined) setApplied(topology);
     if (!(await savePulled(revision))) {
       notify(msg`The document was not saved. Save it and pull again before you deploy.`);
       return;

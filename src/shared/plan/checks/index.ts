@@ -2,14 +2,14 @@
 
 import { hooks } from '../../capabilities/contract/index.js';
 import { groupBy } from '../../group-by.js';
-import { msg, nameList, suggest } from '../../text/index.js';
+import { msg, nameList } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { sameAddress } from '../../values/index.js';
 import { PLAN_PARTS } from '../capabilities.js';
 import { desiredOn } from '../discovered.js';
 import type { Facts } from '../facts.js';
 import { existingContainer } from '../host/compare.js';
-import { changeableWorkdir, fileAsWorkdir, noRoot } from '../host/issues.js';
+import { ADOPT_CONTAINER, changeableWorkdir, fileAsWorkdir, noRoot } from '../host/issues.js';
 import { workdirObstacles } from '../host/obstacles.js';
 import { portsTaken } from '../host/ports.js';
 import { docker, image } from './docker.js';
@@ -159,7 +159,7 @@ function containers({ facts, topology, node, adopted, add }: Subject): void {
         'container',
         'blocker',
         msg`A container named ${container.name} (${container.image}, ${state}) already exists and does not belong to this cluster`,
-        msg`Adopt it${suggest('adoption')}, give the node another container name, or remove it yourself.`,
+        ADOPT_CONTAINER,
       );
     } else {
       add(
@@ -176,7 +176,11 @@ function containers({ facts, topology, node, adopted, add }: Subject): void {
       'volume',
       'blocker',
       msg`A volume named ${volume.name} does not belong to this cluster`,
-      msg`Rename or remove it yourself.`,
+      facts.containers.some(
+        ({ name, labels }) => name === node?.container && labels['raftyard.cluster'] !== topology.id,
+      )
+        ? ADOPT_CONTAINER
+        : msg`Rename or remove it yourself.`,
     );
   } else if (volume !== undefined) {
     add('volume', 'note', msg`The data volume ${volume.name} exists: its data is kept`);

@@ -196,6 +196,9 @@ export function grpcBlocker(node: DesiredNode): PlanIssue | null {
   };
 }
 
+/** Never suggests removal: the container may be a running server, with the only copy of its data. */
+export const ADOPT_CONTAINER = msg`If it is this node’s agent, adopt it${suggest('adoption')}. Otherwise, give the node another container name.`;
+
 /** Returns the conflicts with unmanaged resources on the host. */
 export function conflicts(input: HostInput, existing: ContainerFacts | undefined): PlanIssue[] {
   const { node, facts, adopted } = input;
@@ -218,11 +221,12 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
       msg`If the host is a clone, remove the cloned agent: ${commandLine(['docker', 'rm', '-f', other.name])}. A node can be renamed while its datacenter has a leader. To assign its host to another node, move or remove it first.`,
     );
   const holder = facts.containers.find((container) => container.name === node.container.name);
-  if (!adopted && holder !== undefined && holder.labels[CLUSTER_LABEL] !== node.clusterId) {
+  const isForeign = holder !== undefined && holder.labels[CLUSTER_LABEL] !== node.clusterId;
+  if (!adopted && isForeign) {
     conflict(
       'foreign-container',
       msg`A container named ${holder.name} (${holder.image}) already exists and was not created by Raftyard`,
-      msg`Adopt it${suggest('adoption')}, give the node another container name, or remove it yourself.`,
+      ADOPT_CONTAINER,
     );
   }
   if (!adopted && node.volume !== undefined && facts.volume !== undefined) {
@@ -230,7 +234,7 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
       conflict(
         'foreign-volume',
         msg`A volume named ${node.volume.name} already exists and does not belong to this cluster`,
-        msg`Rename or remove it yourself.`,
+        isForeign ? ADOPT_CONTAINER : msg`Rename or remove it yourself.`,
       );
     }
   }

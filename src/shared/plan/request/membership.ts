@@ -76,11 +76,16 @@ export function membershipOf({ topology, plan: { steps, issues }, applied }: Pla
     const note = movedFrom.get(node.name);
     if (note !== undefined) return [{ ...node, change: 'changed', note }];
     if (!otherRole.has(node.name)) return added.has(node.name) ? [] : [node];
-    return [{ ...node, change: 'changed', role: node.role === 'server' ? 'client' : 'server' }];
+    return [{ ...node, role: node.role === 'server' ? 'client' : 'server' }];
   });
   const after = nodes.map(({ node, host }): PlannedNode => {
     if (movedFrom.has(node.name)) return { ...node, change: 'changed', note: host };
-    if (otherRole.has(node.name)) return { ...node, change: 'changed' };
+    if (otherRole.has(node.name))
+      return {
+        ...node,
+        change: 'changed',
+        note: node.role === 'server' ? msg`Now a server` : msg`Now a client`,
+      };
     return added.has(node.name) ? { ...node, change: 'added' } : node;
   });
   const picture: Pick<PlanRequest, 'nodes'> =

@@ -1,5 +1,5 @@
 /** A plan in the user's terms. It is derived from the plan, and is part of neither its ID nor its JSON. */
-import type { Message } from '../../text/index.js';
+import type { Message, Text } from '../../text/index.js';
 import type { Role, Topology } from '../../topology/types.js';
 import type { Facts } from '../facts.js';
 import type { Plan, Step } from '../types.js';
@@ -24,8 +24,8 @@ export interface PlannedNode {
   readonly datacenter: string;
   readonly role: Role;
   readonly change?: 'added' | 'removed' | 'changed';
-  /** The host or address of a node that moves. */
-  readonly note?: string;
+  /** The host or address of a node that moves, or the role that it gets. */
+  readonly note?: Text;
 }
 
 export interface Planned {

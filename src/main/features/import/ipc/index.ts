@@ -1,6 +1,7 @@
 /** Request handlers for importing a running cluster. */
 
 import type { ClusterOperations } from '../../../cluster/index.js';
+import { topologyOf } from '../../../cluster/topology-of.js';
 import { hostsOf } from '../../../ipc/entered.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
@@ -8,7 +9,14 @@ import { importDocument } from '../operations.js';
 
 export function importHandlers(cluster: ClusterOperations, tasks: Tasks) {
   return {
-    'cluster:import': ({ task, ...entered }) =>
-      tasks.run(task, (signal) => importDocument(cluster, hostsOf(entered), signal)),
+    'cluster:import': ({ task, connected, ...entered }) =>
+      tasks.run(task, (signal) =>
+        importDocument(
+          cluster,
+          hostsOf(entered),
+          signal,
+          connected === undefined ? undefined : topologyOf(connected),
+        ),
+      ),
   } satisfies SomeHandlers;
 }

@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { memberList } from '../../../src/renderer/features/hosts/member-list.js';
+import { issueGroups } from '../../../src/renderer/features/plan/issue-groups.js';
+import { parseHostList } from '../../../src/shared/features/inventory/index.js';
+import { lossIssue } from '../../../src/shared/plan/adoption/losses.js';
+import { planApply } from '../../../src/shared/plan/index.js';
+import { requestOf } from '../../../src/shared/plan/request/index.js';
+import { msg } from '../../../src/shared/text/index.js';
+import { bareFacts, threeServers } from '../plan/fixture.js';
+
+it('proposes each machine of the members once, servers first', () => {
+  const node = (name: string, last: number, more = {}) =>
+    ({ name, address: `192.0.2.${last}`, role: 'client', status: 'alive', ...more }) as const;
+  const list = memberList([
+    node('web', 1),
+    node('beside-web', 1),
+    node('gone', 2, { status: 'left' }),
+    node('a, b', 3),
+    node('one', 4, { role: 'server' }),
+  ]);
+  const { hosts, problems } = parseHostList(list, []);
+  expect(problems).toEqual([]);
+  expect(hosts).toMatchObject([
+    { name: 'one', address: '192.0.2.4' },
+    { name: 'web', address: '192.0.2.1' },
+    { address: '192.0.2.3' },
+  ]);
+  expect(memberList([])).toBe('');
+});
+
+it('shows the same loss of two nodes in one row, and different ones apart', () => {
+  const topology = threeServers();
+  const facts = bareFacts(topology);
+  const loss = (node: number, check: string) =>
+    lossIssue(
+      { name: `node${node}`, host: `docker0${node}` },
+      { name: `check:${check}`, text: msg`${check}` },
+    );
+  const plan = { ...planApply(topology, facts), issues: [loss(1, 'disk'), loss(2, 'load'), loss(3, 'disk')] };
+  const groups = issueGroups({ plan, request: requestOf({ topology, facts, plan }, 'adoption') });
+  expect(groups.map((group) => group.map(({ node }) => node))).toEqual([['node1', 'node3'], ['node2']]);
+});
