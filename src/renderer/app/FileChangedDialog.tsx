@@ -1,6 +1,7 @@
 import { Button } from '@mantine/core';
 import { structuredPatch } from 'diff';
 import { useEffect, useMemo } from 'react';
+import { mergeVersions } from '../../shared/features/pull/file.js';
 import { type Message, msg } from '../../shared/text/index.js';
 import { readTopology } from '../../shared/topology/index.js';
 import { useSay } from '../i18n/index.js';
@@ -26,8 +27,12 @@ export function FileChangedDialog() {
 
 /** Returns the merged document; null if the changes collide or the result has errors. */
 function mergedDocument(base: string | null, ours: string, theirs: string): string | null {
-  const merged = base === null || base === ours ? null : mergeLines(base, ours, theirs);
-  return merged !== null && readTopology(merged).topology !== undefined ? merged : null;
+  if (base === null || base === ours) return null;
+  // Merging by lines also keeps the layout of both sides.
+  const byLines = mergeLines(base, ours, theirs);
+  return byLines !== null && readTopology(byLines).topology !== undefined
+    ? byLines
+    : mergeVersions(base, ours, theirs);
 }
 
 const WARNINGS: Partial<Record<ChangedFile['content'], Message>> = {

@@ -2,6 +2,9 @@
 import { type Document, isCollection, isScalar, isSeq, parseDocument, Scalar } from 'yaml';
 import { RaftyardError } from '../errors.js';
 import { type Message, msg } from '../text/message.js';
+import { commentsOf, equal } from './compare.js';
+import { isFields } from './lenient.js';
+import { rewrite } from './rewrite.js';
 import { PRINT_OPTIONS } from './serialise.js';
 import { PARSE_OPTIONS, readSource, valuesOf } from './source.js';
 
@@ -29,6 +32,8 @@ export interface Editor {
 export class YamlEditor implements Editor {
   /** The text as it was opened. */
   readonly #text: string;
+  /** The parsed text as it was opened. */
+  #opened: Document | undefined;
   /** The parsed text with all changes so far. */
   #document: Document | undefined;
   /** Scalars to replace in the text, by their offset in it. */
@@ -49,7 +54,7 @@ export class YamlEditor implements Editor {
   }
 
   toString(): string {
-    if (this.#reshaped) return this.#print();
+    if (this.#reshaped) return this.#inOwnLayout(this.#print(this.#parse()));
     let [text, from] = ['', 0];
     for (const [start, { end, written }] of [...this.#splices].sort(([a], [b]) => a - b)) {
       text += this.#text.slice(from, start) + written;
@@ -72,6 +77,7 @@ export class YamlEditor implements Editor {
         node.commentBefore = before.commentBefore ?? null;
         node.comment = before.comment ?? null;
       }
+      openEmpty(document, path.slice(0, -1));
       document.setIn(path, node);
     });
   }
@@ -98,6 +104,7 @@ export class YamlEditor implements Editor {
         next.commentBefore = list.commentBefore;
         list.commentBefore = null;
       }
+      openEmpty(document, path);
       list.items.splice(at, 0, node);
     });
   }
@@ -115,6 +122,7 @@ export class YamlEditor implements Editor {
           : msg`${problem} (line ${first.line}, column ${first.column ?? 1})`,
       );
     }
+    this.#opened = source.document;
     this.#document = source.document.clone();
     return this.#document;
   }
@@ -132,9 +140,23 @@ export class YamlEditor implements Editor {
     }
   }
 
-  #print(): string {
+  /**
+   * Printing normalizes indentation and spacing. A document with another layout is therefore changed in place, provided that this gives the
+   * same values and comments.
+   */
+  #inOwnLayout(printed: string): string {
+    const values = this.values();
+    if (!isFields(values) || this.#opened === undefined || this.#print(this.#opened) === this.#text)
+      return printed;
+    const kept = rewrite(this.#text, values);
+    const { value, report } = readSource(kept);
+    const isSame = !report.hasErrors && equal(value, values) && equal(commentsOf(kept), commentsOf(printed));
+    return isSame ? kept : printed;
+  }
+
+  #print(document: Document): string {
     try {
-      const printed = this.#parse().toString(PRINT_OPTIONS);
+      const printed = document.toString(PRINT_OPTIONS);
       return this.#text.includes('\r\n') ? printed.replace(/\n/g, '\r\n') : printed;
     } catch (error) {
       throw notEditable(msg`it cannot be read`, error);
@@ -166,6 +188,18 @@ export class YamlEditor implements Editor {
       return true;
     }
     return false;
+  }
+}
+
+/** An empty collection can only be written in brackets. Its entries get a line each, so that git can merge them. */
+function openEmpty(document: Document, path: DocumentPath): void {
+  for (let depth = 1; depth <= path.length; depth++) {
+    const node = document.getIn(path.slice(0, depth), true);
+    if (!isCollection(node) || node.items.length > 0) continue;
+    node.flow = false;
+    // After a block, the comment would seem to describe what follows.
+    node.commentBefore ??= node.comment ?? null;
+    if (node.commentBefore === node.comment) node.comment = null;
   }
 }
 

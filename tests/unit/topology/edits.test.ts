@@ -164,7 +164,7 @@ describe('an edit of the text that was read last', () => {
     ['a role of several nodes', (text) => setRole(text, both, 'client')],
     ['a host less', (text) => removeHost(text, 0)],
   ])(
-    'parses and prints the document once, and leaves the former text as it was read: %s',
+    'parses the document once, prints it at most twice, and leaves the former text as it was read: %s',
     (_what, change) => {
       const before = readModel(two);
       const parse = vi.spyOn(Lexer.prototype, 'lex');
@@ -175,7 +175,8 @@ describe('an edit of the text that was read last', () => {
       expect(readModel(two)).toEqual(before);
       expect(readModel(text).value).not.toEqual(before.value);
       expect(parse.mock.calls.filter(([source]) => source.includes('datacenters'))).toEqual([[text]]);
-      expect(print.mock.calls.length).toBeLessThanOrEqual(1);
+      // The second print shows whether the former text has a layout of its own.
+      expect(print.mock.calls.length).toBeLessThanOrEqual(2);
     },
   );
 

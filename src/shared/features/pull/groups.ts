@@ -1,10 +1,11 @@
 /** Puts the clients of a merged datacenter back into the client groups that they were written in. */
 import { groupBy } from '../../group-by.js';
 import { DEFAULT_GROUP_NAME, GROUP_CONTAINER, memberName } from '../../topology/client-groups.js';
+import { fingerprint } from '../../topology/compare.js';
 import { type Fields, list, text } from '../../topology/lenient.js';
 import { defined } from '../../values/defined.js';
 import { expandRanges, isIpAddress, MAX_HOSTS } from '../../values/index.js';
-import { fingerprint, keysOf } from './values.js';
+import { keysOf } from './values.js';
 
 /** The nodes of a datacenter and all hosts, by name. */
 export interface Members {

@@ -1,9 +1,11 @@
 /** The hosts of a merged document with their SSH settings, which belong to each operator. */
+
+import { equal } from '../../topology/compare.js';
 import { type Fields, fields, list } from '../../topology/lenient.js';
 import { writeHost } from '../../topology/serialise.js';
 import type { Host, Topology } from '../../topology/types.js';
 import { defined } from '../../values/defined.js';
-import { byName, equal, keysOf, nameOf } from './values.js';
+import { byName, keysOf, nameOf } from './values.js';
 
 /** Hosts that are compared with a new one; the others rarely log in differently. */
 const MAX_MODELS = 50;

@@ -1,10 +1,10 @@
 /** Gives a copy of a document its own ID. */
 import { RaftyardError } from '../../errors.js';
 import { msg } from '../../text/index.js';
+import { equal } from '../../topology/compare.js';
 import { fields, text } from '../../topology/lenient.js';
+import { rewrite } from '../../topology/rewrite.js';
 import { readSource } from '../../topology/source.js';
-import { rewrite } from './rewrite.js';
-import { equal } from './values.js';
 
 export interface NewId {
   readonly text: string;

@@ -1,17 +1,8 @@
 /** Three-way merge of the values of documents. */
+
+import { equal, own } from '../../topology/compare.js';
 import { type Fields, fields, isFields, list } from '../../topology/lenient.js';
-import {
-  below,
-  byName,
-  entryOf,
-  equal,
-  isNamedList,
-  keysOf,
-  own,
-  type Place,
-  TOP,
-  valueText,
-} from './values.js';
+import { below, byName, entryOf, isNamedList, keysOf, type Place, TOP, valueText } from './values.js';
 
 export type Side = 'ours' | 'theirs';
 

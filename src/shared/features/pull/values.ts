@@ -1,5 +1,6 @@
 /** Plain values of a document, in a form that does not depend on how it is written. */
-import { type Fields, fields, isFields, list } from '../../topology/lenient.js';
+import { own } from '../../topology/compare.js';
+import { type Fields, fields, list } from '../../topology/lenient.js';
 import { writeHost } from '../../topology/serialise.js';
 import { writeServices } from '../../topology/services-shape.js';
 import { writeSettings } from '../../topology/setting-kinds.js';
@@ -7,23 +8,10 @@ import { SETTINGS } from '../../topology/settings.js';
 import type { Node, Topology } from '../../topology/types.js';
 import { defined } from '../../values/defined.js';
 
-/** Returns the value of a key, never an inherited one such as `constructor`. */
-export const own = (mapping: unknown, key: string): unknown =>
-  isFields(mapping) && Object.hasOwn(mapping, key) ? mapping[key] : undefined;
-
 /** Returns the keys of all mappings, each once. */
 export const keysOf = (...mappings: readonly unknown[]): string[] => [
   ...new Set(mappings.flatMap((mapping) => Object.keys(fields(mapping)))),
 ];
-
-/** Returns a text that is the same for equal values, whatever the order of their keys. */
-export const fingerprint = (value: unknown): string =>
-  JSON.stringify(value, (_, one: unknown) =>
-    isFields(one) ? Object.fromEntries(Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1))) : one,
-  ) ?? '';
-
-/** Compares values, ignoring the order of keys. */
-export const equal = (a: unknown, b: unknown): boolean => a === b || fingerprint(a) === fingerprint(b);
 
 /** Returns the name of a list entry. A service is identified by its ID, which defaults to its name. */
 export const nameOf = (entry: unknown): string => String(own(entry, 'id') ?? own(entry, 'name'));

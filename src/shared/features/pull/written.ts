@@ -1,4 +1,6 @@
 /** Expresses merged values the way a document is written: with its spellings, omitted defaults, client groups and shared SSH settings. */
+
+import { equal, own } from '../../topology/compare.js';
 import { defaultContainer } from '../../topology/draft.js';
 import { type Fields, fields, isFields, list } from '../../topology/lenient.js';
 import { writeHost } from '../../topology/serialise.js';
@@ -11,11 +13,9 @@ import {
   byName,
   clusterValues,
   entryOf,
-  equal,
   isNamedList,
   keysOf,
   nameOf,
-  own,
   type Place,
   PRIMARY,
   TOP,

@@ -13,9 +13,9 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
-import { type Fields, fields, isFields, list } from '../../topology/lenient.js';
-import { PARSE_OPTIONS, readSource } from '../../topology/source.js';
-import { equal, fingerprint, own } from './values.js';
+import { equal, fingerprint, own } from './compare.js';
+import { type Fields, fields, isFields, list } from './lenient.js';
+import { PARSE_OPTIONS, readSource } from './source.js';
 
 type Collection = YAMLMap | YAMLSeq;
 
