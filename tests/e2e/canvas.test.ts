@@ -1,7 +1,7 @@
 /** Editing the canvas by mouse and keyboard. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect } from 'vitest';
-import { readModel } from '../../src/shared/topology/index.js';
+import { readModel, addHosts as withHosts } from '../../src/shared/topology/index.js';
 import type { RunningApp } from './app.js';
 import { appOn, type DocumentFile } from './fixture.js';
 
@@ -45,6 +45,69 @@ describe('the palette', () => {
       ['dc1', ['node1', 'node2', 'node3', 'node4']],
       ['dc2', []],
     ]);
+  });
+});
+
+describe('hosts and the bootstrap flag', () => {
+  const addHosts = async ({ page }: RunningApp, { path }: DocumentFile): Promise<void> => {
+    const hosts = [4, 5].map((n) => ({ name: `docker0${n}`, address: `192.0.2.1${n}` }));
+    writeFileSync(path, withHosts(readFileSync(path, 'utf8'), hosts));
+    await page.getByTestId('host-docker05').waitFor();
+  };
+  const placed = (draft: Awaited<ReturnType<typeof saved>>) =>
+    draft.datacenters[0]?.nodes.map(({ host, role, bootstrap }) => `${host} ${bootstrap ? 'flag' : role}`);
+  const SERVERS = ['docker01 server', 'docker02 flag', 'docker03 server', 'docker04 server'];
+
+  it('are dropped on a card without replacing or adding the wrong thing', async ({
+    app,
+    file,
+    page,
+    canvas,
+  }) => {
+    await addHosts(app, file);
+    const drop = async (id: string, node: string): Promise<void> => {
+      await app.menu('zoom-fit');
+      await canvas.stands(canvas.node(node));
+      await page.getByTestId(id).dragTo(canvas.node(node), { force: true, steps: 8 });
+    };
+    await drop('host-docker04', 'node1');
+    await canvas.node('node4').getByText('docker04 · 192.0.2.14').waitFor();
+    await drop('palette-bootstrap', 'node2');
+    await page.getByTestId('flag-node2').waitFor();
+    // A node that has no address yet takes the host.
+    for (const _ of [1, 2]) await page.getByTestId('palette-client').click();
+    await canvas.node('client1').click();
+    await page.keyboard.press('Delete');
+    await drop('host-docker05', 'client2');
+    await canvas.node('client2').getByText('docker05').waitFor();
+    expect(placed(await saved(app, file))).toEqual([...SERVERS, 'docker05 client']);
+  });
+
+  it('are placed by keyboard', async ({ app, file, page, canvas }) => {
+    await addHosts(app, file);
+    await page.getByTestId('host-docker04').press('Enter');
+    await canvas.node('node4').waitFor();
+    const choose = async (item: string): Promise<void> => {
+      await page.keyboard.press('Shift+F10');
+      const entry = page.getByRole('menuitem', { name: item });
+      await entry.waitFor();
+      await expect
+        .poll(async () => {
+          await page.keyboard.press('ArrowDown');
+          return await entry.and(page.locator(':focus')).count();
+        })
+        .toBe(1);
+      await page.keyboard.press('Enter');
+      await entry.waitFor({ state: 'detached' });
+    };
+    await page.getByTestId('host-docker05').focus();
+    await choose('as a client');
+    await page.getByRole('group', { name: /^node3,/ }).focus();
+    await choose('Make this the bootstrap server');
+    await page.getByTestId('flag-node3').waitFor();
+    await page.getByRole('group', { name: /^node2,/ }).press('Space');
+    await page.getByTestId('palette-bootstrap').press('Enter');
+    expect(placed(await saved(app, file))).toEqual([...SERVERS, 'docker05 client']);
   });
 });
 
@@ -96,7 +159,9 @@ describe('cards', () => {
   });
 
   it('have labels for screen readers', async ({ page }) => {
-    await page.getByRole('group', { name: 'node1, server, bootstrap server, 192.0.2.11' }).waitFor();
+    await page
+      .getByRole('group', { name: 'node1, server, bootstrap server, docker01, 192.0.2.11' })
+      .waitFor();
   });
 });
 

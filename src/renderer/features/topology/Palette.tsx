@@ -1,6 +1,14 @@
 import { Menu } from '@mantine/core';
 import { Crosshair, Flag, Pencil, Plus, Search, SquareDashed, Trash2 } from 'lucide-react';
-import { type DragEvent, type MouseEvent, memo, useDeferredValue, useMemo, useState } from 'react';
+import {
+  type DragEvent,
+  type KeyboardEvent,
+  type MouseEvent,
+  memo,
+  useDeferredValue,
+  useMemo,
+  useState,
+} from 'react';
 import { type HostReach, hostReach } from '../../../shared/live/index.js';
 import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import { msg, plural } from '../../../shared/text/index.js';
@@ -14,14 +22,14 @@ import { useLive } from '../../stores/live.js';
 import { useUi } from '../../stores/ui.js';
 import { Dot, type Tone } from '../../ui/parts.js';
 import { SearchInput } from '../../ui/SearchInput.js';
-import { addItem, goTo, nodeOnHost, placeHost } from './canvas/actions.js';
-import { PointMenu } from './canvas/ContextMenu.js';
+import { choose, goTo, nodeOnHost, placeHost } from './canvas/actions.js';
+import { openMenuByKey, PointMenu } from './canvas/ContextMenu.js';
 import { beginDrag, endDrag, PALETTE, type PaletteItem } from './canvas/drag.js';
 import { RoleMark, ShortName } from './canvas/NodeCard.js';
 import styles from './topology.module.css';
 
 const PALETTE_HELP = {
-  bootstrap: msg`The server that starts first in the classic style; replaces the current bootstrap server`,
+  bootstrap: msg`Marks the server that starts first in the classic style. Drop it on a server, or select a server and click here`,
   server: msg`Stores the cluster’s state and votes in Raft`,
   client: msg`Runs next to services and forwards requests to the servers`,
   datacenter: msg`A network with its own servers and leader`,
@@ -48,7 +56,7 @@ export function Palette({ hosts }: { readonly hosts: boolean }) {
           draggable
           onDragStart={(event: DragEvent) => beginDrag(event.dataTransfer, { kind: 'palette', item })}
           onDragEnd={endDrag}
-          onClick={() => addItem(item)}
+          onClick={() => choose(item)}
           title={say(PALETTE_HELP[item])}
           data-testid={`palette-${item}`}
         >
@@ -74,7 +82,7 @@ function Mark({ item }: { readonly item: PaletteItem }) {
 /** Number of hosts from which the filter field is shown. */
 const FILTER_FROM = 13;
 
-/** Lists the hosts of the document: they can be dragged onto the canvas or onto a card, and opened in the inspector. */
+/** Lists the hosts of the document: they can be dragged onto the canvas, and opened in the inspector. */
 function Inventory() {
   const say = useSay();
   const draft = useDeferredValue(useDocument((state) => state.shown.draft));
@@ -170,13 +178,19 @@ const HostItem = memo(function HostItem({ name, written, index, node, free, onMe
   const address = written === '' ? say(msg`no address yet`) : written;
   const title = say(
     free
-      ? msg`${address} · ${state} · unassigned: drag it onto the canvas or a node`
+      ? msg`${address} · ${state} · unassigned: drag it onto a datacenter, or press Enter`
       : msg`${address} · ${state}`,
   );
   const label = name === '' ? say(msg`no name`) : name;
   const openMenu = (event: MouseEvent): void => {
     event.preventDefault();
     onMenu({ x: event.clientX, y: event.clientY, index, name, free });
+  };
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (event.key === 'Enter' && free && name !== '') {
+      event.preventDefault();
+      placeHost(name);
+    } else openMenuByKey(event);
   };
   return (
     <button
@@ -192,6 +206,7 @@ const HostItem = memo(function HostItem({ name, written, index, node, free, onMe
       onClick={() => useUi.setState({ selection: [{ kind: 'host', host: index }], inspectorOpen: true })}
       onDoubleClick={() => placeHost(name)}
       onContextMenu={openMenu}
+      onKeyDown={onKeyDown}
       title={title}
       data-free={free}
       data-testid={`host-${name}`}

@@ -41,7 +41,7 @@ import { useUi } from '../../../stores/ui.js';
 import { isNarrow } from '../panels.js';
 import styles from '../topology.module.css';
 import { drop } from './actions.js';
-import { ContextMenu, type MenuPosition } from './ContextMenu.js';
+import { ContextMenu, type MenuPosition, openMenuByKey } from './ContextMenu.js';
 import { areaSummary } from './card-text.js';
 import { useCanvasCommands } from './commands.js';
 import { areaTarget, draggedBy, endDrag, targetOf } from './drag.js';
@@ -53,7 +53,7 @@ import { type Direction, labelOf } from './links.js';
 import { NodeCard } from './NodeCard.js';
 import { PaintedCards, Painting } from './Painting.js';
 import { Announcer, useAriaLabels } from './screen-reader.js';
-import { currentAreas, useCanvas, useFollowDocument } from './state.js';
+import { currentAreas, doc, useCanvas, useFollowDocument } from './state.js';
 import { useDetail } from './useDetail.js';
 import { editNode, selectedBy, useFlowNodes, useGraph } from './useFlow.js';
 import { rememberViewport, useCanvasView, viewportOf } from './viewport.js';
@@ -107,7 +107,7 @@ export function Canvas({ tools }: { readonly tools: boolean }) {
     const dragged = draggedBy(event.dataTransfer);
     if (dragged === null || readOnly) return;
     event.preventDefault();
-    setTarget(targetOf(currentAreas(), dragged, placeOf(event)));
+    setTarget(targetOf(doc().model.draft, currentAreas(), dragged, placeOf(event)));
   };
   const onDrop = (event: DragEvent): void => {
     const dragged = draggedBy(event.dataTransfer);
@@ -128,7 +128,9 @@ export function Canvas({ tools }: { readonly tools: boolean }) {
   };
   const onKeyDown = (event: KeyboardEvent): void => {
     // React also bubbles key events from the menus' portals; those are handled by the menus.
-    if (event.key === 'Escape' && event.currentTarget.contains(event.target as Node)) select([]);
+    if (!event.currentTarget.contains(event.target as Node)) return;
+    if (event.key === 'Escape') select([]);
+    else openMenuByKey(event);
   };
   return (
     <section

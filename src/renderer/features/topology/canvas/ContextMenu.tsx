@@ -11,7 +11,7 @@ import {
   Trash2,
   Wand2,
 } from 'lucide-react';
-import { type ReactNode, useEffect, useRef } from 'react';
+import { type KeyboardEvent, type ReactNode, useEffect, useRef } from 'react';
 import type { Position } from '../../../../shared/ipc/index.js';
 import { msg, plural } from '../../../../shared/text/index.js';
 import { runCommand } from '../../../commands/commands.js';
@@ -180,6 +180,17 @@ function CardItems({ data }: { readonly data: CardData }) {
       </Menu.Item>
     </>
   );
+}
+
+/** Opens the context menu of the focused element on Shift+F10, which the browser does not do on macOS. */
+export function openMenuByKey(event: KeyboardEvent): void {
+  if (event.key !== 'F10' || !event.shiftKey || !(event.target instanceof Element)) return;
+  event.preventDefault();
+  // A key press outside of a menu closes it.
+  event.stopPropagation();
+  const { x, y, width, height } = event.target.getBoundingClientRect();
+  const at = { clientX: x + width / 2, clientY: y + height / 2 };
+  event.target.dispatchEvent(new MouseEvent('contextmenu', { bubbles: true, cancelable: true, ...at }));
 }
 
 interface PointMenuProps {

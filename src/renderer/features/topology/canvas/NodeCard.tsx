@@ -6,7 +6,7 @@ import { diagnose } from '../../../commands/doctor.js';
 import { useSay } from '../../../i18n/index.js';
 import { Dot } from '../../../ui/parts.js';
 import styles from './card.module.css';
-import { servicesText, splitName, statusLine } from './card-text.js';
+import { placeOf, servicesText, splitName, statusLine } from './card-text.js';
 import { type Cause, causeText } from './causes.js';
 import { beginDrag, endDrag } from './drag.js';
 import type { CardNode } from './flow.js';
@@ -21,6 +21,8 @@ export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
   const target = useCanvas((state) => state.target === id);
   const { tone, text } = statusLine(data);
   const words = say(text);
+  const place = placeOf(data, say);
+  const where = place.join(' · ');
   const known = !data.stale && data.live !== null;
   const leader = known && data.live?.leader === true;
   return (
@@ -44,7 +46,7 @@ export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
           <ShortName
             className={styles.compactName}
             name={data.name}
-            title={[data.name, data.address, words, data.cause && say(causeText(data.cause))]
+            title={[data.name, where, words, data.cause && say(causeText(data.cause))]
               .filter(Boolean)
               .join(' · ')}
           />
@@ -72,8 +74,9 @@ export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
                 {data.services > 0 && <ServicesMark data={data} />}
                 {data.flag && <BootstrapFlag data={data} />}
               </div>
-              <span className={`mono ${styles.cardAddress}`} title={data.address}>
-                {data.address === '' ? say(msg`no address yet`) : data.address}
+              <span className={styles.cardAddress} title={where}>
+                {place.length > 1 && <ShortName name={`${place[0]} · `} title={where} />}
+                <span className={styles.address}>{place.at(-1)}</span>
               </span>
             </div>
           </div>

@@ -10,7 +10,7 @@ import {
 import { attempt } from '../../../commands/notify.js';
 import { useUi } from '../../../stores/ui.js';
 import { areaIds, areaNear, cardAt, pinned, snap } from './arrange.js';
-import type { Dragged, PaletteItem } from './drag.js';
+import { type Dragged, type PaletteItem, receivingCard } from './drag.js';
 import { CARD } from './layout.js';
 import { addToLayout, currentAreas, doc, idOf, place, useCanvas } from './state.js';
 
@@ -29,7 +29,9 @@ export function goTo(ref: NodeRef, reveal = true): void {
   if (reveal && id !== undefined) useCanvas.getState().show(id);
 }
 
-function insert(node: Parameters<typeof addNode>[1], at: Position | undefined): void {
+function insert(node: Parameters<typeof addNode>[1], dropped: Position | undefined): void {
+  // The place of another card is taken, so the automatic layout finds one.
+  const at = dropped && cardAt(currentAreas(), dropped) === undefined ? dropped : undefined;
   const added = addNode(doc().text, node);
   const area = currentAreas()[added.ref.datacenter];
   const kept = at === undefined || area === undefined ? {} : pinned([area]);
@@ -72,17 +74,9 @@ export function nodeOnHost(host: string): NodeRef | undefined {
   return undefined;
 }
 
-/**
- * Assigns a host: dropped on a card, it becomes the host of that node; elsewhere a new node is created. If the host already has a node,
- * that node is shown instead.
- */
+/** Adds a node on a host. If the host already has a node, that node is shown instead. */
 export function placeHost(host: string, at?: Position, role: 'server' | 'client' = 'server'): void {
   attempt(() => {
-    const card = at === undefined ? undefined : cardAt(currentAreas(), at);
-    if (card !== undefined) {
-      if (card.draft.host !== host) doc().edit((text) => assignHost(text, card.ref, host));
-      return goTo(card.ref, false);
-    }
     const known = nodeOnHost(host);
     if (known !== undefined) return goTo(known);
     insert({ datacenter: datacenterFor(at), role, host }, at);
@@ -98,10 +92,21 @@ export function makeBootstrap(ref: NodeRef): void {
 
 /** Handles an item dropped at a canvas position. */
 export function drop(dragged: Dragged, at: Position): void {
-  if (dragged.kind === 'palette') addItem(dragged.item, at);
+  const card = receivingCard(doc().model.draft, currentAreas(), dragged, at);
+  if (card !== undefined) {
+    if (dragged.kind === 'host')
+      attempt(() => doc().edit((text) => assignHost(text, card.ref, dragged.host)));
+    else makeBootstrap(card.ref);
+    goTo(card.ref, false);
+  } else if (dragged.kind === 'palette') addItem(dragged.item, at);
   else if (dragged.kind === 'host') placeHost(dragged.host, at);
-  else {
-    const card = cardAt(currentAreas(), at);
-    if (card !== undefined && card.ref.datacenter === dragged.ref.datacenter) makeBootstrap(card.ref);
-  }
+}
+
+/** Handles a click or Enter on a palette item. The bootstrap flag moves to the selected server, if there is one. */
+export function choose(item: PaletteItem): void {
+  const [first] = ui().selection;
+  const ref = item === 'bootstrap' && first?.kind === 'node' ? first : undefined;
+  if (ref && doc().model.draft.datacenters[ref.datacenter]?.nodes[ref.node]?.role === 'server')
+    makeBootstrap(ref);
+  else addItem(item);
 }

@@ -188,6 +188,14 @@ export function servicesText({ services, servicesHealth, stale }: CardData, say:
   return servicesHealth === null || stale ? count : say(msg`${count}, ${CHECK_LABELS[servicesHealth]}`);
 }
 
+/** Returns where a node runs: its host, unless that name says nothing new, and its address. */
+export function placeOf({ name, host = '', address }: CardData, say: Say): string[] {
+  return [
+    ...(['', name, address].includes(host) ? [] : [host]),
+    address === '' ? say(msg`no address yet`) : address,
+  ];
+}
+
 function cardName(data: CardData, say: Say): string {
   const { live, doing } = data;
   const line = statusLine(data);
@@ -205,7 +213,7 @@ function cardName(data: CardData, say: Say): string {
     ...(data.serviceNames === '' ? [] : [data.serviceNames]),
     ...(data.cause === undefined ? [] : [say(causeText(data.cause))]),
     ...(data.errors > 0 ? [say(msg`has problems`)] : []),
-    data.address === '' ? say(msg`no address yet`) : data.address,
+    ...placeOf(data, say),
   ];
   return parts.join(', ');
 }

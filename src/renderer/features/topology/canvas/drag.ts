@@ -1,6 +1,6 @@
 /** Drag and drop from palette, inventory and cards onto the canvas, and moving cards and datacenters on it. */
 import type { Layout, Position } from '../../../../shared/ipc/index.js';
-import { moveNodes, type NodeRef } from '../../../../shared/topology/index.js';
+import { type Draft, freeHosts, moveNodes, type NodeRef } from '../../../../shared/topology/index.js';
 import { attempt } from '../../../commands/notify.js';
 import {
   areaAt,
@@ -42,21 +42,47 @@ export function endDrag(): void {
 export const draggedBy = (transfer: DataTransfer): Dragged | null =>
   transfer.types.includes(TYPE) ? current : null;
 
-/** Returns the id of the card or area that would receive the dragged item; null if there is none or a new one would be created. Pure. */
-export function targetOf(areas: readonly PlacedArea[], dragged: Dragged, at: Position): string | null {
+/** Returns the card at a position if the dragged item changes that node instead of adding one. Pure. */
+export function receivingCard(
+  draft: Draft,
+  areas: readonly PlacedArea[],
+  dragged: Dragged,
+  at: Position,
+): PlacedNode | undefined {
   const card = cardAt(areas, at);
+  if (card === undefined) return undefined;
+  const { role, host } = card.draft;
   switch (dragged.kind) {
     case 'flag':
-      return card?.draft.role === 'server' &&
+      return role === 'server' &&
         card.ref.datacenter === dragged.ref.datacenter &&
         card.ref.node !== dragged.ref.node
-        ? card.id
-        : null;
-    case 'host':
-      return (card ?? areaNear(areas, at))?.id ?? null;
+        ? card
+        : undefined;
+    case 'host': {
+      // Cards can fill their datacenter, so a drop never replaces a host that has an address.
+      const isWaiting = !draft.hosts.find(({ name }) => name === host)?.address;
+      return isWaiting && freeHosts(draft).includes(dragged.host) ? card : undefined;
+    }
     case 'palette':
-      return dragged.item === 'datacenter' ? null : (areaNear(areas, at)?.id ?? null);
+      return dragged.item === 'bootstrap' && role === 'server' ? card : undefined;
   }
+}
+
+/** Returns the id of the card or area that would receive the dragged item; null if there is none or a new one would be created. Pure. */
+export function targetOf(
+  draft: Draft,
+  areas: readonly PlacedArea[],
+  dragged: Dragged,
+  at: Position,
+): string | null {
+  const card = receivingCard(draft, areas, dragged, at);
+  if (card !== undefined) return card.id;
+  const isNode =
+    dragged.kind === 'host'
+      ? freeHosts(draft).includes(dragged.host)
+      : dragged.kind === 'palette' && dragged.item !== 'datacenter';
+  return isNode ? (areaNear(areas, at)?.id ?? null) : null;
 }
 
 /**

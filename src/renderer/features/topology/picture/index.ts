@@ -5,7 +5,7 @@ import { msg } from '../../../../shared/text/index.js';
 import type { DocumentModel } from '../../../../shared/topology/index.js';
 import { type Say, sayNow } from '../../../i18n/index.js';
 import { arrange, type PlacedArea } from '../canvas/arrange.js';
-import { areaSummary, statusLine } from '../canvas/card-text.js';
+import { areaSummary, placeOf, statusLine } from '../canvas/card-text.js';
 import { arc, type Box, straight } from '../canvas/geometry.js';
 import { areaDataOf, type CardData, cardOf, ghostsOf, heightWith, type View } from '../canvas/graph.js';
 import { CARD, type Size } from '../canvas/layout.js';
@@ -54,7 +54,7 @@ ${text(27, height / 2 + 4, data.name, { size: 12, fill: c.text, width: width - 3
   return `<rect width="${width}" height="${height}" rx="12" fill="${fill}" ${border} stroke-width="1.5"/>
 ${roleMark(12, 14, c, data.role === 'client')}
 ${text(50, 26, data.name === '' ? say(msg`no name`) : data.name, { size: 13.5, weight: 650, fill: gone ? c.muted : c.text, width: width - 62 - marks, name: true })}
-${text(50, 43, data.address === '' ? say(msg`no address yet`) : data.address, { size: 11.5, mono: true, fill: c.muted, width: width - 60 })}
+${text(50, 43, placeOf(data, say).join(' · '), { size: 11, fill: c.muted, width: width - 54 })}
 ${data.flag ? flag(width - 24 - (leader ? 24 : 0), 10, c) : ''}
 ${leader ? crown(width - 27, 10, c) : ''}
 <path d="M 12 ${height - 29} H ${width - 12}" stroke="${c.line}"/>
