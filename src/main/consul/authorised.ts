@@ -59,7 +59,7 @@ function bearingConnection(
       return { ...(await connection.http(withoutToken(request))), tokenSent: false };
     },
     async httpStream(request, body) {
-      const secret = await token(connection);
+      const secret = request.anonymous === true ? null : await token(connection);
       return await connection.httpStream(secret === null ? request : bearer(request, secret), body);
     },
   };

@@ -14,6 +14,7 @@ export const consulUiChannels = {
     }),
   ).answers<ConsulUiState>(),
   'consul-ui:hide': ask(nothing),
+  'consul-ui:dismiss': ask(nothing),
   'consul-ui:bounds': ask(z.strictObject({ bounds })),
   'consul-ui:go': ask(z.enum(['back', 'forward', 'reload', 'home'])),
   'consul-ui:open-in-browser': ask(nothing),

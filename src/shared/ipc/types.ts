@@ -271,6 +271,8 @@ export interface ConsulUiState {
   readonly node: string | null;
   /** ISO 8601: end of the period in which write requests are allowed; null: read-only. */
   readonly changesUntil: string | null;
+  /** Why Raftyard has refused a request of the page. */
+  readonly refusal?: Message;
   readonly error?: ErrorEnvelope;
 }
 

@@ -41,7 +41,7 @@ describe('a request from the Consul UI', () => {
     expect(asked(`x://${HOST}/v1/internal/acl/authorize?dc=dc1`, 'POST')).toHaveProperty('pass');
   });
 
-  it('can neither read the injected token nor supply its own, even with write access', () => {
+  it('can neither read the injected token nor supply one in the query, even with write access', () => {
     const kinds = (path: string, method = 'GET') =>
       [false, true].map((changes) =>
         checkRequest({ url: `x://${HOST}${path}`, method, headers: [] }, HOST, changes),
@@ -94,11 +94,11 @@ describe('a request from the Consul UI', () => {
     expect(asked('nonsense')).toMatchObject({ refuse: 400 });
   });
 
-  it('is forwarded without cookies, tokens, origin or browser headers', () => {
+  it('is forwarded without cookies, authorization, origin or browser headers', () => {
     const verdict = asked(`x://${HOST}/ui/`, 'GET', [
       ['Cookie', 'a=b'],
       ['Origin', 'x'],
-      ['X-Consul-Token', 't'],
+      ['X-Consul-Token', ''],
       ['Sec-Fetch-Mode', 'cors'],
       ['Proxy-Authorization', 'x'],
       ['Authorization', 'Bearer t'],
@@ -255,13 +255,14 @@ describe('server selection', () => {
   const read: Upstream = { method: 'GET', path: '/ui/', headers: {} };
 
   /** Fake hosts, some unreachable; records the order in which they are tried. */
-  function pool(dead: ReadonlySet<string>) {
+  function pool(dead: ReadonlySet<string>, stranger = '') {
     const order: string[] = [];
     let held = 0;
     const connector: HostConnector = {
       connect: (host) => {
         held += 1;
         const connection = {
+          host,
           httpStream: () => {
             order.push(host.name);
             return dead.has(host.name)
@@ -279,7 +280,12 @@ describe('server selection', () => {
       close: () => Promise.resolve(),
     };
     const answered: string[] = [];
-    const made = new ServerPool(connector, serversOf(topology), (server) => answered.push(server.node.name));
+    const made = new ServerPool(
+      connector,
+      serversOf(topology),
+      (server) => answered.push(server.node.name),
+      async ({ host }) => host.name !== stranger,
+    );
     return { made, order, answered, held: () => held };
   }
   const { signal } = new AbortController();
@@ -296,6 +302,13 @@ describe('server selection', () => {
     expect(held()).toBe(1);
     made.close();
     expect(held()).toBe(0);
+  });
+
+  it('sends the user’s token only to servers that may have it', async () => {
+    const { made, order } = pool(new Set(), 'docker01');
+    await made.ask(read, signal);
+    await made.ask({ ...read, anonymous: true }, signal);
+    expect(order).toEqual(['docker01', 'docker02']);
   });
 
   it('does not retry a write on another server', async () => {

@@ -25,7 +25,7 @@ const READ = [
 ];
 /** POST requests without side effects: the UI queries its permissions. */
 const HARMLESS_POST = ['internal/acl/authorize'];
-/** Paths that may be changed while changes are allowed. ACLs are excluded: `acl/token/self` returns the token itself. */
+/** Paths that may be changed while changes are allowed. */
 const CHANGE = [
   'catalog/deregister',
   'connect/intentions',
@@ -36,6 +36,24 @@ const CHANGE = [
   'peering/*',
   'session/destroy/*',
 ];
+
+const UUID = '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}';
+const ACL_READ = new RegExp(
+  `^/v1/acl/(tokens|policies|roles|auth-methods|binding-rules|auth-method/[\\w-]+|token/self|(token|policy|role)/${UUID})$`,
+);
+const ACL_CHANGE = new RegExp(`^/v1/acl/(token|policy|role)(?:/(${UUID})(?:/clone)?)?$`);
+
+export interface AclChange {
+  readonly type: 'token' | 'policy' | 'role';
+  /** Undefined for a new object. */
+  readonly id: string | undefined;
+}
+
+/** Returns the ACL object that a write request to a path names; undefined if it names none. @param path without query */
+export function aclChangeOf(path: string): AclChange | undefined {
+  const [, type, id] = ACL_CHANGE.exec(path) ?? [];
+  return type === 'token' || type === 'policy' || type === 'role' ? { type, id } : undefined;
+}
 
 /** Returns the decoded path, as agents interpret it; null if it has a `.` or `..` segment or cannot be decoded. */
 function decoded(path: string): string | null {
@@ -56,6 +74,12 @@ export function kindOf(method: string, path: string): 'read' | 'change' | 'none'
   if (plain === null) return 'none';
   const reads = method === 'GET' || method === 'HEAD';
   if (/^\/ui(\/|$)/.test(plain)) return reads ? 'read' : 'none';
+  // Matched as sent, so that no other spelling of a path gets past the checks of ACL requests.
+  if (path.startsWith('/v1/acl/')) {
+    if (reads) return ACL_READ.test(path) ? 'read' : 'none';
+    const changes = method === 'POST' ? path === '/v1/acl/logout' : aclChangeOf(path) !== undefined;
+    return changes ? 'change' : 'none';
+  }
   const among = (list: readonly string[]): boolean =>
     list.some((entry) =>
       entry.endsWith('/*') ? plain.startsWith(`/v1/${entry.slice(0, -1)}`) : plain === `/v1/${entry}`,

@@ -5,7 +5,7 @@ import { type BrowserWindow, dialog, type Session, session, shell, WebContentsVi
 import { READ_TOKEN, WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { toEnvelope } from '../../../shared/errors.js';
 import type { Bounds, ConsulUiState } from '../../../shared/ipc/index.js';
-import { format, type Language, msg, type Text } from '../../../shared/text/index.js';
+import { format, type Language, type Message, msg, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations, ClusterSecrets } from '../../cluster/index.js';
 import { tokenSourceForHolders } from '../../cluster/secrets/tokens.js';
@@ -18,7 +18,8 @@ import { write } from '../log.js';
 import { CONSUL_SCHEME } from '../page.js';
 import { denyPermissions } from '../security.js';
 import { errorPage } from './error-page.js';
-import { answerHeaders, checkRequest, hasBody, pageHost } from './request.js';
+import { ownAclRefusal } from './own-acls.js';
+import { answerHeaders, checkRequest, hasBody, LOG_IN, pageHost } from './request.js';
 import { type Server, ServerPool, serversOf } from './servers.js';
 import { mayOpenTunnel, Tunnel } from './tunnel.js';
 
@@ -56,6 +57,7 @@ export class ConsulUi {
   readonly #deps: ConsulUiDeps;
   #cluster: Cluster | null = null;
   #node: string | null = null;
+  #refusal: Message | undefined;
   readonly #changes = new Changes(() => this.#sendState());
   readonly #sessions = new Set<string>();
 
@@ -101,9 +103,12 @@ export class ConsulUi {
   hide(): void {
     const window = this.#deps.window;
     if (this.#cluster === null) return;
-    this.#cluster.view.setVisible(false);
+    const { view } = this.#cluster;
     try {
-      window().contentView.removeChildView(this.#cluster.view);
+      // A removed view would keep the keyboard.
+      if (view.webContents.isFocused()) window().webContents.focus();
+      view.setVisible(false);
+      window().contentView.removeChildView(view);
     } catch {
       // The window is closed, and the view with it.
     }
@@ -112,6 +117,7 @@ export class ConsulUi {
   go(where: 'back' | 'forward' | 'reload' | 'home'): void {
     const contents = this.#cluster?.view.webContents;
     if (contents === undefined) return;
+    this.explain(undefined);
     if (where === 'back') contents.navigationHistory.goBack();
     else if (where === 'forward') contents.navigationHistory.goForward();
     else if (where === 'reload') contents.reload();
@@ -141,6 +147,13 @@ export class ConsulUi {
   changes(allow: boolean): void {
     if (allow && this.#cluster !== null) this.#changes.allow();
     else this.#changes.forbid();
+    this.#refusal = undefined;
+    this.#sendState();
+  }
+
+  /** Shows why a request was refused, because the page shows only a status; undefined removes the reason. */
+  explain(refusal: Message | undefined): void {
+    this.#refusal = refusal;
     this.#sendState();
   }
 
@@ -172,7 +185,12 @@ export class ConsulUi {
       connector,
       tokenSourceForHolders(() => tokens.of, token),
     );
-    const pool = new ServerPool(asking, serversOf(topology, wanted), (server) => this.#answeredBy(server));
+    const pool = new ServerPool(
+      asking,
+      serversOf(topology, wanted),
+      (server) => this.#answeredBy(server),
+      async (connection) => tokens.read === null || (await tokens.of?.heldBy(connection)) === true,
+    );
     const view = new WebContentsView({
       webPreferences: {
         session: this.#sessionOf(host),
@@ -214,6 +232,8 @@ export class ConsulUi {
   /** Loads the page once its token is known; the page itself never receives it. */
   async #unlock(topology: Topology): Promise<void> {
     await this.#learn((of) => this.#deps.cluster.secrets.forQueries(of));
+    // A login must not carry over to other hosts or another address.
+    await this.#sessionOf(pageHost(topology.id)).clearStorageData();
     const { view, id } = this.#cluster ?? {};
     if (id === topology.id && view !== undefined && !view.webContents.isDestroyed())
       await view.webContents.loadURL(this.#home()).catch(() => undefined);
@@ -241,9 +261,22 @@ export class ConsulUi {
     if (cluster === null) return new Response('closed', { status: 410 });
     const mayChange = this.#changes.until !== null && cluster.target === targetOf(cluster.topology);
     const verdict = checkRequest(request, cluster.host, mayChange);
-    if ('refuse' in verdict) return new Response(this.#say(verdict.why), { status: verdict.refuse });
+    const refuse = (status: number, why: Message): Response => {
+      if (status === 403 && cluster === this.#cluster) this.explain(why);
+      return new Response(this.#say(why), { status });
+    };
+    if ('refuse' in verdict) return refuse(verdict.refuse, verdict.why);
     try {
       const body = verdict.pass.method === 'GET' ? undefined : await request.text();
+      const { of: secrets } = cluster.tokens;
+      const why = await ownAclRefusal(verdict.pass, body ?? '', {
+        ask: (read) => cluster.pool.ask(read, request.signal),
+        isStored: (secret) => secrets?.names.some((name) => secrets.token(name) === secret) === true,
+      });
+      if (why !== undefined) return refuse(403, why);
+      const { method, anonymous } = verdict.pass;
+      if (method === 'PUT' || method === 'DELETE' || (anonymous && this.#refusal === LOG_IN))
+        this.explain(undefined);
       const answer = await cluster.pool.ask(
         { ...verdict.pass, ...(body === undefined ? {} : { body }) },
         request.signal,
@@ -315,6 +348,7 @@ export class ConsulUi {
       canGoForward: contents.navigationHistory.canGoForward(),
       node: this.#node,
       changesUntil: until === null ? null : new Date(until).toISOString(),
+      ...(this.#refusal && { refusal: this.#refusal }),
     };
   }
 
@@ -339,6 +373,9 @@ export function consulUiHandlers(ui: ConsulUi) {
     },
     'consul-ui:go': (where) => {
       ui.go(where);
+    },
+    'consul-ui:dismiss': () => {
+      ui.explain(undefined);
     },
     'consul-ui:changes': ({ allow }) => {
       ui.changes(allow);

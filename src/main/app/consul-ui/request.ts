@@ -1,10 +1,10 @@
 /** Filters the page's requests to the agent, and the agent's responses to the page. Pure. */
 
-import { API_PORT } from '../../../shared/consul/index.js';
+import { API_PORT, TOKEN_HEADER } from '../../../shared/consul/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { kindOf, withoutToken } from './allowed.js';
 
-/** Forwarded request headers. Others concern only the browser, or would reveal an origin or a token to the agent. */
+/** Forwarded request headers. Others concern only the browser, or would reveal an origin to the agent. */
 const PASSED_REQUEST = new Set(['accept', 'content-type', 'if-modified-since', 'if-none-match']);
 /**
  * Forwarded response headers. Others could affect the browser beyond the page: cookies, `Refresh`, `Clear-Site-Data`,
@@ -32,9 +32,13 @@ export interface Upstream {
   /** Including the query; always below /ui or /v1. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
+  /** Set if the request carries the user's token, so that Raftyard adds none. */
+  readonly anonymous?: true;
 }
 
 export type Verdict = { readonly pass: Upstream } | { readonly refuse: number; readonly why: Message };
+
+export const LOG_IN = msg`Raftyard does not use its own token for ACLs. Choose “Log in” in the Consul UI, and enter a token that may manage them.`;
 
 const METHODS = new Set(['GET', 'HEAD', 'POST', 'PUT', 'DELETE']);
 
@@ -68,8 +72,18 @@ export function checkRequest(
   const headers = [...request.headers].map(([name, value]) => [name.toLowerCase(), value] as const);
   // A service worker would stay in the browser and affect the next program that uses this port.
   if (kind === 'none' || headers.some(([name]) => name === 'service-worker'))
-    return { refuse: 403, why: msg`the Consul UI does not send this request` };
-  if (kind === 'change' && !changes) return { refuse: 403, why: msg`the Consul UI is read-only here` };
+    return { refuse: 403, why: msg`Raftyard does not forward this request: ${method} ${path}` };
+  // The UI sends an empty header until the user logs in.
+  const token = headers.find(([name]) => name === TOKEN_HEADER)?.[1].trim() ?? '';
+  if (!/^[!-~]*$/.test(token))
+    return { refuse: 403, why: msg`A token cannot contain spaces or characters that are not ASCII.` };
+  // Without a token, the agent would use its default token, which `acl/token/self` reveals.
+  if (token === '' && path.startsWith('/v1/acl/')) return { refuse: 403, why: LOG_IN };
+  if (kind === 'change' && !changes)
+    return {
+      refuse: 403,
+      why: msg`Nothing was changed: the Consul UI is read-only until you choose “Allow changes” in Raftyard’s tab.`,
+    };
   return {
     pass: {
       method: method === 'HEAD' ? 'GET' : (method as Upstream['method']),
@@ -78,7 +92,9 @@ export function checkRequest(
         ...Object.fromEntries(headers.filter(([name]) => PASSED_REQUEST.has(name))),
         host: `127.0.0.1:${API_PORT}`,
         'accept-encoding': 'identity',
+        ...(token === '' ? {} : { [TOKEN_HEADER]: token }),
       },
+      ...(token === '' ? {} : { anonymous: true }),
     },
   };
 }

@@ -6,7 +6,7 @@ import { msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import { routesOf } from '../../cluster/access/index.js';
 import { apiEndpoint } from '../../consul/client.js';
-import type { HostConnector, HostLease } from '../../host/types.js';
+import type { HostConnection, HostConnector, HostLease } from '../../host/types.js';
 import type { Upstream } from './request.js';
 
 /** A server of the document with its host, or the document's address. */
@@ -39,8 +39,16 @@ export class ServerPool {
   #order: readonly Server[];
   #lease: { readonly server: Server; readonly lease: HostLease } | null = null;
   readonly #onServer: (server: Server) => void;
+  readonly #mayGetLogin: (connection: HostConnection) => Promise<boolean>;
 
-  constructor(connector: HostConnector, servers: readonly Server[], onServer: (server: Server) => void) {
+  /** @param mayGetLogin returns whether a server may receive the token that the user has entered */
+  constructor(
+    connector: HostConnector,
+    servers: readonly Server[],
+    onServer: (server: Server) => void,
+    mayGetLogin: (connection: HostConnection) => Promise<boolean> = async () => true,
+  ) {
+    this.#mayGetLogin = mayGetLogin;
     this.#connector = connector;
     this.#order = servers;
     this.#onServer = onServer;
@@ -66,6 +74,12 @@ export class ServerPool {
       tried.add(name);
       try {
         const { connection } = await this.#hold(server);
+        if (request.anonymous === true && !(await this.#mayGetLogin(connection)))
+          throw new RaftyardError(
+            'blocked',
+            msg`your token is not sent to a host that does not have the cluster’s secrets`,
+            { host: server.host.name },
+          );
         const answer = await connection.httpStream({
           ...request,
           ...apiEndpoint(server.host),

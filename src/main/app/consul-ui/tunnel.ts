@@ -10,6 +10,7 @@ import {
   type ServerResponse,
 } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
+import { text as readText } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { toEnvelope } from '../../../shared/errors.js';
 import { english, msg, type Text } from '../../../shared/text/index.js';
@@ -212,7 +213,9 @@ export class Tunnel {
     const abort = new AbortController();
     response.once('close', () => abort.abort());
     try {
-      const answer = await this.#ask(verdict.pass, abort.signal);
+      // The UI asks for its permissions with a POST.
+      const body = verdict.pass.method === 'GET' ? {} : { body: await readText(request) };
+      const answer = await this.#ask({ ...verdict.pass, ...body }, abort.signal);
       response.writeHead(answer.statusCode ?? 502, Object.fromEntries(answerHeaders(answer.headers)));
       if (hasBody(answer.statusCode ?? 502)) await pipeline(answer, response);
       else response.end();

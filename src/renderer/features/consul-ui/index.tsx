@@ -1,5 +1,5 @@
 import { Button, Select } from '@mantine/core';
-import { ArrowLeft, ArrowRight, ExternalLink, House, PanelsTopLeft, RotateCw } from 'lucide-react';
+import { ArrowLeft, ArrowRight, ExternalLink, House, PanelsTopLeft, RotateCw, X } from 'lucide-react';
 import { useCallback, useEffect, useState } from 'react';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
 import type { Bounds, ConsulUiState } from '../../../shared/ipc/index.js';
@@ -27,7 +27,12 @@ export function ConsulUiView() {
   const topology = useDocument(validTopology);
   const absent = useLive((state) => clusterPresence(state) === 'absent');
   const [node, setNode] = useState<string | null>(null);
-  const { place, state, error, retry } = useConsulUi(topology !== undefined && !absent, node);
+  const [choosing, setChoosing] = useState(false);
+  const dialog = useUi((ui) => ui.dialog !== null);
+  const asked = useQuestions((questions) => questions.queue.length > 0);
+  // Native views paint above the page.
+  const covered = dialog || asked || choosing;
+  const { place, state, error, retry } = useConsulUi(topology !== undefined && !absent && !covered, node);
   // The page finds another server only with its next request.
   const serving = useLive(({ liveState }) =>
     liveState?.datacenters.some(({ nodes }) =>
@@ -78,6 +83,8 @@ export function ConsulUiView() {
             className={styles.server}
             value={node ?? 'auto'}
             onChange={(value) => setNode(value === 'auto' ? null : value)}
+            onDropdownOpen={() => setChoosing(true)}
+            onDropdownClose={() => setChoosing(false)}
             data={[
               {
                 value: 'auto',
@@ -99,6 +106,16 @@ export function ConsulUiView() {
           <ExternalLink size={16} />
         </IconButton>
       </div>
+      <div role="status">
+        {state?.refusal !== undefined && (
+          <div className={styles.refusal} data-testid="consul-ui-refusal">
+            <p>{say(state.refusal)}</p>
+            <IconButton label={msg`Close`} onClick={() => call('consul-ui:dismiss').catch(notifyError)}>
+              <X size={16} />
+            </IconButton>
+          </div>
+        )}
+      </div>
       <div className={styles.place} ref={place} data-testid="consul-ui-place">
         {error !== null ? (
           <div className={styles.error}>
@@ -107,7 +124,9 @@ export function ConsulUiView() {
             </ErrorNote>
           </div>
         ) : (
-          <p className="muted">{say(msg`Connecting…`)}</p>
+          <p className="muted">
+            {say(covered ? msg`The Consul UI is hidden while a menu or dialog is open.` : msg`Connecting…`)}
+          </p>
         )}
       </div>
     </div>
@@ -134,8 +153,7 @@ interface ConsulUi {
 }
 
 /**
- * Keeps the native view positioned over an element while that element is mounted. Native views paint above the page, so the view is hidden
- * while a dialog or a question is open.
+ * Keeps the native view positioned over an element while that element is mounted and the view is enabled.
  *
  * @param wanted `datacenter/node`, or null for any server that responds
  */
@@ -144,13 +162,10 @@ function useConsulUi(enabled: boolean, wanted: string | null): ConsulUi {
   const [state, setState] = useState<ConsulUiState | null>(null);
   const [error, setError] = useState<ErrorEnvelope | null>(null);
   const [round, setRound] = useState(0);
-  const dialog = useUi((ui) => ui.dialog !== null);
-  const asked = useQuestions((questions) => questions.queue.length > 0);
-  const covered = dialog || asked;
   useEffect(() => listen('consul-ui:state', setState), []);
   useEffect(() => {
     // Incrementing `round` retries after an error.
-    if (element === null || !enabled || covered || round < 0) return;
+    if (element === null || !enabled || round < 0) return;
     const [datacenter, node] = wanted?.split('/') ?? [];
     let gone = false;
     setError(null);
@@ -173,7 +188,7 @@ function useConsulUi(enabled: boolean, wanted: string | null): ConsulUi {
       observer.disconnect();
       void call('consul-ui:hide');
     };
-  }, [element, enabled, covered, wanted, round]);
+  }, [element, enabled, wanted, round]);
   const retry = useCallback(() => setRound((n) => n + 1), []);
   return { place, state, error: error ?? state?.error ?? null, retry };
 }
