@@ -1,0 +1,217 @@
+/** A table that renders only the rows in view, so that its length does not matter. */
+import { Checkbox } from '@mantine/core';
+import { useVirtualizer } from '@tanstack/react-virtual';
+import { type KeyboardEvent, type MouseEvent, type ReactNode, useId, useMemo, useRef, useState } from 'react';
+import { msg } from '../../shared/text/index.js';
+import { useSay } from '../i18n/index.js';
+import classes from './virtual-table.module.css';
+
+export interface Column<Row> {
+  readonly id: string;
+  readonly header: ReactNode;
+  /** A CSS grid track that does not depend on the content, such as `90px` or `minmax(0, 2fr)`. */
+  readonly width: string;
+  cell(row: Row): ReactNode;
+}
+
+export interface Selection<Row> {
+  /** The keys of the selected rows. Keys of rows that are not in the table are left as they are. */
+  readonly keys: ReadonlySet<string>;
+  onChange(keys: ReadonlySet<string>): void;
+  /** The name of a row in the label of its checkbox. */
+  nameOf(row: Row): string;
+  /** By default every row can be selected. */
+  isSelectable?(row: Row): boolean;
+  /** The keys that a row stands for, if it selects a group. By default its own key. */
+  keysOf?(row: Row): readonly string[];
+}
+
+interface VirtualTableProps<Row> {
+  readonly label: string;
+  readonly rows: readonly Row[];
+  readonly columns: readonly Column<Row>[];
+  rowKey(row: Row): string;
+  /** Adds a column of checkboxes. Memoize it for long tables. */
+  readonly selection?: Selection<Row> | undefined;
+  /** The key of the row that is open elsewhere on the page. */
+  readonly currentKey?: string | undefined;
+  /** Called for a click on a row and for Enter. */
+  onActivate?(row: Row): void;
+  /** Receives the keys that the table does not handle, with the row under the cursor. */
+  onRowKeyDown?(row: Row, event: KeyboardEvent): void;
+  rowAttributes?(row: Row): Readonly<Record<`data-${string}`, string | undefined>>;
+  readonly testId?: string;
+}
+
+const ROW_HEIGHT = 34;
+const CONTROLS = 'a, button, input, label, select, textarea';
+
+/**
+ * Fills the height that its flex parent leaves. It is one tab stop: the arrow keys, Home, End and the page keys
+ * move the cursor, Enter activates, Space selects, Shift extends the selection and Ctrl+A selects all.
+ */
+export function VirtualTable<Row>(props: VirtualTableProps<Row>) {
+  const { label, rows, columns, rowKey, selection, currentKey, onActivate, onRowKeyDown, rowAttributes } =
+    props;
+  const say = useSay();
+  const id = useId();
+  const table = useRef<HTMLTableElement>(null);
+  const virtual = useVirtualizer({
+    count: rows.length,
+    getScrollElement: () => table.current,
+    estimateSize: () => ROW_HEIGHT,
+    overscan: 6,
+    // The header covers the first row's height of the scrolled area.
+    scrollMargin: ROW_HEIGHT,
+    scrollPaddingStart: ROW_HEIGHT,
+  });
+  // The cursor follows its row when the order changes, and keeps its position when the row disappears.
+  const [mark, setMark] = useState<{ readonly key?: string; readonly index: number }>({ index: 0 });
+  const cursor = useMemo(() => {
+    const found = mark.key === undefined ? -1 : rows.findIndex((row) => rowKey(row) === mark.key);
+    return found >= 0 ? found : Math.min(mark.index, rows.length - 1);
+  }, [rows, rowKey, mark]);
+
+  const keysOf = (row: Row): readonly string[] =>
+    !selection || selection.isSelectable?.(row) === false ? [] : (selection.keysOf?.(row) ?? [rowKey(row)]);
+  const stateOf = (some: readonly Row[]) => {
+    const keys = selection?.keys;
+    const isAny = !!keys?.size && some.some((row) => keysOf(row).some((key) => keys.has(key)));
+    const checked = isAny && some.every((row) => keysOf(row).every((key) => keys.has(key)));
+    return { checked, indeterminate: isAny && !checked };
+  };
+  const select = (some: readonly Row[], isOn: boolean) => {
+    if (!selection) return;
+    const keys = new Set(selection.keys);
+    for (const key of some.flatMap(keysOf)) {
+      if (isOn) keys.add(key);
+      else keys.delete(key);
+    }
+    selection.onChange(keys);
+  };
+  const fromCursor = (index: number) => rows.slice(Math.min(cursor, index), Math.max(cursor, index) + 1);
+  const moveTo = (index: number) => {
+    const row = rows[index];
+    if (row === undefined) return;
+    setMark({ key: rowKey(row), index });
+    virtual.scrollToIndex(index);
+  };
+
+  const onKeyDown = (event: KeyboardEvent) => {
+    const row = rows[cursor];
+    if (row === undefined || event.target !== event.currentTarget) return;
+    const page = Math.max(1, Math.floor(event.currentTarget.clientHeight / ROW_HEIGHT) - 2);
+    const targets: Readonly<Record<string, number>> = {
+      ArrowDown: cursor + 1,
+      ArrowUp: cursor - 1,
+      PageDown: cursor + page,
+      PageUp: cursor - page,
+      Home: 0,
+      End: rows.length - 1,
+    };
+    const target = targets[event.key];
+    const hasModifier = event.ctrlKey || event.metaKey;
+    if (target !== undefined && !event.altKey) {
+      const index = Math.max(0, Math.min(target, rows.length - 1));
+      if (event.shiftKey) select(fromCursor(index), true);
+      moveTo(index);
+    } else if (event.key === 'Enter' && !hasModifier) {
+      moveTo(cursor);
+      onActivate?.(row);
+    } else if (event.key === ' ' && selection) select([row], !stateOf([row]).checked);
+    else if (event.key.toLowerCase() === 'a' && hasModifier && selection) select(rows, true);
+    else return onRowKeyDown?.(row, event);
+    event.preventDefault();
+  };
+  const onClick = (event: MouseEvent, row: Row, index: number) => {
+    if (event.target instanceof Element && event.target.closest(CONTROLS)) return;
+    moveTo(index);
+    onActivate?.(row);
+  };
+
+  const items = virtual.getVirtualItems();
+  const gridTemplateColumns = [...(selection ? ['36px'] : []), ...columns.map(({ width }) => width)].join(
+    ' ',
+  );
+  const all = stateOf(rows);
+  return (
+    <table
+      ref={table}
+      // biome-ignore lint/a11y/noNoninteractiveElementToInteractiveRole: ARIA in HTML allows a table to be a grid
+      role="grid"
+      tabIndex={0}
+      className={classes.table}
+      aria-label={label}
+      aria-rowcount={rows.length + 1}
+      aria-multiselectable={selection ? true : undefined}
+      aria-activedescendant={items.some(({ index }) => index === cursor) ? `${id}-${cursor}` : undefined}
+      onKeyDown={onKeyDown}
+      data-testid={props.testId}
+    >
+      <thead>
+        <tr aria-rowindex={1} style={{ gridTemplateColumns, height: ROW_HEIGHT }}>
+          {selection && (
+            <th scope="col">
+              <Checkbox
+                size="xs"
+                aria-label={say(msg`Select all`)}
+                {...all}
+                onChange={() => select(rows, !all.checked)}
+              />
+            </th>
+          )}
+          {columns.map((column) => (
+            <th key={column.id} scope="col">
+              {column.header}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody style={{ height: rows.length * ROW_HEIGHT }}>
+        {items.map(({ index }) => {
+          const row = rows[index];
+          if (row === undefined) return null;
+          const key = rowKey(row);
+          const state = stateOf([row]);
+          return (
+            <tr
+              key={key}
+              id={`${id}-${index}`}
+              aria-rowindex={index + 2}
+              aria-selected={selection ? state.checked : undefined}
+              aria-current={key === currentKey || undefined}
+              data-cursor={index === cursor || undefined}
+              style={{ gridTemplateColumns, height: ROW_HEIGHT, top: index * ROW_HEIGHT }}
+              onClick={(event) => onClick(event, row, index)}
+              {...rowAttributes?.(row)}
+            >
+              {selection && (
+                <td>
+                  {keysOf(row).length > 0 && (
+                    <Checkbox
+                      size="xs"
+                      tabIndex={-1}
+                      aria-label={say(msg`Select ${selection.nameOf(row)}`)}
+                      {...state}
+                      onChange={({ nativeEvent }) => {
+                        const isRange = 'shiftKey' in nativeEvent && nativeEvent.shiftKey === true;
+                        select(isRange ? fromCursor(index) : [row], !state.checked);
+                        moveTo(index);
+                        table.current?.focus();
+                      }}
+                    />
+                  )}
+                </td>
+              )}
+              {columns.map((column) => (
+                <td key={column.id} data-column={column.id}>
+                  {column.cell(row)}
+                </td>
+              ))}
+            </tr>
+          );
+        })}
+      </tbody>
+    </table>
+  );
+}
