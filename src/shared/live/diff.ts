@@ -55,6 +55,7 @@ interface Check {
   readonly service?: string;
   readonly check: string;
   readonly status: string;
+  readonly output: string;
 }
 
 /** Returns every check by a unique key, except `serfHealth`, which repeats the member status, and maintenance checks. */
@@ -63,32 +64,37 @@ function checksOf(liveState: LiveState, datacenter: LiveDatacenter): Map<string,
   for (const node of datacenter.nodes)
     for (const check of node.nodeChecks)
       if (check.id !== SERF && !isMaintenanceCheck(check.id))
-        found.set(JSON.stringify([node.name, check.id]), {
+        found.set(JSON.stringify([datacenter.name, node.name, check.id]), {
           node: node.name,
           check: check.name,
           status: check.status,
+          output: check.output,
         });
   for (const service of liveState.services) {
     if (service.datacenter !== datacenter.name) continue;
     for (const { node, id, checks } of service.instances)
       for (const check of checks)
         if (!isMaintenanceCheck(check.id))
-          found.set(JSON.stringify([node, id, check.id]), {
+          found.set(JSON.stringify([datacenter.name, node, id, check.id]), {
             node,
             service: service.name,
             check: check.name,
             status: check.status,
+            output: check.output,
           });
   }
   return found;
 }
 
-function checkEvents(before: Map<string, Check>, after: Map<string, Check>): Draft[] {
+/** Consul registers a check as critical, without output, until its first run. That is no failure, and the first pass no recovery. */
+function checkEvents(before: Map<string, Check>, after: Map<string, Check>, unstarted: Set<string>): Draft[] {
   const events: Draft[] = [];
-  for (const [key, { status, ...what }] of after) {
-    const was = before.get(key)?.status;
+  for (const key of unstarted) if (before.has(key) && !after.has(key)) unstarted.delete(key);
+  for (const [key, { status, output, ...what }] of after) {
+    const was = unstarted.delete(key) ? undefined : before.get(key)?.status;
     if (status === was) continue;
-    if (status === 'critical') events.push({ kind: 'check-critical', ...what });
+    if (status === 'critical' && was === undefined && output === '') unstarted.add(key);
+    else if (status === 'critical') events.push({ kind: 'check-critical', ...what });
     else if (status === 'passing' && was === 'critical') events.push({ kind: 'check-passing', ...what });
   }
   return events;
@@ -128,6 +134,7 @@ function datacenterEvents(
   after: LiveState,
   old: LiveDatacenter,
   now: LiveDatacenter,
+  unstarted: Set<string>,
 ): Draft[] {
   const drafts: Draft[] = [];
   if (old.staleSince === null && now.staleSince !== null)
@@ -149,7 +156,7 @@ function datacenterEvents(
       drafts.push({ kind: 'node-left', node: node.name, from: node.status });
   if (!firstSight)
     drafts.push(
-      ...checkEvents(checksOf(before, old), checksOf(after, now)),
+      ...checkEvents(checksOf(before, old), checksOf(after, now), unstarted),
       ...maintenanceEvents(pausedIn(before, old), pausedIn(after, now)),
     );
   return drafts;
@@ -178,14 +185,21 @@ function wanEvents(before: LiveState, after: LiveState): LiveEvent[] {
   });
 }
 
-/** Returns the events between two live states, in reading order; empty for the first state. Pure. */
-export function diffLive(before: LiveState | null, after: LiveState): LiveEvent[] {
+/**
+ * Returns the events between two live states, in reading order; empty for the first state.
+ * @param unstarted the new checks that have not run yet; it is updated, to be passed to the next call
+ */
+export function diffLive(
+  before: LiveState | null,
+  after: LiveState,
+  unstarted = new Set<string>(),
+): LiveEvent[] {
   if (before === null) return [];
   const within = after.datacenters.flatMap((now) => {
     const old = before.datacenters.find((entry) => entry.name === now.name);
     if (old === undefined) return [];
     const quorum = now.quorum === null ? {} : { votersAlive: now.quorum.alive, voters: now.quorum.voters };
-    return datacenterEvents(before, after, old, now).map(
+    return datacenterEvents(before, after, old, now, unstarted).map(
       (draft): LiveEvent => ({
         at: after.asOf,
         datacenter: now.name,

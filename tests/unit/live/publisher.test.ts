@@ -26,7 +26,7 @@ function withCritical(...ids: readonly string[]): Evidence {
       id,
       name: id,
       status: 'critical',
-      output: '',
+      output: 'refused',
       serviceId: '',
       service: '',
     }),
@@ -67,6 +67,28 @@ it('reports no check that a token brings into view', () => {
 
 it('reports the checks that are visible without a token', () => {
   expect(eventsOf(locked(withCritical()), locked(withCritical('new')))).toEqual(['check-critical new']);
+});
+
+/** Returns a cluster with one check in this state. */
+const withCheck = (status: ObservedCheck['status'], output = ''): Evidence =>
+  withReadings(withCritical(), {
+    checks: complete([{ node: 'node2', id: 'new', name: 'new', status, output, serviceId: '', service: '' }]),
+  });
+
+it('reports neither a failure nor a recovery for a new check that passes its first run', () => {
+  expect(
+    eventsOf(withCritical(), withCheck('critical'), withCheck('critical'), withCheck('passing')),
+  ).toEqual([]);
+});
+
+it('reports a new check that fails its first run, and a later failure without output', () => {
+  const states = [withCheck('critical'), withCheck('critical', 'refused'), withCheck('passing')];
+  expect(eventsOf(withCritical(), ...states, withCheck('critical'), withCheck('passing'))).toEqual([
+    'check-critical new',
+    'check-passing new',
+    'check-critical new',
+    'check-passing new',
+  ]);
 });
 
 it('shows no outage for a document that is not applied yet, which status reports as unhealthy', () => {

@@ -79,6 +79,8 @@ export class StatePublisher {
   #latest: LiveState | null = null;
   /** That of the latest live state. */
   #earlier: Evidence | undefined;
+  /** See {@link diffLive}. */
+  readonly #unstarted = new Set<string>();
   #running = false;
   #timer: NodeJS.Timeout | undefined;
   #emittedAt = Number.NEGATIVE_INFINITY;
@@ -140,7 +142,7 @@ export class StatePublisher {
     if (!forced && !hasChanged(before, after) && now - this.#emittedAt < METRICS_MS) return;
     this.#emittedAt = now;
     this.#latest = after;
-    const events = diffLive(before, after).filter(({ kind, datacenter }) => {
+    const events = diffLive(before, after, this.#unstarted).filter(({ kind, datacenter }) => {
       const [old, now] = both.map((one) =>
         sightOf(
           one?.datacenters.find(({ name }) => name === datacenter),
