@@ -85,6 +85,10 @@ it('lists each container with its service, or the reason it has none', async ({ 
     .getByText(/:8080$/)
     .waitFor();
   expect(await page.getByTestId('container-bad').getAttribute('data-refused')).toBe('true');
+  await services.tab('Catalog');
+  expect(await services.review('web', 'deregister')).toContain('The registrar would register it again');
+  await page.keyboard.press('Escape');
+  await services.tab('Containers');
 });
 
 it.runIf(more.MORE)(

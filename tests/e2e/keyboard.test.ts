@@ -96,7 +96,10 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     expect(await plan.ended()).toBe('done');
     await part('pending-edits').waitFor({ state: 'detached' });
     await keys.show('Services');
-    await keys.activate(part('service-shell'));
+    await part('service-shell').waitFor();
+    await keys.type(part('services-search'), 'shell');
+    await part('service-consul').waitFor({ state: 'detached' });
+    await keys.activate(part('services-table'));
     await page.getByRole('region', { name: 'shell' }).getByText('TCP 127.0.0.1:22').waitFor();
   });
 

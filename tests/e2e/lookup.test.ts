@@ -45,7 +45,7 @@ describe('another datacenter', () => {
     await path.waitFor({ timeout: 60_000 });
     expect((await path.textContent()) ?? '').toMatch(/node1 in dc1.*a server of east.*node3, leader of east/);
     const shell = await services.open('shell');
-    await shell.getByText('node3', { exact: true }).waitFor();
+    await shell.getByText('node3', { exact: true }).first().waitFor();
     await services.choose('Agent queried', 'node3');
     await page.locator('[data-testid="path"][data-forwarded="true"]').waitFor({ state: 'detached' });
     await services.choose('Datacenter', 'dc1');
@@ -58,7 +58,7 @@ describe('a lookup', () => {
     services,
   }) => {
     const detail = await services.open('shell');
-    await detail.getByText('node1', { exact: true }).waitFor();
+    await detail.getByText('node1', { exact: true }).first().waitFor();
     await services.tab('Look up');
     await services.choose('Agent queried', 'node1');
     await services.lookUp('shell');
@@ -78,12 +78,15 @@ describe('a lookup', () => {
     expect(await page.getByTestId('lookup-dns').textContent()).toContain(address);
 
     await services.tab('Catalog');
-    await page.getByTestId('maintenance-node1-shell').click();
-    expect(await page.getByTestId('maintenance-cost').textContent()).toContain('shell');
+    expect(await services.review('shell', 'deregister')).toContain('its agent would register it again');
+    expect(await page.getByTestId('confirm-instances').isDisabled()).toBe(true);
+    await page.keyboard.press('Escape');
+    expect(await services.review('shell', 'start-maintenance')).toContain('This leaves shell without');
     await page.getByLabel('Reason').fill('disk change');
-    await page.getByTestId('confirm-maintenance').click();
+    await services.confirm();
     await page
-      .locator('[data-testid="maintenance-node1-shell"][aria-pressed="true"]')
+      .getByTestId('service-shell')
+      .getByText('Maintenance: disk change')
       .waitFor({ timeout: 30_000 });
 
     await services.tab('Look up');
@@ -95,10 +98,9 @@ describe('a lookup', () => {
     expect(await page.getByTestId('lookup-http').textContent()).toContain('No instance is healthy.');
 
     await services.tab('Catalog');
-    await page.getByTestId('maintenance-node1-shell').click();
-    await page
-      .locator('[data-testid="maintenance-node1-shell"][aria-pressed="false"]')
-      .waitFor({ timeout: 30_000 });
+    await services.review('shell', 'end-maintenance');
+    await services.confirm();
+    await page.getByTestId('service-shell').getByText('1 of 1').waitFor({ timeout: 30_000 });
   });
 
   it('shows which agent it is waiting for, and keeps the previous result when cancelled', async ({

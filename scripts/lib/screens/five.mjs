@@ -91,9 +91,8 @@ async function watch(ui, shoot, hosts) {
   await hosts[0].run(`docker exec consul-node1 consul kv put checkout '{"currency": "EUR", "retries": 3}'`);
   await ui.menu('view-services');
   await ui.part('service-web').click();
+  await ui.part('instance-lookup').getByRole('listitem').waitFor();
   await shoot('services');
-  await ui.tab('health');
-  await shoot('health');
   await ui.menu('view-kv');
   await ui.page.getByRole('button', { name: 'checkout' }).click();
   await ui.part('kv-value').waitFor();

@@ -2,6 +2,7 @@
 import { cleaned } from '../../shared/clean.js';
 import { type Alert, keyOf } from '../../shared/live/alerts.js';
 import type { KnownCluster } from '../../shared/live/cluster-summary.js';
+import { downText } from '../../shared/live/service-health.js';
 import type { LiveProblem } from '../../shared/live/types.js';
 import { format, type Language, msg, type Text, withoutCommands } from '../../shared/text/index.js';
 
@@ -33,10 +34,25 @@ function stateText({ healthy, unknown }: Alert, summary: KnownCluster['summary']
   return summary?.healthy === true ? msg`healthy, with warnings` : msg`unhealthy`;
 }
 
+/** Returns a line for each service that the new problems leave without a healthy instance. */
+function outagesIn({ began }: Alert, summary: KnownCluster['summary']): Text[] {
+  const { down = [], leaders = [] } = summary ?? {};
+  return down
+    .filter(({ datacenter, name, nodes }) =>
+      began.some(
+        (one) =>
+          one.datacenter === datacenter &&
+          one.severity === 'error' &&
+          (one.service === undefined ? nodes.includes(one.node ?? '') : one.service === name),
+      ),
+    )
+    .map((service) => downText(service, leaders.length > 1));
+}
+
 export class Notices {
   readonly #waiting = new Map<
     string,
-    { readonly name: string; readonly state: Text; readonly alert: Alert }
+    { readonly name: string; readonly state: Text; readonly outages: readonly Text[]; readonly alert: Alert }
   >();
   readonly #resting = new Set<string>();
   #mute: NodeJS.Timeout | undefined;
@@ -63,10 +79,12 @@ export class Notices {
 
   add({ path, name, summary }: Pick<KnownCluster, 'path' | 'name' | 'summary'>, alert: Alert): void {
     const before = this.#waiting.get(path)?.alert;
+    const all = before === undefined ? alert : merged(before, alert);
     this.#waiting.set(path, {
       name,
       state: stateText(alert, summary),
-      alert: before === undefined ? alert : merged(before, alert),
+      outages: outagesIn(all, summary),
+      alert: all,
     });
     this.#flush();
   }
@@ -74,10 +92,11 @@ export class Notices {
   #flush(): void {
     const say = (text: Text): string =>
       cleaned(format(withoutCommands(text), this.language())).slice(0, MAX_CHARACTERS);
-    for (const [path, { name, state, alert }] of this.#waiting) {
+    for (const [path, { name, state, outages, alert }] of this.#waiting) {
       if (this.muted || this.#resting.has(path)) continue;
       this.#waiting.delete(path);
       const lines = [
+        ...outages.map(say),
         ...alert.began
           .toSorted((a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'))
           .map(({ message }) => say(message)),

@@ -28,8 +28,9 @@ interface PagesStore {
   readonly request: PageRequest | null;
   /** Without a name: the first. */
   readonly application: string | null;
-  readonly servicesTab: 'services' | 'containers' | 'health' | 'look-up';
-  /** Without a datacenter: the first service of that name. */
+  /** `nodes`: the catalog, grouped by node. */
+  readonly servicesTab: 'services' | 'nodes' | 'containers' | 'look-up';
+  /** The service to open. Without a datacenter: the first of that name. */
   readonly service: { readonly name: string; readonly datacenter?: string | undefined } | null;
   readonly kv: { readonly prefix: string; readonly key: string | null };
   readonly accessTab: 'applications' | 'keys';

@@ -24,7 +24,7 @@ interface MaintenanceFormProps extends MaintenanceTarget {
 export function MaintenanceForm({ node, service, onStart, onCancel }: MaintenanceFormProps) {
   const say = useSay();
   const [reason, setReason] = useState('');
-  // The live view lacks some services of a large cluster, so those of this node are read.
+  // The live view of a large cluster lags behind, so the services of this node are read.
   const [effect, setEffect] = useState<Reading<MaintenanceEffect> | null>(null);
   useEffect(() => {
     const closed = new AbortController();

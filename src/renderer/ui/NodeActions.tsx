@@ -1,10 +1,9 @@
-import { ActionIcon, Button, Group, Menu, Tooltip } from '@mantine/core';
+import { Button, Group, Menu, Tooltip } from '@mantine/core';
 import { Crown, Play, RotateCw, ScrollText, Square, Wrench } from 'lucide-react';
 import { useState } from 'react';
 import { msg } from '../../shared/text/index.js';
 import {
   liveNode,
-  type MaintenanceTarget,
   maintenanceTitle,
   type NodeAction,
   type NodeName,
@@ -90,27 +89,26 @@ export function NodeMenuItems(name: NodeName) {
   );
 }
 
-interface MaintenanceProps extends MaintenanceTarget {
+interface MaintenanceProps extends NodeName {
   /** Reason for the current maintenance mode; undefined if it is off. */
   readonly reason: string | undefined;
 }
 
-/** Switches maintenance mode of a node or a service instance, which excludes it from query results; shows the consequences first. */
+/** Switches maintenance mode of a node, which excludes its services from query results; shows the consequences first. */
 export function Maintenance(props: MaintenanceProps) {
   return useCan('maintenance') && <MaintenanceSwitch {...props} />;
 }
 
 function MaintenanceSwitch({ reason: now, ...target }: MaintenanceProps) {
-  const { node, service } = target;
+  const { node } = target;
   const say = useSay();
   const [asking, setAsking] = useState(false);
   const on = now === undefined;
   const [go, busy] = useAction((reason: string | null) => {
     setAsking(false);
-    return setMaintenance(node, service, reason);
+    return setMaintenance(node, undefined, reason);
   });
   const label = say(maintenanceTitle(target, on));
-  const id = service === undefined ? node : `${node}-${service}`;
   const button = {
     variant: on ? 'default' : 'light',
     color: on ? 'gray' : 'orange',
@@ -118,20 +116,14 @@ function MaintenanceSwitch({ reason: now, ...target }: MaintenanceProps) {
     'aria-label': label,
     'aria-pressed': !on,
     onClick: () => (on ? setAsking(true) : go(null)),
-    'data-testid': `maintenance-${id}`,
+    'data-testid': `maintenance-${node}`,
   };
   return (
     <>
       <Tooltip label={label}>
-        {service === undefined ? (
-          <Button {...button} size="compact-sm" h={28} leftSection={<Wrench size={14} />}>
-            {say(on ? msg`Maintenance` : msg`End maintenance`)}
-          </Button>
-        ) : (
-          <ActionIcon {...button} size="md">
-            <Wrench size={15} />
-          </ActionIcon>
-        )}
+        <Button {...button} size="compact-sm" h={28} leftSection={<Wrench size={14} />}>
+          {say(on ? msg`Maintenance` : msg`End maintenance`)}
+        </Button>
       </Tooltip>
       <Dialog opened={asking} onClose={() => setAsking(false)} title={label}>
         <MaintenanceForm {...target} onStart={go} onCancel={() => setAsking(false)} />

@@ -40,12 +40,12 @@ export function ProblemList({ urgent = false }: { readonly urgent?: boolean }) {
   const { problems, pending, failedChecks, findings } = useProblems();
   if (problems.length + pending.length + failedChecks.length + findings.length === 0) return null;
   const unseen = remedyFilter();
-  const diagnoses = (isError: boolean): Diagnosis[] =>
+  const diagnoses = (isUrgent: boolean): Diagnosis[] =>
     problems
-      .filter(({ severity }) => (severity === 'error') === isError)
+      .filter(({ severity, serviceDown = false }) => (severity === 'error' || serviceDown) === isUrgent)
       .map((one) => ({ ...one, remedies: unseen(one.remedies) }));
-  const live = (isError: boolean): ReactNode => (
-    <Paged items={diagnoses(isError)} step={MAX_DETAILS} as="li">
+  const live = (isUrgent: boolean): ReactNode => (
+    <Paged items={diagnoses(isUrgent)} step={MAX_DETAILS} as="li">
       {(diagnosis) => <LiveRow key={diagnosis.key} diagnosis={diagnosis} />}
     </Paged>
   );

@@ -1,7 +1,16 @@
 /** A table that renders only the rows in view, so that its length does not matter. */
 import { Checkbox } from '@mantine/core';
 import { useVirtualizer } from '@tanstack/react-virtual';
-import { type KeyboardEvent, type MouseEvent, type ReactNode, useId, useMemo, useRef, useState } from 'react';
+import {
+  type KeyboardEvent,
+  type MouseEvent,
+  type ReactNode,
+  useEffect,
+  useId,
+  useMemo,
+  useRef,
+  useState,
+} from 'react';
 import { msg } from '../../shared/text/index.js';
 import { useSay } from '../i18n/index.js';
 import classes from './virtual-table.module.css';
@@ -33,7 +42,7 @@ interface VirtualTableProps<Row> {
   rowKey(row: Row): string;
   /** Adds a column of checkboxes. Memoize it for long tables. */
   readonly selection?: Selection<Row> | undefined;
-  /** The key of the row that is open elsewhere on the page. */
+  /** The key of the row that is open elsewhere on the page. The cursor moves there when it changes. */
   readonly currentKey?: string | undefined;
   /** Called for a click on a row and for Enter. */
   onActivate?(row: Row): void;
@@ -96,6 +105,11 @@ export function VirtualTable<Row>(props: VirtualTableProps<Row>) {
     setMark({ key: rowKey(row), index });
     virtual.scrollToIndex(index);
   };
+
+  // A change of the rows must not scroll back.
+  useEffect(() => {
+    if (currentKey !== undefined) moveTo(rows.findIndex((row) => rowKey(row) === currentKey));
+  }, [currentKey]);
 
   const onKeyDown = (event: KeyboardEvent) => {
     const row = rows[cursor];

@@ -19,6 +19,7 @@ import { historyChannels } from './history.js';
 import { hostChannels } from './hosts.js';
 import { imageChannels } from './images.js';
 import { importChannels } from './import.js';
+import { instanceChannels } from './instances.js';
 import { kvChannels } from './kv.js';
 import { labChannels } from './lab.js';
 import { lookupChannels } from './lookup.js';
@@ -56,6 +57,7 @@ export const channels = {
   ...labChannels,
   ...lookupChannels,
   ...maintenanceChannels,
+  ...instanceChannels,
   ...nodeChannels,
   ...rangeChannels,
   ...registrarChannels,

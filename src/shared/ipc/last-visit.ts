@@ -26,7 +26,16 @@ const outlineSchema: z.ZodType<Outline> = z.object({
     }),
   ),
   serviceCount: count.nullable(),
-  services: list(z.object({ name, datacenter: name, instances: count, failing: count })),
+  services: list(
+    z.object({
+      name,
+      datacenter: name,
+      instances: count,
+      failing: count,
+      maintenance: count.default(0),
+      warning: count.default(0),
+    }),
+  ),
 });
 
 export const lastVisitSchema = z.object({

@@ -1,5 +1,6 @@
 /** Summary of a cluster for the cluster list. Pure. */
 import { type Message, msg, type Text } from '../text/index.js';
+import type { DownService } from './service-health.js';
 import { isHealthUnknown, statusOf } from './status.js';
 import type { LiveState } from './types.js';
 
@@ -10,6 +11,8 @@ export interface ClusterSummary {
   readonly unknown?: true;
   /** Problems, then warnings. */
   readonly findings: readonly Message[];
+  /** The services that are known to have no healthy instance; absent if there are none. */
+  readonly down?: readonly DownService[];
   readonly leaders: readonly string[];
   /** Nodes that are alive and reachable. */
   readonly alive: readonly string[];

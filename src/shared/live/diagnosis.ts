@@ -8,7 +8,9 @@ import { causeOf, groupSimilar, type Message, msg, namesOr, plural } from '../te
 import { keyOf } from './alerts.js';
 import { isStopped } from './deployed.js';
 import { type Edits, isPendingChange } from './pending.js';
+import { problem } from './problems.js';
 import { ownRemedies, REMEDIES, type Remedy, remedyTest } from './remedies.js';
+import { downServices, downText } from './service-health.js';
 import { LEADERLESS } from './status.js';
 import type { LiveNode, LiveProblem, LiveProblemCode, LiveState, ProblemSeverity } from './types.js';
 
@@ -17,6 +19,8 @@ export interface Diagnosis {
   /** Code of the most important problem. */
   readonly code: LiveProblemCode;
   readonly severity: ProblemSeverity;
+  /** Set for a service without a healthy instance, which is listed directly after the errors. */
+  readonly serviceDown?: true;
   /** One sentence. */
   readonly summary: Message;
   /** Best first. */
@@ -248,6 +252,34 @@ function failureOf(down: readonly [Down, ...Down[]], left: Unexplained): Diagnos
   };
 }
 
+/** The catalog is out of date, or a healthy instance may be hidden. */
+const CATALOG_IN_DOUBT: ReadonlySet<LiveProblemCode> = new Set([
+  ...LEADERLESS,
+  'access-limited',
+  'token-needed',
+]);
+
+/** Returns one diagnosis for each service without a healthy instance. It explains that service's failing checks. */
+function serviceOutages(
+  { services, problems, datacenters }: LiveState,
+  checks: readonly LiveProblem[],
+): Diagnosis[] {
+  const inDoubt = new Set(problems.flatMap((one) => (CATALOG_IN_DOUBT.has(one.code) ? one.datacenter : [])));
+  const byService = groupBy(checks, ({ datacenter, service }) => `${datacenter}/${service ?? ''}`);
+  return downServices(services)
+    .filter(({ datacenter }) => !inDoubt.has(datacenter))
+    .map((down) => {
+      const { datacenter, name: service } = down;
+      const key = `${datacenter}/${service}`;
+      const outage = problem(
+        'check-critical',
+        { datacenter, service },
+        downText(down, datacenters.length > 1),
+      );
+      return { ...diagnosisOf(outage, []), key, serviceDown: true, problems: byService.get(key) ?? [outage] };
+    });
+}
+
 /** Returns one diagnosis for the failing checks of each service. */
 function applicationFailures(checks: readonly LiveProblem[]): Diagnosis[] {
   const groups = groupBy(checks, ({ datacenter, service, node }) => `${datacenter}/${service ?? `/${node}`}`);
@@ -300,7 +332,11 @@ export function diagnose(liveState: LiveState, edits: Edits): ClusterDiagnosis {
   );
   const { rest } = left;
   const others = rest.filter((one) => one.code !== 'check-critical' && !isPending(one));
+  const checks = rest.filter(({ code }) => code === 'check-critical');
+  const withoutInstance = serviceOutages(liveState, checks);
+  const covered = new Set(withoutInstance.flatMap((one) => one.problems));
   const problems = [
+    ...withoutInstance,
     ...explained,
     ...groupSimilar(others, causeOf).map(([first, ...similar]) => ({
       ...diagnosisOf(first, [
@@ -311,7 +347,7 @@ export function diagnose(liveState: LiveState, edits: Edits): ClusterDiagnosis {
       ...(first.code === 'host-unreachable' && outages.length === 0 ? { severity: 'warning' as const } : {}),
       ...(similar.length === 0 ? {} : { summary: msg`${first.message} (${similar.length} more like this)` }),
     })),
-    ...applicationFailures(rest.filter(({ code }) => code === 'check-critical')),
+    ...applicationFailures(checks.filter((one) => !covered.has(one))),
   ];
   const isPossible = remedyTest(failures, edits.offers);
   const fitted = (one: Diagnosis): Diagnosis => {

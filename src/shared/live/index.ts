@@ -22,5 +22,6 @@ export { quorumAfterLosing } from './quorum.js';
 export * from './remedies.js';
 export * from './repeats.js';
 export * from './request-path.js';
+export * from './service-health.js';
 export * from './status.js';
 export * from './types.js';

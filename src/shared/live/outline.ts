@@ -3,6 +3,7 @@
 import { type Quorum, quorumOf } from '../values/index.js';
 import { isStopped, isUndeployed } from './deployed.js';
 import { quorumAfterLosing } from './quorum.js';
+import { byHealth, serviceTally } from './service-health.js';
 import { isHealthUnknown } from './status.js';
 import type { LiveDatacenter, LiveNode, LiveService, LiveState } from './types.js';
 
@@ -48,7 +49,7 @@ export interface Outline {
   readonly nodes: readonly NodeOutline[];
   /** null if the catalog could not be read. */
   readonly serviceCount: number | null;
-  /** The first few, failing ones first, without Consul's own. */
+  /** The first few, worst first, without Consul's own. */
   readonly services: readonly ReturnType<typeof serviceOutline>[];
 }
 
@@ -98,11 +99,10 @@ function chosenNodes(nodes: readonly NodeOutline[]): NodeOutline[] {
   return nodes.filter((node) => chosen.has(node));
 }
 
-const serviceOutline = ({ name, datacenter, instances }: LiveService) => ({
-  name,
-  datacenter,
-  instances: instances.length,
-  failing: instances.filter(({ checks }) => checks.some(({ status }) => status === 'critical')).length,
+const serviceOutline = (service: LiveService) => ({
+  name: service.name,
+  datacenter: service.datacenter,
+  ...serviceTally(service),
 });
 
 function healthOf(
@@ -168,6 +168,6 @@ export function outlineOf(liveState: LiveState, degraded: boolean): Outline | nu
     nodes: chosenNodes(nodeOutlines(datacenters)),
     // The catalog always has the service `consul`.
     serviceCount: liveState.services.length === 0 ? null : services.length,
-    services: services.sort((a, b) => Math.sign(b.failing) - Math.sign(a.failing)).slice(0, MAX_SERVICES),
+    services: services.sort(byHealth).slice(0, MAX_SERVICES),
   };
 }

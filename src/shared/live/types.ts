@@ -150,6 +150,7 @@ export type LiveProblemCode =
   | 'service-maintenance'
   | 'host-unreachable'
   | 'docker-unavailable'
+  // No longer reported, but part of the released JSON schema.
   | 'services-truncated'
   | 'wan-cut'
   | 'certificate-ends'

@@ -15,7 +15,6 @@ const STAY_MS = 4000;
 const PAGES = {
   Topology: '[data-testid="node-card-node1"]',
   Services: '[data-testid="service-web-1"]',
-  Health: '[data-testid="health-table"]',
   Overview: '[data-testid="overview-services"]',
 };
 
@@ -49,7 +48,7 @@ async function connect(url, services) {
 async function visit(label, selector, stayMs) {
   const frame = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
   const began = performance.now();
-  [...document.querySelectorAll('nav button, main label')].find((one) => one.textContent === label).click();
+  [...document.querySelectorAll('nav button')].find((one) => one.textContent === label).click();
   do await frame();
   while (document.querySelector(selector) === null);
   const open = performance.now() - began;
@@ -68,6 +67,37 @@ async function untilEvent(service) {
   return Date.now();
 }
 
+/** Runs in the page. Types searches one key at a time, and returns the longest pause of the event loop. */
+async function filterServices(searches) {
+  const input = document.querySelector('[data-testid="services-search"]');
+  const rowCount = () =>
+    Number(document.querySelector('[data-testid="services-table"]')?.ariaRowCount ?? 1) - 1;
+  const all = rowCount();
+  let [last, longest] = [performance.now(), 0];
+  const ticking = setInterval(() => {
+    longest = Math.max(longest, performance.now() - last);
+    last = performance.now();
+  });
+  const press = (command, text) => {
+    document.execCommand(command, false, text);
+    return new Promise((done) => setTimeout(done, 120));
+  };
+  const untilRows = async (count) => {
+    for (const began = performance.now(); rowCount() !== count; await new Promise(requestAnimationFrame))
+      if (performance.now() - began > 10_000) throw new Error(`${rowCount()} rows instead of ${count}`);
+  };
+  input.focus();
+  for (const [search, count] of searches) {
+    for (const key of search) await press('insertText', key);
+    await untilRows(count);
+    input.select();
+    await press('delete');
+    await untilRows(all);
+  }
+  clearInterval(ticking);
+  return longest;
+}
+
 async function measure(withApp, folder, [nodes, instances]) {
   const cluster = await largeCluster(nodes, instances);
   let turn = 0;
@@ -77,8 +107,15 @@ async function measure(withApp, folder, [nodes, instances]) {
     return await withApp([root], mkdtempSync(join(folder, 'home-')), async ({ inPage }) => {
       try {
         const result = await inPage(connect, cluster.url, instances / INSTANCES_PER_SERVICE);
-        for (const [label, selector] of Object.entries(PAGES))
+        for (const [label, selector] of Object.entries(PAGES)) {
           result[label] = await inPage(visit, label, selector, STAY_MS);
+          if (label === 'Services')
+            result.filtering = await inPage(filterServices, [
+              ['web client', instances / INSTANCES_PER_SERVICE],
+              [`web-${instances - 1}`, 1],
+              ['missing', 0],
+            ]);
+        }
         const failed = Date.now();
         cluster.flip(INSTANCES_PER_SERVICE);
         result.delay = (await inPage(untilEvent, 'web-2')) - failed;
@@ -126,6 +163,7 @@ ${[
   row('from Connect to the Overview', (run) => run.overview),
   row('from a failing check to its event', (run) => run.delay),
   row('from a click until Topology is painted', (run) => run.Topology.open),
+  row('longest pause while filtering services', (run) => run.filtering),
 ].join('\n')}`;
   return section(
     'address',
@@ -133,6 +171,7 @@ ${[
     [
       atMost('opening the pages, large ÷ small', ...both(sum('open')), 3),
       atMost('mean time between frames, large ÷ small', ...both(sum('frame')), 1.5),
+      within('window blocked by filtering 10,000 instances', both((run) => run.filtering)[0], 100, 'ms'),
       within('most open at once', connections, 16, 'connections'),
     ],
     body,

@@ -1,4 +1,5 @@
 import type { Locator } from 'playwright';
+import type { InstanceAction } from '../../../src/shared/live/instance-changes.js';
 import { Screen } from './screen.js';
 
 /** What Consul knows: services, health, look-ups. */
@@ -14,10 +15,24 @@ export class ServicesPage extends Screen {
     await this.page.getByRole('option', { name: option, exact: true }).click();
   }
 
-  /** Chooses a service; gives its instances and checks. */
+  /** Opens a service; gives the details of its worst instance. */
   async open(name: string): Promise<Locator> {
     await this.page.getByTestId(`service-${name}`).click();
     return this.page.getByRole('region', { name });
+  }
+
+  /** Selects the instances of a service and starts an action; gives the text of its review. */
+  async review(name: string, action: InstanceAction): Promise<string> {
+    await this.page.getByTestId(`service-${name}`).getByRole('checkbox').check();
+    await this.page.getByTestId(action).click();
+    const review = this.page.getByTestId('instances-review').filter({ hasText: /To change|Skipped/ });
+    return (await review.textContent()) ?? '';
+  }
+
+  /** Confirms a review, and waits until the change is done. */
+  async confirm(): Promise<void> {
+    await this.page.getByTestId('confirm-instances').click();
+    await this.page.getByRole('dialog').waitFor({ state: 'detached', timeout: 60_000 });
   }
 
   /** Looks up a name, by default the one already entered. */

@@ -65,3 +65,14 @@ it.each<[string, LiveProblem[]]>([
   ).add({ path: 'shop', name: 'shop', summary: summariseCluster(liveState, undefined) }, alert);
   expect([alert.healthy, titles]).toEqual([false, [expected]]);
 });
+
+it('leads with a service that a new problem leaves without a healthy instance', () => {
+  const down = ['web', 'billing'].map((name) => ({ datacenter: 'dc1', name, nodes: ['node1'] }));
+  const summary = { ...summariseCluster(liveStateOf(healthy()), undefined), down };
+  const bodies: string[] = [];
+  new Notices(
+    ({ body }) => bodies.push(body),
+    () => 'en',
+  ).add({ path: 'shop', name: 'shop', summary }, { healthy: false, began: [critical], ended: [] });
+  expect(bodies).toEqual(['service web has no healthy instance\nweb']);
+});

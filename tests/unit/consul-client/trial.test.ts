@@ -14,7 +14,7 @@ it('leaves the instance of an access check out of the live state', async () => {
     Notes: '',
   };
   const checks = checksAnswer.parse(ids.map((id) => ({ ...check, CheckID: `service:${id}`, ServiceID: id })));
-  const { instances } = await readServices(['orders'], async (service) =>
+  const instances = await readServices(['orders'], async (service) =>
     ids.map((id) => ({ node: 'node1', id, service, address: '', port: 0, tags: [] })),
   );
   expect(checks.map(({ serviceId }) => serviceId)).toEqual(['raftyard-check-orders']);

@@ -233,6 +233,46 @@ it('reports the failing checks of a service as one warning, while status still f
   expect(statusOf(liveState).healthy).toBe(false);
 });
 
+describe('a service without a healthy instance', () => {
+  const check = (service: string, node: string, id = service): ObservedCheck => ({
+    ...critical(node),
+    id,
+    service,
+    serviceId: service,
+  });
+  const stateWith = (checks: readonly ObservedCheck[], found: readonly LiveProblem[] = []) => {
+    const instances = ['cart', 'payments'].flatMap((service) =>
+      NAMES.map((node) => ({ service, id: service, node, address: '192.0.2.1', port: 80, tags: [] })),
+    );
+    const seen = withReadings(healthy(), { checks: complete(checks), instances: complete(instances) });
+    return liveStateOf(withFound(seen, found));
+  };
+  const failing = [check('cart', 'node1'), ...NAMES.map((node) => check('payments', node))];
+  const summaries = (liveState: LiveState) => causes(liveState).map(({ summary }) => summary);
+
+  it('comes before other warnings, and explains its failing checks', () => {
+    const old = problem('version-unsupported', { datacenter: 'dc1' }, msg`old version`);
+    expect(summaries(stateWith(failing, [old]))).toEqual([
+      'service payments has no healthy instance',
+      'old version',
+      'service cart is failing its health check on node1',
+    ]);
+  });
+
+  it('is not claimed if the token may hide a healthy one', () => {
+    const limited = problem('access-limited', { datacenter: 'dc1' }, msg`limited`);
+    expect(summaries(stateWith(failing, [limited])).join()).not.toContain('no healthy instance');
+  });
+
+  it('leads the Overview’s services, which count maintenance apart from failures', () => {
+    const paused = check('cart', 'node2', '_service_maintenance:cart');
+    expect(outlineOf(stateWith([...failing, paused]), false)?.services).toMatchObject([
+      { name: 'payments', instances: 3, failing: 3, maintenance: 0 },
+      { name: 'cart', instances: 3, failing: 1, maintenance: 1 },
+    ]);
+  });
+});
+
 it('explains the outdated checks of an agent by its rejected token', () => {
   const found = [problem('token-rejected', { datacenter: 'dc1', node: 'node4' }, msg`rejected`)];
   expect(causes(liveStateOf(withFound(withChecks(healthy(), critical('node4')), found)))).toMatchObject([

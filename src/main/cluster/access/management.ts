@@ -2,7 +2,7 @@
  * Requests with the strongest token that a cluster offers: Raftyard's management token, which is sent only to verified servers of the
  * primary datacenter, or else the user's own.
  */
-import { MANAGEMENT_TOKEN, primaryDatacenter } from '../../../shared/desired/index.js';
+import { MANAGEMENT_TOKEN, primaryDatacenter, WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { UNLOCK_OR_HOSTS } from '../../../shared/plan/security/lost.js';
 import { msg } from '../../../shared/text/index.js';
@@ -79,6 +79,21 @@ export function openManagement(
       });
     },
   };
+}
+
+/** Runs work with the token that may write, on an agent: the named one, or a server of the datacenter. */
+export function atAgent<T>(
+  { query, tokens, context }: ManagementAccess,
+  selector: { readonly datacenter: string; readonly node?: string },
+  work: (api: ConsulApi, name: string, datacenter: string) => Promise<T>,
+): Promise<T> {
+  return query(selector, ({ api, login, ...agent }) =>
+    work(
+      login === null ? api : verifiedAgent(login, agent, tokens, WRITE_TOKEN, context.signal),
+      agent.name,
+      agent.datacenter,
+    ),
+  );
 }
 
 /** Like {@link ManagementAccess.manage}, for work that also needs the login on the server's host. */

@@ -92,7 +92,7 @@ export async function readPermissions(
       );
 }
 
-/** Reads the instances of all services, up to a limit. @param names from the catalog */
+/** Reads the instances of all services. @param names from the catalog */
 export async function readInstances(
   observer: Observer,
   source: Source,
@@ -103,12 +103,7 @@ export async function readInstances(
   const read = await observer.read(source, signal, (api) =>
     readServices(visibleIn(names) ?? [], (name) => api.serviceInstances(name)),
   );
-  if (read.state !== 'complete') return mapReading(read, ({ instances }) => instances);
-  const { instances, truncated } = read.value;
-  if (names.state === 'partial') return partial(instances, names.gap);
-  return truncated
-    ? partial(instances, { cause: 'sampled', reason: msg`there are too many` })
-    : complete(instances);
+  return read.state === 'complete' && names.state === 'partial' ? partial(read.value, names.gap) : read;
 }
 
 /** Reads the instances on the nodes for which the document has services. */

@@ -53,25 +53,20 @@ export async function agentsOf(api: ConsulApi): Promise<Pick<SnapshotRecord, 'co
 }
 
 /** The catalog answers for one service at a time. */
-const MAX_SERVICES = 5000;
 const AT_ONCE = 4;
 
 /**
- * Returns the instances of the first services.
+ * Returns the instances of these services.
  * @param names from the catalog
  * @param instancesOf queries an agent for the instances of one service
  */
 export async function readServices(
   names: readonly string[],
   instancesOf: (service: string) => Promise<readonly ServiceInstance[]>,
-): Promise<{ readonly instances: readonly ServiceInstance[]; readonly truncated: boolean }> {
+): Promise<readonly ServiceInstance[]> {
   const queue = new PQueue({ concurrency: AT_ONCE });
-  const found = await Promise.all(
-    names
-      .toSorted()
-      .slice(0, MAX_SERVICES)
-      .map((name) => queue.add(() => instancesOf(name))),
-  ).finally(() => queue.clear());
-  const instances = found.flatMap((entry) => entry ?? []).filter(({ id }) => !isTrialId(id));
-  return { instances, truncated: names.length > MAX_SERVICES };
+  const found = await Promise.all(names.toSorted().map((name) => queue.add(() => instancesOf(name)))).finally(
+    () => queue.clear(),
+  );
+  return found.flatMap((entry) => entry ?? []).filter(({ id }) => !isTrialId(id));
 }

@@ -2,7 +2,6 @@
 import type { DatacenterReading } from '../../../shared/ipc/types.js';
 import { servicesOf } from '../../../shared/live/datacenter.js';
 import { gapOf, visibleIn } from '../../../shared/reading.js';
-import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { readListed } from '../../cluster/access/filtering.js';
 import { openCluster } from '../../cluster/access/index.js';
@@ -31,21 +30,21 @@ export async function readDatacenter(
           api.catalogServices(undefined, from),
           api.checks(undefined, from),
         ]);
-        const services = await readServices(Object.keys(catalog.value), (name) =>
+        const instances = await readServices(Object.keys(catalog.value), (name) =>
           api.serviceInstances(name, from),
         );
-        return { ...services, checks: found.value.map(toCheck) };
+        return { instances, checks: found.value.map(toCheck) };
       }),
       pathTo(topology, asked, datacenter),
     ]);
-    const { instances, checks, truncated } = visibleIn(listed);
+    const { instances, checks } = visibleIn(listed);
     return {
       datacenter,
       services: servicesOf(datacenter, instances, checks),
       nodeChecks: checks
         .filter(({ serviceId }) => serviceId === '')
         .map(({ node, id, name, status, output }) => ({ node, check: { id, name, status, output } })),
-      missing: truncated ? msg`${datacenter} has more services than can be shown` : gapOf(listed)?.reason,
+      missing: gapOf(listed)?.reason,
       path,
       at: new Date().toISOString(),
     };

@@ -20,6 +20,7 @@ import { observe } from '../../cluster/observe/index.js';
 import { HostLink, REFUSALS } from '../../cluster/observe/link.js';
 import type { HostConnector, HostLease } from '../../host/types.js';
 import { pause, stopIfAborted } from '../../lib/wait.js';
+import { readDownServices } from './down-services.js';
 import { REST_PER_HOST_MS } from './survey.js';
 
 const HEARTBEAT_MS = 5000;
@@ -172,8 +173,13 @@ export async function watchAlerts(
         at: performance.now(),
         holdsMs: fullCheckMs(topology, !hasError(liveState.problems)),
       };
+      const down = onSummary ? await readDownServices(access, evidence.datacenters, liveState) : [];
+      stopIfAborted(context);
       const alert = alerts.next(liveState, last.at, gapsOver(evidence, liveState.datacenters));
-      onSummary?.(summariseCluster(liveState, lastSaved(evidence.survey)));
+      onSummary?.({
+        ...summariseCluster(liveState, lastSaved(evidence.survey)),
+        ...(down.length > 0 && { down }),
+      });
       if (alert !== null) onAlert(alert);
     }
   } finally {

@@ -2,7 +2,8 @@
 
 import { Crown } from 'lucide-react';
 import type { Outline } from '../../../shared/live/outline.js';
-import { msg, nameList, plural } from '../../../shared/text/index.js';
+import { serviceState } from '../../../shared/live/service-health.js';
+import { msg, nameList } from '../../../shared/text/index.js';
 import { showPlan } from '../../commands/commands.js';
 import { addService, openService } from '../../commands/pages.js';
 import { showPlace } from '../../commands/remedies.js';
@@ -15,6 +16,7 @@ import { NodeActions } from '../../ui/NodeActions.js';
 import { useLeaderless } from '../../ui/NoLeader.js';
 import { STATE_WORDS } from '../../ui/node-states.js';
 import { Dot } from '../../ui/parts.js';
+import { SERVICE_TONES, tallyTexts } from '../../ui/service-states.js';
 import { Action, Card } from './Card.js';
 import type { Offered } from './offered.js';
 import styles from './overview.module.css';
@@ -145,22 +147,18 @@ export function Services({ state: { services, serviceCount, datacenters, nodes }
         </p>
       )}
       <ul className={styles.rows}>
-        {services.map(({ name, datacenter, instances, failing }) => (
+        {services.map(({ name, datacenter, ...tally }) => (
           <li key={`${datacenter}/${name}`}>
             <Dot
-              tone={current && !leaderless.includes(datacenter) ? serviceTone(instances, failing) : 'muted'}
+              tone={
+                current && !leaderless.includes(datacenter) ? SERVICE_TONES[serviceState(tally)] : 'muted'
+              }
             />
             <button type="button" className={styles.link} onClick={() => openService(name, datacenter)}>
               {name}
             </button>
             {datacenters > 1 && <span className="muted">{datacenter}</span>}
-            <span className={styles.end}>
-              {say(
-                failing === 0
-                  ? plural(instances, msg`1 instance`, msg`${instances} instances`)
-                  : msg`${failing} of ${instances} critical`,
-              )}
-            </span>
+            <span className={styles.end}>{tallyTexts(tally).map(say).join(' · ')}</span>
           </li>
         ))}
       </ul>
@@ -207,9 +205,4 @@ export function Events({ current }: Pick<ListProps, 'current'>) {
       </ul>
     </Card>
   );
-}
-
-function serviceTone(instances: number, failing: number): 'good' | 'warn' | 'bad' {
-  if (failing === 0) return 'good';
-  return failing < instances ? 'warn' : 'bad';
 }

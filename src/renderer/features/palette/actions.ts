@@ -48,7 +48,7 @@ const drawer = (tab: DrawerTab) => () => {
   useUi.getState().openDrawer(tab);
 };
 
-const servicesTab = (tab: 'containers' | 'health') => () => {
+const servicesTab = (tab: 'containers' | 'nodes') => () => {
   usePages.setState({ servicesTab: tab });
   useUi.getState().show('services');
 };
@@ -246,7 +246,7 @@ export function clusterActions(): readonly Entry[] {
       msg`registrar unregistered stale instances{#synonyms}`,
       { unavailable: whyNot('containers') },
     ),
-    action(msg`Show health checks`, servicesTab('health'), msg`failing critical{#synonyms}`),
+    action(msg`Show health checks`, servicesTab('nodes'), msg`failing critical{#synonyms}`),
     action(msg`Show problems`, drawer('problems'), msg`errors warnings{#synonyms}`),
     action(msg`Show events`, drawer('events'), msg`timeline activity{#synonyms}`),
     action(msg`Edit as YAML`, drawer('yaml'), msg`text source{#synonyms}`),

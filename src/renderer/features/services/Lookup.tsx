@@ -172,7 +172,7 @@ function Answer({ result }: { readonly result: LookupResult }) {
           <ul>
             <Paged items={instances} step={50} as="li">
               {(instance) => (
-                <Instance
+                <LookedUpInstance
                   key={`${instance.node}/${instance.id}`}
                   instance={instance}
                   withDns={!dns.unavailable}
@@ -207,7 +207,8 @@ const LEFT_OUT_LABELS = {
   http: msg`Excluded from HTTP:`,
 };
 
-function Instance({
+/** Shows whether an instance is in each response, and if not, why. */
+export function LookedUpInstance({
   instance,
   withDns,
 }: {

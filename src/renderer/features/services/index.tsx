@@ -21,13 +21,12 @@ import { Containers } from './Containers.js';
 import { RemoveServiceDialog, Unlisted, useDefinitions } from './Definitions.js';
 import { LookupPanel } from './Lookup.js';
 import { useReading, withReading } from './reading.js';
-import { HealthTable, ServiceBrowser } from './ServiceBrowser.js';
 import { ServiceDialog } from './ServiceDialog.js';
+import { ServiceTable } from './ServiceTable.js';
 
 const TABS = [
   ['services', msg`Catalog`],
   ['containers', msg`Containers`],
-  ['health', msg`Health`],
   ['look-up', msg`Look up`],
 ] as const;
 
@@ -65,7 +64,7 @@ export function ServicesView() {
         {live !== null && (
           <SegmentedControl
             aria-label={say(msg`View`)}
-            value={tab}
+            value={tab === 'nodes' ? 'services' : tab}
             onChange={(value) => usePages.setState({ servicesTab: value as typeof tab })}
             data={TABS.map(([value, label]) => ({ value, label: say(label) }))}
           />
@@ -86,7 +85,7 @@ export function ServicesView() {
       ) : tab === 'look-up' ? (
         <LookupPanel liveState={live} />
       ) : (
-        <Catalog live={live} byNode={tab === 'health'} />
+        <Catalog live={live} byNode={tab === 'nodes'} />
       )}
       <ChangeDialog />
       {adding && topology !== undefined && <ServiceDialog topology={topology} onClose={closeDialog} />}
@@ -110,9 +109,11 @@ function ChangeDialog() {
   );
 }
 
-/** Shows the checks of the selected datacenter, by service or by node. */
+/** Shows the instances of the selected datacenter, by service or by node. */
 function Catalog({ live, byNode }: { readonly live: LiveState; readonly byNode: boolean }) {
   const { datacenter, agent } = useDatacenter();
+  // Another cluster can have instances with the same names, so a selection must not carry over.
+  const document = useDocument(({ key }) => key);
   const asked = agentOf(live, agent);
   const several = live.datacenters.length > 1;
   // If the datacenter is not the agent's own, the agent's servers forward the request.
@@ -134,11 +135,7 @@ function Catalog({ live, byNode }: { readonly live: LiveState; readonly byNode: 
       {reading?.missing && (
         <ErrorNote error={{ code: 'blocked', message: reading.missing, retryable: false }} />
       )}
-      {byNode ? (
-        <HealthTable liveState={liveState} />
-      ) : (
-        <ServiceBrowser liveState={liveState} datacenter={datacenter} />
-      )}
+      <ServiceTable key={document} liveState={liveState} byNode={byNode} />
     </>
   );
 }

@@ -1,6 +1,6 @@
 /** Rules on what applications see: services, their health, and the agents that they query. */
 import { groupBy } from '../../group-by.js';
-import { gapOf, type Reading } from '../../reading.js';
+import type { Reading } from '../../reading.js';
 import { type Message, msg, suggest } from '../../text/index.js';
 import { isPending, PENDING } from '../evidence.js';
 import { SERF } from '../lookup.js';
@@ -91,8 +91,6 @@ export const SERVICE_RULES = [
       isPending(seen.instances) ? undefined : { instances: current(instancesOf(seen)) },
     acceptsPartial: true,
     check: ({ instances }, { seen, live, place }, { evidence }) => {
-      if (gapOf(seen.instances)?.cause === 'sampled')
-        return [problem('services-truncated', place, msg`${live.name} has more services than can be shown`)];
       if (instancesOf(seen).state !== 'complete') return [];
       const registered = groupBy(instances, ({ node }) => node);
       return (seen.planned ?? []).flatMap(({ name, services = [] }, index) =>

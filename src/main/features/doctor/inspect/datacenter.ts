@@ -10,7 +10,7 @@ const MAX_SERVICES = 50;
 async function failingInstances(api: ConsulApi) {
   const { value: critical } = await api.checks(undefined, undefined, 'critical');
   const names = [...new Set(critical.flatMap(({ service }) => service || []))].slice(0, MAX_SERVICES);
-  const { instances } = await readServices(names, (name) => api.serviceInstances(name));
+  const instances = await readServices(names, (name) => api.serviceInstances(name));
   // Tags may contain secrets.
   return instances.map((one) => ({ ...one, tags: [] }));
 }

@@ -1,6 +1,5 @@
 /** Removes what the user has declared gone. Time has passed since the diagnosis, so each removal first checks that it has not come back. */
 
-import { WRITE_TOKEN } from '../../../../shared/desired/index.js';
 import type { Repair, RepairOperation } from '../../../../shared/doctor/repairs/types.js';
 import type { Finding } from '../../../../shared/doctor/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
@@ -9,11 +8,10 @@ import { msg } from '../../../../shared/text/index.js';
 import { canonicalAddress, endpoint } from '../../../../shared/values/index.js';
 import { refuseDeclared, refuseProvided } from '../../../capabilities/registrar/deregister.js';
 import { withdraw } from '../../../capabilities/registrar/withdraw.js';
-import { type ManagementAccess, openManagement } from '../../../cluster/access/management.js';
+import { atAgent, type ManagementAccess, openManagement } from '../../../cluster/access/management.js';
 import type { ClusterOperations } from '../../../cluster/index.js';
 import { OperationRecord } from '../../../cluster/operations/recorded.js';
 import { toMember } from '../../../cluster/sessions/answers.js';
-import { verifiedAgent } from '../../../cluster/sessions/verified-agent.js';
 import type { ConsulApi } from '../../../consul/client.js';
 import type { DoctorTarget, Examination } from '../examine.js';
 
@@ -26,21 +24,6 @@ const worksAgain = (name: string): RaftyardError =>
   new RaftyardError('conflict', msg`${name} works again, so it was not removed`, {
     hint: msg`Run doctor again.`,
   });
-
-/** Runs work with the token that may write, on an agent: the named one, or a server of the datacenter. */
-function atAgent<T>(
-  { query, tokens, context }: ManagementAccess,
-  selector: { readonly datacenter: string; readonly node?: string },
-  work: (api: ConsulApi, name: string, datacenter: string) => Promise<T>,
-): Promise<T> {
-  return query(selector, ({ api, login, ...agent }) =>
-    work(
-      login === null ? api : verifiedAgent(login, agent, tokens, WRITE_TOKEN, context.signal),
-      agent.name,
-      agent.datacenter,
-    ),
-  );
-}
 
 /** @throws RaftyardError blocked if ACLs hide them, or the agent is in another gossip pool */
 async function membersOf(api: ConsulApi, own: string, datacenter: string) {

@@ -1,0 +1,257 @@
+/** The catalog as one table, with its filters, the actions on a selection, and the details of the open row. */
+import { Select } from '@mantine/core';
+import { Layers } from 'lucide-react';
+import { type KeyboardEvent, useDeferredValue, useEffect, useMemo, useRef, useState } from 'react';
+import type { LiveState } from '../../../shared/live/index.js';
+import type { InstanceAction, InstanceName } from '../../../shared/live/instance-changes.js';
+import { msg, plural } from '../../../shared/text/index.js';
+import { useSay } from '../../i18n/index.js';
+import { useOtherCluster } from '../../stores/connection.js';
+import { usePages } from '../../stores/pages.js';
+import { ActionButton } from '../../ui/buttons.js';
+import { EmptyState } from '../../ui/parts.js';
+import { SearchInput } from '../../ui/SearchInput.js';
+import { type Selection, VirtualTable } from '../../ui/VirtualTable.js';
+import { ChangeInstances } from './ChangeInstances.js';
+import { columnsOf } from './columns.js';
+import { Details } from './Details.js';
+import {
+  type Filter,
+  filtered,
+  flattened,
+  type GroupRow,
+  groupKey,
+  NO_FILTER,
+  nodeRows,
+  type Row,
+  serviceRows,
+  tagsOf,
+  withoutChecks,
+} from './rows.js';
+import styles from './services.module.css';
+
+const HEALTH_FILTERS = [
+  ['all', msg`Any health`],
+  ['down', msg`No healthy instance`],
+  ['critical', msg`Critical`],
+  ['warning', msg`Warning`],
+  ['maintenance', msg`In maintenance`],
+  ['passing', msg`Passing`],
+] as const;
+const MAX_TAG_OPTIONS = 50;
+const NONE: ReadonlySet<string> = new Set();
+
+const rowKey = ({ key }: Row): string => key;
+const keysOf = (row: Row): string[] => (row.kind === 'instance' ? [row.key] : row.instances.map(rowKey));
+const attributesOf = (row: Row) => ({
+  'data-testid':
+    row.kind === 'instance' ? `instance-${row.name.node}-${row.name.id}` : `${row.kind}-${row.name}`,
+});
+
+/** The row whose details are shown. */
+interface Opened {
+  readonly group: string;
+  readonly instance?: string;
+}
+
+interface ServiceTableProps {
+  /** Limited to the selected datacenter. */
+  readonly liveState: LiveState;
+  readonly byNode: boolean;
+}
+
+export function ServiceTable({ liveState, byNode }: ServiceTableProps) {
+  const say = useSay();
+  const { services, datacenters, problems } = liveState;
+  const frame = useRef<HTMLDivElement>(null);
+  const [filter, setFilter] = useState(NO_FILTER);
+  const [expanded, setExpanded] = useState(NONE);
+  const [keys, setKeys] = useState(NONE);
+  const [opened, setOpened] = useState<Opened | null>(null);
+  const [change, setChange] = useState<{ action: InstanceAction; instances: readonly InstanceName[] } | null>(
+    null,
+  );
+  const all = useMemo(
+    () => (byNode ? nodeRows({ services, datacenters }) : serviceRows(services)),
+    [byNode, services, datacenters],
+  );
+  const applied = useDeferredValue(filter);
+  const groups = useMemo(() => filtered(all, applied), [all, applied]);
+  const rows = useMemo(() => flattened(groups, expanded), [groups, expanded]);
+  const unread = useMemo(() => withoutChecks({ services, datacenters }), [services, datacenters]);
+  // What a filter hides is never changed.
+  const selected = useMemo(
+    () =>
+      keys.size === 0 ? [] : groups.flatMap(({ instances }) => instances.filter(({ key }) => keys.has(key))),
+    [groups, keys],
+  );
+  const selection: Selection<Row> = {
+    keys,
+    onChange: setKeys,
+    keysOf,
+    nameOf: (row) => (row.kind === 'instance' ? say(msg`${row.name.id} on ${row.name.node}`) : row.name),
+  };
+
+  const expand = (key: string, isOn: boolean): void =>
+    setExpanded((before) => new Set(isOn ? [...before, key] : [...before].filter((one) => one !== key)));
+  const groupOf = (row: Row): string => {
+    if (row.kind !== 'instance') return row.key;
+    const { datacenter, node, service } = row.name;
+    return byNode ? groupKey('node', datacenter, node) : groupKey('service', datacenter, service);
+  };
+  const activate = (row: Row): void => {
+    if (row.kind !== 'instance') expand(row.key, !expanded.has(row.key) || opened?.group !== row.key);
+    setOpened({ group: groupOf(row), ...(row.kind === 'instance' && { instance: row.key }) });
+  };
+  const close = (): void => {
+    setOpened(null);
+    frame.current?.querySelector('table')?.focus();
+  };
+  const onRowKeyDown = (row: Row, { key }: KeyboardEvent): void => {
+    if (key === 'ArrowRight' || key === 'ArrowLeft') expand(groupOf(row), key === 'ArrowRight');
+    else if (key === 'Escape') close();
+  };
+
+  // A command opens a service, which may not have been read yet.
+  const wanted = usePages(({ service }) => service);
+  const found =
+    wanted &&
+    all.find(
+      ({ kind, name, datacenter }) =>
+        kind === 'service' && name === wanted.name && (wanted.datacenter ?? datacenter) === datacenter,
+    )?.key;
+  useEffect(() => {
+    if (!found) return;
+    usePages.setState({ service: null });
+    setFilter(NO_FILTER);
+    setExpanded((before) => new Set([...before, found]));
+    setOpened({ group: found });
+  }, [found]);
+
+  const group = groups.find(({ key }) => key === opened?.group);
+  const limited = problems.some(({ code }) =>
+    ['access-limited', 'token-needed', 'unreadable'].includes(code),
+  );
+  const isLocked = useOtherCluster();
+  const actionButton = (action: InstanceAction) => ({
+    size: 'xs',
+    disabled: selected.length === 0 || isLocked,
+    onClick: () => setChange({ action, instances: selected.map(({ name }) => name) }),
+    'data-testid': action,
+  });
+  return (
+    <div className={styles.catalog}>
+      <Filters groups={all} byNode={byNode} filter={filter} onChange={setFilter} />
+      <div className={styles.panes} ref={frame}>
+        {rows.length === 0 ? (
+          <EmptyState
+            icon={<Layers size={26} />}
+            title={say(limited ? msg`No services are visible` : msg`No services`)}
+            text={say(
+              all.length > 0
+                ? msg`Nothing matches the search.`
+                : limited
+                  ? msg`Only the services that the token can read are listed.`
+                  : msg`No services are registered in Consul yet.`,
+            )}
+          />
+        ) : (
+          <div className={styles.rows}>
+            <VirtualTable
+              label={say(byNode ? msg`Nodes` : msg`Services`)}
+              rows={rows}
+              columns={columnsOf({ byNode, expanded, unread, showsDatacenter: datacenters.length > 1 }, say)}
+              rowKey={rowKey}
+              selection={selection}
+              currentKey={group && (opened?.instance ?? group.key)}
+              onActivate={activate}
+              onRowKeyDown={onRowKeyDown}
+              rowAttributes={attributesOf}
+              testId="services-table"
+            />
+            <div className={styles.actions}>
+              <span className={`muted ${styles.count}`} role="status" data-testid="selected-instances">
+                {say(
+                  selected.length === 0
+                    ? msg`Select instances to change them.`
+                    : plural(
+                        selected.length,
+                        msg`1 instance selected`,
+                        msg`${selected.length} instances selected`,
+                      ),
+                )}
+              </span>
+              <ActionButton label={msg`Start maintenance…`} {...actionButton('start-maintenance')} />
+              <ActionButton label={msg`End maintenance…`} {...actionButton('end-maintenance')} />
+              <ActionButton label={msg`Deregister…`} {...actionButton('deregister')} />
+            </div>
+          </div>
+        )}
+        {group && (
+          <Details group={group} instanceKey={opened?.instance} datacenters={datacenters} onClose={close} />
+        )}
+      </div>
+      {change && <ChangeInstances {...change} onClose={() => setChange(null)} />}
+    </div>
+  );
+}
+
+interface FiltersProps {
+  readonly groups: readonly GroupRow[];
+  readonly byNode: boolean;
+  readonly filter: Filter;
+  onChange(filter: Filter): void;
+}
+
+function Filters({ groups, byNode, filter, onChange }: FiltersProps) {
+  const say = useSay();
+  const tags = useMemo(() => [...new Set(groups.flatMap(tagsOf))].filter(Boolean).sort(), [groups]);
+  return (
+    <div className={styles.filters}>
+      <SearchInput
+        className={styles.search}
+        size="xs"
+        label={msg`Search services, tags, nodes`}
+        value={filter.query}
+        onChange={(query) => onChange({ ...filter, query })}
+        data-testid="services-search"
+      />
+      <Select
+        aria-label={say(msg`Health`)}
+        size="xs"
+        w={170}
+        allowDeselect={false}
+        value={filter.health}
+        data={HEALTH_FILTERS.map(([value, label]) => ({ value, label: say(label) }))}
+        onChange={(value) => onChange({ ...filter, health: (value ?? 'all') as Filter['health'] })}
+      />
+      <Select
+        aria-label={say(msg`Tag`)}
+        placeholder={say(msg`Any tag`)}
+        size="xs"
+        w={150}
+        searchable
+        clearable
+        clearButtonProps={{ 'aria-label': say(msg`Any tag`) }}
+        limit={MAX_TAG_OPTIONS}
+        value={filter.tag}
+        // A tag that no instance has any more must stay visible while it filters.
+        data={filter.tag === null || tags.includes(filter.tag) ? tags : [filter.tag, ...tags]}
+        onChange={(tag) => onChange({ ...filter, tag })}
+      />
+      <Select
+        aria-label={say(msg`Grouping`)}
+        size="xs"
+        w={130}
+        allowDeselect={false}
+        value={byNode ? 'nodes' : 'services'}
+        data={[
+          { value: 'services', label: say(msg`By service`) },
+          { value: 'nodes', label: say(msg`By node`) },
+        ]}
+        onChange={(value) => usePages.setState({ servicesTab: value === 'nodes' ? 'nodes' : 'services' })}
+        data-testid="services-grouping"
+      />
+    </div>
+  );
+}

@@ -1,0 +1,138 @@
+/** The cells of the services table. */
+import { ChevronDown, ChevronRight } from 'lucide-react';
+import { endpointText, healthyIn, isMaintenanceCheck, serviceState } from '../../../shared/live/index.js';
+import { msg } from '../../../shared/text/index.js';
+import { type Say, useSay } from '../../i18n/index.js';
+import { Dot } from '../../ui/parts.js';
+import { SERVICE_TONES, tallyTexts } from '../../ui/service-states.js';
+import type { Column } from '../../ui/VirtualTable.js';
+import { Flaps } from './Checks.js';
+import { HEALTH_LABELS, HEALTH_TONES } from './health.js';
+import { type Row, tagsOf } from './rows.js';
+import styles from './services.module.css';
+
+/** More than a cell has room for. */
+const MAX_NAMES = 12;
+
+interface Layout {
+  readonly byNode: boolean;
+  readonly showsDatacenter: boolean;
+  readonly expanded: ReadonlySet<string>;
+  /** The datacenters whose checks are unknown. */
+  readonly unread: ReadonlySet<string>;
+}
+
+function Name({ row, byNode, showsDatacenter, expanded }: Layout & { readonly row: Row }) {
+  const say = useSay();
+  if (row.kind === 'instance')
+    return (
+      <span className={styles.instanceName} title={row.name.id}>
+        {row.name.id === row.name.service && !byNode ? endpointText(row.instance) : row.name.id}
+      </span>
+    );
+  const isOpen = expanded.has(row.key);
+  const Chevron = isOpen ? ChevronDown : ChevronRight;
+  return (
+    <span className={styles.cell}>
+      <Chevron size={14} role="img" aria-label={say(isOpen ? msg`expanded` : msg`collapsed`)} />
+      <strong className="truncate" title={row.name}>
+        {row.name}
+      </strong>
+      {showsDatacenter && <span className="muted">{row.datacenter}</span>}
+    </span>
+  );
+}
+
+function Healthy({ row, unread }: Layout & { readonly row: Row }) {
+  const say = useSay();
+  if (unread.has(row.kind === 'instance' ? row.name.datacenter : row.datacenter))
+    return <span className="muted">{say(msg`Unknown`)}</span>;
+  // A node's own checks come before those of its instances.
+  if (
+    row.kind === 'instance' ||
+    (row.kind === 'node' && (row.tally.instances === 0 || !['passing', 'none'].includes(row.health)))
+  )
+    return (
+      <span className={styles.cell}>
+        <Dot tone={HEALTH_TONES[row.health]} size={7} /> {say(HEALTH_LABELS[row.health])}
+      </span>
+    );
+  const state = serviceState(row.tally);
+  return (
+    <span className={styles.cell} data-state={state} title={tallyTexts(row.tally).map(say).join(' · ')}>
+      <Dot tone={SERVICE_TONES[state]} /> {say(msg`${healthyIn(row.tally)} of ${row.tally.instances}`)}
+    </span>
+  );
+}
+
+function Failing({ row }: { readonly row: Row }) {
+  const say = useSay();
+  const { failing } = row;
+  const what = failing && (isMaintenanceCheck(failing.id) ? say(msg`Maintenance`) : failing.name);
+  const reason = failing?.output.trim() ?? '';
+  return (
+    <span className={styles.cell}>
+      {row.kind === 'service' && <Flaps service={row.service} />}
+      {failing && (
+        <span className="truncate" title={`${what}\n${reason}`}>
+          {reason === ''
+            ? what
+            : isMaintenanceCheck(failing.id)
+              ? say(msg`${what ?? ''}: ${reason}`)
+              : reason}
+        </span>
+      )}
+    </span>
+  );
+}
+
+function Names({ names }: { readonly names: readonly string[] }) {
+  const text = [...names.slice(0, MAX_NAMES), ...(names.length > MAX_NAMES ? ['…'] : [])].join(', ');
+  return (
+    <span className="muted" title={text}>
+      {text}
+    </span>
+  );
+}
+
+export function columnsOf(layout: Layout, say: Say): Column<Row>[] {
+  const other = layout.byNode ? 'service' : 'node';
+  return [
+    {
+      id: 'name',
+      header: say(layout.byNode ? msg`Node` : msg`Service`),
+      width: 'minmax(0, 3fr)',
+      cell: (row) => <Name row={row} {...layout} />,
+    },
+    {
+      id: 'healthy',
+      header: say(msg`Healthy`),
+      width: '132px',
+      cell: (row) => <Healthy row={row} {...layout} />,
+    },
+    {
+      id: 'failing',
+      header: say(msg`Failing check`),
+      width: 'minmax(0, 5fr)',
+      cell: (row) => <Failing row={row} />,
+    },
+    {
+      id: 'tags',
+      header: say(msg`Tags`),
+      width: 'minmax(0, 2fr)',
+      cell: (row) => <Names names={row.kind === 'instance' ? row.instance.tags : tagsOf(row)} />,
+    },
+    {
+      id: other,
+      header: say(layout.byNode ? msg`Services` : msg`Nodes`),
+      width: 'minmax(0, 2.5fr)',
+      cell: (row) => (
+        <Names
+          names={[
+            ...new Set((row.kind === 'instance' ? [row] : row.instances).map(({ name }) => name[other])),
+          ]}
+        />
+      ),
+    },
+  ];
+}

@@ -1,0 +1,86 @@
+/** The health of services and their instances, as every page and notification reports it. Pure. */
+import { oncePer } from '../memo.js';
+import { type Message, msg } from '../text/index.js';
+import { isMaintenanceCheck } from './maintenance.js';
+import type { CheckStatus, LiveCheck, LiveService, LiveServiceInstance } from './types.js';
+
+export type Health = CheckStatus | 'none' | 'maintenance';
+
+/** Returns the health that a set of checks amounts to. */
+export function worstOf(all: readonly LiveCheck[]): Health {
+  // Maintenance mode is intentional, so it is not reported as a failure.
+  const checks = all.filter(({ id }) => !isMaintenanceCheck(id));
+  if (checks.some((check) => check.status === 'critical')) return 'critical';
+  if (checks.length < all.length) return 'maintenance';
+  if (checks.some((check) => check.status === 'warning')) return 'warning';
+  return checks.length === 0 ? 'none' : 'passing';
+}
+
+/** Returns the checks that decide an instance's health. On a failed node, its own checks keep their last result. */
+export const decidingChecks = ({ checks, failingNodeChecks }: LiveServiceInstance): readonly LiveCheck[] =>
+  failingNodeChecks === undefined ? checks : [...failingNodeChecks, ...checks];
+
+export const instanceHealth = (instance: LiveServiceInstance): Health => worstOf(decidingChecks(instance));
+
+export interface Tally {
+  readonly instances: number;
+  /** Critical, or on a node that is. */
+  readonly failing: number;
+  readonly maintenance: number;
+  /** They count as healthy, because DNS returns them by default. */
+  readonly warning: number;
+}
+
+export function tallyOf(healths: readonly Health[]): Tally {
+  const count = (wanted: Health): number => healths.filter((health) => health === wanted).length;
+  return {
+    instances: healths.length,
+    failing: count('critical'),
+    maintenance: count('maintenance'),
+    warning: count('warning'),
+  };
+}
+
+export const serviceTally = oncePer(({ instances }: LiveService) => tallyOf(instances.map(instanceHealth)));
+
+export const healthyIn = ({ instances, failing, maintenance }: Tally): number =>
+  instances - failing - maintenance;
+
+/** Worst first. `down`: no instance is healthy. */
+export const SERVICE_STATES = ['down', 'critical', 'warning', 'maintenance', 'passing'] as const;
+export type ServiceState = (typeof SERVICE_STATES)[number];
+
+export function serviceState(tally: Tally): ServiceState {
+  if (tally.instances > 0 && healthyIn(tally) === 0) return 'down';
+  if (tally.failing > 0) return 'critical';
+  if (tally.warning > 0) return 'warning';
+  return tally.maintenance > 0 ? 'maintenance' : 'passing';
+}
+
+/** Sorts the worst first: by state, and then by the share of healthy instances. */
+export const byHealth = (a: Tally, b: Tally): number =>
+  SERVICE_STATES.indexOf(serviceState(a)) - SERVICE_STATES.indexOf(serviceState(b)) ||
+  healthyIn(a) * b.instances - healthyIn(b) * a.instances;
+
+/** A service without a healthy instance. */
+export interface DownService {
+  readonly datacenter: string;
+  readonly name: string;
+  readonly nodes: readonly string[];
+}
+
+/** Returns the services without a healthy instance. Consul's own is left to the rules on servers. */
+export const downServices = (services: readonly LiveService[]): DownService[] =>
+  services
+    .filter((service) => service.name !== 'consul' && serviceState(serviceTally(service)) === 'down')
+    .map(({ datacenter, name, instances }) => ({
+      datacenter,
+      name,
+      nodes: instances.map(({ node }) => node),
+    }));
+
+/** @param several whether the cluster has several datacenters */
+export const downText = ({ name, datacenter }: DownService, several: boolean): Message =>
+  several
+    ? msg`service ${name} has no healthy instance in ${datacenter}`
+    : msg`service ${name} has no healthy instance`;
