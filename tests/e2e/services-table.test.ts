@@ -96,11 +96,11 @@ it('leaves an instance that has changed since its review', async ({ page, servic
   await own.http('PUT', 'catalog/register', JSON.stringify(external));
   await page.getByTestId('services-search').fill('late');
   expect(await services.review('late', 'deregister')).toContain('Its node has no agent');
-  const Check = { CheckID: 'serfHealth', Name: 'gossip', Status: 'passing' };
-  await own.http('PUT', 'catalog/register', JSON.stringify({ ...external, Check }));
+  const Service = { Service: 'successor', ID: 'late' };
+  await own.http('PUT', 'catalog/register', JSON.stringify({ ...external, Service }));
   await page.getByTestId('confirm-instances').click();
   await page.getByText('It has changed since the review').waitFor();
-  expect(JSON.parse(await own.http('GET', 'catalog/service/late'))).toHaveLength(1);
+  expect(JSON.parse(await own.http('GET', 'catalog/service/successor'))).toHaveLength(1);
   await page.keyboard.press('Escape');
 });
 
