@@ -1,9 +1,14 @@
 /** The same cluster, healthy and sick, gets the same verdict whether it is managed, imported or opened by address. */
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { openCluster } from '../../src/main/cluster/access/index.js';
 import { type ClusterSecrets, withReadToken } from '../../src/main/cluster/index.js';
+import { observe } from '../../src/main/cluster/observe/index.js';
+import { changeInstances } from '../../src/main/features/maintenance/instances/change.js';
+import { readDownServices } from '../../src/main/features/watch/down-services.js';
 import { watchCluster } from '../../src/main/features/watch/index.js';
 import { MANAGEMENT_TOKEN, READ_TOKEN } from '../../src/shared/desired/index.js';
 import { quorumAfterLosing } from '../../src/shared/live/index.js';
+import type { InstanceAction } from '../../src/shared/live/instance-changes.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { failEachRead } from './read-failures.js';
 import { ALL, secretsFor } from './secured.js';
@@ -22,6 +27,7 @@ import { agreeOn, asImported, byAddress, type Way, wayTo } from './three-ways.js
 
 const ANONYMOUS = 'acl/token/00000000-0000-0000-0000-000000000002';
 const LONG = { timeout: 400_000 };
+const SOON = { timeout: 30_000, interval: 500 };
 let topology: Topology;
 let secrets: ClusterSecrets | undefined;
 let ways: [managed: Way, imported: Way, byAddress: Way];
@@ -95,6 +101,44 @@ describe('a secured server and client', LONG, () => {
     const [managed, , addressed] = await agreeOn(ways, 'healthy');
     expect(managed?.live.problems.filter(({ code }) => code === 'unchecked')).toHaveLength(1);
     expect(addressed?.text).toMatch(/disks.*: no host login/);
+  });
+
+  it('have an instance put into maintenance, which leaves its service down, and deregistered', async () => {
+    const token = secrets?.token(MANAGEMENT_TOKEN);
+    // The test has the secrets without a vault.
+    vi.spyOn(ways[0].cluster.secrets, 'forQueries').mockResolvedValue(secrets);
+    const { signal } = new AbortController();
+    const instances = [
+      { datacenter: 'dc1', service: 'api', node: 'node2', id: 'api', via: 'agent' as const },
+    ];
+    for (const way of [ways[0], asImported(topology, token), await byAddress(topology, 'docker02', token)]) {
+      const { cluster, topology: document } = way;
+      const change = async (action: InstanceAction) =>
+        expect(
+          await changeInstances(
+            cluster,
+            document,
+            { action, reason: 'test', instances },
+            signal,
+            () => undefined,
+          ),
+        ).toEqual({ changed: 1, failed: [] });
+      const down = () =>
+        cluster.connections.use(document, signal, async (context) => {
+          const access = openCluster(document, withReadToken(context, way === ways[0] ? secrets : undefined));
+          return await readDownServices(access, (await observe(access)).datacenters, (await way()).live);
+        });
+      const listed = async () => JSON.parse(await send('docker01', 'GET', 'catalog/service/api'));
+      await send('docker02', 'PUT', 'agent/service/register', { Name: 'api' });
+      await expect.poll(listed, SOON).toHaveLength(1);
+      await change('start-maintenance');
+      await expect.poll(down, SOON).toEqual([{ datacenter: 'dc1', name: 'api', nodes: ['node2'] }]);
+      await change('end-maintenance');
+      await expect.poll(down, SOON).toEqual([]);
+      await change('deregister');
+      expect(await listed()).toEqual([]);
+      expect(await send('docker02', 'GET', 'agent/services')).not.toContain('"api"');
+    }
   });
 
   it('have a failing service, and unknown health for a token that cannot see it', async () => {

@@ -25,12 +25,13 @@ afterEachFile(async () => void (await Promise.all(cleanups.splice(0).map((cleanU
 
 /** Returns a function that reads a cluster and judges it from a JSON copy of the evidence. */
 export function wayTo(topology: Topology, secrets?: ClusterSecrets) {
-  const { connections } = new ClusterOperations({
+  const cluster = new ClusterOperations({
     prompts: { hostKey: async () => true, secret: async () => null, consent: async () => 'given' },
     secrets: { keyring: null, vault: '', passphrase: async () => null },
   });
+  const { connections } = cluster;
   cleanups.push(() => connections.close());
-  return async () => {
+  const judge = async () => {
     const read = await connections.use(topology, undefined, (context) =>
       observe(openCluster(topology, withReadToken(context, secrets, { orAnonymous: true }))),
     );
@@ -57,6 +58,7 @@ export function wayTo(topology: Topology, secrets?: ClusterSecrets) {
       gaps: gapsOver(evidence, live.datacenters),
     };
   };
+  return Object.assign(judge, { cluster, topology });
 }
 
 export type Way = ReturnType<typeof wayTo>;
