@@ -55,8 +55,9 @@ module.exports = {
           '^src/(shared/ipc/|main/app/operations\\.ts|main/cli/program/index\\.ts)',
           // They pin, fetch or stand in for the registrar's image.
           '^src/main/(features/images|range)/',
-          // It deregisters an instance with the registrar's operation.
+          // They deregister an instance with the registrar's operation, and check whether it would return.
           '^src/main/features/doctor/repair/remove\\.ts',
+          '^src/main/features/maintenance/instances/',
         ],
       },
       to: { path: '^src/(shared|main)/capabilities/', pathNot: contract },
