@@ -98,7 +98,7 @@ module.exports = {
         capabilityNames,
         '^src/shared/(errors|doctor/codes)',
         ground,
-        ...npm('zod', 'yaml', 'fastest-levenshtein'),
+        ...npm('zod', 'yaml', 'diff', 'fastest-levenshtein'),
       ],
     ),
     only('consul', '^src/shared/consul/', [
