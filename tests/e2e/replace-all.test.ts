@@ -26,7 +26,7 @@ const it = appOnRange(() => ({
 
 it.runIf(more.MORE)(
   'replaces all secrets under a new passphrase, and revokes the chosen token',
-  async ({ app, page, main, plan, questions }) => {
+  async ({ page, main, plan, questions }) => {
     await plan.make();
     const deployed = plan.apply();
     await questions.passphrase(OLD, { isNew: true });

@@ -32,7 +32,7 @@ const OPERATIONS: Partial<Record<Channel | Area, Operation>> = {
   secrets: 'secrets kit',
   'secrets:ca': 'secrets ca',
   'secrets:certificates': 'secrets certificates',
-  'secrets:other-tokens': 'rotate',
+  'secrets:review-replacement': 'rotate',
   'secrets:prepare-replacement': 'rotate',
   'secrets:prometheus': 'secrets prometheus',
   'secrets:reclaim': 'secrets reclaim',

@@ -16,6 +16,7 @@ const actionLabels = (count: number, name: string) => ({
   adoption: msg`Adopt the cluster`,
   'adoption-undo': msg`Go back to the old agents`,
   'docker-install': msg`Install Docker`,
+  'ca-replacement': msg`Replace the CA`,
   'secret-replacement': msg`Replace all secrets`,
   'token-reset': msg`Reset the ACL tokens`,
 });

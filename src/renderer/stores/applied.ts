@@ -27,6 +27,7 @@ const APPLYING: ReadonlySet<PlannedOperation> = new Set([
   'upgrade',
   'key-rotation',
   'token-reset',
+  'ca-replacement',
   'secret-replacement',
   'adoption',
   'adoption-undo',

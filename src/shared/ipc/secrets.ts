@@ -1,6 +1,6 @@
 /** Channels for recovery kits, the CA, and credentials for other tools. */
 import { z } from 'zod';
-import type { OtherToken } from '../features/secrets/exposure.js';
+import type { ReplacementReview } from '../features/secrets/exposure.js';
 import type { MergeOutcome } from '../features/secrets/merge.js';
 import type { ReclaimReview } from '../features/secrets/reclaim.js';
 import type { KitState } from '../live/index.js';
@@ -24,6 +24,8 @@ export interface KeyState {
 export interface SecretsState {
   /** Absent if the store is locked or missing; null for a secret that it does not have. */
   readonly keys?: Readonly<Record<'gossip' | 'ca' | 'management', KeyState | null>>;
+  /** Set while the replacement of all secrets is unfinished. */
+  readonly replacing?: true;
   /** null if the store is locked or missing. */
   readonly kit: KitState | null;
   /** The secrets file beside the document; null if there is none. */
@@ -49,10 +51,10 @@ export const secretChannels = {
   'secrets:review-reclaim': ask(z.strictObject({ task, text: documentText })).answers<ReclaimReview>(),
   /** Stores the secrets of the last review, which must be of this document. */
   'secrets:reclaim': ask(z.strictObject({ text: documentText })),
-  /** Returns the tokens that Raftyard did not create; null if they cannot be read. */
-  'secrets:other-tokens': ask(z.strictObject({ task, text: documentText })).answers<
-    readonly OtherToken[] | null
-  >(),
+  /** Plans the replacement of all secrets, and changes nothing. */
+  'secrets:review-replacement': ask(
+    z.strictObject({ task, text: documentText }),
+  ).answers<ReplacementReview>(),
   /** Asks for a new passphrase before all secrets are replaced, and returns what the user should know. */
   'secrets:prepare-replacement': ask(z.strictObject({ text: documentText })).answers<readonly Message[]>(),
   /** Asks for a file and a passphrase. null if dismissed. */

@@ -9,6 +9,7 @@ const PLANNED = [
   'images',
   'key-rotation',
   'token-reset',
+  'ca-replacement',
   'secret-replacement',
   'docker-install',
   'adoption',

@@ -20,12 +20,11 @@ const OPERATION_OF_CHANGE: Readonly<Record<Change['kind'], PlannedOperation>> = 
   destroy: 'destroy',
 };
 
-export const operationOfChange = (change: Change): PlannedOperation =>
-  undoesAdoption(change)
-    ? 'adoption-undo'
-    : replacesAll(change)
-      ? 'secret-replacement'
-      : OPERATION_OF_CHANGE[change.kind];
+export function operationOfChange(change: Change): PlannedOperation {
+  if (undoesAdoption(change)) return 'adoption-undo';
+  if (replacesAll(change)) return 'secret-replacement';
+  return change.kind === 'rotate' && change.ca === true ? 'ca-replacement' : OPERATION_OF_CHANGE[change.kind];
+}
 
 type Planned = Pick<PlannedChange, 'change' | 'plan'>;
 
@@ -44,6 +43,7 @@ const PURPOSES: Readonly<Record<PlannedOperation, (cluster: string) => Message>>
   'docker-install': (cluster) => msg`This installs Docker on hosts of ${cluster}.`,
   adoption: (cluster) => msg`This replaces the agents of ${cluster} with Raftyard’s containers.`,
   'adoption-undo': (cluster) => msg`This goes back to the old agents of ${cluster}.`,
+  'ca-replacement': (cluster) => msg`This replaces the CA of ${cluster}.`,
   'secret-replacement': (cluster) => msg`This replaces all secrets of ${cluster}.`,
   'token-reset': (cluster) => msg`This resets the ACL tokens of ${cluster}.`,
 };

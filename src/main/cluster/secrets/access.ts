@@ -13,6 +13,7 @@ import { isEmptyVault, newSeal, readVaultText, sealParts, Vault } from '../../st
 import { sealOfArchive } from '../../store/snapshots/encrypted.js';
 import { refuseCopy } from '../lineage/copies.js';
 import type { Change, KeptSecrets } from './change.js';
+import { exposureIn } from './exposure.js';
 import { changedAt, changesTo, clusterPrefix, contentsOf, EXPOSURE, RETIRED_SEAL } from './history.js';
 import { ClusterSecrets } from './index.js';
 import { keyStates } from './key-states.js';
@@ -186,6 +187,7 @@ export class SecretAccess {
       kit: exported ? kitState(contents, record) : { state: 'missing', reasons: [] },
       file,
       keys: keyStates(contents),
+      ...(exposureIn(contents) && { replacing: true }),
     };
   }
 

@@ -1,7 +1,8 @@
 /** What the command line and the window share when they replace all secrets of a cluster. */
 import { hasSecrets } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { type OtherToken, revocableTokens } from '../../../shared/features/secrets/exposure.js';
+import { type ReplacementReview, revocableTokens } from '../../../shared/features/secrets/exposure.js';
+import { blockingIssues } from '../../../shared/plan/index.js';
 import { aclSeen } from '../../../shared/plan/security/seen.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -18,14 +19,17 @@ export async function prepareReplacement(
   return await secrets.prepareReplacement(topology);
 }
 
-/** Returns the tokens that the user can choose to revoke; null if they cannot be read, which the plan explains. */
-export async function tokensToOffer(
+/** Plans the replacement, and changes nothing. @throws RaftyardError usage, secrets-needed, cancelled */
+export async function reviewReplacement(
   cluster: ClusterOperations,
   topology: Topology,
   signal: AbortSignal,
-): Promise<readonly OtherToken[] | null> {
-  if (!topology.secure.acl) return [];
-  const { facts } = await cluster.plan(topology, { kind: 'rotate', all: { revoke: [] } }, { signal });
+): Promise<ReplacementReview> {
+  const { facts, plan } = await cluster.plan(topology, { kind: 'rotate', all: { revoke: [] } }, { signal });
   const access = aclSeen(facts)?.exposed;
-  return access === undefined ? null : revocableTokens(access);
+  return {
+    tokens: access === undefined ? [] : revocableTokens(access),
+    // The successor of the user's own CA must be imported under the new passphrase.
+    blocked: blockingIssues(plan).some(({ code }) => code !== 'ca-own'),
+  };
 }

@@ -2,6 +2,7 @@
 import { Button, Group } from '@mantine/core';
 import { ShieldOff } from 'lucide-react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
+import { UNFINISHED } from '../../../shared/features/secrets/exposure.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { showPlan } from '../../commands/commands.js';
@@ -90,6 +91,7 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
             </>
           }
         >
+          {stored?.replacing && facts(['bad', UNFINISHED])}
           {text(
             msg`If nobody has the current secrets, take them from the hosts. If someone else may have them, replace them all.`,
           )}

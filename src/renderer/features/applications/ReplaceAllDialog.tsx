@@ -1,7 +1,11 @@
 /** What comes before the plan to replace all secrets: the SSH keys, the tokens that Raftyard did not create, and a new passphrase. */
 import { Badge, Button, Checkbox, Loader, Stack } from '@mantine/core';
 import { useEffect, useState } from 'react';
-import { type OtherToken, SSH_KEYS_FIRST } from '../../../shared/features/secrets/exposure.js';
+import {
+  type OtherToken,
+  type ReplacementReview,
+  SSH_KEYS_FIRST,
+} from '../../../shared/features/secrets/exposure.js';
 import { msg } from '../../../shared/text/index.js';
 import { showPlan } from '../../commands/commands.js';
 import { notify } from '../../commands/notify.js';
@@ -19,17 +23,19 @@ export function ReplaceAllDialog() {
   const say = useSay();
   const asking = useIsAsking();
   const { error, run, cancel } = useTask('replace-all');
-  /** Undefined while they are being read; null if they cannot be. */
-  const [tokens, setTokens] = useState<readonly OtherToken[] | null>();
+  const [review, setReview] = useState<ReplacementReview>();
   const [revoke, setRevoke] = useState<string[]>([]);
   const [removed, setRemoved] = useState(false);
   useEffect(() => {
-    void run(async (task) => setTokens(await call('secrets:other-tokens', { task, text: validText() })));
+    void run(async (task) =>
+      setReview(await call('secrets:review-replacement', { task, text: validText() })),
+    );
     return cancel;
   }, [run, cancel]);
   const prepare = (): void =>
     void run(async () => {
-      for (const note of await call('secrets:prepare-replacement', { text: validText() })) notify(note);
+      if (review?.blocked === false)
+        for (const note of await call('secrets:prepare-replacement', { text: validText() })) notify(note);
       closeDialog();
       void showPlan({ replaceAll: { revoke } });
     });
@@ -46,20 +52,20 @@ export function ReplaceAllDialog() {
         checked={removed}
         onChange={(event) => setRemoved(event.currentTarget.checked)}
       />
-      {tokens === undefined && error === null && (
+      {review === undefined && error === null && (
         <p className={styles.text} role="status">
           <Loader size={14} /> {say(msg`Reading the tokens…`)}
         </p>
       )}
-      {tokens === null && (
-        <p className={styles.text}>{say(msg`The tokens cannot be read. The plan says why.`)}</p>
+      {review?.blocked === true && (
+        <p className={styles.text}>{say(msg`It cannot begin yet. The plan says why.`)}</p>
       )}
-      {tokens != null && tokens.length > 0 && (
-        <TokenChoice tokens={tokens} value={revoke} onChange={setRevoke} />
+      {review?.blocked === false && review.tokens.length > 0 && (
+        <TokenChoice tokens={review.tokens} value={revoke} onChange={setRevoke} />
       )}
       {error !== null && <ErrorNote error={error} />}
       <DialogButtons onCancel={closeDialog} focusCancel>
-        <Button color="red" disabled={!removed || tokens === undefined} onClick={prepare}>
+        <Button color="red" disabled={!removed || review === undefined} onClick={prepare}>
           {say(msg`Continue`)}
         </Button>
       </DialogButtons>

@@ -17,6 +17,7 @@ const HISTORY_OPERATION_LABELS = {
   adoption: msg`Adoption`,
   'adoption-undo': msg`Adoption undone`,
   'docker-install': msg`Docker installation`,
+  'ca-replacement': msg`CA replacement`,
   'secret-replacement': msg`Replacement of all secrets`,
   'token-reset': msg`Token reset`,
   restore: msg`Restore`,

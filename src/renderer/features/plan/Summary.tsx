@@ -33,6 +33,7 @@ const resultLabels = (name: string) => ({
   adoption: msg`The cluster was adopted`,
   'adoption-undo': msg`The old agents are running again`,
   'docker-install': msg`Docker was installed`,
+  'ca-replacement': msg`The CA was replaced`,
   'secret-replacement': msg`Raftyard’s secrets were replaced`,
   'token-reset': msg`The ACL tokens were reset`,
   partial: msg`Partly done`,

@@ -42,6 +42,16 @@ export interface ExposedAccess {
 
 export const SSH_KEYS_FIRST = msg`Remove the exposed SSH keys and passwords from every host first. Whoever can log in as root can read the new secrets.`;
 
+export const UNFINISHED = msg`The replacement of all secrets is unfinished, so exposed secrets may still work.`;
+
+/** What the user decides on before the passphrase is changed. */
+export interface ReplacementReview {
+  /** The tokens that Raftyard did not create, and that can be revoked. */
+  readonly tokens: readonly OtherToken[];
+  /** The plan is blocked, so the passphrase stays as it is. */
+  readonly blocked: boolean;
+}
+
 /** Returns the tokens that can be revoked without breaking the agents. */
 export const revocableTokens = ({ others }: ExposedAccess): readonly OtherToken[] =>
   others.filter(({ usedByAgents }) => usedByAgents !== true);

@@ -42,6 +42,7 @@ function operationTitle(
     'adoption-undo': msg`Go back to the old agents`,
     images: msg`Transfer ${topology.image} to the hosts`,
     'key-rotation': msg`Rotate the gossip key`,
+    'ca-replacement': msg`Replace the CA`,
     'secret-replacement': msg`Replace all secrets`,
     'token-reset': msg`Reset the ACL tokens`,
     'docker-install':

@@ -151,6 +151,7 @@ describe('the record of an exposure', () => {
     await makeSecretsFor(ALL, secrets);
     later();
     expect((await ann.secrets()).exposure?.stage).toBe('tokens');
+    expect(await ann.use().state(topology.id)).toMatchObject({ replacing: true });
   });
 
   it('counts a key that was pending before it as exposed', async () => {

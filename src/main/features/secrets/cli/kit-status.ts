@@ -1,6 +1,7 @@
 /** What `raftyard status` says about the recovery kit. It concerns this computer, so it changes neither the health nor the exit code. */
 
 import { hasSecrets } from '../../../../shared/desired/index.js';
+import { UNFINISHED } from '../../../../shared/features/secrets/exposure.js';
 import type { KitState } from '../../../../shared/live/index.js';
 import { dateTimeText, msg, suggest } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
@@ -8,14 +9,16 @@ import type { App } from '../../../cli/app.js';
 import type { Style } from '../../../cli/print/style.js';
 import { hasVaultPassphrase } from '../../../cli/vault.js';
 
-/** Returns the state of a cluster's kit; null if it needs none, or the store is locked or broken. Never prompts. */
+/** Returns the state of a cluster's kit; null if it needs none, or the store is locked or broken. Notes an unfinished replacement. Never prompts. */
 export async function readKit(app: App, topology: Topology): Promise<KitState | null> {
   if (!hasSecrets(topology)) return null;
   const { secrets } = await app.cluster();
   try {
     // Without ACLs, the status itself has not unlocked the store.
     if (hasVaultPassphrase(app.options)) await secrets.of(topology, { create: false });
-    return (await secrets.state(topology.id)).kit;
+    const { kit, replacing } = await secrets.state(topology.id);
+    if (replacing) app.note(msg`${UNFINISHED} ${msg`Continue it${suggest('rotate-all')}.`}`);
+    return kit;
   } catch {
     return null;
   }

@@ -9,7 +9,7 @@ import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
 import { changeCluster, type ExecuteOptions } from '../../../cli/execute.js';
 import { declined } from '../../../cli/exit.js';
-import { prepareReplacement, tokensToOffer } from '../replace-all.js';
+import { prepareReplacement, reviewReplacement } from '../replace-all.js';
 
 export interface RotateAllOptions extends ExecuteOptions {
   /** Accessor IDs, `privileged` or `all`. */
@@ -42,11 +42,14 @@ async function offer(
   return (await app.confirm(msg`Revoke these tokens? Whatever uses them loses its access.`)) ? tokens : [];
 }
 
-async function chooseTokens(app: App, topology: Topology, { revoke, yes }: RotateAllOptions) {
+async function chooseTokens(
+  app: App,
+  topology: Topology,
+  tokens: readonly OtherToken[],
+  { revoke, yes }: RotateAllOptions,
+) {
   if (revoke === undefined && (yes === true || app.dryRun)) return [];
   const cluster = await app.cluster();
-  const tokens = await tokensToOffer(cluster, topology, app.signal);
-  if (tokens === null) return [];
   // An interrupted run may have revoked them already.
   const earlier = (await cluster.secrets.opened(topology))?.recordedExposure?.revoke ?? [];
   if (revoke !== undefined)
@@ -68,9 +71,12 @@ export async function rotateAll(app: App, topology: Topology, options: RotateAll
     app.err.line(SSH_KEYS_FIRST);
     if (!(await app.confirm(msg`Have you removed them?`))) throw declined();
   }
-  const revoke = (await chooseTokens(app, topology, options)).map(({ accessor }) => accessor);
-  if (!app.dryRun)
-    for (const line of await prepareReplacement(await app.cluster(), topology)) app.err.line(line);
+  const cluster = await app.cluster();
+  const { tokens, blocked } = await reviewReplacement(cluster, topology, app.signal);
+  const chosen = blocked ? [] : await chooseTokens(app, topology, tokens, options);
+  const revoke = chosen.map(({ accessor }) => accessor);
+  if (!app.dryRun && !blocked)
+    for (const line of await prepareReplacement(cluster, topology)) app.err.line(line);
   return await changeCluster(app, topology, options, {
     change: { kind: 'rotate', all: { revoke } },
     question: msg`Replace all secrets?`,

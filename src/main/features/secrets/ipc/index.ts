@@ -12,7 +12,7 @@ import { readSmall } from '../../../store/small-file.js';
 import { fileName, freePath } from '../../export/ipc/index.js';
 import { writeCertificates, writePrometheusFiles } from '../operations.js';
 import { type Reclaim, reviewReclaim } from '../reclaim/index.js';
-import { prepareReplacement, tokensToOffer } from '../replace-all.js';
+import { prepareReplacement, reviewReplacement } from '../replace-all.js';
 
 /** Maximum number of CA files read; a certificate and a key are enough. */
 const MAX_FILES = 4;
@@ -70,8 +70,8 @@ export function secretHandlers(cluster: ClusterOperations, tasks: Tasks, dialogs
       await reclaim.keep();
       reviewed = null;
     },
-    'secrets:other-tokens': ({ task, text }) =>
-      tasks.run(task, (signal) => tokensToOffer(cluster, topologyOf(text), signal)),
+    'secrets:review-replacement': ({ task, text }) =>
+      tasks.run(task, (signal) => reviewReplacement(cluster, topologyOf(text), signal)),
     'secrets:prepare-replacement': ({ text }) => prepareReplacement(cluster, topologyOf(text)),
     'secrets:ca': async ({ text }) => {
       const topology = topologyOf(text);
