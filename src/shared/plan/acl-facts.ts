@@ -1,6 +1,7 @@
 /** Preflight facts about a cluster's ACLs. Contains no secrets. */
-import type { ExposedAccess } from '../features/secrets/exposure.js';
+
 import type { Registrations } from './capability-data/applications.js';
+import type { ExposedAccess } from './security/exposed-access.js';
 
 interface FoundToken {
   /** The secret store has the same secret. */

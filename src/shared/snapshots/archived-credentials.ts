@@ -2,7 +2,7 @@
  * Collects the tokens and the Connect CA root from the records of a snapshot's state.
  * Source: https://github.com/hashicorp/consul/blob/main/agent/structs/acl.go and connect_ca.go
  */
-import { grantsControl } from '../consul/privileges.js';
+import { grantsControl } from '../values/acl-privileges.js';
 import { inside, textOf } from './record-fields.js';
 
 export interface ArchivedToken {

@@ -7,15 +7,18 @@ import {
 } from '../../../src/shared/capabilities/applications/desired/acl.js';
 import { presetApplication } from '../../../src/shared/capabilities/applications/desired/presets.js';
 import { previousToken } from '../../../src/shared/capabilities/applications/plan/rotation.js';
-import { grantsControl } from '../../../src/shared/consul/privileges.js';
 import { aclObjects, desiredNodes, templateOf, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
-import type { ExposedAccess, OtherToken } from '../../../src/shared/features/secrets/exposure.js';
 import type { AclFacts, Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { type PlanSecrets, planApply } from '../../../src/shared/plan/index.js';
-import type { PlannedExposure } from '../../../src/shared/plan/security/exposure.js';
+import type {
+  ExposedAccess,
+  OtherToken,
+  PlannedExposure,
+} from '../../../src/shared/plan/security/exposed-access.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
+import { grantsControl } from '../../../src/shared/values/acl-privileges.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 import { before, blockers, knowing, STAGES, stepsOfKind, VALUES } from './secured.js';
 

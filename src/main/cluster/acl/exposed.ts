@@ -1,11 +1,11 @@
 /** Reads the access that someone with an exposed management token may have kept or created. */
 import PQueue from 'p-queue';
 import { cleanField } from '../../../shared/clean.js';
-import { grantsControl } from '../../../shared/consul/privileges.js';
 import { DNS_POLICY, MANAGEMENT_DESCRIPTION } from '../../../shared/desired/index.js';
 import { KEPT_TOKEN_PREFIX } from '../../../shared/desired/kept-security.js';
 import { isTemporary } from '../../../shared/features/operator-tools/token.js';
-import type { ExposedAccess, OtherToken } from '../../../shared/features/secrets/exposure.js';
+import type { ExposedAccess, OtherToken } from '../../../shared/plan/security/exposed-access.js';
+import { grantsControl } from '../../../shared/values/acl-privileges.js';
 import type { AclLinks } from '../../consul/acl.js';
 import type { ConsulApi } from '../../consul/client.js';
 import type { ClusterSecrets } from '../secrets/index.js';

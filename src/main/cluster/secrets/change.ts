@@ -3,7 +3,6 @@
 import { overlappingTokensOf } from '../../../shared/desired/acl.js';
 import { hasSecrets, MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import type { Exposure } from '../../../shared/features/secrets/exposure.js';
 import { planAdoption } from '../../../shared/plan/adoption/plan.js';
 import { planUndo } from '../../../shared/plan/adoption/undo.js';
 import type { Rotation } from '../../../shared/plan/capability-data/applications.js';
@@ -21,6 +20,7 @@ import {
 } from '../../../shared/plan/index.js';
 import { planRestart } from '../../../shared/plan/restart/plan.js';
 import type { RestartRequest } from '../../../shared/plan/restart/types.js';
+import type { Exposure } from '../../../shared/plan/security/exposed-access.js';
 import { keepsGossipKeys } from '../../../shared/plan/security/kept-gossip-keys.js';
 import { aclSeen } from '../../../shared/plan/security/seen.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { MANAGEMENT_TOKEN_NEXT } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { EXPOSURE_STAGES, type Exposure } from '../../../shared/features/secrets/exposure.js';
+import { EXPOSURE_STAGES, type Exposure } from '../../../shared/plan/security/exposed-access.js';
 import { msg } from '../../../shared/text/index.js';
 import { jsonAs } from '../../lib/json.js';
 import { type Contents, EXPOSURE } from './history.js';

@@ -1,6 +1,6 @@
 /** Gives a cluster's store a new passphrase before its exposed secrets are replaced. */
 import type { SecretValues } from '../../../shared/desired/index.js';
-import type { Exposure } from '../../../shared/features/secrets/exposure.js';
+import type { Exposure } from '../../../shared/plan/security/exposed-access.js';
 import { type Message, msg, utcText } from '../../../shared/text/index.js';
 import type { SecretStore } from '../../store/secrets/types.js';
 import { newSeal, sealParts, Vault } from '../../store/secrets/vault.js';

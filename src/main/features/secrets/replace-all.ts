@@ -1,8 +1,8 @@
 /** What the command line and the window share when they replace all secrets of a cluster. */
 import { hasSecrets } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { type ReplacementReview, revocableTokens } from '../../../shared/features/secrets/exposure.js';
 import { blockingIssues } from '../../../shared/plan/index.js';
+import { type ReplacementReview, revocableTokens } from '../../../shared/plan/security/exposed-access.js';
 import { aclSeen } from '../../../shared/plan/security/seen.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';

@@ -2,7 +2,7 @@
 import { Button, Group } from '@mantine/core';
 import { ShieldOff } from 'lucide-react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
-import { UNFINISHED } from '../../../shared/features/secrets/exposure.js';
+import { UNFINISHED } from '../../../shared/plan/security/exposed-access.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { showPlan } from '../../commands/commands.js';

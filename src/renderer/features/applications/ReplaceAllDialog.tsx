@@ -5,7 +5,7 @@ import {
   type OtherToken,
   type ReplacementReview,
   SSH_KEYS_FIRST,
-} from '../../../shared/features/secrets/exposure.js';
+} from '../../../shared/plan/security/exposed-access.js';
 import { msg } from '../../../shared/text/index.js';
 import { showPlan } from '../../commands/commands.js';
 import { notify } from '../../commands/notify.js';

@@ -4,15 +4,6 @@
  */
 import { currentOverlappingToken } from '../../desired/acl.js';
 import { formerToken, MANAGEMENT_TOKEN, REPLICATION_TOKEN } from '../../desired/index.js';
-import {
-  type ExposedAccess,
-  type Exposure,
-  notReplaced,
-  type OtherToken,
-  otherTokensText,
-  revocableTokens,
-  SSH_KEYS_FIRST,
-} from '../../features/secrets/exposure.js';
 import { groupBy } from '../../group-by.js';
 import { type Message, msg, nameList, suggest } from '../../text/index.js';
 import { canonicalAddress } from '../../values/index.js';
@@ -21,13 +12,16 @@ import { agentsOf } from '../cluster/migration.js';
 import { type Draft, nodeWorkOf, type Phase } from '../draft.js';
 import type { Facts } from '../facts.js';
 import type { IssueCode } from '../issue-codes.js';
+import {
+  type ExposedAccess,
+  notReplaced,
+  type OtherToken,
+  otherTokensText,
+  revocableTokens,
+  SSH_KEYS_FIRST,
+} from './exposed-access.js';
 import { isStored, type PlanSecrets } from './secrets.js';
 import { aclSeen, type Seen, tokensSeen } from './seen.js';
-
-export interface PlannedExposure extends Omit<Exposure, 'since'> {
-  /** The store has a pending gossip key or CA from before the exposure. */
-  readonly exposedPending: boolean;
-}
 
 const accessSeen = (facts: Facts): ExposedAccess | undefined => aclSeen(facts)?.exposed;
 

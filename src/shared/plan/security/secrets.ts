@@ -26,7 +26,7 @@ import type { IssueCode } from '../issue-codes.js';
 import { isSkipped } from '../skipped.js';
 import { caFileOf, replacesCa } from './ca-progress.js';
 import { type CertificateDates, caIssue } from './certificate-dates.js';
-import type { PlannedExposure } from './exposure.js';
+import type { PlannedExposure } from './exposed-access.js';
 import { keptSecurityIssues } from './kept.js';
 import type { LegacyTokens } from './legacy-tokens.js';
 import { KIT_OR_HOSTS } from './lost.js';

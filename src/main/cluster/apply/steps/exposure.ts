@@ -7,7 +7,7 @@ import {
   PROMETHEUS_POLICY,
 } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
-import { notReplaced } from '../../../../shared/features/secrets/exposure.js';
+import { notReplaced } from '../../../../shared/plan/security/exposed-access.js';
 import { type Message, msg, suggest } from '../../../../shared/text/index.js';
 import { readExposedAccess } from '../../acl/exposed.js';
 import { readInventory } from '../../acl/inventory.js';

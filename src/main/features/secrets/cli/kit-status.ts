@@ -1,8 +1,8 @@
 /** What `raftyard status` says about the recovery kit. It concerns this computer, so it changes neither the health nor the exit code. */
 
 import { hasSecrets } from '../../../../shared/desired/index.js';
-import { UNFINISHED } from '../../../../shared/features/secrets/exposure.js';
 import type { KitState } from '../../../../shared/live/index.js';
+import { UNFINISHED } from '../../../../shared/plan/security/exposed-access.js';
 import { dateTimeText, msg, suggest } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';

@@ -3,7 +3,7 @@ import {
   type OtherToken,
   otherTokenText,
   SSH_KEYS_FIRST,
-} from '../../../../shared/features/secrets/exposure.js';
+} from '../../../../shared/plan/security/exposed-access.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';

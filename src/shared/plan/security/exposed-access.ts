@@ -15,6 +15,11 @@ export interface Exposure {
   readonly revoke: readonly string[];
 }
 
+export interface PlannedExposure extends Omit<Exposure, 'since'> {
+  /** The store has a pending gossip key or CA from before the exposure. */
+  readonly exposedPending: boolean;
+}
+
 /** A token that Raftyard did not create. */
 export interface OtherToken {
   readonly accessor: string;
