@@ -25,7 +25,8 @@ export const rendered = (template: string): string =>
   template.replace(/@@raftyard:([A-Za-z0-9._/-]+)@@/g, 'value of $1');
 export const secretsKnown = (more: Partial<PlanSecrets> = {}): PlanSecrets => ({
   rotate: false,
-  digest: (template) => sha256Hex(rendered(template)),
+  // A next CA would ask for a replacement.
+  digest: (template) => (template.includes('tls-ca-next') ? undefined : sha256Hex(rendered(template))),
   ...more,
 });
 
