@@ -191,7 +191,7 @@ it('notices another cluster at the address, locks its pages, and keeps the snaps
     await part('connect-go').click();
     await part(answer).click();
   }
-  await page.getByRole('button', { name: 'of-staging' }).waitFor();
+  await part('kv-list').getByTitle('of-staging').waitFor();
   expect(await part('switcher').textContent()).toContain(`dc1@127.0.0.1:${staging.ports.http}`);
   await locked('kv-changes');
   await main.show('Backups');
