@@ -56,7 +56,10 @@ it.runIf(more.MORE)(
     await dialog.getByText('this passphrase protected the exposed secrets').waitFor();
     await next.click();
     await questions.passphrase(NEW, { isNew: true });
-    await plan.counts.waitFor({ timeout: 60_000 });
+    await page
+      .getByText('Revoke the privileged tokens, and those that you chose')
+      .first()
+      .waitFor({ timeout: 60_000 });
     expect(await plan.apply()).toBe('done');
 
     expect(await page.getByTestId('summary').textContent()).toMatch(

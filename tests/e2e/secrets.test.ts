@@ -174,7 +174,10 @@ describe('keys of a cluster', () => {
       await app.page.getByLabel('I have removed them').check();
       await app.page.getByRole('button', { name: 'Continue' }).click();
       await questions.passphrase(TEAM_PASSPHRASE, { isNew: true });
-      await plan.counts.waitFor({ timeout: 60_000 });
+      await app.page
+        .getByText('Check that the exposed secrets are replaced')
+        .first()
+        .waitFor({ timeout: 60_000 });
       expect(await plan.apply()).toBe('done');
     },
   );

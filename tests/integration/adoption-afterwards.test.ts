@@ -1,5 +1,6 @@
 /** An adopted cluster supports the operations of one that Raftyard deployed. */
 import { expect } from 'vitest';
+import { makeCa } from '../../src/main/cluster/secrets/ca.js';
 import { presetApplication } from '../../src/shared/capabilities/applications/desired/presets.js';
 import { machinesOf, nodeName, removeAgents, START_MS } from '../foreign/hosts.js';
 import { AdoptionStory } from '../foreign/story.js';
@@ -47,3 +48,29 @@ more.it(
     await story.run(0, 'plan', '--detailed-exitcode');
   },
 );
+
+more.it('replaces the CA of an adopted cluster with the user’s own', { timeout: 900_000 }, async (test) => {
+  const servers = machinesOf(range).slice(0, 2);
+  await removeAgents(servers);
+  test.onTestFinished(() => removeAgents(servers));
+  const cluster = await startUnderSystemd({ image: CONSUL, servers, gossip: true, tls: true, acl: true });
+  const story = new AdoptionStory(test.signal, servers, [], cluster);
+  await story.begin();
+  await story.change('adopt');
+  expect(await story.fail('rotate', '--ca')).toContain('you must provide its replacement');
+
+  const { certificate, key } = await makeCa('own');
+  await story.run(
+    0,
+    'secrets ca',
+    '--cert',
+    story.save('next.pem', certificate),
+    '--key',
+    story.save('next-key.pem', key),
+  );
+  expect(await story.run(0, 'apply', '--yes', '--verbose')).toContain('refuses the old CA');
+  await story.run(0, 'plan', '--detailed-exitcode');
+  expect(await story.run(0, 'adopt', '--undo', '--dry-run')).toContain(
+    'The CA was replaced since the adoption',
+  );
+});
