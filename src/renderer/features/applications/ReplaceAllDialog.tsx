@@ -83,6 +83,7 @@ function TokenChoice({ tokens, value, onChange }: TokenChoiceProps) {
   const say = useSay();
   return (
     <Checkbox.Group
+      mt="md"
       value={value}
       onChange={onChange}
       label={say(msg`Also revoke tokens that Raftyard did not create`)}

@@ -124,6 +124,6 @@ export const notReplaced = (access: ExposedAccess | undefined): readonly NotRepl
   {
     severity: 'note',
     message: msg`Earlier snapshots, recovery kits and commits still open with the old passphrase`,
-    hint: msg`Create a new recovery kit${suggest('make-kit')} and a new snapshot.`,
+    hint: msg`After the replacement, create a new recovery kit and a new snapshot.`,
   },
 ];
