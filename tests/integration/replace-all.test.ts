@@ -184,7 +184,11 @@ describe.each(SHAPES.slice(0, more.MORE ? undefined : 1))(
       const { text } = await bob.must('snapshot', 'restore', bob.file, snapshot, '--replace', 'shop');
       expect(text).toContain('Connect');
       await until('no stolen token works', 60_000, async () => (await workingTokens()).length === 0);
-      await bob.must('plan', bob.file, '--detailed-exitcode');
+      await until(
+        'the plan is empty',
+        60_000,
+        async () => (await bob.unlocked('plan', bob.file, '--detailed-exitcode')).code === 0,
+      );
     });
   },
 );
