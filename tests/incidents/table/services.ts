@@ -37,7 +37,10 @@ export async function leaveZombies(node: Node): Promise<Mending> {
   for (const ID of old) await register(node, { TTL: '1s' }, { ID });
   await register(node, undefined, { ID: 'web-77c0' });
   await reported(node, /TTL expired/, old.length);
-  await reported(node, /200 OK/);
+  await node.until(
+    'has the healthy instance in the catalog',
+    async () => (await node.api.get<unknown[]>('health/service/web?passing')).length === 1,
+  );
   return {
     otherwise: () => Promise.all(old.map((id) => node.api.put(`agent/service/deregister/${id}`, {}))),
   };
