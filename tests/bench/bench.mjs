@@ -175,6 +175,8 @@ const PARTS = {
     leaderPart(await hostsOf(3), rangeTopology(RANGE, { firewall: 'leave' }), rounds),
   background: async (hostsOf, _folder, rounds, rangeTopology) =>
     backgroundPart(await hostsOf(3), rangeTopology(RANGE, { firewall: 'leave' }), rounds),
+  'open-clusters': async (_hostsOf, folder, rounds) =>
+    (await import('./lib/open-clusters.mjs')).openClustersPart(folder, rounds),
   async 'host-checks'(hostsOf, _folder, rounds) {
     const { hostsPart } = await import('./lib/growth.mjs');
     const hosts = await hostsOf(3);

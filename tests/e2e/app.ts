@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { _electron, type ElectronApplication, type Page } from 'playwright';
 import { inject } from 'vitest';
+import { shownPage } from '../../scripts/lib/tabs.mjs';
 import { trustKey } from '../../src/main/store/known-hosts.js';
 import { ownOf } from '../lane.js';
 import { temporaryFolder } from '../temporary.js';
@@ -83,6 +84,20 @@ export class RunningApp {
 
   get page(): Page {
     return this.started.page;
+  }
+
+  /** Runs an action that shows another tab, and returns that tab's page, which is `page` from then on. */
+  async toTab(action: () => Promise<unknown>): Promise<Page> {
+    const before = this.page;
+    await action();
+    this.started = { ...this.started, page: await shownPage(this.electron, before) };
+    return this.page;
+  }
+
+  /** Opens a file beside the open cluster, and returns its page. */
+  async openBeside(path: string): Promise<Page> {
+    await this.answerOpenDialog(path);
+    return await this.toTab(() => this.menu('open'));
   }
 
   /** Quits the app, discarding unsaved changes, and starts it again with the same home. */

@@ -32,7 +32,7 @@ it('opens a cluster by address, and shows what its token allows', async () => {
   onTestFinished(() => app.close());
   const { page } = app;
   const main = new MainPage(app);
-  const part = (id: string) => page.getByTestId(id);
+  const part = (id: string) => app.page.getByTestId(id);
 
   // One paste and two clicks.
   await app.electron.evaluate(
@@ -110,8 +110,7 @@ it('opens a cluster by address, and shows what its token allows', async () => {
     foreign,
     text.replace(/^id: .*/m, `id: ${randomUUID()}`).replace('token: prompt', 'token: env:OWN_TOKEN'),
   );
-  await app.answerOpenDialog(foreign);
-  await app.menu('open');
+  await app.openBeside(foreign);
   await main.view('Overview').getByTestId('connect').click();
   expect(await part('consents').textContent()).toMatch(new RegExp(`OWN_TOKEN.*${address}`));
   await part('refuse-consent').click();

@@ -33,13 +33,24 @@ const click = (page: Page, name: string): Promise<void> =>
   page.getByRole('button', { name, exact: true }).click();
 
 more.describe('a secured cluster', () => {
-  it('is not left during a run', async ({ page, main, plan, questions }) => {
+  it('goes on with a run in the background, and is not closed during it', async ({
+    app,
+    page,
+    main,
+    plan,
+    questions,
+  }) => {
     await plan.make();
     await plan.confirmAll();
     await plan.applyButton.click();
     await questions.passphrase('a vault for the tests', { isNew: true });
-    await main.switchTo('All clusters');
-    await page.getByRole('dialog', { name: 'Leave shop?' }).waitFor();
+    await app.toTab(() => main.switchTo('All clusters'));
+    await app.page
+      .getByTestId('cluster-tab')
+      .filter({ hasText: /deploying…|Applying…/ })
+      .waitFor();
+    await app.toTab(() => click(app.page, 'Close shop'));
+    await page.getByRole('dialog', { name: 'Close shop?' }).waitFor();
     await click(page, 'Keep open');
     expect(await plan.ended()).toBe('done');
   });
@@ -128,28 +139,28 @@ more.describe('a secured cluster', () => {
     expect(storedAt).toBeLessThanOrEqual(Date.now());
   });
 
-  it('is connected again after a switch, which asks about edits', async ({ app, page, main, file }) => {
+  it('stays connected beside another cluster, which keeps its edits', async ({ app, main, file }) => {
     const other = join(file.folder, 'staging.raftyard');
     writeFileSync(
       other,
       setField(readFileSync('assets/examples/three-servers.raftyard', 'utf8'), ['name'], 'staging'),
     );
     await app.answerOpenDialog(other);
-    await main.switchTo('Open…');
+    const page = await app.toTab(() => main.switchTo('Open…'));
     await main.button('staging').waitFor();
     await main.show('Export');
     await main.run('remove node3');
     await page.getByTestId('node-card-node1').waitFor();
     await page.getByTestId('node-card-node3').waitFor({ state: 'detached' });
     await main.run('switch cluster');
-    await page.getByRole('menuitem', { name: 'shop.raftyard' }).click();
-    await page.getByTestId('discard').click();
+    await app.toTab(() => page.getByRole('menuitem', { name: 'shop.raftyard' }).click());
+    await app.page.getByTestId('cluster-tab').getByRole('img', { name: 'not saved' }).waitFor();
     await main.view('Access').waitFor();
     await main.healthy();
   });
 
-  it('takes a typed advertise address for a pasted host', async ({ page, main }) => {
-    await main.switchTo('New cluster…');
+  it('takes a typed advertise address for a pasted host', async ({ app, main }) => {
+    const page = await app.toTab(() => main.switchTo('New cluster…'));
     await page
       .getByTestId('paste-hosts')
       .fill([1, 2, 3].map((n) => `ssh -p 220${n} root@127.0.0.1`).join('\n'));

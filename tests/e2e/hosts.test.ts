@@ -58,8 +58,8 @@ describe('an unknown host key', () => {
 });
 
 describe('a failed connection test', () => {
-  onUnknownHosts('links to its field, and Escape only rejects the key', async ({ app, page, questions }) => {
-    await app.menu('new');
+  onUnknownHosts('links to its field, and Escape only rejects the key', async ({ app, questions }) => {
+    const page = await app.toTab(() => app.menu('new'));
     const [host] = range.hosts;
     await page.locator('input[type="file"]').setInputFiles({
       name: 'inventory.ini',

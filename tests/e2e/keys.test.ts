@@ -261,7 +261,7 @@ more.describe('the key/value page', () => {
     await secured.grantAnonymous('key_prefix "open/" { policy = "read" }');
     agents.push(secured);
     await offerDocument('limited', 2);
-    await main.switchTo('Open…');
+    page = await app.toTab(() => main.switchTo('Open…'));
     await main.button('limited').waitFor();
     await main.show('Key/value');
     await main.view('Key/value').getByTestId('connect').click();

@@ -83,8 +83,9 @@ it('an unreachable host blocks a copy with a new ID until the user starts it emp
     .replace(/port: \d+/, 'port: 1');
   expect(moved).toContain(`port: ${second?.sshPort}`);
   writeFileSync(copy, moved);
+  await app.menu('close-document');
   await app.answerOpenDialog(copy);
-  await app.menu('open');
+  await page.getByTestId('welcome-open').click();
   await page.getByText(`practice-${range.name}`).first().waitFor();
   await plan.make();
   await page.getByTestId('hint-start-empty').click();

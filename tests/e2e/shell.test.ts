@@ -70,12 +70,10 @@ describe('documents', () => {
 
   it('can become separate clusters when they are copies of a known one', async () => {
     app = await RunningApp.launch({ args: [file] });
-    const { page } = app;
     await new CanvasPage(app).node('node1').waitFor();
     const copy = join(folder, 'copy.raftyard');
     copyFileSync(file, copy);
-    await app.answerOpenDialog(copy);
-    await app.menu('open');
+    const page = await app.openBeside(copy);
     await page.getByRole('dialog').getByText(file).waitFor();
     await page.getByTestId('new-id').click();
     await page.getByText('copy.raftyard · not saved').waitFor();

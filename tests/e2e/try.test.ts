@@ -59,7 +59,7 @@ more.describe('the practice range from the welcome screen', () => {
   it('is removed from the same place', async () => {
     const { page } = app;
     await page.getByRole('banner').getByRole('button').first().click();
-    await page.getByRole('menuitem', { name: 'All clusters' }).click();
+    await page.getByRole('menuitem', { name: 'Close Cluster' }).click();
     await page.getByTestId('discard').click();
     await page.getByText('Try on this computer').click();
     await page.getByRole('button', { name: 'Remove the practice hosts' }).click();

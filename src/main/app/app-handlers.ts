@@ -60,18 +60,11 @@ export function appHandlers({
     'app:open-page': async (page) => {
       await shell.openExternal(PAGES[page]);
     },
-    'app:ready': () => window.pageReady(),
     'app:update': async (step) => {
       if (step === 'check') return await updates.check();
       if (step === 'download') return await updates.download();
       await updates.install();
       return updates.state;
-    },
-    'app:set-menu-state': (state) => {
-      menu.setState(state);
-    },
-    'app:close': (answer) => {
-      window.answerClose(answer);
     },
     'app:write-clipboard': async (text) => {
       await clipboard.writeText(text);

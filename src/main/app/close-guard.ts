@@ -1,74 +1,63 @@
-/** Asks before closing a window that has unsaved changes or running tasks. */
+/** Asks before closing a window whose tabs have unsaved changes or running tasks, one tab after the other. */
 import { type BrowserWindow, dialog } from 'electron';
 import { formatAll, type Language, msg } from '../../shared/text/index.js';
+import type { Tab } from './tab.js';
+import type { Tabs } from './tabs.js';
 
 /** A page that does not respond within this time is considered stuck. */
 const ANSWER_MS = 5000;
 
 export interface CloseGuard {
-  /** The page's response to the last close request. */
-  answer(answer: 'close' | 'stay'): void;
+  /** A page's response to the last close request. Resolves when the window stays open after all. */
+  answer(tab: Tab, answer: 'close' | 'stay'): Promise<void>;
 }
 
-export function guardClosing(
-  window: BrowserWindow,
-  deps: {
-    readonly mustAsk: () => boolean;
-    readonly ask: () => void;
-    readonly language: () => Language;
-    readonly closing: () => void;
-  },
-): CloseGuard {
-  let agreed = false;
+async function confirmStuck(window: BrowserWindow, language: Language): Promise<boolean> {
+  const { closeAnyway, stay, message } = formatAll(
+    {
+      closeAnyway: msg`Close Anyway`,
+      stay: msg`Stay`,
+      message: msg`The window is not responding. Unsaved changes are kept as a draft.`,
+    },
+    language,
+  );
+  const { response } = await dialog.showMessageBox(window, {
+    type: 'warning',
+    message,
+    buttons: [stay, closeAnyway],
+    cancelId: 0,
+  });
+  return response === 1;
+}
+
+export function guardClosing(window: BrowserWindow, tabs: Tabs, language: () => Language): CloseGuard {
+  /** The tabs that have agreed, each with the function that tells it that the window stays. */
+  const agreed = new Map<Tab, () => void>();
   let timer: NodeJS.Timeout | undefined;
-  const close = (): void => {
-    agreed = true;
-    clearTimeout(timer);
-    deps.closing();
-    window.close();
-  };
-  const silent = async (): Promise<void> => {
-    const { closeAnyway, stay, message } = formatAll(
-      {
-        closeAnyway: msg`Close Anyway`,
-        stay: msg`Stay`,
-        message: msg`The window is not responding. Unsaved changes are kept as a draft.`,
-      },
-      deps.language(),
-    );
-    const { response } = await dialog.showMessageBox(window, {
-      type: 'warning',
-      message,
-      buttons: [stay, closeAnyway],
-      cancelId: 0,
+  const answer: CloseGuard['answer'] = (tab, given) =>
+    new Promise((stays) => {
+      clearTimeout(timer);
+      agreed.set(tab, stays);
+      if (given === 'close') return window.close();
+      for (const tell of agreed.values()) tell();
+      agreed.clear();
     });
-    if (response === 1) close();
-  };
-  let asked = false;
   window.on('close', (event) => {
-    if (agreed || window.webContents.isCrashed() || !deps.mustAsk()) {
-      deps.closing();
-      return;
-    }
+    const tab = [tabs.shown, ...tabs.all].find((one) => !agreed.has(one) && one.mustAskBeforeClosing);
+    if (tab === undefined) return tabs.end();
     event.preventDefault();
-    asked = false;
     clearTimeout(timer);
+    const waiting = setTimeout(async () => {
+      void answer(tab, (await confirmStuck(window, language())) ? 'close' : 'stay');
+    }, ANSWER_MS);
+    timer = waiting;
     // A working page responds immediately; only a stuck one does not.
-    window.webContents.executeJavaScript('0').then(
-      () => {
-        asked = true;
-      },
+    tab.contents.executeJavaScript('0').then(
+      () => clearTimeout(waiting),
       () => undefined,
     );
-    timer = setTimeout(() => {
-      if (!asked) void silent();
-    }, ANSWER_MS);
-    deps.ask();
+    tabs.show(tab);
+    tab.send('app:close-requested', { running: tab.work.running() });
   });
-  return {
-    answer: (answer) => {
-      clearTimeout(timer);
-      if (answer === 'close') close();
-    },
-  };
+  return { answer };
 }

@@ -1,13 +1,17 @@
-/** The main window: events to its page, the open document, and the work that ends with the page. */
+/** The main window: opens and closes it, and sends documents and events to its tabs. */
 import type { BrowserWindow } from 'electron';
-import { type EventName, type Events, type OpenedDocument, PREFIX } from '../../shared/ipc/index.js';
+import type { EventName, Events, OpenedDocument } from '../../shared/ipc/index.js';
 import type { Language } from '../../shared/text/index.js';
-import { type Outbox, sanitiseForDisplay } from '../ipc/gateway.js';
+import type { Outbox } from '../ipc/gateway.js';
+import type { DraftStore } from '../store/drafts.js';
+import type { RecentStore } from '../store/recent.js';
 import { isTopologyFile } from '../store/topology-file.js';
 import type { StartArguments } from './arguments.js';
 import { type CloseGuard, guardClosing } from './close-guard.js';
 import { write } from './log.js';
-import { openWindow } from './window.js';
+import type { Tab, TabWork } from './tab.js';
+import { Tabs } from './tabs.js';
+import { createView, openWindow } from './window.js';
 import type { WindowStateStore } from './window-state.js';
 
 interface MainWindowDeps {
@@ -15,141 +19,175 @@ interface MainWindowDeps {
   readonly language: () => Language;
   /** Start arguments, used by the first page. */
   readonly start: StartArguments;
-  /** Reads a document opened by the operating system, a second instance or the menu. */
+  readonly recent: RecentStore;
+  readonly drafts: DraftStore;
+  /** Reads a document, and adds it to the recent files. */
   readonly read: (path: string) => Promise<OpenedDocument>;
-}
-
-/** Tasks running for the window's page. */
-interface PageWork {
-  /** Whether closing would interrupt a task. */
-  readonly running: () => boolean;
-  readonly end: () => void;
-  readonly setHidden: (hidden: boolean) => void;
+  /** Called when the tabs have changed. */
+  readonly onTabs: (shown: Tab) => void;
 }
 
 export class MainWindow implements Outbox {
   /** The user has requested to quit. Electron forgets this when a prompt about unsaved changes interrupts it. */
   quitting = false;
-  /** Path of the open document; null if there is none, or it was never saved. */
+  /** Path of the shown document, or else of the one that was shown last. */
   documentPath: string | null = null;
   readonly #deps: MainWindowDeps;
-  #window: BrowserWindow | null = null;
-  #work: PageWork | null = null;
-  #guard: CloseGuard | null = null;
-  #pageReady = false;
-  #dirty = false;
-  /** Path requested before the page was ready to show it. */
-  #waiting: string | null;
-  /** The file of `#waiting`, which is read while the page loads. */
-  #early: { readonly path: string; readonly document: Promise<OpenedDocument> } | null = null;
-  #applyAtOnce: boolean;
-  #connect = false;
+  #open: { readonly window: BrowserWindow; readonly tabs: Tabs; readonly guard: CloseGuard } | null = null;
+  #start: StartArguments | null;
+  /** Until the window is `open`, the stored tabs are those of the last one. */
+  #stage: 'opening' | 'restoring' | 'open' = 'opening';
 
   constructor(deps: MainWindowDeps) {
     this.#deps = deps;
-    this.#waiting = deps.start.file;
-    this.#applyAtOnce = deps.start.apply;
+    this.#start = deps.start;
   }
 
   /** Returns the window. @throws Error if it is closed */
   get current(): BrowserWindow {
-    if (this.#window === null) throw new Error('there is no window');
-    return this.#window;
+    return this.#opened.window;
+  }
+
+  /** @throws Error if the window is closed */
+  get tabs(): Tabs {
+    return this.#opened.tabs;
+  }
+
+  get #opened() {
+    if (this.#open === null) throw new Error('there is no window');
+    return this.#open;
   }
 
   get isOpen(): boolean {
-    return this.#window !== null;
+    return this.#open !== null;
   }
 
-  /** Whether a file will be opened as soon as the page has loaded. */
-  get hasWaitingFile(): boolean {
-    return this.#waiting !== null;
+  /** undefined if the window is closed. */
+  get shown(): Tab | undefined {
+    return this.#open?.tabs.shown;
   }
 
-  /** Sends an event to the page; does nothing if there is no window. */
-  send<E extends EventName>(event: E, payload: Events[E]): void {
-    if (this.#window !== null && !this.#window.isDestroyed())
-      this.#window.webContents.send(`${PREFIX}${event}`, sanitiseForDisplay(event, payload));
+  /** Paths of the open documents, the shown one first. */
+  get openPaths(): readonly string[] {
+    return [this.shown, ...(this.#open?.tabs.listed ?? [])].flatMap((tab) => tab?.description.path ?? []);
   }
 
-  /** Opens the window, unless it is already open. */
-  open(work: PageWork): void {
-    if (this.#window !== null) return;
-    this.#work = work;
-    this.quitting = false;
-    this.#dirty = false;
-    const opened = openWindow(this.#deps.states);
-    this.#window = opened;
-    this.#guard = guardClosing(opened, {
-      mustAsk: () => this.#pageReady && (this.#dirty || work.running()),
-      ask: () => this.send('app:close-requested', { running: work.running() }),
-      language: this.#deps.language,
-      closing: () => this.#endPage(),
-    });
-    opened.webContents.on('did-start-loading', () => this.#endPage());
-    for (const event of ['hide', 'minimize'] as const) opened.on(event as 'hide', () => work.setHidden(true));
-    for (const event of ['show', 'restore'] as const) opened.on(event as 'show', () => work.setHidden(false));
-    opened.on('closed', () => {
-      this.#window = null;
-    });
-    const path = this.#waiting;
-    this.#early = path === null ? null : { path, document: this.#deps.read(path) };
-    // The page reports a failure.
-    this.#early?.document.catch(() => undefined);
-  }
-
-  focus(): void {
-    if (this.#window?.isMinimized() === true) this.#window.restore();
-    this.#window?.show();
-    this.#window?.focus();
-  }
-
-  /** Opens a file in the page, or as soon as the page has loaded. @param connect see {@link OpenedDocument} */
-  show(path: string, connect = false): void {
-    if (!isTopologyFile(path)) return;
-    if (!this.#pageReady) {
-      this.#waiting = path;
-      this.#connect = connect;
-      return;
-    }
-    this.#deps.read(path).then(
-      (document) => this.send('document:open-requested', { ...document, connect }),
-      (error: unknown) => write('warn', `cannot open ${path}: ${String(error)}`),
+  /** Whether a page that is loading will show a document. */
+  get awaitsDocument(): boolean {
+    return (
+      (this.#stage === 'opening' && this.#deps.recent.lastOpen !== undefined) ||
+      this.#open?.tabs.all.some((tab) => tab.awaitsDocument) === true
     );
   }
 
-  /** Called when the page listens to events. @returns the document to open, and whether to apply it immediately */
-  async pageReady(): Promise<{ readonly open: OpenedDocument | null; readonly applyAtOnce: boolean }> {
-    this.#pageReady = true;
-    const path = this.#waiting;
-    const applyAtOnce = this.#applyAtOnce;
-    const early = this.#early?.path === path ? this.#early.document : undefined;
-    this.#waiting = null;
-    this.#early = null;
-    this.#applyAtOnce = false;
-    return {
-      open: path === null ? null : { ...(await (early ?? this.#deps.read(path))), connect: this.#connect },
-      applyAtOnce,
-    };
+  /** Returns the tab of a page; undefined for any other page. */
+  tabOf(contents: unknown): Tab | undefined {
+    return this.#open?.tabs.all.find((tab) => tab.contents === contents);
   }
 
-  /** Sets the open document, and whether it has unsaved changes. */
-  setDocument({ dirty, path }: { readonly dirty: boolean; readonly path: string | null }): void {
-    this.#dirty = dirty;
-    this.documentPath = path;
-    this.#window?.setDocumentEdited(dirty);
-    this.#window?.setRepresentedFilename(path ?? '');
+  /** Sends an event to every tab; does nothing if there is no window. */
+  send<E extends EventName>(event: E, payload: Events[E]): void {
+    for (const tab of this.#open?.tabs.all ?? []) tab.send(event, payload);
   }
 
-  /** Passes on the user's answer to `app:close-requested`. */
-  answerClose(answer: 'close' | 'stay'): void {
+  /** Opens the window, unless it is already open. */
+  open(createWork: (tab: Tab) => TabWork): void {
+    if (this.#open !== null) return;
+    this.quitting = false;
+    this.#stage = 'opening';
+    const window = openWindow(this.#deps.states);
+    const tabs = new Tabs({ window, createView, createWork, onChange: () => this.#follow() });
+    this.#open = { window, tabs, guard: guardClosing(window, tabs, this.#deps.language) };
+    for (const event of ['hide', 'minimize'] as const) window.on(event as 'hide', () => tabs.setHidden(true));
+    for (const event of ['show', 'restore'] as const) window.on(event as 'show', () => tabs.setHidden(false));
+    window.on('closed', () => {
+      this.#open = null;
+      // A window that is destroyed has not asked its guard.
+      tabs.end();
+    });
+    if (this.#start?.file != null) this.show(this.#start.file);
+  }
+
+  focus(): void {
+    const window = this.#open?.window;
+    if (window?.isMinimized() === true) window.restore();
+    window?.show();
+    window?.focus();
+  }
+
+  /** Opens a file for the operating system, a second instance or the menu. @param connect also shows the cluster's problems */
+  show(path: string, connect = false): void {
+    if (!isTopologyFile(path) || this.#open === null) return;
+    const reading = this.#deps.read(path).then((document) => ({ ...document, connect }));
+    if (!this.tabs.shown.isRendered) this.tabs.open(path, reading);
+    else
+      reading.then(
+        (document) => this.place(document),
+        (error: unknown) => write('warn', `cannot open ${path}: ${String(error)}`),
+      );
+  }
+
+  /** Shows a document in its tab, or in a new one. */
+  place(document: OpenedDocument): void {
+    this.#open?.tabs.open(document.path, Promise.resolve(document));
+  }
+
+  /** Called when a page listens to events. @returns the document to open, and whether to apply it immediately */
+  async pageReady(
+    tab: Tab,
+  ): Promise<{ readonly open: OpenedDocument | null; readonly applyAtOnce: boolean }> {
+    const applyAtOnce = this.#start?.apply === true;
+    this.#start = null;
+    if (this.#stage === 'opening') await this.#restore();
+    return { open: await this.tabs.ready(tab), applyAtOnce };
+  }
+
+  /** Opens the clusters that were open when the window closed. The first screen is shown instead of one if it has drafts to offer. */
+  async #restore(): Promise<void> {
+    const { recent, drafts, read } = this.#deps;
+    const { lastOpen, lastTabs } = recent;
+    const { tabs } = this;
+    this.#stage = 'restoring';
+    const unsaved = lastTabs.length === 0 ? [] : await drafts.list();
+    const taken = new Set(
+      [...unsaved, ...tabs.all.map(({ description }) => description)].map(({ path }) => path),
+    );
+    // A file that was moved or deleted leaves the list.
+    const found = await Promise.all(
+      lastTabs.map((path) => (taken.has(path) ? null : read(path).catch(() => null))),
+    );
+    const mayShow = unsaved.length === 0 && tabs.listed.length === 0;
+    for (const document of found.filter((one) => one !== null))
+      tabs.open(document.path, Promise.resolve({ ...document, resume: true }), {
+        background: !mayShow || document.path !== lastOpen,
+      });
+    this.#stage = 'open';
+  }
+
+  /** Sets whether a tab has unsaved changes. */
+  setDirty(tab: Tab, dirty: boolean): void {
+    tab.dirty = dirty;
+    this.#open?.window.setDocumentEdited(this.tabs.all.some((one) => one.dirty));
+  }
+
+  /** Passes on the user's answer to `app:close-requested`. Resolves when the window stays open after all. */
+  answerClose(tab: Tab, answer: 'close' | 'stay'): Promise<void> {
     if (answer === 'stay') this.quitting = false;
-    this.#guard?.answer(answer);
+    return this.#opened.guard.answer(tab, answer);
   }
 
-  /** Ends all work of the current page. */
-  #endPage(): void {
-    this.#pageReady = false;
-    this.#work?.end();
+  /** Updates everything that depends on the tabs. */
+  #follow(): void {
+    if (this.#open === null) return;
+    const { window, tabs } = this.#open;
+    if (window.isDestroyed()) return;
+    const { path } = tabs.shown.description;
+    this.documentPath = path ?? this.documentPath;
+    window.setRepresentedFilename(path ?? '');
+    this.#deps.onTabs(tabs.shown);
+    if (this.#stage !== 'open' || !tabs.all.includes(tabs.shown)) return;
+    const paths = tabs.listed.flatMap(({ description }) => description.path ?? []);
+    // At worst, the next start shows other tabs.
+    this.#deps.recent.setTabs(paths, path).catch(() => undefined);
   }
 }

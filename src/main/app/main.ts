@@ -7,7 +7,7 @@ import { type Language, loadLanguage, resolveLanguage } from '../../shared/text/
 import type { ClusterList } from '../features/watch/cluster-list.js';
 import { clusterListHandlers } from '../features/watch/ipc/background.js';
 import { documentHandlers, openDocument } from '../ipc/documents.js';
-import { openGateway, withRest } from '../ipc/gateway.js';
+import { openGateway } from '../ipc/gateway.js';
 import { OnDemand } from '../ipc/on-demand.js';
 import { Questions, questionHandlers } from '../ipc/questions.js';
 import { DraftStore, LayoutStore } from '../store/drafts.js';
@@ -31,6 +31,8 @@ import { Redactor } from './redact.js';
 import { lacksSandbox, refuseWithoutSandbox } from './sandbox.js';
 import { KeyringSecrets } from './secrets.js';
 import { setupSecurity } from './security.js';
+import { tabHandlers } from './tab-handlers.js';
+import { TabWorks } from './tab-works.js';
 import { Updates, updateMode } from './updates.js';
 import { WindowStateStore } from './window-state.js';
 
@@ -94,22 +96,28 @@ function setupSettings() {
 function setupWindow(language: () => Language) {
   const recent = new RecentStore(folder);
   const layouts = new LayoutStore(folder);
-  const window = new MainWindow({
+  const drafts = new DraftStore(folder);
+  const read = (path: string) => openDocument({ recent, layouts, onRecent: () => menu.renew() }, path);
+  const window: MainWindow = new MainWindow({
     states: new WindowStateStore(folder),
     language,
     start: parseArguments(process.argv, app.isPackaged, process.cwd()),
-    read: (path) => openDocument({ recent, layouts, onRecent: () => menu.renew() }, path),
+    recent,
+    drafts,
+    read,
+    onTabs: (shown) => menu.setState(shown.menuState),
   });
-  const menu = new AppMenu({
+  const menu: AppMenu = new AppMenu({
     language,
     recent: () => recent.files,
-    command: (command) => window.send('menu:command', { command }),
+    command: (command) => window.shown?.send('menu:command', { command }),
+    step: (by) => window.isOpen && window.tabs.step(by),
     openRecent: (path) => window.show(path),
     clearRecent: () => void recent.forget().then(() => menu.renew()),
     openGuide: () => void shell.openExternal(PAGES.guide),
     revealLogs,
   });
-  return { window, menu, recent, layouts };
+  return { window, menu, recent, layouts, drafts, read };
 }
 
 function setupUpdates(window: MainWindow): Updates {
@@ -165,28 +173,28 @@ async function tidy(): Promise<void> {
 function start(keyring: Encryption | null, onFinder: ReturnType<typeof listenToFinder>): void {
   const { settings, language, applySettings } = setupSettings();
   const applied = applySettings();
-  const { window, menu, recent, layouts } = setupWindow(language);
-  session.defaultSession.protocol.handle(SCHEME, (request) =>
-    servePage(request, window.hasWaitingFile || recent.lastOpen !== undefined),
-  );
+  const { window, menu, recent, layouts, drafts, read } = setupWindow(language);
+  session.defaultSession.protocol.handle(SCHEME, (request) => servePage(request, window.awaitsDocument));
   const secrets = new KeyringSecrets(folder, keyring);
   const questions = new Questions(window, secrets, learn);
   const updates = setupUpdates(window);
   const dialogs = systemDialogs(window, language);
-  let hidden = false;
   const operations = new OnDemand(async () => {
     if (process.platform === 'darwin') process.env['PATH'] = await loginPath(process.env);
     const { setupOperations } = await import('./operations.js');
     const loaded = setupOperations({ folder, window, settings, questions, dialogs, language, learn });
-    loaded.cluster.secrets.locateDocuments(
-      documentLocator(() => [...recent.files.map(({ path }) => path), ...loaded.comparedDocuments]),
+    loaded.secrets.locateDocuments(
+      // Of two open documents with one cluster ID, the shown one counts.
+      documentLocator(() => [
+        ...window.openPaths,
+        ...recent.files.map(({ path }) => path),
+        ...loaded.comparedDocuments,
+      ]),
     );
     // An unlocked vault may have the token that a watch lacks.
-    loaded.cluster.secrets.onChange(() => clusterList.restart());
-    loaded.live.setHidden(hidden);
+    loaded.secrets.onChange(() => clusterList.restart());
     return loaded;
   });
-  const isRunning = (): boolean => operations.current?.tasks.running === true;
   const clusterList: ClusterList = setupBackground({
     file: join(folder, 'yard.json'),
     watch: (...all) => operations.use(({ watchUnattended }) => watchUnattended(...all)),
@@ -202,49 +210,41 @@ function start(keyring: Encryption | null, onFinder: ReturnType<typeof listenToF
   });
   // The answer may provide a credential that a watch needs, once it is stored.
   questions.onAnswer = () => setTimeout(() => clusterList.restartPrompted(), STORED_MS);
-  openGateway(
-    { ipc: ipcMain, origin: ORIGIN, log: write },
-    withRest(
-      {
-        ...appHandlers({
-          window,
-          settings,
-          applySettings,
-          menu,
-          updates,
-          keepsSecrets: secrets.durable,
-          revealLogs,
-        }),
-        ...questionHandlers(questions),
-        ...documentHandlers({
-          dialogs,
-          recent,
-          drafts: new DraftStore(folder),
-          layouts,
-          onState: (state) => window.setDocument(state),
-          onRecent: () => menu.renew(),
-        }),
-        ...clusterListHandlers(clusterList),
-      },
-      operations,
-    ),
-  );
-  const openWindow = (): void =>
-    window.open({
-      running: isRunning,
-      end: () => operations.ifLoaded(({ endPage }) => endPage()),
-      setHidden: (now) => {
-        hidden = now;
-        operations.current?.live.setHidden(now);
-      },
-    });
+  const forApp = {
+    ...appHandlers({
+      window,
+      settings,
+      applySettings,
+      menu,
+      updates,
+      keepsSecrets: secrets.durable,
+      revealLogs,
+    }),
+    ...clusterListHandlers(clusterList),
+  };
+  const works = new TabWorks(operations, questions, (tab, own) => ({
+    ...forApp,
+    ...tabHandlers(tab, { window, menu, dialogs, read }),
+    ...questionHandlers(own),
+    ...documentHandlers({
+      dialogs,
+      recent,
+      drafts,
+      layouts,
+      isOpen: (key) => window.tabs.all.some(({ description }) => description.key === key),
+      onDirty: (dirty) => window.setDirty(tab, dirty),
+      onRecent: () => menu.renew(),
+    }),
+  }));
+  openGateway({ ipc: ipcMain, origin: ORIGIN, log: write }, (page) => window.tabOf(page)?.work.handlers);
+  const openWindow = (): void => window.open(works.create);
   menu.renew();
   openWindow();
   const isLeaving = quitGracefully(app, {
-    isRunning,
-    end: async () => await operations.current?.tasks.end(),
+    isRunning: () => works.running,
+    end: () => works.endTasks(),
     isOpen: () => window.isOpen,
-    close: async () => await operations.current?.cluster.connections.close(),
+    close: works.disconnect,
   });
   setupSystem(window, openWindow, isLeaving, () => clusterList.watches);
   onFinder((path) => {

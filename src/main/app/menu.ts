@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { Menu, type MenuItemConstructorOptions } from 'electron';
 import type { MenuCommand, RecentFile, Request } from '../../shared/ipc/index.js';
 import { format, type Language, msg, type Text } from '../../shared/text/index.js';
+import { NO_DOCUMENT } from './tab.js';
 
 type MenuState = Request<'app:set-menu-state'>;
 
@@ -10,6 +11,8 @@ interface MenuDeps {
   readonly language: () => Language;
   readonly recent: () => readonly RecentFile[];
   readonly command: (command: MenuCommand) => void;
+  /** Shows the next or the previous open cluster. */
+  readonly step: (by: 1 | -1) => void;
   readonly openRecent: (path: string) => void;
   readonly clearRecent: () => void;
   readonly openGuide: () => void;
@@ -22,6 +25,7 @@ type Item = MenuItemConstructorOptions;
 const ALWAYS: ReadonlySet<MenuCommand> = new Set<MenuCommand>([
   'new',
   'open',
+  'all-clusters',
   'find',
   'view-settings',
   'shortcuts',
@@ -31,7 +35,7 @@ const ALWAYS: ReadonlySet<MenuCommand> = new Set<MenuCommand>([
 /** The application menu, rebuilt whenever its state changes. */
 export class AppMenu {
   readonly #deps: MenuDeps;
-  #state: MenuState = { document: false, canUndo: false, canRedo: false, selection: false };
+  #state = NO_DOCUMENT;
 
   constructor(deps: MenuDeps) {
     this.#deps = deps;
@@ -114,6 +118,19 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
         item('save', say(msg`Save`), 'CmdOrCtrl+S'),
         item('save-as', say(msg`Save As…`), 'CmdOrCtrl+Shift+S'),
         separator,
+        item('all-clusters', say(msg`All Clusters`), 'CmdOrCtrl+T'),
+        {
+          id: 'next-cluster',
+          label: say(msg`Next Cluster`),
+          accelerator: 'Ctrl+Tab',
+          click: () => deps.step(1),
+        },
+        {
+          id: 'previous-cluster',
+          label: say(msg`Previous Cluster`),
+          accelerator: 'Ctrl+Shift+Tab',
+          click: () => deps.step(-1),
+        },
         item('close-document', say(msg`Close Cluster`), 'CmdOrCtrl+W'),
         ...(mac ? [] : [separator, settings, separator, { role: 'quit' as const, label: say(msg`Quit`) }]),
       ],

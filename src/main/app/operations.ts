@@ -7,6 +7,7 @@ import { registrarHandlers } from '../capabilities/registrar/ipc/index.js';
 import { ClusterOperations } from '../cluster/index.js';
 import { connectHandlers } from '../features/connect/ipc/index.js';
 import { deployHandlers } from '../features/deploy/ipc/index.js';
+import type { LastOpenedPlan } from '../features/deploy/ipc/saved-plan.js';
 import { doctorHandlers } from '../features/doctor/ipc/index.js';
 import { driftHandlers } from '../features/drift/ipc/index.js';
 import { exportHandlers } from '../features/export/ipc/index.js';
@@ -42,6 +43,7 @@ import { setWebClient } from '../store/web.js';
 import { ConsulUi, consulUiHandlers } from './consul-ui/index.js';
 import { clusterKeyring } from './keyring.js';
 import type { MainWindow } from './main-window.js';
+import type { Tab } from './tab.js';
 import { systemWebClient } from './web-client.js';
 
 interface OperationsDeps {
@@ -55,39 +57,67 @@ interface OperationsDeps {
   readonly learn: (secret: string) => void;
 }
 
-/** Creates the cluster operations, whose questions are shown in the window, and their request handlers. */
-export function setupOperations({
-  folder,
-  window,
-  settings,
-  questions,
-  dialogs,
-  language,
-  learn,
-}: OperationsDeps) {
+/** What the tabs have in common. */
+interface Shared extends Pick<OperationsDeps, 'window' | 'dialogs' | 'language'> {
+  readonly base: ClusterOperations;
+  readonly comparedDocuments: Set<string>;
+  readonly lastOpenedPlan: LastOpenedPlan;
+}
+
+export type AppOperations = ReturnType<typeof setupOperations>;
+export type TabOperations = ReturnType<typeof tabOperations>;
+
+/** Creates the secret store, which is unlocked once for all tabs and background watches. */
+export function setupOperations(deps: OperationsDeps) {
+  const { folder, window, settings, questions, learn } = deps;
   setWebClient(systemWebClient);
-  const cluster = new ClusterOperations({
-    prompts: questions,
-    confirmName: questions.confirmName,
+  const base = new ClusterOperations({
+    prompts: questions.unattended(),
     prepareHosts: preparePracticeHosts,
     sshClient: () => settings.current.sshClient,
     secrets: {
       keyring: clusterKeyring(folder),
       vault: join(raftyardHome(), 'vault.json'),
-      passphrase: questions.passphrase,
+      // The store belongs to no cluster, so the tab that the user sees asks for it.
+      passphrase: async (...file) => (await window.shown?.work.questions.passphrase(...file)) ?? null,
       learn,
     },
   });
-  const tasks = new Tasks(window);
+  const shared: Shared = { ...deps, base, comparedDocuments: new Set(), lastOpenedPlan: {} };
+  return {
+    secrets: base.secrets,
+    comparedDocuments: shared.comparedDocuments,
+    forTab: tabOperations.bind(null, shared),
+    watchUnattended: watchUnattended.bind(null, base),
+  };
+}
+
+/**
+ * Creates the connections, tasks, plans and permissions of one tab, and their request handlers.
+ * @param disconnect closes the connections of every tab
+ */
+function tabOperations(shared: Shared, tab: Tab, questions: Questions, disconnect: () => Promise<void>) {
+  const { window, dialogs, language, comparedDocuments } = shared;
+  const cluster = shared.base.withPrompts({ prompts: questions, confirmName: questions.confirmName });
+  const tasks = new Tasks(tab);
   const plans = new HeldPlans();
-  const live = new LiveSession(cluster, window);
-  const logs = new LogStreams(cluster, window, live.watched);
-  const consulUi = new ConsulUi({ window: () => window.current, cluster, outbox: window, language });
-  const comparedDocuments = new Set<string>();
+  const live = new LiveSession(cluster, tab);
+  const logs = new LogStreams(cluster, tab, live.watched);
+  const consulUi = new ConsulUi({
+    window: () => window.current,
+    page: tab.contents,
+    cluster,
+    outbox: tab,
+    language,
+  });
+  const stopListening = cluster.secrets.onChange(() => {
+    live.renewSecrets();
+    consulUi.renewSecrets();
+  });
   const handlers = {
     ...taskHandlers(tasks),
-    ...hostHandlers(cluster, tasks, questions, dialogs),
-    ...deployHandlers(cluster, tasks, plans, dialogs),
+    ...hostHandlers(cluster, tasks, questions, dialogs, disconnect),
+    ...deployHandlers(cluster, tasks, plans, dialogs, shared.lastOpenedPlan),
     ...rehearsalHandlers(cluster, tasks, plans),
     ...imageHandlers(cluster, tasks, plans, dialogs),
     ...upgradeHandlers(cluster, tasks),
@@ -101,7 +131,7 @@ export function setupOperations({
     ...registrarHandlers(cluster, tasks),
     ...operatorToolHandlers(cluster, tasks),
     ...rangeHandlers(tasks, dialogs),
-    ...new LabSession(tasks, window).handlers(),
+    ...new LabSession(tasks, tab).handlers(),
     ...live.handlers(),
     ...logs.handlers(),
     ...nodeHandlers(cluster, tasks, live.watched),
@@ -109,13 +139,12 @@ export function setupOperations({
     ...lookupHandlers(cluster, tasks, live.watched),
     ...driftHandlers(cluster, live.watched),
     ...statusHandlers(cluster, live.watched),
-    ...keyHandlers(cluster, tasks, live.watched, dialogs, window, comparedDocuments),
+    ...keyHandlers(cluster, tasks, live.watched, dialogs, tab, comparedDocuments),
     ...consulUiHandlers(consulUi),
     ...exportHandlers(dialogs),
-    ...doctorHandlers(cluster, tasks, questions, dialogs, window),
+    ...doctorHandlers(cluster, tasks, questions, dialogs, tab),
   };
-  /** Ends all work for the page. */
-  const endPage = (): void => {
+  const interrupt = (): void => {
     tasks.cancelAll();
     questions.withdrawAll();
     consulUi.dispose();
@@ -123,12 +152,17 @@ export function setupOperations({
     void live.end();
   };
   return {
-    cluster,
+    connections: cluster.connections,
     tasks,
     live,
     handlers: withAvailability(handlers, live.watched),
-    comparedDocuments,
-    endPage,
-    watchUnattended: watchUnattended.bind(null, cluster),
+    interrupt,
+    /** Cancelled steps finish and release their locks before the connections close. */
+    close: async (): Promise<void> => {
+      stopListening();
+      interrupt();
+      await tasks.end();
+      await cluster.connections.close();
+    },
   };
 }

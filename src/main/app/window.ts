@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { BrowserWindow, nativeTheme, screen } from 'electron';
+import { BrowserWindow, nativeTheme, screen, type WebContents, WebContentsView } from 'electron';
 import { write } from './log.js';
 import { ORIGIN } from './page.js';
 import { holdPage } from './security.js';
@@ -11,6 +11,15 @@ export const ICON = fileURLToPath(new URL('../../../assets/icons/linux/256x256.p
 /** Returns the page's background color, to avoid a flash while opening. */
 const background = (): string => (nativeTheme.shouldUseDarkColors ? '#0e1418' : '#f4f6f7');
 const WRITE_MS = 500;
+const WEB_PREFERENCES = {
+  preload: PRELOAD,
+  contextIsolation: true,
+  sandbox: true,
+  nodeIntegration: false,
+  webSecurity: true,
+  webviewTag: false,
+  spellcheck: false,
+};
 
 /** Opens the main window at its last position. */
 export function openWindow(states: WindowStateStore): BrowserWindow {
@@ -26,15 +35,7 @@ export function openWindow(states: WindowStateStore): BrowserWindow {
     title: 'Raftyard',
     backgroundColor: background(),
     ...(process.platform === 'linux' ? { icon: ICON } : {}),
-    webPreferences: {
-      preload: PRELOAD,
-      contextIsolation: true,
-      sandbox: true,
-      nodeIntegration: false,
-      webSecurity: true,
-      webviewTag: false,
-      spellcheck: false,
-    },
+    webPreferences: WEB_PREFERENCES,
   });
   if (state.maximised) window.maximize();
   // On Wayland, a hidden window may never get ready-to-show: https://github.com/electron/electron/issues/48859
@@ -50,14 +51,27 @@ export function openWindow(states: WindowStateStore): BrowserWindow {
     if (!window.isDestroyed()) window.setBackgroundColor(background());
   });
   rememberState(window, states);
-  holdPage(window.webContents);
-  window.webContents.on('render-process-gone', (_event, { reason }) => {
-    write('error', `the window's page ended: ${reason}`);
-    // Unsaved input is kept in a draft, which the welcome screen offers.
-    if (reason !== 'clean-exit' && !window.isDestroyed()) window.webContents.reload();
-  });
+  guardPage(window.webContents);
   void window.loadURL(`${ORIGIN}/`);
   return window;
+}
+
+/** Returns a view for a further tab, and the function that loads the app's page into it. */
+export function createView(): { readonly view: WebContentsView; readonly load: () => void } {
+  const view = new WebContentsView({ webPreferences: WEB_PREFERENCES });
+  view.setBackgroundColor(background());
+  guardPage(view.webContents);
+  // The tab may be closed while its page loads.
+  return { view, load: () => void view.webContents.loadURL(`${ORIGIN}/`).catch(() => undefined) };
+}
+
+function guardPage(contents: WebContents): void {
+  holdPage(contents);
+  contents.on('render-process-gone', (_event, { reason }) => {
+    write('error', `the window's page ended: ${reason}`);
+    // Unsaved input is kept in a draft, which the welcome screen offers.
+    if (reason !== 'clean-exit' && !contents.isDestroyed()) contents.reload();
+  });
 }
 
 function rememberState(window: BrowserWindow, states: WindowStateStore): void {

@@ -17,8 +17,10 @@ export interface DocumentDeps {
   readonly recent: RecentStore;
   readonly drafts: DraftStore;
   readonly layouts: LayoutStore;
-  /** Called when the document gains or loses unsaved changes, and when another file is opened. */
-  readonly onState: (state: { readonly dirty: boolean; readonly path: string | null }) => void;
+  /** Returns whether a tab has this draft open. */
+  readonly isOpen: (key: string) => boolean;
+  /** Called when the document gains or loses unsaved changes. */
+  readonly onDirty: (dirty: boolean) => void;
   readonly onRecent: () => void;
 }
 
@@ -71,10 +73,6 @@ export function documentHandlers(deps: DocumentDeps) {
   const { dialogs, recent, drafts, layouts } = deps;
   const secretsFiles = new SecretsFileCopies();
   return {
-    'document:open': async ({ path }) => {
-      const chosen = path ?? (await dialogs.openTopology());
-      return chosen === null ? null : await openDocument(deps, chosen);
-    },
     'document:save': async ({ path, suggestedName, text, layout, read, lastValid }) => {
       const chosen = path ?? (await dialogs.saveTopology(suggestedName ?? 'cluster.raftyard'));
       if (chosen === null) return null;
@@ -101,12 +99,6 @@ export function documentHandlers(deps: DocumentDeps) {
     'document:remember': async (now) => {
       await recent.remember(now);
     },
-    'document:reopen': async () => {
-      const path = recent.lastOpen;
-      if (path === undefined || (await drafts.list()).length > 0) return null;
-      // A file that was moved or deleted leaves the list, and the first screen is shown.
-      return await openDocument(deps, path).catch(() => null);
-    },
     'document:layout': async ({ id, layout }) => {
       await layouts.writeFor(id, layout);
     },
@@ -115,11 +107,11 @@ export function documentHandlers(deps: DocumentDeps) {
       deps.onRecent();
     },
     'document:draft': async ({ key, path, text, layout, dirty, digest, lastValid }) => {
-      deps.onState({ dirty, path });
+      deps.onDirty(dirty);
       if (text === null) await drafts.discard(key);
       else if (text !== undefined) await drafts.write(key, { path, text, layout, digest, lastValid });
     },
-    'document:recoverable': () => drafts.list(),
+    'document:recoverable': async () => (await drafts.list()).filter(({ key }) => !deps.isOpen(key)),
     'document:recover': async ({ key, discard }) => {
       const found = discard === true ? null : drafts.take(key);
       await drafts.discard(key);

@@ -20,6 +20,8 @@ export interface IpcMainLike {
   handle(channel: string, listener: (event: SenderLike, ...args: unknown[]) => unknown): void;
 }
 export interface SenderLike {
+  /** The page's `WebContents`. */
+  readonly sender?: unknown;
   readonly senderFrame: { readonly url: string; readonly parent: unknown } | null;
 }
 
@@ -77,22 +79,25 @@ export function withRest<First extends SomeHandlers>(
   return Object.fromEntries(all);
 }
 
-/** Registers the handlers of all channels in the contract. */
-export function openGateway(options: GatewayOptions, handlers: Handlers): void {
+/** Registers all channels in the contract. @param handlersOf returns the handlers of a page; undefined if it is not one of the window's */
+export function openGateway(
+  options: GatewayOptions,
+  handlersOf: (page: unknown) => Handlers | undefined,
+): void {
   for (const channel of Object.keys(channels) as Channel[])
     options.ipc.handle(`${PREFIX}${channel}`, (event, payload) =>
-      answer(options, handlers[channel], channel, event, payload),
+      answer(options, handlersOf(event.sender)?.[channel], channel, event, payload),
     );
 }
 
 async function answer<C extends Channel>(
   { origin, log }: GatewayOptions,
-  handler: Handler<C>,
+  handler: Handler<C> | undefined,
   channel: C,
   event: SenderLike,
   payload: unknown,
 ): Promise<Envelope<Response<C>>> {
-  if (!isOurs(event, origin)) {
+  if (handler === undefined || !isOurs(event, origin)) {
     log('warn', `${channel}: refused, untrusted sender`);
     return refused(msg`this page is not allowed to send requests`);
   }

@@ -50,11 +50,13 @@ async function describe(connection: HostConnection): Promise<Pick<HostTest, 'os'
   return { ...(os === '' ? {} : { os }), ...(docker === undefined ? {} : { docker }) };
 }
 
+/** @param disconnect closes the connections of every cluster */
 export function hostHandlers(
   { connections }: ClusterOperations,
   tasks: Tasks,
   questions: Questions,
   dialogs: Dialogs,
+  disconnect: () => Promise<void>,
 ) {
   return {
     'hosts:ssh-config': () => readSshConfig(),
@@ -80,7 +82,7 @@ export function hostHandlers(
       }),
     'hosts:forget-secrets': async () => {
       questions.forget();
-      await connections.close();
+      await disconnect();
     },
     'hosts:choose-identity': async () => {
       const path = await dialogs.openIdentity();

@@ -30,7 +30,7 @@ export class Questions implements ConnectorPrompts {
   /** Secrets already requested in this run: a stored secret that was rejected is not used again. */
   readonly #tried = new Set<string>();
   /** Answers that are reused in this run until a question says that they were rejected. */
-  readonly #accepted = new Map<string, string>();
+  #accepted = new Map<string, string>();
   readonly #onSecret: (secret: string) => void;
 
   /** @param onSecret receives every secret, so that logs can redact it */
@@ -38,6 +38,14 @@ export class Questions implements ConnectorPrompts {
     this.#outbox = outbox;
     this.#keeper = keeper;
     this.#onSecret = onSecret;
+  }
+
+  /** Returns questions that are shown in another place, and share the accepted answers with these. */
+  in(outbox: Outbox): Questions {
+    const other = new Questions(outbox, this.#keeper, this.#onSecret);
+    other.#accepted = this.#accepted;
+    other.onAnswer = () => this.onAnswer?.();
+    return other;
   }
 
   answer(id: string, answer: Answer): void {

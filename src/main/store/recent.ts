@@ -1,5 +1,6 @@
 /** Recently opened files, newest first. */
 import { basename, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import PQueue from 'p-queue';
 import { z } from 'zod';
 import type { RecentFile } from '../../shared/ipc/index.js';
@@ -12,8 +13,10 @@ const schema = z.array(
     path: z.string(),
     name: z.string(),
     openedAt: z.string(),
-    /** The document is open, or was when the app quit. */
+    /** The document is shown, or was when the app quit. */
     open: z.boolean().optional().catch(undefined),
+    /** Its position among the open documents. */
+    tab: z.number().optional().catch(undefined),
     visit: lastVisitSchema.optional().catch(undefined),
   }),
 );
@@ -35,7 +38,15 @@ export class RecentStore {
     return this.#files;
   }
 
-  /** Path of the document that was open when the app quit. */
+  /** Paths of the documents that were open when the app quit, in the order of their tabs. */
+  get lastTabs(): readonly string[] {
+    return this.#files
+      .filter(({ open, tab }) => open === true || tab !== undefined)
+      .toSorted((a, b) => (a.tab ?? 0) - (b.tab ?? 0))
+      .map(({ path }) => path);
+  }
+
+  /** Path of the document that was shown when the app quit. */
   get lastOpen(): string | undefined {
     return this.#files.find(({ open }) => open === true)?.path;
   }
@@ -44,14 +55,19 @@ export class RecentStore {
     return this.#files.find((file) => file.path === path)?.visit;
   }
 
-  /** Records the open document, if it is in the list. null: none is open. */
-  async remember(now: { readonly path: string; readonly visit: LastVisit } | null): Promise<void> {
-    if (now === null && this.lastOpen === undefined) return;
-    await this.#write(
-      this.#files.map(({ open: _before, ...file }) =>
-        file.path === now?.path ? { ...file, open: true, visit: now.visit } : file,
-      ),
-    );
+  /** Records the last visit of a document, if it is in the list. */
+  async remember({ path, visit }: { readonly path: string; readonly visit: LastVisit }): Promise<void> {
+    await this.#write(this.#files.map((file) => (file.path === path ? { ...file, visit } : file)));
+  }
+
+  /** Records the open documents that are in the list, and the one that is shown. */
+  async setTabs(paths: readonly string[], shown: string | undefined): Promise<void> {
+    const files = this.#files.map(({ open: _open, tab: _tab, ...file }) => ({
+      ...file,
+      ...(file.path === shown && { open: true }),
+      ...(paths.includes(file.path) && { tab: paths.indexOf(file.path) }),
+    }));
+    if (!isDeepStrictEqual(files, this.#files)) await this.#write(files);
   }
 
   async add(path: string): Promise<void> {

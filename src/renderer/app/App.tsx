@@ -6,22 +6,26 @@ import { useSay } from '../i18n/index.js';
 import { keepFocus } from '../lib/focus.js';
 import { useApp } from '../stores/app.js';
 import { useDocument } from '../stores/document.js';
+import { useIsShown } from '../stores/tabs.js';
 import { useUi } from '../stores/ui.js';
 import { FallbackRuntime } from '../ui/FallbackRuntime.js';
 import { HintButtons } from '../ui/HintButtons.js';
 import { ERROR_TITLES } from '../ui/labels.js';
 import styles from './App.module.css';
+import { ClusterStrip } from './ClusterStrip.js';
+import { DescribeTab } from './DescribeTab.js';
 import { useParts } from './loaded-parts.js';
 import { afterFirstScreen } from './start.js';
 
 const LabView = lazy(() => import('../features/lab/index.js'));
 
-/** Renders the window: the welcome screen, the lab, or the open document. */
+/** Renders a tab: the strip, and the welcome screen, the lab, or the open document. */
 export function App() {
   const theme = useApp((state) => state.info?.settings.theme ?? 'system');
   const { colorScheme, setColorScheme } = useMantineColorScheme();
   const scheme = theme === 'system' ? 'auto' : theme;
   const open = useDocument((state) => state.key !== null);
+  const shown = useIsShown();
   const lab = useUi((state) => state.lab);
   const Workspace = useParts((parts) => parts.workspace);
   const Dialogs = useParts((parts) => parts.dialogs);
@@ -33,15 +37,19 @@ export function App() {
   }, [colorScheme, scheme, setColorScheme]);
   return (
     <>
-      {open && Workspace ? (
-        <Workspace />
-      ) : lab ? (
-        <Suspense>
-          <LabView />
-        </Suspense>
-      ) : (
-        <Welcome />
-      )}
+      <ClusterStrip />
+      <div className={styles.screen} data-shown={shown}>
+        {open && Workspace ? (
+          <Workspace />
+        ) : lab ? (
+          <Suspense>
+            <LabView />
+          </Suspense>
+        ) : (
+          <Welcome />
+        )}
+      </div>
+      {!open && <DescribeTab kind={lab ? 'lab' : 'start'} />}
       {Dialogs && <Dialogs />}
       <Toasts />
     </>

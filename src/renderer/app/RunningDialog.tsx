@@ -11,7 +11,7 @@ import { closeDialog, useUi } from '../stores/ui.js';
 import { ActionButton } from '../ui/buttons.js';
 import { Dialog } from '../ui/dialogs.js';
 
-/** Keeps a cluster open until its work has ended, so that no run continues under another cluster's name. */
+/** Keeps a cluster open until its work has ended. */
 export function RunningDialog() {
   const dialog = useUi((state) => state.dialog);
   return dialog?.kind === 'running' ? <Question next={dialog.next} /> : null;
@@ -38,15 +38,15 @@ function Question({ next }: { readonly next: () => void }) {
   const [text, action] = applying
     ? [
         msg`Raftyard is still changing hosts. If you cancel, the current steps are completed and kept, and a new plan continues from there.`,
-        msg`Cancel the run and leave`,
+        msg`Cancel the run and close`,
       ]
     : task !== null
-      ? [msg`Raftyard is still reading the hosts.`, msg`Stop and leave`]
+      ? [msg`Raftyard is still reading the hosts.`, msg`Stop and close`]
       : operating
-        ? [msg`An operation on a node is still running.`, msg`Leave when it ends`]
-        : [msg`Nothing is running anymore.`, msg`Leave{#cluster}`];
+        ? [msg`An operation on a node is still running.`, msg`Close when it ends`]
+        : [msg`Nothing is running anymore.`, msg`Close Cluster`];
   return (
-    <Dialog onClose={closeDialog} title={msg`Leave ${name}?`}>
+    <Dialog onClose={closeDialog} title={msg`Close ${name}?`}>
       <Text size="sm" role="status">
         {say(text)}
       </Text>

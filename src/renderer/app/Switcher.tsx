@@ -1,9 +1,9 @@
 import { Menu } from '@mantine/core';
-import { Check, ChevronDown, FolderOpen, LayoutGrid, Plus } from 'lucide-react';
+import { Check, ChevronDown, FolderOpen, LayoutGrid, Plus, X } from 'lucide-react';
 import { stateOf } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
 import { runCommand } from '../commands/commands.js';
-import { switchTo } from '../commands/files.js';
+import { openFile } from '../commands/files.js';
 import { useSay } from '../i18n/index.js';
 import { useKnownClusters } from '../lib/known-clusters.js';
 import { documentName, useDocument } from '../stores/document.js';
@@ -14,7 +14,8 @@ import styles from './App.module.css';
 const COMMANDS = [
   ['new', Plus, msg`New cluster…`],
   ['open', FolderOpen, msg`Open…`],
-  ['close-document', LayoutGrid, msg`All clusters`],
+  ['all-clusters', LayoutGrid, msg`All clusters`],
+  ['close-document', X, msg`Close Cluster`],
 ] as const;
 
 const setOpened = (opened: boolean): void => setMenuOpened('switcher', opened);
@@ -75,7 +76,7 @@ function Clusters() {
             autoFocus={path === previous}
             data-autofocus={path === previous || undefined}
             leftSection={<Check size={15} visibility={path === open ? 'visible' : 'hidden'} />}
-            onClick={() => path !== open && switchTo(path, watch !== 'off')}
+            onClick={() => path !== open && openFile({ path, resume: true, connect: watch !== 'off' })}
           >
             <span className={styles.known}>
               <strong>{name}</strong>

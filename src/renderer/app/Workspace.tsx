@@ -12,6 +12,7 @@ import { NotWatching } from '../ui/parts.js';
 import { NeedsAdoption } from '../ui/Unavailable.js';
 import { VIEW_NAMES } from '../ui/views.js';
 import styles from './App.module.css';
+import { DescribeCluster } from './DescribeCluster.js';
 import { DocumentNotices } from './DocumentNotices.js';
 import { useParts } from './loaded-parts.js';
 import { TopBar } from './TopBar.js';
@@ -29,6 +30,7 @@ export function Workspace() {
   }, [view]);
   return (
     <div className={styles.shell} data-label={label && labelKind(label)}>
+      <DescribeCluster />
       <TopBar />
       <Rail />
       <DocumentNotices />

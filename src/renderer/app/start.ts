@@ -2,8 +2,9 @@
 
 import type { OpenedDocument } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
+import { startAutosave } from '../commands/autosave.js';
 import { listenToMenu } from '../commands/commands.js';
-import { openFile, reopen, show } from '../commands/files.js';
+import { openFile, show } from '../commands/files.js';
 import { followFile } from '../commands/follow-file.js';
 import { notify, notifyError, notifyWarning } from '../commands/notify.js';
 import { startDriftPolicy, startLivePolicy } from '../commands/watch.js';
@@ -11,13 +12,12 @@ import { call, listen } from '../lib/ipc.js';
 import { followAdoption } from '../stores/adoption.js';
 import { listenToSettings, useApp } from '../stores/app.js';
 import { followApplied } from '../stores/applied.js';
-import { isDirty, useDocument } from '../stores/document.js';
-import { lastValidOf, savedDigest } from '../stores/file.js';
+import { useDocument } from '../stores/document.js';
 import { followHostChecks } from '../stores/host-problems.js';
-import { hasKeyDrafts, useKeyDrafts } from '../stores/key-drafts.js';
 import { listenToLive } from '../stores/live.js';
 import { listenToQuestions } from '../stores/questions.js';
 import { discardOutOfSight, listenToRuns, unconfirmed, useRun } from '../stores/run.js';
+import { listenToTabs } from '../stores/tabs.js';
 import { useUi } from '../stores/ui.js';
 import { followVisit } from '../stores/visit.js';
 import { loadAllParts, loadPage, loadPart } from './parts.js';
@@ -34,6 +34,7 @@ const loadFont = (family: string): Promise<unknown> =>
 export async function startApp(): Promise<void> {
   listenToUpdates();
   listenToSettings();
+  listenToTabs();
   listenToQuestions();
   listenToRuns();
   discardOutOfSight();
@@ -57,8 +58,7 @@ export async function startApp(): Promise<void> {
     useApp.getState().load(),
     loadFont('Inter Latin'),
   ]);
-  // If the requested file cannot be read, another cluster must not open in its place.
-  if (start) await firstScreen(start.open);
+  if (start?.open) await firstScreen(start.open);
   followVisit();
   if (start?.open && start.applyAtOnce) void applyAtOnce();
 }
@@ -68,18 +68,13 @@ export function afterFirstScreen(): void {
   setTimeout(loadAllParts, FIRST_SCREEN_MS);
 }
 
-/** Opens the document that the window was started with or else the last one, unless another was requested meanwhile. */
-async function firstScreen(requested: OpenedDocument | null): Promise<void> {
-  // The page is reloaded after a crash, which the same document could cause again.
-  const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
-  const document =
-    requested ?? (navigation?.type === 'reload' ? null : await call('document:reopen').catch(() => null));
-  if (document === null || useDocument.getState().key !== null) return;
+/** Shows the document that the page was loaded for, unless another was requested meanwhile. */
+async function firstScreen(document: OpenedDocument): Promise<void> {
+  if (useDocument.getState().key !== null) return;
   // The files arrive while the document is parsed.
   void loadPage(document.lastVisit?.state || document.appliedAt ? 'overview' : 'topology');
   const font = loadFont('JetBrains Mono Latin');
-  if (requested === null) reopen(document);
-  else show(document);
+  show(document);
   await Promise.all([loadPage(useUi.getState().view), font]);
 }
 
@@ -90,53 +85,6 @@ async function applyAtOnce(): Promise<void> {
   // If the plan needs confirmations, it stays on screen until the user gives them.
   const run = useRun.getState();
   if (run.view?.applicable === true && unconfirmed(run).length === 0) await run.apply();
-}
-
-const DELAY_MS = 1200;
-
-/** Saves drafts to disk within two seconds of typing, so that a crash loses almost nothing. */
-function startAutosave(): void {
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  useDocument.subscribe((state, before) => {
-    if (state.key !== before.key && before.key !== null) {
-      void call('document:draft', {
-        key: before.key,
-        path: before.path,
-        text: null,
-        layout: {},
-        dirty: false,
-      });
-    }
-    if (state.key === null) return;
-    if (
-      (['key', 'text', 'layout', 'savedText', 'disk'] as const).every((part) => state[part] === before[part])
-    )
-      return;
-    // A recovered document has no other copy.
-    if (state.key !== before.key && isDirty(state)) void write('text');
-    // Reports a change of the unsaved state immediately: the window may be closed within the delay.
-    else if (isDirty(state) !== isDirty(before)) void write('state');
-    clearTimeout(timer);
-    timer = setTimeout(() => void write('text'), DELAY_MS);
-  });
-  useKeyDrafts.subscribe((state, before) => {
-    if (state.drafts.length !== before.drafts.length) void write('state');
-  });
-}
-
-/** @param what `state` leaves out the text, which takes time to send if it is large */
-async function write(what: 'state' | 'text'): Promise<void> {
-  const state = useDocument.getState();
-  if (state.key === null) return;
-  const dirty = isDirty(state);
-  await call('document:draft', {
-    key: state.key,
-    path: state.path,
-    ...(dirty && what === 'state' ? {} : { text: dirty ? state.text : null }),
-    ...(dirty && what === 'text' ? { digest: savedDigest(state), ...lastValidOf(state) } : {}),
-    layout: state.layout,
-    dirty: dirty || hasKeyDrafts(),
-  });
 }
 
 const carriesFiles = (event: DragEvent): boolean => event.dataTransfer?.types.includes('Files') === true;
@@ -153,7 +101,7 @@ function listenToDrops(): void {
     event.preventDefault();
     const [file] = event.dataTransfer?.files ?? [];
     const path = file === undefined ? '' : window.raftyard.pathOf(file);
-    if (path !== '') void openFile(path);
+    if (path !== '') openFile({ path });
   });
 }
 

@@ -8,9 +8,11 @@ import { isDirty, useDocument } from '../stores/document.js';
 import { hasKeyDrafts } from '../stores/key-drafts.js';
 import { canRunHere, isDestructive, useRun } from '../stores/run.js';
 import { useUi, VIEWS } from '../stores/ui.js';
-import { closeDocument, openFile, saveFile, showRequested } from './files.js';
+import { writeDraft } from './autosave.js';
+import { closeDocument, closeFromStrip, openFile, saveFile, showRequested } from './files.js';
 import { backUp, restoreBackup } from './pages.js';
 import { actionLabel, runDisplayedPlan } from './plan-action.js';
+import { showAllClusters, startCluster } from './start-cluster.js';
 import { canStep, stepDocument } from './undo.js';
 import { chooseUpgrade } from './upgrade.js';
 
@@ -69,11 +71,12 @@ function planForShortcut(): PlanView | null {
 }
 
 const builtIn: Partial<Record<MenuCommand, Handler>> = {
-  new: () => ui().openDialog({ kind: 'templates' }),
-  open: () => void openFile(),
+  new: () => startCluster('new'),
+  open: () => openFile(),
   save: () => void saveFile(),
   'save-as': () => void saveFile(true),
   'close-document': () => closeDocument(),
+  'all-clusters': showAllClusters,
   undo: () => stepDocument('undo'),
   redo: () => stepDocument('redo'),
   'check-hosts': () => {
@@ -105,6 +108,7 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
 const WITHOUT_DOCUMENT: ReadonlySet<MenuCommand> = new Set<MenuCommand>([
   'new',
   'open',
+  'all-clusters',
   'find',
   'view-settings',
   'shortcuts',
@@ -124,6 +128,8 @@ export function runCommand(command: MenuCommand): void {
 export function listenToMenu(): void {
   listen('menu:command', ({ command }) => runCommand(command));
   listen('document:open-requested', showRequested);
+  listen('tabs:close-requested', closeFromStrip);
+  listen('tabs:start-requested', ({ start }) => startCluster(start));
   listen('app:close-requested', ({ running }) => {
     const close = async (): Promise<void> => {
       const { key, path } = useDocument.getState();
@@ -133,6 +139,8 @@ export function listenToMenu(): void {
           () => undefined,
         );
       await call('app:close', 'close');
+      // Another tab has kept the window open.
+      await writeDraft('text');
     };
     // Lab hosts count as a running task, but hold no data worth keeping.
     if (isDirty(useDocument.getState()) || hasKeyDrafts() || (running && !ui().lab))

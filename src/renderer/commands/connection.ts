@@ -4,6 +4,7 @@ import { call } from '../lib/ipc.js';
 import { useDocument, validText } from '../stores/document.js';
 import { useUi } from '../stores/ui.js';
 import { notifyError } from './notify.js';
+import { startCluster } from './start-cluster.js';
 import { watchAnew } from './watch.js';
 
 declare module '../stores/ui.js' {
@@ -16,15 +17,14 @@ declare module '../stores/ui.js' {
   }
 }
 
-export const connectByAddress = (): void => useUi.getState().openDialog({ kind: 'connect', edit: false });
+export const connectByAddress = (): void => startCluster('connect');
 export const editConnection = (): void => useUi.getState().openDialog({ kind: 'connect', edit: true });
-export const importCluster = (): void => useUi.getState().openDialog({ kind: 'import', connected: false });
+export const importCluster = (): void => startCluster('import');
 /** Imports the open cluster if it is connected by address, and otherwise a new one. */
-export const importOverSsh = (): void =>
-  useUi.getState().openDialog({
-    kind: 'import',
-    connected: useDocument.getState().valid?.topology.connection !== undefined,
-  });
+export function importOverSsh(): void {
+  if (useDocument.getState().valid?.topology.connection === undefined) importCluster();
+  else useUi.getState().openDialog({ kind: 'import', connected: true });
+}
 export const askAdoption = (): void => useUi.getState().openDialog({ kind: 'adoption' });
 
 /** Replaces the open document with one that reaches its cluster in another way. What was read before is discarded. */

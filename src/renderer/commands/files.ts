@@ -1,7 +1,7 @@
 /** Opens, saves and closes documents, and asks before unsaved changes are lost. */
 
 import type { RestoredDocument, SecretsFileCopy } from '../../shared/ipc/documents.js';
-import type { OpenedDocument } from '../../shared/ipc/index.js';
+import type { OpenedDocument, Opening, Request } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
 import { call } from '../lib/ipc.js';
 import { isDirty, useDocument } from '../stores/document.js';
@@ -9,58 +9,49 @@ import { saveDocument } from '../stores/file.js';
 import { hasKeyDrafts } from '../stores/key-drafts.js';
 import { useLive } from '../stores/live.js';
 import { useRun } from '../stores/run.js';
+import { showOwnTab } from '../stores/tabs.js';
 import { useUi } from '../stores/ui.js';
 import { beginVisit, lastView, wasConnected } from '../stores/visit.js';
 import { useNodeOperations } from './nodes.js';
 import { notify, notifyError, notifyWarning } from './notify.js';
 import { watch } from './watch.js';
 
-/** Replaces the open document. The caller must have handled unsaved changes. */
+/** Shows a document in this tab. The caller must have handled unsaved changes. */
 export function show(document: RestoredDocument): void {
   void useLive.getState().stop();
   useLive.getState().clear();
   useRun.getState().reset();
   useDocument.getState().open(document);
-  useUi.setState({ view: beginVisit(document), selection: [], reveal: null, dialog: null, lab: false });
+  const first = beginVisit(document);
+  const view = (document.resume === true && lastView(document)) || first;
+  useUi.setState({ view, selection: [], reveal: null, dialog: null, lab: false });
   if (document.copyOf !== undefined) useUi.getState().openDialog({ kind: 'copy', original: document.copyOf });
   void findLastValid();
-  if (document.connect === true) showProblems();
+  if (document.resume === true && wasConnected(document)) void watch();
+  begin(document);
 }
 
-/** Shows the document that was open when the app quit, on the same page. Connects again if the app was connected and the file is unchanged. */
-export function reopen(document: OpenedDocument): void {
-  show(document);
-  const view = lastView(document);
-  if (view !== undefined) useUi.getState().show(view);
-  if (wasConnected(document)) void watch();
+/** Does what a document was opened for. */
+function begin({ connect, resume, plan }: Opening): void {
+  if (connect === true && resume !== true) useUi.getState().show('overview');
+  if (connect === true && !useLive.getState().watching) void watch();
+  if (plan !== undefined) showSavedPlan(plan);
 }
 
-/** Changes to another cluster as it was left: on the same page, and connected if it was. @param watched whether it is watched in the background */
-export function switchTo(path: string, watched: boolean): void {
-  const change = async (document: OpenedDocument): Promise<void> => {
-    show(document);
-    const view = lastView(document);
-    if (view !== undefined) useUi.getState().show(view);
-    if (!watched && !wasConnected(document)) return;
-    const { key } = useDocument.getState();
-    // A state of the previous cluster that is still on its way must not be taken for this one's.
-    await call('live:stop');
-    if (useDocument.getState().key === key) await watch();
-  };
-  call('document:open', { path }).then(
-    (opened) => opened && guarded(() => void change(opened).catch(notifyError)),
-    notifyError,
-  );
+/** Plans with the options of a saved plan, which shows whether it is still valid. */
+export function showSavedPlan(saved: NonNullable<Opening['plan']>): void {
+  useUi.getState().show('plan');
+  if (useRun.getState().phase !== 'idle') {
+    notifyWarning(msg`The saved plan was not opened, because this cluster has work in progress.`);
+    return;
+  }
+  useRun.getState().reset();
+  void useRun.getState().plan(saved.options, saved);
 }
 
-function showProblems(): void {
-  useUi.getState().show('overview');
-  if (!useLive.getState().watching) void watch();
-}
-
-/** Shows a document requested from outside the page. A notification for the open document keeps its edits and its run. */
+/** Shows a document that the main process sends to this tab. The open one keeps its edits and its run. */
 export function showRequested(document: OpenedDocument): void {
-  if (document.connect === true && document.path === useDocument.getState().path) showProblems();
+  if (document.path !== null && document.path === useDocument.getState().path) begin(document);
   else guarded(() => show(document));
 }
 
@@ -81,13 +72,9 @@ export function guarded(next: () => void): void {
   else next();
 }
 
-export async function openFile(path?: string, connect = false): Promise<void> {
-  try {
-    const opened = await call('document:open', path === undefined ? {} : { path });
-    if (opened !== null) guarded(() => show({ ...opened, connect }));
-  } catch (error) {
-    notifyError(error);
-  }
+/** Opens a file in its own tab, or shows the tab that has it. Without a path, asks for the file. */
+export function openFile(request: Request<'document:open'> = {}): void {
+  call('document:open', request).catch(notifyError);
 }
 
 /** Opens text that has no file yet: a template, an import, the practice range. */
@@ -113,6 +100,13 @@ function reportSecretsFile({ path, problem }: SecretsFileCopy): void {
     );
 }
 
+/** Closes the cluster from the strip. An open dialog may belong to running work, so it is shown instead. */
+export function closeFromStrip(): void {
+  if (document.querySelector('[aria-modal="true"]') === null) closeDocument();
+  else showOwnTab();
+}
+
+/** Closes the tab's cluster, after the user has decided about running work and unsaved changes. */
 export function closeDocument(): void {
   guarded(() => {
     void useLive.getState().stop();
@@ -120,5 +114,7 @@ export function closeDocument(): void {
     useRun.getState().reset();
     useDocument.getState().close();
     useUi.setState({ view: 'topology', selection: [], dialog: null });
+    call('tabs:closed').catch(notifyError);
   });
+  if (useDocument.getState().key !== null) showOwnTab();
 }

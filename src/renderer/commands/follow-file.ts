@@ -4,6 +4,7 @@ import type { Host } from '../../shared/topology/index.js';
 import { fileName, useDocument } from '../stores/document.js';
 import { checkFile, useReloads } from '../stores/file.js';
 import { useLive } from '../stores/live.js';
+import { isInView } from '../stores/tabs.js';
 import { useUi } from '../stores/ui.js';
 import { notify } from './notify.js';
 
@@ -16,12 +17,11 @@ const hasDialog = (): boolean =>
 
 const loginOf = ({ address, ssh }: Host): string => JSON.stringify([address, ssh]);
 
-/** Checks the file while the window is visible, and announces reloads. */
+/** Checks the file while the tab is in view, and announces reloads. */
 export function followFile(): void {
   const poll = async (): Promise<void> => {
     // Saving and planning check again, and report errors.
-    if (document.visibilityState === 'visible')
-      await checkFile({ quick: true, keep: hasDialog() }).catch(() => undefined);
+    if (isInView()) await checkFile({ quick: true, keep: hasDialog() }).catch(() => undefined);
     setTimeout(poll, POLL_MS);
   };
   setTimeout(poll, POLL_MS);

@@ -1,12 +1,10 @@
 /** Saves the displayed plan to a file, and opens saved plans. The files are those of `raftyard plan --out`. */
-import type { OpenedPlan } from '../../shared/ipc/index.js';
 import { type Message, msg } from '../../shared/text/index.js';
 import { call } from '../lib/ipc.js';
 import { openClusterId } from '../stores/cluster-id.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { canApply, type RunState, useRun } from '../stores/run.js';
-import { useUi } from '../stores/ui.js';
-import { guarded, saveFile, show } from './files.js';
+import { openFile, saveFile, showSavedPlan } from './files.js';
 import { notify, notifyError } from './notify.js';
 
 /** Returns why the plan cannot be saved; undefined if it can. */
@@ -34,24 +32,14 @@ export async function savePlan(): Promise<void> {
   }
 }
 
-function showSaved(saved: OpenedPlan): void {
-  useRun.getState().reset();
-  useUi.getState().show('plan');
-  void useRun.getState().plan(saved.options, saved);
-}
-
 /** Shows a saved plan if it is still valid. A plan of another cluster opens its document: the file, or else the copy in the plan. */
 export async function openSavedPlan(): Promise<void> {
   try {
     const saved = await call('cluster:open-plan');
     if (saved === null) return;
-    if (saved.clusterId === openClusterId()) return showSaved(saved);
-    const { path, text } = saved.document;
-    const document = await call('document:open', { path }).catch(() => null);
-    guarded(() => {
-      show(document ?? { path: null, text, layout: {} });
-      showSaved(saved);
-    });
+    const { clusterId, document, ...plan } = saved;
+    if (clusterId === openClusterId()) showSavedPlan(plan);
+    else openFile({ path: document.path, orText: document.text, plan });
   } catch (error) {
     notifyError(error);
   }

@@ -5,6 +5,7 @@ import { call } from '../lib/ipc.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { type Dialog, useUi } from '../stores/ui.js';
 import { saveFile } from './files.js';
+import { startCluster } from './start-cluster.js';
 
 declare module '../stores/ui.js' {
   interface FeatureDialogs {
@@ -22,7 +23,7 @@ const opens = (dialog: Dialog) => (): void => useUi.getState().openDialog(dialog
 
 export const pullDocument = opens({ kind: 'pull' });
 export const pullFromHost = opens({ kind: 'pull-host', merge: true });
-export const recoverFromHost = opens({ kind: 'pull-host', merge: false });
+export const recoverFromHost = (): void => startCluster('recover');
 export const askNewId = opens({ kind: 'new-id' });
 export const askOverwrite = opens({ kind: 'overwrite' });
 export const askStartEmpty = opens({ kind: 'start-empty' });

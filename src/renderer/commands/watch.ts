@@ -8,6 +8,7 @@ import { can } from '../stores/connection.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { type RunState, useRun } from '../stores/run.js';
+import { isInView } from '../stores/tabs.js';
 import { notifyError } from './notify.js';
 
 /** Watches the cluster of the open document, in its last valid version. */
@@ -93,7 +94,7 @@ const isIdle = (): boolean =>
   can('drift') &&
   useRun.getState().phase === 'idle' &&
   !isDirty(useDocument.getState()) &&
-  document.visibilityState === 'visible';
+  isInView();
 
 /** Checks for drift periodically while a cluster is watched, except during a host check, plan or run. */
 export function startDriftPolicy(): void {

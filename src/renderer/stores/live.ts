@@ -2,6 +2,7 @@
 import { create } from 'zustand';
 import type { ErrorEnvelope } from '../../shared/errors.js';
 import { toEnvelope } from '../../shared/errors.js';
+import type { Events } from '../../shared/ipc/index.js';
 import {
   type CheckHistory,
   type LastObservation,
@@ -27,6 +28,8 @@ interface LiveStore extends LastObservation {
   readonly error: ErrorEnvelope | null;
   /** Result of the last drift check; null if unknown. */
   readonly drift: Drift | null;
+  /** What the low-rate watch has read since the last live state; `failed` if it has ended with an error. */
+  readonly background: NonNullable<Events['live:background']> | 'failed' | null;
   start(text: string): Promise<void>;
   stop(): Promise<void>;
   clear(): void;
@@ -43,6 +46,7 @@ const EMPTY = {
   history: NO_HISTORY,
   error: null,
   drift: null,
+  background: null,
 } as const;
 
 export const useLive = create<LiveStore>((set, get) => ({
@@ -58,7 +62,7 @@ export const useLive = create<LiveStore>((set, get) => ({
   },
   stop: async () => {
     if (!get().watching) return;
-    set({ watching: false });
+    set({ watching: false, background: null });
     await call('live:stop');
   },
   clear: () => set(EMPTY),
@@ -84,10 +88,16 @@ export function listenToLive(): void {
     received = liveState;
     const { history, liveState: before, watching } = getState();
     if (!watching) return;
-    setState({ liveState, error: null, history: rememberChanges(history, before, liveState) });
+    setState({
+      liveState,
+      error: null,
+      background: null,
+      history: rememberChanges(history, before, liveState),
+    });
   };
   listen('live:state', receive);
   listen('live:patch', (patch) => received && receive(patched(received, patch)));
+  listen('live:background', (found) => getState().watching && setState({ background: found ?? 'failed' }));
   listen('live:metrics', (metrics) => {
     const { samples, liveState, events, watching } = getState();
     if (watching && liveState !== null)

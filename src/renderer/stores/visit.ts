@@ -77,7 +77,7 @@ export function followVisit(): () => void {
     if (content === stored.content && at - stored.at < REFRESH_MS) return;
     stored = { content, at };
     // At worst, the next start shows an older state or the first screen.
-    call('document:remember', path === null ? null : { path, visit }).catch(() => undefined);
+    if (path !== null) call('document:remember', { path, visit }).catch(() => undefined);
   };
   // Opening a document changes several stores in turn; only the result is stored.
   const later = (): void => {

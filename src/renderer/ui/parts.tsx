@@ -52,10 +52,16 @@ export function Dot({ tone, size = 9 }: { readonly tone: Tone; readonly size?: n
 }
 
 /** Shows a cluster's label. Known labels are not translated, so that a custom label cannot look like a protected one. */
-export function Label({ label }: { readonly label: string | undefined }) {
+export function Label({
+  label,
+  testId = 'label',
+}: {
+  readonly label: string | undefined;
+  readonly testId?: string;
+}) {
   if (label === undefined) return null;
   return (
-    <span className={styles.label} data-label={labelKind(label)} data-testid="label">
+    <span className={styles.label} data-label={labelKind(label)} data-testid={testId}>
       {label}
     </span>
   );

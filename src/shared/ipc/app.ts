@@ -17,7 +17,7 @@ export const appChannels = {
   'app:reveal-logs': ask(nothing),
   /** Opens one of our own pages by name; the renderer cannot pass a URL. */
   'app:open-page': ask(z.enum(['guide', 'issues', 'consul-docs', 'releases'])),
-  /** The renderer listens to events. Returns what the app was started with: a file, or a demo range to create (`demo`). */
+  /** The renderer listens to events. Returns the document for its first screen. */
   'app:ready': ask(nothing).answers<{
     readonly open: OpenedDocument | null;
     readonly applyAtOnce: boolean;
@@ -32,7 +32,7 @@ export const appChannels = {
       apply: z.string().max(300).optional(),
     }),
   ),
-  /** The answer to the `app:close-requested` event. */
+  /** The answer to the `app:close-requested` event. The response follows only if the window stays open. */
   'app:close': ask(z.enum(['close', 'stay'])),
   /** Performs the next update step: check, download, or quit and install. */
   'app:update': ask(z.enum(['check', 'download', 'install'])).answers<UpdateState>(),

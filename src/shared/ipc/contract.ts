@@ -33,6 +33,7 @@ import { rehearsalChannels } from './rehearsal.js';
 import { secretChannels } from './secrets.js';
 import { snapshotChannels } from './snapshots.js';
 import { statusChannels } from './status.js';
+import { tabChannels } from './tabs.js';
 import { upgradeChannels } from './upgrade.js';
 import { watchChannels } from './watch.js';
 
@@ -65,6 +66,7 @@ export const channels = {
   ...secretChannels,
   ...snapshotChannels,
   ...statusChannels,
+  ...tabChannels,
   ...upgradeChannels,
   ...watchChannels,
 };

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { ErrorEnvelope } from '../errors.js';
 import type { Text } from '../text/index.js';
 import { ask } from './channel.js';
-import { documentText, layout, name, nothing, path, task } from './fields.js';
+import { documentText, layout, name, nothing, options, path, task } from './fields.js';
 import { lastVisitSchema } from './last-visit.js';
 import type { OpenedDocument, Recoverable } from './types.js';
 
@@ -34,8 +34,17 @@ export interface SecretsFileCopy {
 const digest = z.string().length(64).nullable();
 
 export const documentChannels = {
-  /** Shows a file dialog if there is no path. null if it was dismissed. */
-  'document:open': ask(z.strictObject({ path: path.optional() })).answers<OpenedDocument | null>(),
+  /** Shows a file dialog if there is no path. The document goes to its tab, or to a new one, as `document:open-requested`. */
+  'document:open': ask(
+    z.strictObject({
+      path: path.optional(),
+      /** Opened without a file if the path cannot be read. */
+      orText: documentText.optional(),
+      connect: z.boolean().optional(),
+      resume: z.boolean().optional(),
+      plan: z.strictObject({ id: name, path, options }).optional(),
+    }),
+  ),
   /**
    * Shows a save dialog if there is no path. null if it was dismissed. Fails with `conflict` if the file has changed since it was read,
    * unless it is another file that the user chose in the dialog.
@@ -61,10 +70,8 @@ export const documentChannels = {
   ).answers<FileReading | null>(),
   /** Returns the last valid version of a text that the app saved with errors. */
   'document:last-valid': ask(z.strictObject({ path, text: documentText })).answers<string | null>(),
-  /** Records the open document and its last visit; null: no saved document is open. */
-  'document:remember': ask(z.strictObject({ path, visit: lastVisitSchema }).nullable()),
-  /** Returns the document that was open when the app quit; null if there was none, or if drafts need to be recovered first. */
-  'document:reopen': ask(nothing).answers<OpenedDocument | null>(),
+  /** Records the last visit of a document. */
+  'document:remember': ask(z.strictObject({ path, visit: lastVisitSchema })),
   /** Stores the positions of a cluster's cards, which are not part of its document. */
   'document:layout': ask(z.strictObject({ id: z.string().regex(/^[0-9a-f-]{36}$/), layout })),
   'document:forget-recent': ask(z.strictObject({ path: path.optional() })),
@@ -81,6 +88,7 @@ export const documentChannels = {
       lastValid: documentText.optional(),
     }),
   ),
+  /** Returns the drafts that no tab has open. */
   'document:recoverable': ask(nothing).answers<readonly Recoverable[]>(),
   'document:recover': ask(
     z.strictObject({ key: task, discard: z.boolean().optional() }),

@@ -1,10 +1,11 @@
 import type { ErrorEnvelope } from '../errors.js';
-import type { KnownCluster } from '../live/cluster-summary.js';
+import type { ClusterSummary, KnownCluster } from '../live/cluster-summary.js';
 import type { NodeMetrics } from '../live/metrics.js';
 import type { Patch } from '../live/patch.js';
 import type { LiveEvent, LiveState } from '../live/types.js';
 import type { ProgressEvent } from '../run/types.js';
 import type { Text } from '../text/index.js';
+import type { Start, TabList } from './tabs.js';
 import type {
   ConsulUiState,
   LabEvent,
@@ -19,7 +20,10 @@ import type {
 /** Events that main sends to the renderer. */
 export interface Events {
   'menu:command': { readonly command: MenuCommand };
-  /** A file opened by the operating system, a second instance of the app, or the recent menu. */
+  'tabs:changed': TabList;
+  'tabs:close-requested': undefined;
+  'tabs:start-requested': { readonly start: Start };
+  /** A document for this tab; it may be the one that is open already. */
   'document:open-requested': OpenedDocument;
   /** The user closes the window with unsaved changes or running tasks. */
   'app:close-requested': { readonly running: boolean };
@@ -45,6 +49,8 @@ export interface Events {
   'live:state': LiveState;
   /** The next state of a cluster connected by address, which can be large, relative to the last one sent. */
   'live:patch': Patch;
+  /** The result of the low-rate watch, which replaces the live one while another tab is shown; null if it has failed. */
+  'live:background': { readonly liveState: LiveState; readonly summary: ClusterSummary } | null;
   'live:metrics': readonly (readonly [node: string, NodeMetrics])[];
   'live:events': readonly LiveEvent[];
   /** The period in which keys may be changed has ended. */

@@ -58,7 +58,17 @@ export interface Position {
 /** Positions of cards on the canvas, by `node:<name>` and `dc:<name>`. */
 export type Layout = Readonly<Record<string, Position>>;
 
-export interface OpenedDocument {
+/** What the window does with a document once it is open. */
+export interface Opening {
+  /** Connects to the cluster; without `resume`, also shows its problems. */
+  readonly connect?: boolean | undefined;
+  /** Returns to the page on which the cluster was left, and connects if it was connected. */
+  readonly resume?: boolean | undefined;
+  /** Shows this saved plan. */
+  readonly plan?: Pick<OpenedPlan, 'id' | 'path' | 'options'> | undefined;
+}
+
+export interface OpenedDocument extends Opening {
   /** null for a document that was never saved. */
   readonly path: string | null;
   readonly text: string;
@@ -67,8 +77,6 @@ export interface OpenedDocument {
   readonly copyOf?: string;
   /** Restored from an unsaved draft of a previous run. */
   readonly recovered?: boolean;
-  /** Opened from a watched cluster's status: connect to the cluster and show its problems. */
-  readonly connect?: boolean;
   readonly lastVisit?: LastVisit;
   /** ISO 8601: end of the cluster's last run from this computer, if that run deployed it successfully. */
   readonly appliedAt?: string;
@@ -290,6 +298,7 @@ export const MENU_COMMANDS = [
   'save',
   'save-as',
   'close-document',
+  'all-clusters',
   'undo',
   'redo',
   'cut',

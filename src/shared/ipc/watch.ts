@@ -8,7 +8,7 @@ export const watchChannels = {
   'cluster-list:list': ask(nothing).answers<readonly KnownCluster[]>(),
   /** Enables or disables background watching of a known document. */
   'cluster-list:watch': ask(z.strictObject({ path, on: z.boolean() })),
-  /** One watch per window; a second one replaces the first. */
+  /** One watch per tab; a second one replaces the first. */
   'live:start': ask(z.strictObject({ text: documentText })),
   /** Includes a node in `live:metrics` from now on. */
   'live:sample': ask(z.strictObject({ node: name })),

@@ -42,8 +42,8 @@ export async function electron() {
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
     const ended = once(child, 'exit');
-    const inPage = async (code, ...values) => {
-      child.send(`(${code})(...${JSON.stringify(values)})`);
+    const evaluate = async (code, inMain) => {
+      child.send({ code, inMain });
       const [{ value }] = await once(child, 'message', { signal: AbortSignal.timeout(GIVE_UP_MS) }).catch(
         () => {
           throw new Stop(`No answer from the window within ${GIVE_UP_MS / 1000} s: ${code}`);
@@ -51,8 +51,12 @@ export async function electron() {
       );
       return value;
     };
+    const inPage = (code, ...values) => evaluate(`(${code})(...${JSON.stringify(values)})`, false);
+    /** The code's first argument is Electron's module. */
+    const inMain = (code, ...values) =>
+      evaluate(`(electron) => (${code})(electron, ...${JSON.stringify(values)})`, true);
     try {
-      return await work({ began, inPage, usage: () => usageOf(child.pid) });
+      return await work({ began, inPage, inMain, usage: () => usageOf(child.pid) });
     } finally {
       if (child.connected) child.disconnect();
       await ended;

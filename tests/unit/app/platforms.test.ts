@@ -59,6 +59,7 @@ describe('the menu on macOS', () => {
       language: () => 'en',
       recent: () => [],
       command: (command) => sent.push(`document ${command}`),
+      step: () => undefined,
       openRecent: nothing,
       clearRecent: nothing,
       openGuide: nothing,

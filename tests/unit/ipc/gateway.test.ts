@@ -28,7 +28,7 @@ function gateway(some: SomeHandlers) {
       origin: ORIGIN,
       log: (level, text) => logged.push(`${level} ${text}`),
     },
-    handlers,
+    () => handlers,
   );
   const call = async (channel: string, payload?: unknown, sender = OURS): Promise<unknown> =>
     await listeners.get(`${PREFIX}${channel}`)?.(sender, payload);

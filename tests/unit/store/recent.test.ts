@@ -30,10 +30,26 @@ it('keeps an entry whose visit it cannot read', () => {
 it('keeps the visit of a document that is closed and opened again', async () => {
   const { store, folder } = storeWith(EARLIER);
   await store.remember({ path: EARLIER.path, visit });
+  await store.setTabs([EARLIER.path], EARLIER.path);
   expect(new RecentStore(folder).lastOpen).toBe(EARLIER.path);
-  await Promise.all([store.remember(null), store.add('/b.raftyard'), store.add(EARLIER.path)]);
+  await Promise.all([store.setTabs([], undefined), store.add('/b.raftyard'), store.add(EARLIER.path)]);
   const next = new RecentStore(folder);
   expect([next.lastOpen, next.visitOf(EARLIER.path)]).toEqual([undefined, visit]);
+});
+
+it('opens the one document that an earlier version left open', () => {
+  expect(storeWith({ ...EARLIER, open: true }).store.lastTabs).toEqual([EARLIER.path]);
+});
+
+it('keeps the open documents in the order of their tabs, whichever was used last', async () => {
+  const { store, folder } = storeWith(EARLIER);
+  for (const path of ['/b.raftyard', '/c.raftyard', '/closed.raftyard']) await store.add(path);
+  await store.setTabs(['/b.raftyard', EARLIER.path, '/c.raftyard'], EARLIER.path);
+  const next = new RecentStore(folder);
+  expect([next.lastTabs, next.lastOpen]).toEqual([
+    ['/b.raftyard', EARLIER.path, '/c.raftyard'],
+    EARLIER.path,
+  ]);
 });
 
 it('forgets the visit together with the document', async () => {

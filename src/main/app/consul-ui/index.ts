@@ -1,7 +1,16 @@
 /** Shows Consul's own web UI inside the window: through SSH, without an open port. */
 
+import { randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { type BrowserWindow, dialog, type Session, session, shell, WebContentsView } from 'electron';
+import {
+  type BrowserWindow,
+  dialog,
+  type Session,
+  session,
+  shell,
+  type WebContents,
+  WebContentsView,
+} from 'electron';
 import { READ_TOKEN, WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { toEnvelope } from '../../../shared/errors.js';
 import type { Bounds, ConsulUiState } from '../../../shared/ipc/index.js';
@@ -28,6 +37,8 @@ const DOCUMENTATION = /^https:\/\/([a-z0-9-]+\.)*(hashicorp\.com|consul\.io)\//;
 
 export interface ConsulUiDeps {
   readonly window: () => BrowserWindow;
+  /** The app's page below the view. */
+  readonly page: WebContents;
   readonly cluster: ClusterOperations;
   readonly outbox: Outbox;
   readonly language: () => Language;
@@ -60,12 +71,16 @@ export class ConsulUi {
   #refusal: Message | undefined;
   readonly #changes = new Changes(() => this.#sendState());
   readonly #sessions = new Set<string>();
+  /** Two tabs can show documents with the same cluster ID, and must not share a login or a permission. */
+  readonly #partition = `consul-ui-${randomUUID()}`;
 
   constructor(deps: ConsulUiDeps) {
     this.#deps = deps;
-    deps.cluster.secrets.onChange(
-      () => void this.#learn((topology) => deps.cluster.secrets.ifUnlocked(topology)),
-    );
+  }
+
+  /** Reads the tokens again, after the secret store was opened or changed. */
+  renewSecrets(): void {
+    void this.#learn((topology) => this.#deps.cluster.secrets.ifUnlocked(topology));
   }
 
   /** Shows the UI of a cluster at a position in the window; a hidden page keeps its state. */
@@ -90,7 +105,7 @@ export class ConsulUi {
   }
 
   bounds({ x, y, width, height }: Bounds): void {
-    const zoom = this.#deps.window().webContents.getZoomFactor();
+    const zoom = this.#deps.page.getZoomFactor();
     const scaled = { x: x * zoom, y: y * zoom, width: width * zoom, height: height * zoom };
     this.#cluster?.view.setBounds({
       x: Math.round(scaled.x),
@@ -106,7 +121,7 @@ export class ConsulUi {
     const { view } = this.#cluster;
     try {
       // A removed view would keep the keyboard.
-      if (view.webContents.isFocused()) window().webContents.focus();
+      if (view.webContents.isFocused()) this.#deps.page.focus();
       view.setVisible(false);
       window().contentView.removeChildView(view);
     } catch {
@@ -241,7 +256,7 @@ export class ConsulUi {
 
   /** Returns the cluster's own in-memory session, so that pages of different clusters share no storage. */
   #sessionOf(host: string): Session {
-    const own = session.fromPartition(`consul-ui-${host}`);
+    const own = session.fromPartition(`${this.#partition}-${host}`);
     if (this.#sessions.has(host)) return own;
     this.#sessions.add(host);
     denyPermissions(own);

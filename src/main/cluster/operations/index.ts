@@ -31,10 +31,19 @@ export class ClusterOperations {
   readonly secrets: SecretAccess;
   readonly #caller: Caller;
 
-  constructor(caller: Caller, connections = new Connections(caller)) {
+  constructor(
+    caller: Caller,
+    connections = new Connections(caller),
+    secrets = new SecretAccess(caller.secrets),
+  ) {
     this.#caller = caller;
     this.connections = connections;
-    this.secrets = new SecretAccess(caller.secrets);
+    this.secrets = secrets;
+  }
+
+  /** Returns operations with connections and questions of their own, and the same secret store. */
+  withPrompts(prompts: Pick<Caller, 'prompts' | 'confirmName'>): ClusterOperations {
+    return new ClusterOperations({ ...this.#caller, ...prompts }, undefined, this.secrets);
   }
 
   /**

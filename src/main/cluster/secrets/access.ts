@@ -47,7 +47,7 @@ export function requireTls({ secure, name }: Topology): void {
 export class SecretAccess {
   readonly #options: SecretOptions;
   readonly #stores: Stores;
-  readonly #listeners: (() => void)[] = [];
+  readonly #listeners = new Set<() => void>();
 
   constructor(options: SecretOptions) {
     this.#options = options;
@@ -59,9 +59,10 @@ export class SecretAccess {
     this.#stores.documentOf = documentOf;
   }
 
-  /** Registers a listener for an opened vault or new secrets: ACL tokens may be available from then on. */
-  onChange(listener: () => void): void {
-    this.#listeners.push(listener);
+  /** Registers a listener for an opened vault or new secrets: ACL tokens may be available from then on. Returns its removal. */
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   /**

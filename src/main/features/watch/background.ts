@@ -13,6 +13,7 @@ import {
 import { lastSaved } from '../../../shared/live/rules/backups.js';
 import { gapsOver } from '../../../shared/live/rules/index.js';
 import { buildLiveState } from '../../../shared/live/state.js';
+import type { LiveState } from '../../../shared/live/types.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type AccessContext, type AgentRoute, openCluster } from '../../cluster/access/index.js';
@@ -46,7 +47,7 @@ export interface BackgroundWatchOptions {
   /** Alerts reported before this watch; default: none. */
   readonly alerts?: Alerts;
   /** Called after each full check of the hosts. */
-  readonly onSummary?: (summary: ClusterSummary) => void;
+  readonly onSummary?: (summary: ClusterSummary, liveState: LiveState) => void;
 }
 
 /** Does not retry a host for an hour after it refused the login, to avoid getting this computer banned. */
@@ -176,10 +177,13 @@ export async function watchAlerts(
       const down = onSummary ? await readDownServices(access, evidence.datacenters, liveState) : [];
       stopIfAborted(context);
       const alert = alerts.next(liveState, last.at, gapsOver(evidence, liveState.datacenters));
-      onSummary?.({
-        ...summariseCluster(liveState, lastSaved(evidence.survey)),
-        ...(down.length > 0 && { down }),
-      });
+      onSummary?.(
+        {
+          ...summariseCluster(liveState, lastSaved(evidence.survey)),
+          ...(down.length > 0 && { down }),
+        },
+        liveState,
+      );
       if (alert !== null) onAlert(alert);
     }
   } finally {

@@ -13,6 +13,7 @@ import { offers } from '../../stores/connection.js';
 import { useDocument, validText, validTopology } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useQuestions } from '../../stores/questions.js';
+import { useIsShown } from '../../stores/tabs.js';
 import { useUi } from '../../stores/ui.js';
 import { ActionButton, IconButton } from '../../ui/buttons.js';
 import { AllowChanges, EmptyState, ErrorNote, NotWatching } from '../../ui/parts.js';
@@ -30,8 +31,9 @@ export function ConsulUiView() {
   const [choosing, setChoosing] = useState(false);
   const dialog = useUi((ui) => ui.dialog !== null);
   const asked = useQuestions((questions) => questions.queue.length > 0);
+  const shown = useIsShown();
   // Native views paint above the page.
-  const covered = dialog || asked || choosing;
+  const covered = dialog || asked || choosing || !shown;
   const { place, state, error, retry } = useConsulUi(topology !== undefined && !absent && !covered, node);
   // The page finds another server only with its next request.
   const serving = useLive(({ liveState }) =>

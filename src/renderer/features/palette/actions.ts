@@ -35,6 +35,7 @@ import {
   scheduleBackups,
 } from '../../commands/pages.js';
 import { openSavedPlan, savePlan, savePlanLabel, whyNotSavable } from '../../commands/plan-file.js';
+import { startCluster } from '../../commands/start-cluster.js';
 import { canStep } from '../../commands/undo.js';
 import { watch } from '../../commands/watch.js';
 import { call } from '../../lib/ipc.js';
@@ -87,7 +88,7 @@ export function appEntries(): readonly Entry[] {
     action(msg`Import a running cluster…`, importCluster, msg`adopt take over existing{#synonyms}`, {
       suggested,
     }),
-    action(msg`Try on this computer`, dialog({ kind: 'range' }), msg`practice range demo{#synonyms}`, {
+    action(msg`Try on this computer`, () => startCluster('range'), msg`practice range demo{#synonyms}`, {
       suggested,
     }),
     ...(suggested
@@ -288,7 +289,8 @@ export function clusterActions(): readonly Entry[] {
       },
     ),
     action(msg`Switch cluster…`, dialog({ kind: 'switcher' }), msg`change other recent context{#synonyms}`),
-    action(msg`All clusters`, 'close-document', msg`close switch home list{#synonyms}`),
+    action(msg`All clusters`, 'all-clusters', msg`switch home list{#synonyms}`),
+    action(msg`Close Cluster`, 'close-document', msg`tab leave disconnect{#synonyms}`),
     action(msg`Destroy…`, 'destroy', msg`delete remove uninstall cluster{#synonyms}`, {
       unavailable: busy('destroy'),
       detail: msg`The whole cluster`,

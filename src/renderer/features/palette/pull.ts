@@ -13,7 +13,6 @@ export function pullEntries(): readonly Entry[] {
     msg`Recover a lost document…`,
     recoverFromHost,
     msg`pull download file host{#synonyms}`,
-    busy,
   );
   if (key === null || !can('pull')) return [recover];
   return [

@@ -76,7 +76,7 @@ function Card({ cluster }: { readonly cluster: KnownCluster }) {
         <button
           type="button"
           className={styles.clusterName}
-          onClick={() => void openFile(path, watch !== 'off')}
+          onClick={() => openFile({ path, connect: watch !== 'off' })}
         >
           {name}
         </button>

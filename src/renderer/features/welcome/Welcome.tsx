@@ -9,6 +9,7 @@ import { notifyError } from '../../commands/notify.js';
 import { recoverFromHost } from '../../commands/pull.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
+import { useIsShown } from '../../stores/tabs.js';
 import { useUi } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
 import {
@@ -21,7 +22,7 @@ import { Logo } from '../../ui/parts.js';
 import { ClusterList } from './ClusterList.js';
 import styles from './welcome.module.css';
 
-/** Renders the first screen: the four ways to start, and the clusters known on this computer. */
+/** Renders the first screen: the clusters known on this computer, and the four ways to start. */
 export function Welcome() {
   const say = useSay();
   const openDialog = useUi((state) => state.openDialog);
@@ -49,6 +50,7 @@ export function Welcome() {
           </ActionIcon>
         </header>
         <Recovery />
+        <ClusterList />
         <div>
           <div className={styles.starts}>
             <Start
@@ -84,7 +86,7 @@ export function Welcome() {
             <Button
               variant="subtle"
               leftSection={<FolderOpen size={16} aria-hidden />}
-              onClick={() => void openFile()}
+              onClick={() => openFile()}
               data-testid="welcome-open"
             >
               {say(msg`Open a file…`)}
@@ -108,7 +110,6 @@ export function Welcome() {
             </Button>
           </div>
         </div>
-        <ClusterList />
       </div>
     </main>
   );
@@ -138,9 +139,10 @@ export function Recovery() {
   const say = useSay();
   const language = useLanguage();
   const [drafts, setDrafts] = useState<readonly Recoverable[]>([]);
+  const shown = useIsShown();
   useEffect(() => {
-    call('document:recoverable').then(setDrafts, notifyError);
-  }, []);
+    if (shown) call('document:recoverable').then(setDrafts, notifyError);
+  }, [shown]);
   const take = async (key: string, discard: boolean): Promise<void> => {
     try {
       const opened = await call('document:recover', discard ? { key, discard } : { key });

@@ -2,10 +2,13 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import type { Tab } from '../../../../src/main/app/tab.js';
+import { tabHandlers } from '../../../../src/main/app/tab-handlers.js';
 import { deployHandlers } from '../../../../src/main/features/deploy/ipc/index.js';
 import type { Dialogs } from '../../../../src/main/ipc/dialogs.js';
 import { HeldPlans } from '../../../../src/main/ipc/held-plans.js';
 import { Tasks } from '../../../../src/main/ipc/tasks.js';
+import { showRequested } from '../../../../src/renderer/commands/files.js';
 import { useToasts } from '../../../../src/renderer/commands/notify.js';
 import { openSavedPlan, savePlan } from '../../../../src/renderer/commands/plan-file.js';
 import { useDocument } from '../../../../src/renderer/stores/document.js';
@@ -46,11 +49,13 @@ beforeEach(async () => {
   const dialogs: Partial<Dialogs> = { openPlan: async () => saved, saveAs: async () => saved, openArchive };
   const handlers: Record<string, (request: never) => unknown> = {
     ...deployHandlers(cluster, new Tasks({ send: () => undefined }), new HeldPlans(), dialogs as Dialogs),
-    'document:open': ({ path }: { readonly path: string }) => ({
-      path,
-      text: readFileSync(path, 'utf8'),
-      layout: {},
-    }),
+    'document:open': tabHandlers(
+      {} as Tab,
+      {
+        window: { tabs: { all: [] }, place: showRequested },
+        read: async (path: string) => ({ path, text: readFileSync(path, 'utf8'), layout: {} }),
+      } as never,
+    )['document:open'],
     'document:save': (request: { readonly path: string; readonly text: string }) => {
       writeFileSync(request.path, request.text);
       return { path: request.path };
@@ -140,9 +145,10 @@ it('opens the document of a plan, or its copy if the file is gone', async () => 
   await saveWithCli();
   for (const path of [document, null]) {
     useDocument.getState().close();
+    useRun.getState().reset();
     await open();
+    await vi.waitFor(() => expect(useRun.getState().savedIn).toBe(saved));
     expect(useDocument.getState()).toMatchObject({ path, text });
-    expect(useRun.getState().savedIn).toBe(saved);
     rmSync(document, { force: true });
   }
 });

@@ -54,7 +54,8 @@ beforeEach(() => {
       recent: new RecentStore(folder),
       drafts: new DraftStore(folder),
       layouts: new LayoutStore(folder),
-      onState: () => undefined,
+      isOpen: () => false,
+      onDirty: () => undefined,
       onRecent: () => undefined,
     }),
     'cluster:plan': ({ text }: { readonly text: string }) => {

@@ -15,10 +15,16 @@ import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { HeldPlans } from '../../../ipc/held-plans.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import { prepareAdoption } from '../../adoption/prepare.js';
-import { isSavable, PlanFiles } from './saved-plan.js';
+import { isSavable, type LastOpenedPlan, PlanFiles } from './saved-plan.js';
 
-export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: HeldPlans, dialogs: Dialogs) {
-  const files = new PlanFiles(dialogs);
+export function deployHandlers(
+  cluster: ClusterOperations,
+  tasks: Tasks,
+  plans: HeldPlans,
+  dialogs: Dialogs,
+  lastOpened: LastOpenedPlan = {},
+) {
+  const files = new PlanFiles(dialogs, lastOpened);
   const plan = (
     task: string,
     text: string,

@@ -17,12 +17,17 @@ import { OUTDATED, parseSavedPlan, type SavedPlan, writeSavedPlan } from '../sav
 export const isSavable = ({ change }: Pick<PlannedChange, 'change'>): boolean =>
   change.kind === 'apply' && change.options.rotation === undefined && change.options.minQuorum !== true;
 
-/** The plan files of one window. */
-export class PlanFiles {
-  /** The plan that the user opened last. */
-  #opened: SavedPlan['plan'] | undefined;
+/** The plan that the user opened last. All tabs share it, because it may belong to the cluster of another one. */
+export interface LastOpenedPlan {
+  plan?: SavedPlan['plan'];
+}
 
-  constructor(private readonly dialogs: Pick<Dialogs, 'openPlan' | 'openArchive' | 'saveAs'>) {}
+/** The plan files of one tab. */
+export class PlanFiles {
+  constructor(
+    private readonly dialogs: Pick<Dialogs, 'openPlan' | 'openArchive' | 'saveAs'>,
+    private readonly opened: LastOpenedPlan,
+  ) {}
 
   /**
    * Asks for a file and saves a plan to it; null if dismissed.
@@ -60,7 +65,7 @@ export class PlanFiles {
         ? await this.dialogs.openArchive(msg`Select the image archive that the plan was created with`)
         : undefined;
     if (imageArchive === null) return null;
-    this.#opened = saved.plan;
+    this.opened.plan = saved.plan;
     return {
       id: saved.plan.id,
       path,
@@ -72,7 +77,7 @@ export class PlanFiles {
 
   /** Rejects a new plan that differs from the opened one with this ID. @throws RaftyardError plan-outdated */
   refuseOutdated(id: string, current: Plan): void {
-    if (this.#opened?.id === id && isStillValid(this.#opened, current)) return;
+    if (this.opened.plan?.id === id && isStillValid(this.opened.plan, current)) return;
     throw new RaftyardError('plan-outdated', OUTDATED, {
       hint: msg`Plan again, review the plan, and apply it.`,
     });

@@ -1,17 +1,21 @@
 /** The live view of the open document's cluster. */
 
+import { setMaxListeners } from 'node:events';
 import { READ_TOKEN } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
+import type { Visibility } from '../../../../shared/ipc/index.js';
 import { patchOf } from '../../../../shared/live/patch.js';
 import type { LiveState } from '../../../../shared/live/types.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
+import type { AccessContext } from '../../../cluster/access/index.js';
 import { type ClusterOperations, type ClusterSecrets, withReadToken } from '../../../cluster/index.js';
 import { topologyOf } from '../../../cluster/topology-of.js';
 import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
+import { watchAlerts } from '../background.js';
 import { type ClusterWatch, watchCluster } from '../index.js';
 
-/** Watches one cluster for the window, and sends its state as events. */
+/** Watches the cluster of one tab, and sends its state as events. While another tab is shown, the low-rate watch takes over. */
 export class LiveSession {
   readonly #cluster: ClusterOperations;
   readonly #outbox: Outbox;
@@ -23,7 +27,9 @@ export class LiveSession {
   #token: string | null = null;
   /** Whether the user was already asked to unlock the vault during this watch. */
   #unlocking = false;
-  #hidden = false;
+  #visibility: Visibility = 'shown';
+  #asking: AccessContext | null = null;
+  #lowRate: AbortController | null = null;
   /** Incremented by every start and stop, so that a pending start can detect that it is obsolete. */
   #turn = 0;
   /** Nodes that were chosen in the charts. */
@@ -32,15 +38,34 @@ export class LiveSession {
   constructor(cluster: ClusterOperations, outbox: Outbox) {
     this.#cluster = cluster;
     this.#outbox = outbox;
-    cluster.secrets.onChange(() => void this.#learn((of) => cluster.secrets.ifUnlocked(of)));
   }
 
-  /** Pauses all queries to hosts while the window is hidden. */
-  setHidden(hidden: boolean): void {
-    if (hidden === this.#hidden) return;
-    this.#hidden = hidden;
-    if (hidden) this.#watch?.pause();
-    else this.#watch?.resume();
+  /** Reads the tokens again, after the secret store was opened or changed. */
+  renewSecrets(): void {
+    void this.#learn((of) => this.#cluster.secrets.ifUnlocked(of));
+  }
+
+  /** A hidden window pauses all queries to hosts. */
+  setVisibility(visibility: Visibility): void {
+    if (visibility === this.#visibility) return;
+    this.#visibility = visibility;
+    this.#run();
+  }
+
+  /** Runs the watch that suits the tab's visibility, and ends the other one. */
+  #run(): void {
+    this.#lowRate?.abort();
+    this.#lowRate = null;
+    if (this.#visibility === 'shown') this.#watch?.resume();
+    else this.#watch?.pause();
+    if (this.#visibility !== 'background' || this.#topology === null || this.#asking === null) return;
+    this.#lowRate = new AbortController();
+    const { signal } = this.#lowRate;
+    setMaxListeners(0, signal);
+    // Notifications are left to the watch that the user turns on in the list of clusters.
+    watchAlerts(this.#topology, { ...this.#asking, signal }, () => undefined, {
+      onSummary: (summary, liveState) => this.#outbox.send('live:background', { liveState, summary }),
+    }).catch(() => signal.aborted || this.#outbox.send('live:background', null));
   }
 
   async start(text: string): Promise<void> {
@@ -87,7 +112,8 @@ export class LiveSession {
       },
       { sampled: this.#sampled },
     );
-    if (this.#hidden) this.#watch.pause();
+    this.#asking = asking;
+    this.#run();
   }
 
   /** Asks for the vault's passphrase. Queries wait for the answer, because agents log an error for each one without a token. */
@@ -95,7 +121,7 @@ export class LiveSession {
     const watch = this.#watch;
     watch?.pause();
     await this.#learn((of) => this.#cluster.secrets.forQueries(of));
-    if (watch === this.#watch && !this.#hidden) watch?.resume();
+    if (watch === this.#watch) this.#run();
   }
 
   /** Updates the secrets: a token may have become available, or been replaced, since the watch began. */
@@ -108,16 +134,18 @@ export class LiveSession {
     const isNew = this.#secrets == null || token !== this.#token;
     this.#secrets = secrets;
     this.#token = token;
-    if (!isNew || this.#hidden) return;
+    if (!isNew) return;
     // Read everything again with the token, instead of waiting for the next poll.
     this.#watch?.pause();
-    this.#watch?.resume();
+    this.#run();
   }
 
   async stop(): Promise<void> {
     this.#turn += 1;
     const watch = this.#watch;
     this.#watch = null;
+    this.#asking = null;
+    this.#run();
     await watch?.close();
     this.#release?.();
     this.#release = null;

@@ -1,0 +1,62 @@
+import { clusterPresence, hasMembers } from '../../shared/live/index.js';
+import { downServices } from '../../shared/live/service-health.js';
+import { msg, plural } from '../../shared/text/index.js';
+import { type Say, useSay, useTime } from '../i18n/index.js';
+import { documentLabel, documentName, isDirty, useDocument } from '../stores/document.js';
+import { useKeyDrafts } from '../stores/key-drafts.js';
+import { useLive } from '../stores/live.js';
+import { useRun } from '../stores/run.js';
+import { type Health, healthOf, useHealth } from '../ui/health.js';
+import { DescribeTab } from './DescribeTab.js';
+
+const MAX_TEXT = 200;
+
+/** Describes the tab of the open cluster. */
+export function DescribeCluster() {
+  const key = useDocument((state) => state.key);
+  const path = useDocument((state) => state.path);
+  const name = useDocument(documentName);
+  const label = useDocument(documentLabel);
+  const dirty = useDocument(isDirty);
+  const hasDrafts = useKeyDrafts(({ drafts }) => drafts.length > 0);
+  const { tone, text } = useTabHealth();
+  return (
+    <DescribeTab
+      kind="cluster"
+      document={key ?? undefined}
+      path={path ?? undefined}
+      name={name.slice(0, MAX_TEXT)}
+      label={label?.slice(0, MAX_TEXT)}
+      health={{ tone, text: text.slice(0, MAX_TEXT) }}
+      unsaved={dirty || hasDrafts}
+    />
+  );
+}
+
+/** Returns the health in the top bar's words, from the latest of the live and the low-rate watch. */
+function useTabHealth(): Health {
+  const say = useSay();
+  const time = useTime();
+  const live = useLive();
+  const shown = useHealth();
+  const applying = useRun(({ phase }) => phase === 'applying');
+  const { background } = live;
+  if (applying) return shown.tone === 'accent' ? shown : { tone: 'accent', text: say(msg`Applying…`) };
+  if (background === 'failed') return { tone: 'muted', text: say(msg`Health unknown`) };
+  if (background === null)
+    return withDownServices(shown, downServices(live.liveState?.services ?? []).length, say);
+  const { liveState, summary } = background;
+  // The low-rate watch keeps no earlier state, which the top bar would show as stale.
+  if (
+    !hasMembers(liveState) &&
+    clusterPresence({ ...live, liveState }) !== 'absent' &&
+    summary.unknown !== true
+  )
+    return { tone: 'bad', text: say(msg`no server responds`) };
+  return withDownServices(healthOf({ ...live, liveState }, say, time), summary.down?.length ?? 0, say);
+}
+
+const withDownServices = (health: Health, count: number, say: Say): Health =>
+  health.tone === 'good' && count > 0
+    ? { tone: 'warn', text: say(plural(count, msg`1 service down`, msg`${count} services down`)) }
+    : health;

@@ -1,0 +1,181 @@
+/** Two clusters that are open at the same time, each a Consul agent that is reached by address. */
+import { randomUUID } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterEarlierTests } from '../integration/steps.js';
+import { type PlainConsul, plainConsul } from '../plain-consul.js';
+import { RunningApp } from './app.js';
+import { findings } from './axe.js';
+import { KeysPage } from './pages/keys.js';
+import { MainPage } from './pages/main.js';
+
+const LONG = { timeout: 60_000 };
+
+let production: PlainConsul;
+let staging: PlainConsul;
+let app: RunningApp;
+let main: MainPage;
+let keys: KeysPage;
+
+const part = (id: string) => app.page.getByTestId(id);
+const tab = (name: string) => part('cluster-tab').filter({ hasText: name });
+const switchTo = (name: string) => app.toTab(() => tab(name).getByRole('button').first().click());
+const pathOf = (name: string): string => join(app.home, `${name}.raftyard`);
+const stored = async ({ address }: PlainConsul): Promise<string> =>
+  await (await fetch(`${address}/v1/kv/app/color?raw`)).text();
+const closeWindow = () =>
+  app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());
+
+async function offer(name: string, { address }: PlainConsul): Promise<void> {
+  const lines = [
+    `id: ${randomUUID()}`,
+    `name: ${name}`,
+    `label: ${name === 'shop' ? 'production' : 'staging'}`,
+  ];
+  writeFileSync(pathOf(name), `raftyard: 1\n${lines.join('\n')}\nconnection:\n  address: ${address}\n`);
+  await app.answerOpenDialog(pathOf(name));
+}
+
+async function editColor(text: string): Promise<void> {
+  await main.show('Key/value');
+  await keys.open('app/', 'color');
+  await keys.editor.press('Control+End');
+  await app.page.keyboard.type(text);
+}
+
+beforeAll(async () => {
+  [production, staging] = await Promise.all([plainConsul(), plainConsul()]);
+  await production.http('PUT', 'kv/app/color', 'red');
+  await staging.http('PUT', 'kv/app/color', 'green');
+  app = await RunningApp.launch({ stranger: true });
+  [main, keys] = [new MainPage(app), new KeysPage(app)];
+});
+beforeEach(afterEarlierTests);
+afterAll(() => app?.close());
+
+it('opens a second cluster beside the first, without its permission or its edits', async () => {
+  await offer('trial', staging);
+  await app.menu('open');
+  await main.view('Overview').getByTestId('connect').click();
+  await main.healthy();
+  await editColor('ish');
+  await part('kv-changes').click();
+  await part('kv-changes').filter({ hasText: 'Lock' }).waitFor();
+  expect(await part('cluster-strip').count()).toBe(0);
+
+  await offer('shop', production);
+  await app.toTab(() => app.menu('open'));
+  await main.view('Overview').getByTestId('connect').click();
+  await main.healthy();
+  await expect
+    .poll(() => part('cluster-tab').allTextContents(), LONG)
+    .toEqual([
+      expect.stringMatching(/^trialstagingHealthy/),
+      expect.stringMatching(/^shopproductionHealthy/),
+    ]);
+  await tab('trial').getByRole('img', { name: 'not saved' }).waitFor();
+  expect(await findings(app.page)).toEqual([]);
+  await main.show('Key/value');
+  await keys.open('app/', 'color');
+  await keys.editor.filter({ hasText: /^red$/ }).waitFor();
+  expect(await part('kv-changes').textContent()).toContain('Allow changes');
+});
+
+it('returns to the page, the key and the unwritten edit, and writes it to its own cluster', async () => {
+  await switchTo('trial');
+  expect(await keys.editor.textContent()).toBe('greenish');
+  await keys.click('Review change');
+  await keys.dialog.waitFor();
+
+  // The review stays with its cluster, and keeps it open.
+  await app.toTab(() => app.menu('next-cluster'));
+  expect(await keys.dialog.count()).toBe(0);
+  await app.toTab(() => tab('trial').getByRole('button', { name: 'Close trial' }).click());
+  await keys.confirm('Write the value');
+  expect([await stored(staging), await stored(production)]).toEqual(['greenish', 'red']);
+});
+
+it('undoes nothing of another cluster', async () => {
+  await switchTo('shop');
+  await app.menu('undo');
+  await part('kv-changes').filter({ hasText: 'Allow changes' }).waitFor();
+  expect([await keys.dialog.count(), await stored(staging)]).toEqual([0, 'greenish']);
+});
+
+it('shows the tab of a file that is open already', async () => {
+  await app.answerOpenDialog(pathOf('trial'));
+  await app.toTab(() => app.menu('open'));
+  expect(await part('cluster-tab').count()).toBe(2);
+  await part('kv-changes').filter({ hasText: 'Lock' }).waitFor();
+});
+
+it('asks in each tab before the window closes, and keeps all edits if one of them says no', async () => {
+  await editColor('1');
+  await switchTo('shop');
+  await editColor('2');
+  await tab('shop').getByRole('img', { name: 'not saved' }).waitFor();
+  for (let attempt = 0; attempt < 2; attempt++) {
+    await closeWindow();
+    await app.toTab(() => part('discard').click());
+    await keys.confirm('Keep open');
+    expect(await keys.editor.textContent()).toBe('greenish1');
+    await switchTo('shop');
+    expect(await keys.editor.textContent()).toBe('red2');
+  }
+});
+
+it('keeps the clusters open behind the first screen, which lists them first', async () => {
+  await app.toTab(() => app.menu('new'));
+  await part('paste-hosts').waitFor();
+  await app.page.keyboard.press('Escape');
+  const tops = await Promise.all(
+    ['known-cluster', 'welcome-new'].map(async (id) => (await part(id).first().boundingBox())?.y ?? NaN),
+  );
+  expect(tops[0]).toBeLessThan(tops[1] ?? NaN);
+  expect(await part('cluster-tab').count()).toBe(2);
+  await switchTo('shop');
+});
+
+it('opens the same clusters after a restart, each on its page', async () => {
+  const recent = join(app.home, 'app', 'recent.json');
+  const shown = (): unknown =>
+    JSON.parse(readFileSync(recent, 'utf8')).find(({ open }: { open?: true }) => open)?.name;
+  await expect.poll(shown).toBe('shop.raftyard');
+  await app.restart();
+  await main.button('shop').waitFor();
+  await main.view('Key/value').waitFor();
+  await expect
+    .poll(() => part('cluster-tab').allTextContents(), LONG)
+    .toEqual([
+      expect.stringMatching(/^trialstagingHealthy/),
+      expect.stringMatching(/^shopproductionHealthy/),
+    ]);
+});
+
+it('reports a failure of the cluster in the background', async () => {
+  const health = tab('trial').locator('[data-tone]');
+  await staging.http(
+    'PUT',
+    'agent/service/register',
+    JSON.stringify({ Name: 'payments', Check: { TTL: '1h', Status: 'critical' } }),
+  );
+  await health.filter({ hasText: '1 service down' }).waitFor(LONG);
+  await staging.stop();
+  await health.filter({ hasText: 'no server responds' }).waitFor(LONG);
+  expect(await health.getAttribute('data-tone')).toBe('bad');
+});
+
+it('gives a cluster no permission of the one that was closed in its tab', async () => {
+  await part('kv-changes').click();
+  await part('kv-changes').filter({ hasText: 'Lock' }).waitFor();
+  await app.toTab(() => app.menu('close-document'));
+  await main.button('trial').waitFor();
+  expect(await part('cluster-strip').count()).toBe(0);
+  await app.answerOpenDialog(pathOf('shop'));
+  await app.toTab(() => app.menu('open'));
+  await main.view('Overview').getByTestId('connect').click();
+  await main.show('Key/value');
+  await keys.name('app/').waitFor();
+  expect(await part('kv-changes').textContent()).toContain('Allow changes');
+});
