@@ -103,6 +103,7 @@ const LEFT_OUT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'leave-waits',
   'keyring-waits',
   'ca-waits',
+  'exposure-waits',
 ]);
 
 /**

@@ -8,6 +8,7 @@ import { changesTo, clusterPrefix, contentsOf } from '../../../src/main/cluster/
 import { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
 import { exportRecord, kitState } from '../../../src/main/cluster/secrets/kits.js';
 import { merged, restored } from '../../../src/main/cluster/secrets/merge.js';
+import { beginReplacement } from '../../../src/main/cluster/secrets/replacement.js';
 import { certificatesIn, isTrusted } from '../../../src/main/cluster/secrets/supplied.js';
 import { chooseSecrets } from '../../../src/main/features/secrets/reclaim/choose.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
@@ -217,6 +218,44 @@ describe('a plan that replaces the CA', { timeout: 60_000 }, () => {
     const writes = plan.steps.filter(({ action }) => 'path' in action && action.path.endsWith('/ca.pem'));
     expect(writes).toHaveLength(8);
     for (const write of writes) expect(before(plan, write)).toContain(promotion?.id);
+  });
+
+  describe('while all secrets are replaced, and the old tokens are valid but unread', () => {
+    async function interrupted(): Promise<Cluster> {
+      const cluster = await new Cluster(documentWith(true)).deploy();
+      await cluster.secrets.recordExposure({ stage: 'prepared', since: Date.now(), revoke: [] });
+      await beginReplacement(cluster.secrets, undefined, []);
+      await cluster.open();
+      expect([cluster.secrets.rotating, cluster.secrets.replacingCa]).toEqual([true, true]);
+      return cluster;
+    }
+
+    it('waits, like the gossip key, and says why', async () => {
+      const plan = (await interrupted()).plan();
+      expect(changeCount(plan)).toBe(0);
+      const warnings = plan.issues.filter(({ severity }) => severity !== 'note');
+      expect(warnings.map(({ code, message }) => [code, english(message)])).toEqual([
+        ['exposure-waits', expect.stringContaining('the tokens could not be read')],
+      ]);
+      expect(isConverged(plan)).toBe(false);
+    });
+
+    it('does not block the repair of a cluster that lacks an agent', async () => {
+      const cluster = await interrupted();
+      cluster.away.add('docker04');
+      const plan = cluster.plan();
+      expect(blockers(plan)).toEqual([]);
+      expect(stepsOfKind(plan, 'secret-file')).toEqual([]);
+    });
+
+    it('still replaces an expired CA, without which no token can be read', async () => {
+      const cluster = await interrupted();
+      const ends = cluster.secrets.certificates.find(({ node }) => node === null)?.ends ?? '';
+      vi.useFakeTimers({ toFake: ['Date'], now: Date.parse(ends) + 1 });
+      const plan = cluster.plan();
+      expect(stepsOfKind(plan, 'ca-promote')).toHaveLength(1);
+      expect(stepsOfKind(plan, 'keyring')).toEqual([]);
+    });
   });
 
   it('needs the user’s replacement for their own CA, even if it has the name of one of Raftyard’s', async () => {

@@ -31,7 +31,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { Adoption } from '../adoption/types.js';
 import type { ClusterSecrets } from './index.js';
 import { recognizeGossipKey } from './on-hosts.js';
-import { beginReplacement, replacementOf } from './replacement.js';
+import { beginReplacement, HELD_FOR_TOKENS, replacementOf } from './replacement.js';
 
 export type Change =
   | {
@@ -159,10 +159,10 @@ export function planChange(
   if (change.kind === 'reset-acl')
     return planApply(topology, facts, { ...options, secrets: { ...known, asked: change.kind } });
   const rotating = replaces(change, 'gossip') && ({ rotate: true, asked: 'rotate' } as const);
-  // Without a leader the tokens cannot be replaced, and that must not block the apply that repairs the cluster.
+  // Tokens that cannot be read cannot be replaced, and that must not block the apply that repairs the cluster.
   const waits =
     change.kind === 'apply' && secrets?.exposure?.stage === 'tokens' && aclSeen(facts) === undefined;
-  const replacing = waits ? undefined : secrets && replacementOf(secrets, revokedBy(change));
+  const replacing = waits ? HELD_FOR_TOKENS : secrets && replacementOf(secrets, revokedBy(change));
   return planApply(topology, facts, { ...options, secrets: { ...known, ...rotating, ...replacing } });
 }
 

@@ -8,6 +8,9 @@ import type { ClusterSecrets } from './index.js';
 
 const union = (a: readonly string[], b: readonly string[]): readonly string[] => [...new Set([...a, ...b])];
 
+/** Leaves the pending gossip key and CA out of a plan: the exposed tokens could read them. */
+export const HELD_FOR_TOKENS: Partial<PlanSecrets> = { rotate: false, heldForTokens: true };
+
 /**
  * Returns what a plan must replace; undefined unless all secrets are being replaced.
  * @param revoke accessor IDs of further tokens to revoke

@@ -183,6 +183,8 @@ const takesPart = ({ facts, need, held, certificates }: NodeWork): boolean =>
  */
 export function addCaReplacement(builder: PlanBuilder, draft: Draft, led: boolean): void {
   const { ca, nodes, rollOut } = draft;
+  // No token can be read through expired certificates, so a direct replacement cannot wait for that.
+  if (draft.options.secrets?.heldForTokens === true && ca?.direct !== true) return;
   if (ca === undefined || blockCaReplacement(builder, draft, led)) return;
   if (!ca.fresh) reportCaConsequences(builder, draft);
   if (!ca.direct && (!led || rollOut.change === 'roll-out')) {

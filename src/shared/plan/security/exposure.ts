@@ -172,6 +172,13 @@ function refuseTokens(builder: PlanBuilder, { facts, topology, options }: Draft)
 
 /** Reports what must happen before all secrets are replaced, and what stays exposed. */
 export function exposureIssues(builder: PlanBuilder, draft: Draft): void {
+  if (draft.options.secrets?.heldForTokens === true)
+    builder.issue({
+      severity: 'warning',
+      code: 'exposure-waits',
+      message: msg`The replacement of all secrets waits, because the tokens could not be read. They must be replaced first: the exposed ones could read new keys`,
+      hint: msg`Exposed secrets may still work. Apply again when a server with a leader can list the tokens${suggest('apply')}.`,
+    });
   const exposure = draft.options.secrets?.exposure;
   if (exposure === undefined) return;
   const { stage, revoke, exposedPending } = exposure;

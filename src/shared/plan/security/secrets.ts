@@ -48,6 +48,8 @@ export interface PlanSecrets {
   readonly asked?: 'rotate' | 'reset-acl';
   /** Set while all secrets are being replaced. Its reset of the tokens hands over those of applications. */
   readonly exposure?: PlannedExposure;
+  /** Set instead of `exposure` if its tokens are next and could not be read. The plan then continues no part of the replacement. */
+  readonly heldForTokens?: true;
   /** A new CA is requested. Without this, a plan still continues a replacement that has begun. */
   readonly replaceCa?: boolean;
   /** The requested rotation of an application's token. */
