@@ -17,7 +17,7 @@ const activeRootAnswer = z
   .object({ ActiveRootID: z.string(), TrustDomain: z.string() })
   .transform(({ ActiveRootID, TrustDomain }) => ({ id: ActiveRootID, trustDomain: TrustDomain }));
 
-/** All methods fail if Connect is off: see {@link isConnectOff}. */
+/** All methods fail if Connect is off: see {@link unlessConnectIsOff}. */
 export interface ConnectCaApi {
   /** Returns the root that signs now. Datacenters with the same trust domain share their roots. */
   activeConnectRoot(from?: OtherDatacenter): Promise<z.output<typeof activeRootAnswer>>;
@@ -27,8 +27,12 @@ export interface ConnectCaApi {
   setConnectCa(configuration: ConnectCaConfiguration): Promise<void>;
 }
 
-export const isConnectOff = (error: unknown): boolean =>
-  error instanceof Error && error.message.includes('Connect must be enabled');
+/** Resolves to the result of a request, or to `otherwise` if Connect is off. */
+export const unlessConnectIsOff = <T>(request: Promise<T>, otherwise: T): Promise<T> =>
+  request.catch((error: unknown) => {
+    if (error instanceof Error && error.message.includes('Connect must be enabled')) return otherwise;
+    throw error;
+  });
 
 /** Returns the client's methods for the Connect CA. */
 export function connectCaMethods({ get, put }: Requester): ConnectCaApi {

@@ -3,10 +3,10 @@ import type { X509Certificate } from 'node:crypto';
 import { connect } from 'node:tls';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
+import { RPC_PORT } from '../../shared/values/index.js';
 import type { HostConnection } from '../host/types.js';
 import type { KeyPair } from './certificates.js';
 
-const RPC_PORT = 8300;
 const ANSWER_MS = 10_000;
 const METHOD = 'Status.Ping';
 

@@ -195,3 +195,12 @@ export function currentOverlappingToken(name: string): string | undefined {
   }
   return undefined;
 }
+
+/** Returns these names with both names of each overlapping token, whose two tokens take turns with their accessor IDs. */
+export function withOverlappingTokens(names: readonly string[]): readonly string[] {
+  const all = names.flatMap((name) => {
+    const current = currentOverlappingToken(name);
+    return current === undefined ? name : [current, formerToken(current)];
+  });
+  return [...new Set(all)];
+}

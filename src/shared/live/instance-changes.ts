@@ -1,5 +1,6 @@
 /** Decides where maintenance and deregistration of an instance can take effect, and what would undo them. Pure. */
 import { type Message, msg } from '../text/index.js';
+import { RPC_PORT } from '../values/index.js';
 import { SERF } from './lookup.js';
 import { isMaintenanceCheck } from './maintenance.js';
 
@@ -46,8 +47,6 @@ export interface InstanceFacts {
   /** Set if the registrar registered it. `unknown`: its host's containers were not read. */
   readonly container?: 'running' | 'gone' | 'unknown' | undefined;
 }
-
-const SERVER_PORT = 8300;
 
 /** Only agents have the gossip check, and the catalog has it for every datacenter, unlike the member list. */
 export function agentIn(entry: InstanceFacts['entry']): 'alive' | 'failed' | 'none' {
@@ -113,7 +112,7 @@ export function verdictOn(
 ): Verdict {
   if (facts.entry === undefined) return left(msg`It is no longer registered, or the token cannot read it.`);
   // A user's service may have the same ID or name.
-  if (service === 'consul' && id === 'consul' && facts.entry.port === SERVER_PORT)
+  if (service === 'consul' && id === 'consul' && facts.entry.port === RPC_PORT)
     return left(msg`The Consul servers maintain this entry themselves.`);
   return action === 'deregister' ? deregistration(facts) : maintenance(facts, action === 'start-maintenance');
 }

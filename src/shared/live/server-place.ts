@@ -1,8 +1,6 @@
 /** Identifies servers, which may share an address: by the address, with the RPC port unless that is the default. */
-import { addressOf, endpoint, parseEndpoint } from '../values/index.js';
+import { addressOf, endpoint, parseEndpoint, RPC_PORT } from '../values/index.js';
 import type { ObservedMember } from './observations.js';
-
-export const RPC_PORT = 8300;
 
 /** Returns the place of a member. */
 export const placeOf = ({

@@ -1,5 +1,5 @@
 /** Names the old credentials that a restore would bring back. */
-import { type Message, msg, plural, type Text } from '../text/index.js';
+import { firstOf, type Message, msg, plural, type Text } from '../text/index.js';
 import type { NamedToken, OldCredentials } from './types.js';
 
 export interface CredentialsNote {
@@ -9,11 +9,6 @@ export interface CredentialsNote {
 
 /** Tokens that a note lists; `--json` has all. */
 const LISTED = 20;
-
-function listOf(all: readonly NamedToken[], item: (one: NamedToken) => Text): Text[] {
-  const more = all.length - LISTED;
-  return [...all.slice(0, LISTED).map(item), ...(more > 0 ? [msg`and ${more} more{#tokens}`] : [])];
-}
 
 function tokenText({ description, accessor, privileged }: NamedToken): Message {
   const name = description === '' ? msg`no description` : description;
@@ -27,9 +22,9 @@ export function credentialsText(
 ): readonly CredentialsNote[] {
   const notes: CredentialsNote[] = [];
   if (replacedTokens !== null && replacedTokens.length > 0) {
-    const names = listOf(replacedTokens, ({ description }) => `“${description.replace(/^Raftyard: /, '')}”`);
+    const names = replacedTokens.map(({ description }) => `“${description.replace(/^Raftyard: /, '')}”`);
     notes.push({
-      note: msg`Raftyard revokes its old tokens again right after the restore: ${names}`,
+      note: msg`Raftyard revokes its old tokens again right after the restore: ${firstOf(names, LISTED)}`,
       items: [],
     });
   }
@@ -40,7 +35,7 @@ export function credentialsText(
         msg`The restore brings back 1 token that the cluster no longer has. It stays valid until you run consul acl token delete:`,
         msg`The restore brings back ${otherTokens.length} tokens that the cluster no longer has. They stay valid until you run consul acl token delete:`,
       ),
-      items: listOf(otherTokens, tokenText),
+      items: firstOf(otherTokens.map(tokenText), LISTED),
     });
   if (connectRoot !== null)
     notes.push({

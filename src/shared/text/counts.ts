@@ -26,3 +26,7 @@ export function namesOr(names: readonly Text[], many: Message): Text {
   if (names.length > 3) return many;
   return names.length > 1 ? msg`${names.slice(0, -1)} and ${last}` : last;
 }
+
+/** Returns the first items of a list, and the number of the others. */
+export const firstOf = (items: readonly Text[], most = 10): readonly Text[] =>
+  items.length <= most ? items : [...items.slice(0, most), msg`${items.length - most} more`];

@@ -2,6 +2,9 @@
 import { canonicalAddress, isIpAddress } from './address.js';
 import { isHostName, isSshAlias } from './names.js';
 
+/** Consul's default port for Raft and other RPC to servers. */
+export const RPC_PORT = 8300;
+
 /** Returns whether a text is a port number. */
 export const isPort = (text: string): boolean =>
   /^\d{1,5}$/.test(text) && Number(text) >= 1 && Number(text) <= 65_535;

@@ -3,7 +3,7 @@
  * deletion, it sees a token whose secret has changed, refuses that, and replicates no token from then on: the old ones stay valid there.
  * Source: aclTokenSetTxn in agent/consul/state/acl.go of Consul 1.16.
  */
-import { currentOverlappingToken } from '../../../shared/desired/acl.js';
+import { withOverlappingTokens } from '../../../shared/desired/acl.js';
 import { formerToken, primaryDatacenter } from '../../../shared/desired/index.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -71,11 +71,10 @@ export async function deleteRenewed(
   }: { readonly renew?: readonly string[]; readonly keepFormer?: readonly string[] },
 ): Promise<readonly string[]> {
   const present = new Set((await api.aclTokens()).map(({ accessor }) => accessor));
-  const accessors = renew
-    .filter((name) => !keepFormer.includes(name) || present.has(accessorOf(clusterId, formerToken(name))))
-    // An application's two tokens take turns with their accessor IDs.
-    .flatMap((name) => (currentOverlappingToken(name) === undefined ? name : [name, formerToken(name)]))
-    .map((name) => accessorOf(clusterId, name));
+  const names = renew.filter(
+    (name) => !keepFormer.includes(name) || present.has(accessorOf(clusterId, formerToken(name))),
+  );
+  const accessors = withOverlappingTokens(names).map((name) => accessorOf(clusterId, name));
   for (const accessor of accessors) if (present.has(accessor)) await api.aclDeleteToken(accessor);
   return accessors;
 }

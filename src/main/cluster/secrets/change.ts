@@ -1,7 +1,7 @@
 /** Changes to a cluster, planned in the same way for the command line and the app. */
 
 import { overlappingTokensOf } from '../../../shared/desired/acl.js';
-import { hasSecrets, MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
+import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { planAdoption } from '../../../shared/plan/adoption/plan.js';
 import { planUndo } from '../../../shared/plan/adoption/undo.js';
@@ -31,7 +31,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { Adoption } from '../adoption/types.js';
 import type { ClusterSecrets } from './index.js';
 import { recognizeGossipKey } from './on-hosts.js';
-import { beginReplacement, HELD_FOR_TOKENS, replacementOf } from './replacement.js';
+import { beginReplacement, HELD_FOR_TOKENS, replacementOf, requireSecrets } from './replacement.js';
 
 export type Change =
   | {
@@ -93,8 +93,7 @@ export function refuseChange(topology: Topology, change: Change): void {
   const { kind } = change;
   const rotation = rotationOf(change);
   if (rotation !== undefined) applicationNamed(topology, rotation.application);
-  if (replacesAll(change) && !hasSecrets(topology))
-    throw new RaftyardError('usage', msg`${name} uses no secrets`);
+  if (replacesAll(change)) requireSecrets(topology);
   if (replaces(change, 'gossip') && !secure.gossip)
     throw new RaftyardError('usage', msg`${name} has no gossip key to rotate`, {
       hint: msg`Set secure.gossip to true in the document, and apply it first.`,

@@ -1,12 +1,19 @@
 /** Turns the record of an exposure into a plan's request, and begins the replacement when that plan is confirmed. */
 import { currentOverlappingToken } from '../../../shared/desired/acl.js';
+import { hasSecrets } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { PlanSecrets } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg, suggest } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterSecrets } from './index.js';
 
 const union = (a: readonly string[], b: readonly string[]): readonly string[] => [...new Set([...a, ...b])];
+
+/** Rejects a document without secrets. @throws RaftyardError usage */
+export function requireSecrets(topology: Topology): void {
+  if (!hasSecrets(topology)) throw new RaftyardError('usage', msg`${topology.name} uses no secrets`);
+}
 
 /** Leaves the pending gossip key and CA out of a plan: the exposed tokens could read them. */
 export const HELD_FOR_TOKENS: Partial<PlanSecrets> = { rotate: false, heldForTokens: true };

@@ -7,8 +7,8 @@ import {
   type ObservedCheck,
   type ObservedMember,
 } from '../../../shared/live/index.js';
-import { RPC_PORT } from '../../../shared/live/server-place.js';
 import type { SnapshotRecord } from '../../../shared/snapshots/index.js';
+import { RPC_PORT } from '../../../shared/values/index.js';
 import type { ConsulApi, HealthCheck, Member, ServiceInstance } from '../../consul/client.js';
 import { isTrialId } from '../../consul/trial.js';
 import { allInOrder } from '../../lib/concurrent.js';

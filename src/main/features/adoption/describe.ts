@@ -10,7 +10,7 @@ import type { PlanIssue } from '../../../shared/plan/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { type Node, SECURE_PARTS, SETTINGS, type Topology } from '../../../shared/topology/index.js';
 import { show } from '../../../shared/topology/text.js';
-import { reaches, sameAddress } from '../../../shared/values/index.js';
+import { RPC_PORT, reaches, sameAddress } from '../../../shared/values/index.js';
 import { DATA_ENTRIES } from '../../cluster/adoption/data.js';
 import { logStoreOf, refuseSplitData } from '../../cluster/adoption/log-store.js';
 import { impossible, Refusal } from '../../cluster/adoption/refusal.js';
@@ -71,7 +71,7 @@ function refuseNetwork({ container }: RunningAgent, self: Self, setup: Setup, { 
     throw impossible(msg`it advertises ${setup.advertise}, an address in a Docker network`);
   const ports = [
     ...(setup.gossipPort === 8301 ? [] : [setup.gossipPort]),
-    ...(!self.server || setup.serverPort === 8300 ? [] : [setup.serverPort]),
+    ...(!self.server || setup.serverPort === RPC_PORT ? [] : [setup.serverPort]),
     ...(!self.server || wanPort === 8302 || wanPort <= 0 ? [] : [wanPort]),
   ];
   if (ports.length > 0)

@@ -2,7 +2,7 @@
 import { imageFamily } from '../../../shared/consul/index.js';
 import { statePath } from '../../../shared/desired/paths.js';
 import { type Message, msg } from '../../../shared/text/index.js';
-import { sameAddress } from '../../../shared/values/index.js';
+import { RPC_PORT, sameAddress } from '../../../shared/values/index.js';
 import { directoryOf } from '../../cluster/adoption/host-record.js';
 import type { HostConnection } from '../../host/types.js';
 import { answers, type Described } from './describe.js';
@@ -37,7 +37,7 @@ function obstacleOf({ found: { running, agent }, advertise = '', server }: Descr
   const { gossipPort, serverPort, dataDir } = agent.setup;
   const ports = [
     ...(gossipPort === 8301 ? [] : [gossipPort]),
-    ...(!server || serverPort === 8300 ? [] : [serverPort]),
+    ...(!server || serverPort === RPC_PORT ? [] : [serverPort]),
   ];
   if (ports.length > 0)
     return msg`it uses ${ports.map(String)} for RPC or gossip, and Raftyard’s agents use 8300 to 8302`;

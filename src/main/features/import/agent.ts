@@ -2,7 +2,7 @@
 import type { AutopilotValues } from '../../../shared/consul/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { msg, type Text } from '../../../shared/text/index.js';
-import { endpoint, isLoopback, sameAddress } from '../../../shared/values/index.js';
+import { endpoint, isLoopback, RPC_PORT, sameAddress } from '../../../shared/values/index.js';
 import type { RunningAgent } from '../../cluster/discovery/discovery.js';
 import { consulApi, type Member, type Self, type Setup } from '../../consul/client.js';
 import { gapFrom } from '../../consul/reading.js';
@@ -45,7 +45,6 @@ export interface NoAnswer {
 }
 
 const TIMEOUT_MS = 5_000;
-const RPC_PORT = 8300;
 
 /**
  * Returns whether status and the live view can query this address.

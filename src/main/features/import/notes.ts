@@ -8,6 +8,7 @@ import {
   patternOf,
   type Text,
 } from '../../../shared/text/index.js';
+import { RPC_PORT } from '../../../shared/values/index.js';
 import type { AgentContainer } from '../../cluster/discovery/containers.js';
 import type { RunningAgent } from '../../cluster/discovery/discovery.js';
 import type { AgentAnswers } from './agent.js';
@@ -113,7 +114,7 @@ function agentNotes({ found, name, httpApi, unmanaged }: Described): readonly Te
     ];
   const { serverPort, gossipPort } = agent.setup;
   const moved = [
-    ...(agent.self.server && serverPort !== 8300 ? [serverPort] : []),
+    ...(agent.self.server && serverPort !== RPC_PORT ? [serverPort] : []),
     ...(gossipPort === 8301 ? [] : [gossipPort]),
   ];
   return [

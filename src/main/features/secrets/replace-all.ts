@@ -1,20 +1,19 @@
 /** What the command line and the window share when they replace all secrets of a cluster. */
-import { hasSecrets } from '../../../shared/desired/index.js';
-import { RaftyardError } from '../../../shared/errors.js';
 import { blockingIssues } from '../../../shared/plan/index.js';
 import { type ReplacementReview, revocableTokens } from '../../../shared/plan/security/exposed-access.js';
 import { aclSeen } from '../../../shared/plan/security/seen.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import type { Message } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { refuseCopy } from '../../cluster/lineage/copies.js';
+import { requireSecrets } from '../../cluster/secrets/replacement.js';
 
 /** Changes the passphrase, and returns what the user should know. @throws RaftyardError usage, secrets-needed, cancelled, io */
 export async function prepareReplacement(
   { secrets }: ClusterOperations,
   topology: Topology,
 ): Promise<readonly Message[]> {
-  if (!hasSecrets(topology)) throw new RaftyardError('usage', msg`${topology.name} uses no secrets`);
+  requireSecrets(topology);
   refuseCopy(topology, await secrets.of(topology, { create: false }));
   return await secrets.prepareReplacement(topology);
 }

@@ -8,8 +8,9 @@ import { msg } from '../../../shared/text/index.js';
 import type { ManagementAccess } from '../../cluster/access/management.js';
 import { ANONYMOUS } from '../../cluster/acl/inventory.js';
 import { revokedByRestore, tokensToPreserve } from '../../cluster/acl/restore.js';
+import { unlessConnectIsOff } from '../../consul/connect-ca.js';
 import { attempt } from '../../consul/reading.js';
-import { mayHaveForeignTokens, unlessConnectIsOff } from './restore-repair.js';
+import { mayHaveForeignTokens } from './restore-repair.js';
 
 type Target = Pick<PlannedRestore, 'datacenter' | 'record' | 'content' | 'mayLoseToken'>;
 type OldTokens = Readonly<Record<'replaced' | 'others', readonly ArchivedToken[]>>;

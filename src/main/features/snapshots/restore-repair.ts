@@ -15,7 +15,7 @@ import type { ClusterSecrets } from '../../cluster/secrets/index.js';
 import { nodeLocations } from '../../cluster/sessions/servers.js';
 import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { ConsulApi, OtherDatacenter } from '../../consul/client.js';
-import { isConnectOff } from '../../consul/connect-ca.js';
+import { unlessConnectIsOff } from '../../consul/connect-ca.js';
 import { attempt } from '../../consul/reading.js';
 import type { HostConnection } from '../../host/types.js';
 import type { ConnectionOf } from '../../host/with-host.js';
@@ -55,12 +55,6 @@ interface Present {
   /** They depend on the present servers, not on those of the snapshot; null if there are none to keep. */
   readonly autopilot: Reading<{ readonly values: AutopilotValues } | null>;
 }
-
-export const unlessConnectIsOff = <T>(request: Promise<T>, otherwise: T): Promise<T> =>
-  request.catch((error: unknown) => {
-    if (isConnectOff(error)) return otherwise;
-    throw error;
-  });
 
 const readRoots = (api: ConsulApi, place: OtherDatacenter | undefined): Promise<Present['roots']> =>
   attempt(unlessConnectIsOff(api.connectRoots(place), []));

@@ -1,9 +1,9 @@
 /** What stops working when ACLs are enabled or tightened, and how to keep it. */
-import { type Message, type MessageValue, msg } from '../../text/index.js';
+import { firstOf, type Message, type MessageValue, msg } from '../../text/index.js';
 import { allNodes } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanIssue } from '../types.js';
-import { firstOf, type HeldSession, lockText } from './sessions.js';
+import { type HeldSession, lockText } from './sessions.js';
 
 /** What ACLs will deny on one node. */
 export interface Denied {

@@ -1,6 +1,6 @@
 /** Adds the application checks that belong to no single step: those that an earlier run left open, and those around token steps. Pure. */
 import { groupBy } from '../../group-by.js';
-import { msg } from '../../text/index.js';
+import { firstOf, msg } from '../../text/index.js';
 import { allNodes } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import { LARGE_CLUSTER } from '../../values/index.js';
@@ -14,7 +14,6 @@ import type { Plan, Step, StepKind } from '../types.js';
 import type { BaselineScope } from './baseline-types.js';
 import { addBaselineRemovals, keptScopes } from './baselines.js';
 import { interruptionsOf } from './interruptions.js';
-import { firstOf } from './sessions.js';
 
 /** One of them may revoke what only a later one replaces, so they are checked together. */
 const TOKEN_STEPS: ReadonlySet<StepKind> = new Set<StepKind>([

@@ -1,12 +1,12 @@
 /** What interrupting agents does to services and locks. */
 import { groupBy } from '../../group-by.js';
 import { gapOf, type Reading, visibleIn } from '../../reading.js';
-import { type Message, type MessageValue, msg } from '../../text/index.js';
+import { firstOf, type Message, type MessageValue, msg } from '../../text/index.js';
 import { durationMs } from '../../values/index.js';
 import type { PlanIssue } from '../types.js';
 import type { Interrupted } from './interruptions.js';
 import { notChecked } from './not-checked.js';
-import { firstOf, type HeldSession, lockText } from './sessions.js';
+import { type HeldSession, lockText } from './sessions.js';
 
 /** A service that is healthy on only one of the nodes that stay, or only on nodes that leave. */
 export interface SingleInstance {

@@ -1,5 +1,5 @@
 /** Consul's sessions, and how messages name them. */
-import { type Message, type MessageValue, msg, type Text } from '../../text/index.js';
+import { firstOf, type Message, msg } from '../../text/index.js';
 
 export interface HeldSession {
   readonly id: string;
@@ -12,10 +12,6 @@ export interface HeldSession {
   /** The keys that it was found to lock; it may lock others. */
   readonly keys: readonly string[];
 }
-
-/** Returns the first items of a list, and the number of the others. */
-export const firstOf = (items: readonly Text[], most = 10): MessageValue =>
-  items.length <= most ? items : [...items.slice(0, most), msg`${items.length - most} more`];
 
 /** Names a session's locks, or the session itself if none was found. */
 export function lockText({ id, name, node, keys }: HeldSession): Message {

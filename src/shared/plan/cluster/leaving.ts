@@ -1,7 +1,7 @@
 import { hooks } from '../../capabilities/contract/index.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
-import { addressOf, canonicalAddress, endpoint } from '../../values/index.js';
+import { addressOf, canonicalAddress, endpoint, RPC_PORT } from '../../values/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import { PLAN_PARTS } from '../capabilities.js';
 import type { Facts } from '../facts.js';
@@ -18,7 +18,7 @@ const removePeer = (address: string): string =>
     'operator',
     'raft',
     'remove-peer',
-    `-address=${endpoint(canonicalAddress(address), 8300)}`,
+    `-address=${endpoint(canonicalAddress(address), RPC_PORT)}`,
   ]);
 
 /** @param host where its agent runs; undefined if it is dead and unreachable */

@@ -2,13 +2,10 @@
 import { imageFamily } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { defined } from '../../values/defined.js';
-import { addressOf, canonicalAddress, endpoint, quorumOf } from '../../values/index.js';
+import { addressOf, canonicalAddress, endpoint, quorumOf, RPC_PORT } from '../../values/index.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
 import { existingContainer } from '../host/compare.js';
 import { recordedGone } from './gone.js';
-
-/** Consul's port for Raft and other RPC between servers. */
-const SERVER_PORT = 8300;
 
 /** A server that still has its data. */
 export interface Survivor {
@@ -164,6 +161,6 @@ export const peersJson = (servers: readonly { readonly id: string; readonly addr
 export const peersText = (survivors: readonly Survivor[]): string =>
   peersJson(
     survivors.flatMap(({ id, node }) =>
-      id === undefined ? [] : [{ id, address: endpoint(canonicalAddress(node.advertise), SERVER_PORT) }],
+      id === undefined ? [] : [{ id, address: endpoint(canonicalAddress(node.advertise), RPC_PORT) }],
     ),
   );

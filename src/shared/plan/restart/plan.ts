@@ -1,13 +1,12 @@
 /** Plans the restart of one agent or all of them, managed or imported, with the program and files that their hosts have now. Pure. */
 import { groupBy } from '../../group-by.js';
 import { commandLine } from '../../shell/quote.js';
-import { msg, suggest } from '../../text/index.js';
+import { firstOf, msg, suggest } from '../../text/index.js';
 import { allNodes, type Topology } from '../../topology/index.js';
 import { defined } from '../../values/defined.js';
 import { addressOf, sameAddress } from '../../values/index.js';
 import { has } from '../../versions/index.js';
 import { keptScopes } from '../applications/baselines.js';
-import { firstOf } from '../applications/sessions.js';
 import { PlanBuilder } from '../builder.js';
 import { atOnceBy, ONE_AT_A_TIME, writesStop } from '../cluster/rolling.js';
 import { desiredOn } from '../discovered.js';

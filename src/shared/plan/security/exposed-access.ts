@@ -1,5 +1,5 @@
 /** The replacement of all secrets of a cluster after they were exposed: its state, and what it cannot replace. Pure. */
-import { type Message, msg, suggest } from '../../text/index.js';
+import { firstOf, type Message, msg, suggest } from '../../text/index.js';
 
 /**
  * `prepared`: the store has a new passphrase. `tokens`: the plan was confirmed, and the tokens are not replaced yet. `rest`: they are.
@@ -64,13 +64,8 @@ export const revocableTokens = ({ others }: ExposedAccess): readonly OtherToken[
 export const otherTokenText = ({ accessor, description, datacenter }: OtherToken): string =>
   [accessor, description && `“${description}”`, datacenter && `(${datacenter})`].filter(Boolean).join(' ');
 
-/** Tokens that a message names; the others are counted. */
-const NAMED = 10;
-
-export function otherTokensText(tokens: readonly OtherToken[]): Message {
-  const [named, more] = [tokens.slice(0, NAMED).map(otherTokenText), tokens.length - NAMED];
-  return more > 0 ? msg`${named} and ${more} more` : msg`${named}`;
-}
+export const otherTokensText = (tokens: readonly OtherToken[]): Message =>
+  msg`${firstOf(tokens.map(otherTokenText))}`;
 
 export interface NotReplaced {
   readonly severity: 'warning' | 'note';

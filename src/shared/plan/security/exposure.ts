@@ -2,7 +2,7 @@
  * The replacement of all secrets in a plan. Privileged tokens are revoked first, then the other tokens are replaced, and only then the gossip
  * key and the CA: the old tokens could read those.
  */
-import { currentOverlappingToken } from '../../desired/acl.js';
+import { currentOverlappingToken, withOverlappingTokens } from '../../desired/acl.js';
 import { formerToken, MANAGEMENT_TOKEN, REPLICATION_TOKEN } from '../../desired/index.js';
 import { groupBy } from '../../group-by.js';
 import { type Message, msg, nameList, suggest } from '../../text/index.js';
@@ -85,20 +85,11 @@ export function addPrivilegedRevocation(
   const own = exposed.privileged.filter(
     (name) => exposure.stage !== 'rest' && !needed.includes(name) && !isHandedOver(name, facts, secrets),
   );
-  // An application's two tokens take turns with their accessor IDs.
-  const tokens = [
-    ...new Set(
-      own.flatMap((name) => {
-        const current = currentOverlappingToken(name);
-        return current === undefined ? name : [current, formerToken(current)];
-      }),
-    ),
-  ];
   const chosen = groupBy(
     revocableTokens(exposed).filter(({ accessor }) => exposure.revoke.includes(accessor)),
     ({ datacenter }) => datacenter,
   );
-  const ids = [addRevocation(builder, seen, own, chosen.get(undefined) ?? [], tokens)];
+  const ids = [addRevocation(builder, seen, own, chosen.get(undefined) ?? [], withOverlappingTokens(own))];
   for (const { name } of topology.datacenters) {
     const server = nodes.find(
       ({ datacenter, role, host }) => datacenter === name && role === 'server' && facts[host]?.reachable,

@@ -4,8 +4,8 @@ import { WRITE_TOKEN } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { type Message, msg, utcText } from '../../../../shared/text/index.js';
 import { durationMs } from '../../../../shared/values/duration.js';
-import type { ConsulApi } from '../../../consul/client.js';
-import { type ConnectCaConfiguration, isConnectOff } from '../../../consul/connect-ca.js';
+import type { ConsulApi, OtherDatacenter } from '../../../consul/client.js';
+import { type ConnectCaConfiguration, unlessConnectIsOff } from '../../../consul/connect-ca.js';
 import { Absent } from '../../../consul/refusals.js';
 import { errorText } from '../../sessions/servers.js';
 import { type Action, agentWith, pollInStep, retryUntilReady, type StepContext } from '../context.js';
@@ -62,18 +62,18 @@ export function whyKept(
     : undefined;
 }
 
-/** Resolves to null if Connect is off, or this Consul has none. */
-const orOff = <T>(read: Promise<T>): Promise<T | null> =>
-  read.catch((error: unknown) => {
-    if (isConnectOff(error) || (error instanceof Absent && error.status === 404)) return null;
+/** Reads the active root; null if Connect is off, or this Consul has none. */
+const activeRoot = (api: ConsulApi, from?: OtherDatacenter) =>
+  unlessConnectIsOff(api.activeConnectRoot(from), null).catch((error: unknown) => {
+    if (error instanceof Absent && error.status === 404) return null;
     throw error;
   });
 
 /** Reads a datacenter's CA, and the primary's root if it follows that; null if Connect is off. */
 async function readCa(api: ConsulApi, { datacenter, primary }: Action<'connect-ca'>) {
-  const root = await orOff(api.activeConnectRoot());
+  const root = await activeRoot(api);
   if (root === null) return null;
-  const first = datacenter === primary ? null : await orOff(api.activeConnectRoot({ datacenter: primary }));
+  const first = datacenter === primary ? null : await activeRoot(api, { datacenter: primary });
   const followed = first?.trustDomain === root.trustDomain ? first : undefined;
   return { root, followed, configuration: await api.connectCa() };
 }

@@ -1,9 +1,14 @@
 /** Selects the settings that rules compare, from an agent's own report or from its files and flags. */
 import { DEFAULT_DATACENTER, imageFamily } from '../../../../shared/consul/index.js';
 import type { AgentSettings } from '../../../../shared/live/inspection.js';
-import { RPC_PORT } from '../../../../shared/live/server-place.js';
 import { list, text } from '../../../../shared/topology/lenient.js';
-import { isIpAddress, isLoopback, isUnspecified, sameAddress } from '../../../../shared/values/index.js';
+import {
+  isIpAddress,
+  isLoopback,
+  isUnspecified,
+  RPC_PORT,
+  sameAddress,
+} from '../../../../shared/values/index.js';
 import type { ReportedConfig } from '../../../consul/reported-config.js';
 import { settingOf } from '../../import/routes.js';
 import type { FoundAgent } from './machine.js';

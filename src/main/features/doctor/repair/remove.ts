@@ -3,9 +3,8 @@
 import type { Repair, RepairOperation } from '../../../../shared/doctor/repairs/types.js';
 import type { Finding } from '../../../../shared/doctor/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
-import { RPC_PORT } from '../../../../shared/live/server-place.js';
 import { msg } from '../../../../shared/text/index.js';
-import { canonicalAddress, endpoint } from '../../../../shared/values/index.js';
+import { canonicalAddress, endpoint, RPC_PORT } from '../../../../shared/values/index.js';
 import { refuseDeclared, refuseProvided } from '../../../capabilities/registrar/deregister.js';
 import { withdraw } from '../../../capabilities/registrar/withdraw.js';
 import { atAgent, type ManagementAccess, openManagement } from '../../../cluster/access/management.js';
