@@ -1,6 +1,12 @@
 /** The plan that replaces all secrets. */
 import { describe, expect, it } from 'vitest';
-import { namedTokens } from '../../../src/main/features/secrets/cli/rotate-all.js';
+import type { App } from '../../../src/main/cli/app.js';
+import type { Change } from '../../../src/main/cluster/index.js';
+import {
+  namedTokens,
+  type RotateAllOptions,
+  rotateAll,
+} from '../../../src/main/features/secrets/cli/rotate-all.js';
 import {
   applicationPolicy,
   applicationToken,
@@ -184,6 +190,26 @@ describe('the replacement of all secrets', () => {
     ['a host is unreachable', { change: down }, 'exposure-waits'],
   ])('is blocked if %s', (_, given, code) => {
     expect(blockers(planWith(given))).toContain(code);
+  });
+});
+
+it('plans a preview once, unless it must resolve --revoke first', async () => {
+  const planned = { plan: planWith(), facts: { docker01: { reachable: true, acl: { exposed: ACCESS } } } };
+  const preview = async (options: RotateAllOptions): Promise<readonly Change[]> => {
+    const changes: Change[] = [];
+    const plan = async (_: unknown, change: Change) => {
+      changes.push(change);
+      return planned;
+    };
+    const cluster = async () => ({ plan, secrets: { opened: async () => undefined } });
+    const app = { dryRun: true, json: true, cluster, largeResult: async () => undefined };
+    await rotateAll(app as unknown as App, topology, options);
+    return changes;
+  };
+  expect(await preview({})).toEqual([{ kind: 'rotate', all: { revoke: [] } }]);
+  expect((await preview({ revoke: ['privileged'] })).at(-1)).toEqual({
+    kind: 'rotate',
+    all: { revoke: ['admin'] },
   });
 });
 

@@ -28,7 +28,7 @@ import {
 } from './kits.js';
 import { restored } from './merge.js';
 import { prepareReplacement } from './passphrase.js';
-import { isRetired, refuseLeaked, retiredIn } from './retired.js';
+import { isRetired, readSeals, refuseLeaked, retiredIn } from './retired.js';
 import { hasConflict, hasUsedSharedFile, isSharedFile, SharedFile } from './shared-file.js';
 import { type MergedSecrets, mergeSecrets, type SharedSecrets, shareSecrets } from './sharing.js';
 import { type DocumentLocator, type SecretOptions, Stores } from './stores.js';
@@ -240,13 +240,10 @@ export class SecretAccess {
       () => (cluster === undefined ? Promise.resolve(null) : this.#stores.shared(cluster)),
       () => this.#stores.existingLocal(),
     ]) {
-      const entries = await open()
-        .then((store) => store?.read('') ?? {})
+      const seals = await open()
+        .then((store) => (store === null ? {} : readSeals(store, cluster)))
         .catch(() => ({}));
-      const current = Object.entries<string>(entries).flatMap(([name, seal]) =>
-        name.startsWith(sealName('')) ? seal : [],
-      );
-      const known = [...current, ...retiredIn(entries)].find((seal) => sealParts(seal).salt === salt);
+      const known = Object.values<string>(seals).find((seal) => sealParts(seal).salt === salt);
       if (known !== undefined) return known;
     }
     if (kit !== null) return (await this.#stores.open(kit, 'kit')).seal;

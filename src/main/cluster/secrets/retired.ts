@@ -6,8 +6,10 @@ import type { SecretValues } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import { sha256 } from '../../lib/sha256.js';
+import type { SecretStore } from '../../store/secrets/types.js';
 import { isSealOf, sealParts } from '../../store/secrets/vault.js';
-import { RETIRED_SEAL } from './history.js';
+import { clusterPrefix, RETIRED_SEAL } from './history.js';
+import { sealName } from './kits.js';
 
 /** Returns the name of a retired seal, within a cluster's prefix or, for the vault's own, outside of all. */
 export const retiredName = (seal: string): string =>
@@ -16,6 +18,20 @@ export const retiredName = (seal: string): string =>
 /** Returns the retired seals among a store's entries. */
 export const retiredIn = (entries: SecretValues): readonly string[] =>
   Object.entries(entries).flatMap(([name, seal]) => (name.includes(RETIRED_SEAL) ? seal : []));
+
+/**
+ * Reads a store's current and retired seals, and nothing else: a keyring decrypts each entry that is read. A cluster that has retired a seal
+ * has a current one too.
+ * @param cluster ID of a cluster whose retired seals are read in any case
+ */
+export async function readSeals(store: SecretStore, cluster?: string): Promise<SecretValues> {
+  const current = await store.read(sealName(''));
+  const withSeal = Object.keys(current).map((name) => name.slice(sealName('').length));
+  const ids = new Set(cluster === undefined ? withSeal : [cluster, ...withSeal]);
+  const prefixes = ['', ...[...ids].map(clusterPrefix)];
+  const retired = await Promise.all(prefixes.map((prefix) => store.read(`${prefix}${RETIRED_SEAL}`)));
+  return Object.assign({}, current, ...retired);
+}
 
 export const isRetired = (entries: SecretValues, seal: string): boolean => retiredIn(entries).includes(seal);
 

@@ -11,7 +11,7 @@ import { clusterPrefix, contentsOf } from './history.js';
 import { holdersName } from './holders.js';
 import { exportName, noKeysYet } from './kits.js';
 import { areRelated, disputed } from './merge.js';
-import { isRetired, refuseLeaked, retiredIn } from './retired.js';
+import { isRetired, readSeals, refuseLeaked, retiredIn } from './retired.js';
 import type { SharedFile } from './shared-file.js';
 import {
   isPresent,
@@ -63,12 +63,12 @@ export async function shareSecrets(stores: Stores, id: string): Promise<SharedSe
   const store = await stores.existing(id);
   const entries = { ...(await store?.read(clusterPrefix(id))), ...(await store?.read(holdersName(id))) };
   // An empty file would hide the keys that another store has.
-  if (countIn(id, entries) === 0) throw noKeysYet();
-  const seal = await newSharedSeal(stores, path, (await store?.read('')) ?? {});
+  if (store === null || countIn(id, entries) === 0) throw noKeysYet();
+  const seal = await newSharedSeal(stores, path, await readSeals(store, id));
   requireAbsent();
   const file = stores.fileAt(path, id, seal);
   await file.absorb(entries, { rewrite: true });
-  await file.write({ ...(await store?.read(exportName(id))) });
+  await file.write(await store.read(exportName(id)));
   stores.remember(sealParts(seal).salt, seal);
   return { file: path, secrets: countIn(id, entries) };
 }

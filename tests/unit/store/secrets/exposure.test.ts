@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { SecretAccess } from '../../../../src/main/cluster/secrets/access.js';
 import { makeSecretsFor } from '../../../../src/main/cluster/secrets/change.js';
 import type { ClusterSecrets } from '../../../../src/main/cluster/secrets/index.js';
-import { sealParts, Vault } from '../../../../src/main/store/secrets/vault.js';
+import { newSeal, sealParts, Vault } from '../../../../src/main/store/secrets/vault.js';
 import { GOSSIP_KEY, GOSSIP_KEY_NEXT } from '../../../../src/shared/desired/index.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../../temporary.js';
@@ -126,6 +126,22 @@ describe('a keyring', () => {
     await ann.restart(OLD).restore(kit, { force: true });
     expect(await sealOf(await ann.secrets())).toBe(seal);
     expect(await ann.restart().sealOf(sealParts(old).salt, null)).toBe(old);
+  });
+
+  it('finds a retired seal, and refuses its passphrase, without reading the secrets of other clusters', async () => {
+    const ann = computer();
+    await ann.deploy();
+    await ann.exportKit();
+    const old = await sealOf(await ann.secrets());
+    await ann.restart(NEW).prepareReplacement(topology);
+    await ann.keyring.write({ 'cluster/other/gossip-key': 'kept', 'kits/other': await newSeal(NEW) });
+    const read = vi.spyOn(ann.keyring, 'read');
+    const namesRead = async (): Promise<string[]> =>
+      (await Promise.all(read.mock.results.map(({ value }) => value))).flatMap(Object.keys);
+    expect(await ann.restart().sealOf(sealParts(old).salt, null)).toBe(old);
+    expect((await namesRead()).filter((name) => !/^kits\/|retired-seal/.test(name))).toEqual([]);
+    await expect(ann.restart(OLD).share(topology)).rejects.toThrow('protected the exposed secrets');
+    expect(await namesRead()).not.toContain('cluster/other/gossip-key');
   });
 });
 

@@ -48,7 +48,7 @@ async function chooseTokens(
   tokens: readonly OtherToken[],
   { revoke, yes }: RotateAllOptions,
 ) {
-  if (revoke === undefined && (yes === true || app.dryRun)) return [];
+  if (revoke === undefined && yes === true) return [];
   const cluster = await app.cluster();
   // An interrupted run may have revoked them already.
   const earlier = (await cluster.secrets.opened(topology))?.recordedExposure?.revoke ?? [];
@@ -65,18 +65,24 @@ async function chooseTokens(
   ];
 }
 
+/** Returns the accessor IDs to revoke, and changes the passphrase unless this is a preview. Does neither if the plan is blocked. */
+async function prepare(app: App, topology: Topology, options: RotateAllOptions): Promise<readonly string[]> {
+  const cluster = await app.cluster();
+  const { tokens, blocked } = await reviewReplacement(cluster, topology, app.signal);
+  if (blocked) return [];
+  const chosen = await chooseTokens(app, topology, tokens, options);
+  if (!app.dryRun) for (const line of await prepareReplacement(cluster, topology)) app.err.line(line);
+  return chosen.map(({ accessor }) => accessor);
+}
+
 /** `raftyard rotate FILE --all`: replaces every secret that Raftyard created, under a new passphrase. */
 export async function rotateAll(app: App, topology: Topology, options: RotateAllOptions): Promise<number> {
   if (options.yes !== true && !app.dryRun) {
     app.err.line(SSH_KEYS_FIRST);
     if (!(await app.confirm(msg`Have you removed them?`))) throw declined();
   }
-  const cluster = await app.cluster();
-  const { tokens, blocked } = await reviewReplacement(cluster, topology, app.signal);
-  const chosen = blocked ? [] : await chooseTokens(app, topology, tokens, options);
-  const revoke = chosen.map(({ accessor }) => accessor);
-  if (!app.dryRun && !blocked)
-    for (const line of await prepareReplacement(cluster, topology)) app.err.line(line);
+  // A preview changes no passphrase, so it needs a review only to resolve --revoke.
+  const revoke = app.dryRun && options.revoke === undefined ? [] : await prepare(app, topology, options);
   return await changeCluster(app, topology, options, {
     change: { kind: 'rotate', all: { revoke } },
     question: msg`Replace all secrets?`,
