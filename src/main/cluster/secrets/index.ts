@@ -34,7 +34,8 @@ import {
   suppliedEntries,
   trustedCas,
 } from './certificates.js';
-import { exposureIn, isPending, newExposure } from './exposure.js';
+import { exposureIn } from './exposure.js';
+import { ExposureState } from './exposure-state.js';
 import { planSecretsOf } from './for-plan.js';
 import {
   type Contents,
@@ -81,8 +82,7 @@ export class ClusterSecrets {
   #consulBehind = false;
   /** Secrets of a cluster that is being adopted, which are not stored yet. */
   #inherited: SecretValues = {};
-  /** Stands in for the record of an exposure in a plan that is made before the passphrase is changed. */
-  #assumed: Exposure | undefined;
+  readonly #exposure = new ExposureState(() => ({ values: this.#values, history: this.#history }));
 
   private constructor(
     store: SecretStore,
@@ -341,35 +341,33 @@ export class ClusterSecrets {
 
   /** Makes plans with these secrets replace all of them. */
   assumeExposed(): void {
-    this.#assumed = newExposure({ history: this.#history });
+    this.#exposure.assume();
   }
 
   /** The stored record of a replacement of all secrets. */
   get recordedExposure(): Exposure | undefined {
-    return exposureIn({ values: this.#values });
+    return this.#exposure.recorded;
   }
 
   /** The replacement of all secrets that a plan begins or continues. */
   get exposure(): Exposure | undefined {
-    const recorded = this.recordedExposure;
-    if (this.#assumed !== undefined) return recorded ?? this.#assumed;
-    return recorded?.stage === 'prepared' ? undefined : recorded;
+    return this.#exposure.planned;
   }
 
   /** Returns whether a secret was stored before the exposure. */
   isExposed(name: string): boolean {
-    return this.has(name) && (this.#history[name]?.changed ?? 0) < (this.exposure?.since ?? 0);
+    return this.#exposure.covers(name);
   }
 
   /** Records the progress of a replacement, or its end. @param handedOver tokens that begin to overlap in the same write */
   async recordExposure(exposure: Exposure | null, handedOver: readonly string[] = []): Promise<void> {
     await this.#set({ ...this.#overlapping(handedOver), [EXPOSURE]: exposure && JSON.stringify(exposure) });
-    if (exposure === null) this.#assumed = undefined;
+    if (exposure === null) this.#exposure.end();
   }
 
   /** Whether the store has a next gossip key or CA that is exposed too. */
   get hasExposedPending(): boolean {
-    return this.names.some((name) => isPending(name) && this.isExposed(name));
+    return this.#exposure.coversPending;
   }
 
   /** Names of the stored secrets. */

@@ -22,7 +22,7 @@ import {
   sharedPathOf,
 } from './shared-file.js';
 import type { Stores } from './stores.js';
-import { openVersions, type Version } from './versions.js';
+import { openVersions, type Version, type Versions } from './versions.js';
 
 export interface SharedSecrets {
   /** Path of the secrets file. */
@@ -98,6 +98,23 @@ export async function markCopiesMerged(
 }
 
 /**
+ * Returns the seal for a merged file: that of one of its own versions, unless all have leaked. Then it asks for a new passphrase.
+ * @param merged all versions that are merged; any of them may know that a passphrase has leaked
+ */
+async function chooseSeal(
+  stores: Stores,
+  path: string,
+  own: Versions,
+  merged: readonly Version[],
+): Promise<Omit<Versions, 'all'>> {
+  const known = Object.assign({}, ...merged.map(({ entries }) => entries));
+  const seals = [own.seal, ...own.all.map(({ seal }) => seal)];
+  if (!seals.some((seal) => isRetired(known, seal))) return own;
+  const safe = seals.find((seal) => !isRetired(known, seal));
+  return { seal: safe ?? (await newSharedSeal(stores, path, known)), passphrase: 'new' };
+}
+
+/**
  * Merges into a cluster's secrets file: the two sides of its conflict markers, this computer's changes that it lacks, and another file.
  * @param other another version of the file, or a recovery kit
  * @throws RaftyardError usage; conflict if the versions belong to different deployments; secrets-needed, cancelled, io
@@ -107,7 +124,8 @@ export async function mergeSecrets(stores: Stores, id: string, other?: string): 
   if (path === undefined)
     throw new RaftyardError('usage', msg`there is no secrets file beside this document`);
   const texts = readVersions(path);
-  const { all: own, ...chosen } = await openVersions(stores, id, path, texts, 'shared');
+  const versions = await openVersions(stores, id, path, texts, 'shared');
+  const own = versions.all;
   for (const { entries } of own) requireSharedFile(path, id, entries);
   const given = [...own, ...(other === undefined ? [] : await readOther(stores, id, other))];
   // Only those of the merged versions: a file from someone else must not receive this computer's other secrets.
@@ -119,12 +137,7 @@ export async function mergeSecrets(stores: Stores, id: string, other?: string): 
   });
   let all = own[0].entries;
   const names = new Set<string>();
-  const known = Object.assign({}, ...[...given, ...opened].map(({ entries }) => entries));
-  const leaked = isRetired(known, chosen.seal);
-  const seal = leaked
-    ? (own.find((one) => !isRetired(known, one.seal))?.seal ?? (await newSharedSeal(stores, path, known)))
-    : chosen.seal;
-  const passphrase = own.some((one) => isRetired(known, one.seal)) ? 'new' : chosen.passphrase;
+  const { seal, passphrase } = await chooseSeal(stores, path, versions, [...given, ...opened]);
   const others = opened.filter((one) => one.seal !== seal);
   const copies = localCopies(id).filter(({ text }) => saltOfVault(text) !== sealParts(seal).salt);
   for (const { entries: version } of [...given.slice(1), ...others]) {
@@ -141,7 +154,7 @@ export async function mergeSecrets(stores: Stores, id: string, other?: string): 
     all = mergedEntries(id, all, version);
   }
   const file = stores.fileAt(path, id, seal);
-  const changed = await file.absorb(all, { rewrite: texts.length > 1 || leaked });
+  const changed = await file.absorb(all, { rewrite: texts.length > 1 || seal !== versions.seal });
   stores.remember(sealParts(seal).salt, seal);
   if (others.length > 0)
     await file.write(Object.fromEntries(others.map(({ text }) => [mergedName(text), ''])));
