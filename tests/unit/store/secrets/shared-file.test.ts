@@ -153,6 +153,21 @@ it('refuses a wrong passphrase, a damaged file, a kit and a link', async () => {
   await expect(ann.secrets()).rejects.toThrow('not a regular file');
 });
 
+it('gets another passphrase if it is restored, deleted and shared again', async () => {
+  const { ann, bob } = await team();
+  const next = 'the next passphrase';
+  const key = await rotate(await ann.secrets());
+  const { all, lineage: before } = await ann.secrets();
+  await ann.restart(PASSPHRASE).restore(ann.file, { force: true });
+  rmSync(ann.file);
+  await ann.restart(next).share(topology);
+  await expect(Vault.open(ann.file, PASSPHRASE)).rejects.toMatchObject({ code: 'secrets-needed' });
+  copyFileSync(ann.file, bob.file);
+  bob.restart(next);
+  const his = await bob.secrets();
+  expect([his.value(GOSSIP_KEY), his.all.toSorted(), his.lineage]).toEqual([key, all.toSorted(), before]);
+});
+
 it('is not created for a cluster without keys', async () => {
   const one = computer();
   await expect(one.use().share(topology)).rejects.toMatchObject({ code: 'secrets-needed' });
