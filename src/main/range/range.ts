@@ -9,7 +9,7 @@ import { MAX_PRACTICE_HOSTS } from '../../shared/range.js';
 import { hostsIn, msg, type Text } from '../../shared/text/index.js';
 import { dockerStatus } from '../host/docker/errors.js';
 import { stopIfAborted } from '../lib/wait.js';
-import { withLock } from '../store/file-lock.js';
+import { isLocked, withLock } from '../store/file-lock.js';
 import { forgetHost, trustKey } from '../store/known-hosts.js';
 import { raftyardHome } from '../store/paths.js';
 import { hasDocker, leaveImages } from './bare.js';
@@ -56,6 +56,8 @@ import {
 } from './types.js';
 
 const rangeLock = (name: string) => join(rangesPath(), `${checkName(name)}.lock`);
+/** Held within the range's lock while it starts; `rangeDown` holds that one too. */
+const startLock = (name: string) => join(rangesPath(), `${checkName(name)}.starting`);
 
 const trustStore = () => join(raftyardHome(), 'known_hosts');
 const inotifyNote = () => join(homePath(), 'inotify.before');
@@ -81,7 +83,8 @@ export async function rangeUp(options: RangeUpOptions = {}): Promise<RangeStatus
   }
   // A file that cannot be Consul is rejected before anything is started.
   const given = await readGiven(options.consul ?? []);
-  return withLock(rangeLock(name), () => up(name, options, given), { signal: options.signal });
+  const start = () => withLock(startLock(name), () => up(name, options, given));
+  return withLock(rangeLock(name), start, { signal: options.signal });
 }
 
 async function up(name: string, options: RangeUpOptions, files: readonly GivenFile[]): Promise<RangeStatus> {
@@ -285,10 +288,12 @@ async function describe(state: RangeState, docker: Docker | null): Promise<Range
 
 /** Returns the current status of a range; null if it does not exist. Starts nothing. */
 export async function rangeStatus(name = 'default'): Promise<RangeStatus | null> {
-  const state = readState(checkName(name));
+  // Before the state is read, which is complete once the lock is gone.
+  const starting = await isLocked(startLock(name));
+  const state = readState(name);
   if (state === null) return null;
   const engine = state.engine === null ? null : await openEngine(state.engine);
-  return describe(state, engine?.docker ?? null);
+  return { ...(await describe(state, engine?.docker ?? null)), ...(starting && { starting }) };
 }
 
 /**
@@ -314,6 +319,8 @@ export async function rangeDown(
     }
     for (const host of state?.hosts ?? []) await forgetKeys(host);
     await rm(rangePath(name), { recursive: true, force: true });
+    // A start that was killed leaves it behind.
+    await rm(startLock(name), { force: true });
     // A range that is starting has archives that its state does not name yet.
     if (!(await rangeNames()).some((other) => existsSync(rangeLock(other))))
       await dropGiven(await givenInUse());

@@ -59,6 +59,8 @@ export interface RangeStatus {
   /** Consul images on every host; topologies should use the first one. */
   readonly images: readonly string[];
   readonly hosts: readonly RangeHost[];
+  /** `range up` is still running, so hosts that run may not be ready. */
+  readonly starting?: true;
 }
 
 export const DEFAULT_HOSTS = 3;

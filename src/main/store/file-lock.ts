@@ -1,5 +1,6 @@
 /** Local lock files, for files that several Raftyard processes change. */
 import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { mkdir, open, readFile, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { RaftyardError } from '../../shared/errors.js';
@@ -38,6 +39,10 @@ async function isHeldByDead(file: string): Promise<boolean> {
     return false;
   }
 }
+
+/** Returns whether a process that is still running holds a lock. */
+export const isLocked = async (file: string): Promise<boolean> =>
+  existsSync(file) && !(await isHeldByDead(file));
 
 /**
  * Removes the lock of a dead holder. Another process may have done so and hold the lock by now, so it is checked again under a second lock.

@@ -17,6 +17,8 @@ export interface RecordedRun extends PastRun {
   readonly operation?: Operation;
   /** Kind of the step that describes the run best; absent if there is none, and in records of earlier versions. */
   readonly mainStep?: string;
+  /** It has no result, and its process on this computer has exited. Determined when the history is read, and never stored. */
+  readonly interrupted?: true;
 }
 
 /** A run with the title of its plan, which `--json` does not print. */
@@ -37,8 +39,10 @@ export interface History {
 const RESULT = { done: msg`done`, partial: msg`partly done`, failed: msg`failed`, cancelled: msg`cancelled` };
 
 /** Describes the outcome of a run. */
-export const endOf = ({ end }: RecordedRun): Message =>
-  end === undefined ? msg`no result recorded` : RESULT[end.result];
+export function endOf({ end, interrupted }: RecordedRun): Message {
+  if (end !== undefined) return RESULT[end.result];
+  return interrupted ? msg`interrupted` : msg`no result recorded`;
+}
 
 /** Returns the operation of a run; earlier versions of Raftyard recorded only its kind. */
 export const operationOf = ({ operation, kind }: RecordedRun): Operation => operation ?? kind;

@@ -1,4 +1,7 @@
 /** The history and the summary of a run say what happened, not what was planned. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { Journal } from '../../../src/main/cluster/apply/journal.js';
 import { leadersAfter } from '../../../src/main/cluster/apply/leaders.js';
@@ -6,11 +9,13 @@ import { operationOfPlan, RunRecord } from '../../../src/main/cluster/apply/run-
 import { parseRuns } from '../../../src/main/cluster/recorded-runs.js';
 import { nodeLocations } from '../../../src/main/cluster/sessions/servers.js';
 import type { UseCaseContext } from '../../../src/main/cluster/types.js';
+import { history } from '../../../src/main/features/history/read.js';
 import { recordedRestore } from '../../../src/main/features/snapshots/restore-record.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import { requestOf } from '../../../src/shared/plan/request/index.js';
 import type { Step } from '../../../src/shared/plan/types.js';
 import {
+  endOf,
   mergedRuns,
   type NamedRun,
   operationOf,
@@ -64,6 +69,23 @@ it('lists only completed steps, also for a run that is killed', () => {
   expect(mergedRuns([journal.runs()])).toMatchObject([done]);
   record.end({ result: 'partial', changed: 1, skipped: 0, failed: [], hosts: {} });
   expect(mergedRuns([journal.runs()])).toMatchObject([{ ...done, end: { result: 'partial' } }]);
+});
+
+it('shows a run without a result as interrupted only once its process has exited', async () => {
+  const journalDir = temporaryFolder('raftyard-journal-');
+  const journal = new Journal(journalDir, topology.id);
+  const about = { who: 'ann', image: topology.image, operation: 'apply' } as const;
+  const ends = async (): Promise<string[]> => {
+    const { runs } = await history({ ...topology, hosts: [] }, { journalDir } as UseCaseContext);
+    return runs.map((run) => english(endOf(run))).sort();
+  };
+  new RunRecord(plan, about, journal).completed(starts[0]?.id ?? '');
+  new RunRecord(plan, about, journal).end({ result: 'done', changed: 1, skipped: 0, failed: [], hosts: {} });
+  expect(await ends()).toEqual(['done', 'no result recorded']);
+  const path = join(journalDir, `${topology.id}.jsonl`);
+  const { pid } = spawnSync(process.execPath, ['--version']);
+  writeFileSync(path, readFileSync(path, 'utf8').replaceAll(`"pid":${process.pid},`, `"pid":${pid},`));
+  expect(await ends()).toEqual(['done', 'interrupted']);
 });
 
 it('calls an apply that changes the version of Consul an upgrade', () => {

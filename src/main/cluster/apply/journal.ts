@@ -9,6 +9,7 @@ import type { Rehearsal } from '../../../shared/run/rehearsal.js';
 import { msg, renderMessages } from '../../../shared/text/index.js';
 import { fileError } from '../../store/file-error.js';
 import { messageSchema } from '../../store/message-schema.js';
+import { isProvenDead, processIdentity, thisProcess } from '../../store/process-identity.js';
 import { parseRuns } from '../recorded-runs.js';
 import type { Interrupted, ProgressEvent } from '../types.js';
 
@@ -42,6 +43,7 @@ interface Entry {
   readonly at?: unknown;
   readonly state?: unknown;
   readonly run?: unknown;
+  readonly process?: unknown;
 }
 
 function another(open: Interrupted | null): Interrupted | null {
@@ -83,7 +85,8 @@ export class Journal {
   /** Writes the start or the end of a run; before a start, an overlong journal is shortened. */
   run(run: RecordedRun): void {
     if (run.end === undefined) this.#shorten();
-    this.#append({ type: 'run', run });
+    // Beside the run, where earlier versions ignore it.
+    this.#append({ type: 'run', run, ...(run.end === undefined && { process: thisProcess() }) });
   }
 
   /** Writes a run's progress. */
@@ -96,6 +99,14 @@ export class Journal {
     return parseRuns(
       this.#entries().flatMap(({ type, run }) => (type === 'run' || type === 'run-progress' ? [run] : [])),
     );
+  }
+
+  /** Returns whether the process that began a run on this computer has provably exited. */
+  hasExited(id: string): boolean {
+    return this.#entries().some(({ run, process }) => {
+      const identity = processIdentity.safeParse(process).data;
+      return identity !== undefined && parseRuns([run])[0]?.run === id && isProvenDead(identity);
+    });
   }
 
   rehearsed(report: Rehearsal): void {

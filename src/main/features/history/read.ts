@@ -26,7 +26,9 @@ export async function history(topology: Topology, context: UseCaseContext): Prom
   context.signal?.throwIfAborted();
   const journal = new Journal(context.journalDir, topology.id);
   const rehearsals = journal.rehearsals();
-  const runs = mergedRuns([...onHosts, journal.runs()]);
+  const runs = mergedRuns([...onHosts, journal.runs()]).map((run) =>
+    run.end === undefined && journal.hasExited(run.run) ? { ...run, interrupted: true as const } : run,
+  );
   return {
     // A document without hosts names no image, so its records have only the default.
     runs: onHosts.length > 0 ? runs : runs.map((run) => ({ ...run, image: '' })),

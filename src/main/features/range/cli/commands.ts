@@ -33,22 +33,23 @@ const ABOUT = [
 function rangeLines(raw: RangeStatus, style: Style): string[] {
   const { say } = style;
   const range = say(raw);
+  const starting = raw.starting && msg`starting…`;
   const rows = range.hosts.map((host) => [
     `  ${host.name}`,
-    say(host.running ? msg`up` : msg`down`),
+    say(starting ?? (host.running ? msg`up` : msg`down`)),
     host.address,
     `ssh -i ${range.identity} -p ${host.sshPort} ${host.user}@127.0.0.1`,
   ]);
   const up = range.hosts.filter((host) => host.running).length;
   return [
-    `${style('cyan', range.name)}: ${say(msg`${up} of ${hostsIn(range.hosts.length)} up`)}`,
+    `${style('cyan', range.name)}: ${say(starting ?? msg`${up} of ${hostsIn(range.hosts.length)} up`)}`,
     ...table(rows),
     `  ${say(msg`images: ${range.images}`)}`,
   ];
 }
 
 const isUp = (range: RangeStatus): boolean =>
-  range.hosts.length > 0 && range.hosts.every((host) => host.running);
+  range.starting !== true && range.hosts.length > 0 && range.hosts.every((host) => host.running);
 
 /** Explains practice hosts, and asks whether to start them. @throws RaftyardError cancelled; the reason if they cannot work here */
 export async function agreeToHosts(app: App): Promise<void> {
@@ -89,7 +90,7 @@ export async function rangeUp(app: App, options: RangeUpCommandOptions): Promise
   return EXIT.good;
 }
 
-/** `raftyard range status`: exit code 1 if the range does not exist or one of its hosts is down. */
+/** `raftyard range status`: exit code 1 if the range does not exist, is starting, or one of its hosts is down. */
 export async function rangeStatus(app: App, options: RangeOptions): Promise<number> {
   const range = await (await app.services.range()).rangeStatus(options.name);
   const up = range !== null && isUp(range);
