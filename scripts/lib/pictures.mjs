@@ -9,11 +9,18 @@ import { writeFileSync } from 'node:fs';
 export async function pictureOfWindow(app, path) {
   const png = await app.evaluate(async ({ BrowserWindow, nativeImage }) => {
     const [window] = BrowserWindow.getAllWindows();
-    const page = await window.webContents.capturePage();
+    const views = window.contentView.children.filter(
+      ({ webContents }) => webContents && webContents !== window.webContents,
+    );
+    const isTab = ({ webContents }) => webContents.getURL().startsWith('raftyard-app:');
+    let shown = window.webContents;
+    for (const { webContents } of views.filter(isTab))
+      if (await webContents.executeJavaScript(`document.querySelector('[data-shown="true"]') !== null`))
+        shown = webContents;
+    const page = await shown.capturePage();
     const { width, height } = page.getSize();
     const pixels = Buffer.from(page.toBitmap());
-    for (const view of window.contentView.children) {
-      if (view.webContents === undefined || view.webContents === window.webContents) continue;
+    for (const view of views.filter((one) => !isTab(one))) {
       const { x, y } = view.getBounds();
       const over = await view.webContents.capturePage();
       const size = over.getSize();

@@ -18,7 +18,6 @@ export async function shownPage(app, other) {
         .count()
         .catch(() => 0);
       if (count === 0) continue;
-      await page.emulateMedia({ reducedMotion: 'reduce' });
       return page;
     }
   throw new Error('the window did not show another tab');

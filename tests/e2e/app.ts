@@ -91,6 +91,7 @@ export class RunningApp {
     const before = this.page;
     await action();
     this.started = { ...this.started, page: await shownPage(this.electron, before) };
+    await this.page.emulateMedia({ reducedMotion: 'reduce' });
     return this.page;
   }
 

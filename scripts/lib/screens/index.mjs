@@ -10,6 +10,7 @@ import { doctor } from './doctor.mjs';
 import { five, healthy } from './five.mjs';
 import { removeHosts, startHosts } from './hosts.mjs';
 import { keys } from './keys.mjs';
+import { open } from './open.mjs';
 import { adopt, empty, lab, large, one, unreachable } from './stories.mjs';
 import { AppWindow } from './window.mjs';
 
@@ -21,6 +22,7 @@ export const STORIES = {
   adopt: { hosts: 3, play: adopt },
   doctor: { hosts: 3, play: doctor },
   keys: { hosts: 1, play: keys },
+  open: { hosts: 3, play: open },
   lab: { hosts: 0, play: lab },
   large: { hosts: 4, play: large },
   unreachable: { hosts: 0, play: unreachable },

@@ -6,6 +6,7 @@ import { _electron } from 'playwright';
 import { stringify } from 'yaml';
 import { pictureOfWindow } from '../pictures.mjs';
 import { root } from '../run.mjs';
+import { shownPage } from '../tabs.mjs';
 
 /** @typedef {{ theme: string, language: string, width: number, height: number }} Look */
 
@@ -44,6 +45,13 @@ export class AppWindow {
   /** Chooses an entry of the menu. */
   async menu(command) {
     await this.app.evaluate(({ Menu }, id) => Menu.getApplicationMenu().getMenuItemById(id).click(), command);
+  }
+
+  /** Runs an action that shows another tab, and goes on in its page. */
+  async toTab(action) {
+    await action();
+    this.page = await shownPage(this.app, this.page);
+    this.page.setDefaultTimeout(WAIT_MS);
   }
 
   /** Saves a topology under its name, and opens it on the canvas. */

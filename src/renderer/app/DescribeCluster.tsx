@@ -6,6 +6,7 @@ import { documentLabel, documentName, isDirty, useDocument } from '../stores/doc
 import { useKeyDrafts } from '../stores/key-drafts.js';
 import { useLive } from '../stores/live.js';
 import { useRun } from '../stores/run.js';
+import { useUi } from '../stores/ui.js';
 import { type Health, healthOf, useHealth } from '../ui/health.js';
 import { DescribeTab } from './DescribeTab.js';
 
@@ -19,7 +20,17 @@ export function DescribeCluster() {
   const label = useDocument(documentLabel);
   const dirty = useDocument(isDirty);
   const hasDrafts = useKeyDrafts(({ drafts }) => drafts.length > 0);
-  const { tone, text } = useTabHealth();
+  const say = useSay();
+  const health = useTabHealth();
+  const isOnPlan = useUi(({ view }) => view === 'plan');
+  const failed = useRun(
+    ({ summary, error }) => error !== null || (summary !== null && summary.result !== 'done'),
+  );
+  // A run can fail while another tab is shown, and leave the cluster healthy.
+  const { tone, text }: Health =
+    failed && isOnPlan && health.tone !== 'bad'
+      ? { tone: 'warn', text: say(msg`Plan not completed`) }
+      : health;
   return (
     <DescribeTab
       kind="cluster"
