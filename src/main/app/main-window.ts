@@ -23,6 +23,7 @@ interface MainWindowDeps {
   readonly drafts: DraftStore;
   /** Reads a document, and adds it to the recent files. */
   readonly read: (path: string) => Promise<OpenedDocument>;
+  readonly createWork: (tab: Tab) => TabWork;
   /** Called when the tabs have changed. */
   readonly onTabs: (shown: Tab) => void;
 }
@@ -91,11 +92,12 @@ export class MainWindow implements Outbox {
   }
 
   /** Opens the window, unless it is already open. */
-  open(createWork: (tab: Tab) => TabWork): void {
+  open(): void {
     if (this.#open !== null) return;
     this.quitting = false;
     this.#stage = 'opening';
     const window = openWindow(this.#deps.states);
+    const { createWork } = this.#deps;
     const tabs = new Tabs({ window, createView, createWork, onChange: () => this.#follow() });
     this.#open = { window, tabs, guard: guardClosing(window, tabs, this.#deps.language) };
     for (const event of ['hide', 'minimize'] as const) window.on(event as 'hide', () => tabs.setHidden(true));
@@ -113,6 +115,13 @@ export class MainWindow implements Outbox {
     if (window?.isMinimized() === true) window.restore();
     window?.show();
     window?.focus();
+  }
+
+  /** Opens the window if necessary, and brings it to the front, with a file if one is given. See {@link show}. */
+  present(path?: string, connect = false): void {
+    this.open();
+    this.focus();
+    if (path !== undefined) this.show(path, connect);
   }
 
   /** Opens a file for the operating system, a second instance or the menu. @param connect also shows the cluster's problems */

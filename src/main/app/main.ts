@@ -31,6 +31,7 @@ import { Redactor } from './redact.js';
 import { lacksSandbox, refuseWithoutSandbox } from './sandbox.js';
 import { KeyringSecrets } from './secrets.js';
 import { setupSecurity } from './security.js';
+import type { Tab, TabWork } from './tab.js';
 import { tabHandlers } from './tab-handlers.js';
 import { TabWorks } from './tab-works.js';
 import { Updates, updateMode } from './updates.js';
@@ -93,7 +94,7 @@ function setupSettings() {
 }
 
 /** Creates the window and the menu, and the file stores that both use. */
-function setupWindow(language: () => Language) {
+function setupWindow(language: () => Language, createWork: (tab: Tab) => TabWork) {
   const recent = new RecentStore(folder);
   const layouts = new LayoutStore(folder);
   const drafts = new DraftStore(folder);
@@ -105,6 +106,7 @@ function setupWindow(language: () => Language) {
     recent,
     drafts,
     read,
+    createWork,
     onTabs: (shown) => menu.setState(shown.menuState),
   });
   const menu: AppMenu = new AppMenu({
@@ -112,7 +114,7 @@ function setupWindow(language: () => Language) {
     recent: () => recent.files,
     command: (command) => window.shown?.send('menu:command', { command }),
     step: (by) => window.isOpen && window.tabs.step(by),
-    openRecent: (path) => window.show(path),
+    openRecent: (path) => window.present(path),
     clearRecent: () => void recent.forget().then(() => menu.renew()),
     openGuide: () => void shell.openExternal(PAGES.guide),
     revealLogs,
@@ -138,22 +140,17 @@ function setupUpdates(window: MainWindow): Updates {
 }
 
 /** Handles quitting, the Dock, and further instances of the app. */
-function setupSystem(
-  window: MainWindow,
-  openWindow: () => void,
-  isLeaving: () => boolean,
-  watches: () => boolean,
-): void {
+function setupSystem(window: MainWindow, isLeaving: () => boolean, watches: () => boolean): void {
   app.on('before-quit', () => {
     window.quitting = true;
   });
   app.on('window-all-closed', () => {
     if (window.quitting || (process.platform !== 'darwin' && !watches())) app.quit();
   });
-  app.on('activate', openWindow);
+  app.on('activate', () => window.open());
   app.on('second-instance', (_event, argv, cwd) => {
     // If this instance watches, or waits for hosts before it quits, reopen its window. If it quits immediately, the other one takes over.
-    if (isLeaving() || watches()) openWindow();
+    if (isLeaving() || watches()) window.open();
     if (window.isOpen) window.focus();
     const { file } = parseArguments(argv, app.isPackaged, cwd);
     if (file !== null) window.show(file);
@@ -173,7 +170,7 @@ async function tidy(): Promise<void> {
 function start(keyring: Encryption | null, onFinder: ReturnType<typeof listenToFinder>): void {
   const { settings, language, applySettings } = setupSettings();
   const applied = applySettings();
-  const { window, menu, recent, layouts, drafts, read } = setupWindow(language);
+  const { window, menu, recent, layouts, drafts, read } = setupWindow(language, (tab) => works.create(tab));
   session.defaultSession.protocol.handle(SCHEME, (request) => servePage(request, window.awaitsDocument));
   const secrets = new KeyringSecrets(folder, keyring);
   const questions = new Questions(window, secrets, learn);
@@ -202,11 +199,7 @@ function start(keyring: Encryption | null, onFinder: ReturnType<typeof listenToF
     recent: () => recent.files.map(({ path }) => path),
     outbox: window,
     language,
-    open: (path) => {
-      openWindow();
-      window.focus();
-      if (path !== undefined) window.show(path, true);
-    },
+    open: (path) => window.present(path, true),
   });
   // The answer may provide a credential that a watch needs, once it is stored.
   questions.onAnswer = () => setTimeout(() => clusterList.restartPrompted(), STORED_MS);
@@ -222,7 +215,7 @@ function start(keyring: Encryption | null, onFinder: ReturnType<typeof listenToF
     }),
     ...clusterListHandlers(clusterList),
   };
-  const works = new TabWorks(operations, questions, (tab, own) => ({
+  const works: TabWorks = new TabWorks(operations, questions, (tab, own) => ({
     ...forApp,
     ...tabHandlers(tab, { window, menu, dialogs, read }),
     ...questionHandlers(own),
@@ -237,21 +230,16 @@ function start(keyring: Encryption | null, onFinder: ReturnType<typeof listenToF
     }),
   }));
   openGateway({ ipc: ipcMain, origin: ORIGIN, log: write }, (page) => window.tabOf(page)?.work.handlers);
-  const openWindow = (): void => window.open(works.create);
   menu.renew();
-  openWindow();
+  window.open();
   const isLeaving = quitGracefully(app, {
     isRunning: () => works.running,
     end: () => works.endTasks(),
     isOpen: () => window.isOpen,
     close: works.disconnect,
   });
-  setupSystem(window, openWindow, isLeaving, () => clusterList.watches);
-  onFinder((path) => {
-    openWindow();
-    window.focus();
-    window.show(path);
-  });
+  setupSystem(window, isLeaving, () => clusterList.watches);
+  onFinder((path) => window.present(path));
   // The menu and the tray are first drawn before the catalogue has loaded.
   void applied.then(() => {
     if (language() !== 'en') menu.renew();

@@ -32,7 +32,7 @@ export class TabWorks {
     await Promise.all([...this.#loaded].map(({ connections }) => connections.close()));
   };
 
-  readonly create = (tab: Tab): TabWork => {
+  create(tab: Tab): TabWork {
     const questions = this.questions.in(tab);
     let visibility: Visibility = 'shown';
     const operations = new OnDemand(() =>
@@ -57,5 +57,5 @@ export class TabWorks {
         operations.ifLoaded((loaded) => void loaded.close().finally(() => this.#loaded.delete(loaded)));
       },
     };
-  };
+  }
 }

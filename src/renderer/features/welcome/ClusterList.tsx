@@ -1,4 +1,4 @@
-/** Lists the clusters known on this computer, with the state of those that are watched. */
+/** Lists the clusters known on this computer, with the state of those that are open or watched. */
 import { Button, CloseButton, Switch } from '@mantine/core';
 import { Fragment, useState } from 'react';
 import { type KnownCluster, stateOf } from '../../../shared/live/index.js';
@@ -9,6 +9,7 @@ import { notify, notifyError } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useKnownClusters } from '../../lib/known-clusters.js';
+import { useTabs } from '../../stores/tabs.js';
 import { ClusterPicture } from '../../ui/ClusterPictures.js';
 import { Dot, Label } from '../../ui/parts.js';
 import styles from './welcome.module.css';
@@ -53,10 +54,13 @@ function Card({ cluster }: { readonly cluster: KnownCluster }) {
   const say = useSay();
   const language = useLanguage();
   const { path, name, label, watch, summary, error, lastRun } = cluster;
+  const inTab = useTabs(({ listed }) => listed.find((tab) => tab.path === path)?.health);
   const { tone, text } =
-    lastRun === undefined || error !== null
-      ? stateOf(cluster)
-      : lastRunLabels(ago(lastRun.at, Date.now(), language))[lastRun.outcome];
+    inTab !== undefined && inTab.tone !== 'muted'
+      ? inTab
+      : lastRun === undefined || error !== null
+        ? stateOf(cluster)
+        : lastRunLabels(ago(lastRun.at, Date.now(), language))[lastRun.outcome];
   const [finding, ...more] = error === null ? (summary?.findings ?? []) : [error];
   const setWatch = async (on: boolean): Promise<void> => {
     await call('cluster-list:watch', { path, on });
