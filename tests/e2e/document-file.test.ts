@@ -3,6 +3,7 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { beforeEach, expect } from 'vitest';
+import { DraftStore } from '../../src/main/store/drafts.js';
 import { readTopology } from '../../src/shared/topology/index.js';
 import { afterEarlierTests } from '../integration/steps.js';
 import { findings } from './axe.js';
@@ -124,9 +125,10 @@ it('keeps Backups and Access usable with errors, also after a restart', async ({
 });
 
 it('offers no draft of changes that were discarded', async ({ app, page }) => {
-  await expect
-    .poll(() => page.evaluate("raftyard.invoke('document:recoverable')"), { timeout: 10_000 })
-    .toMatchObject({ value: [{ name: 'shop' }] });
+  const drafts = new DraftStore(join(app.home, 'app'));
+  await expect.poll(() => drafts.list(), { timeout: 10_000 }).toMatchObject([{ name: 'shop' }]);
+  // The first screen of another tab does not offer it while it is open.
+  expect(await page.evaluate("raftyard.invoke('document:recoverable')")).toMatchObject({ value: [] });
   await app.menu('close-document');
   await page.getByTestId('discard').click();
   await page.getByTestId('known-cluster').waitFor();

@@ -58,12 +58,10 @@ function useTabHealth(): Health {
     return withDownServices(shown, downServices(live.liveState?.services ?? []).length, say);
   const { liveState, summary } = background;
   // The low-rate watch keeps no earlier state, which the top bar would show as stale.
-  if (
-    !hasMembers(liveState) &&
-    clusterPresence({ ...live, liveState }) !== 'absent' &&
-    summary.unknown !== true
-  )
-    return { tone: 'bad', text: say(msg`no server responds`) };
+  if (!hasMembers(liveState) && clusterPresence({ ...live, liveState }) !== 'absent')
+    return summary.unknown === true && liveState.problems.every(({ code }) => code !== 'host-unreachable')
+      ? { tone: 'warn', text: say(msg`Health unknown`) }
+      : { tone: 'bad', text: say(msg`no server responds`) };
   return withDownServices(healthOf({ ...live, liveState }, say, time), summary.down?.length ?? 0, say);
 }
 
