@@ -1,8 +1,8 @@
-/** Containers that were started by hand are connected by address, imported over SSH and planned for adoption, as one cluster. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+/** Containers that were started by hand are connected by address, imported over SSH and adopted, as one cluster. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { setField } from '../../src/shared/topology/index.js';
+import { readTopology, setField } from '../../src/shared/topology/index.js';
 import { startByHand } from '../foreign/containers.js';
 import { machinesOf, removeAgents } from '../foreign/hosts.js';
 import { more } from '../integration/steps.js';
@@ -16,7 +16,7 @@ import { PlanPage } from './pages/plan.js';
 const SLOW = { timeout: 120_000 };
 
 more.it(
-  'leads from an address to an adoption that asks for the production cluster’s name',
+  'keeps the name, label and snapshots from an address to the adoption',
   { timeout: 900_000 },
   async () => {
     const machines = machinesOf(range).slice(0, 3);
@@ -76,6 +76,20 @@ more.it(
     await part('review').getByRole('checkbox').check(SLOW);
     expect(await page.getByRole('checkbox', { name: /I have read this|I accept/ }).count()).toBe(1);
     await plan.applyButton.click();
-    await part('production-name').waitFor();
+    await part('production-name').fill('shop');
+    await page.keyboard.press('Enter');
+    await part('summary').waitFor({ timeout: 600_000 });
+    expect(await plan.ended()).toBe('done');
+    await part('make-plan').waitFor();
+    const { id } = readTopology(connected).topology ?? {};
+    expect(readTopology(readFileSync(file, 'utf8')).topology).toMatchObject({
+      id,
+      name: 'shop',
+      label: 'production',
+      hosts: [{}, {}, {}],
+    });
+    await main.show('Backups');
+    await expect.poll(() => backups.rows.count(), SLOW).toBe(2);
+    expect((await backups.rows.allTextContents()).join()).not.toContain('another cluster');
   },
 );

@@ -14,7 +14,7 @@ const it = appOnRange(() => ({
 }));
 
 it.runIf(more.MORE)(
-  'names a stopped Docker, and repairs another host without it',
+  'names a stopped Docker, and repairs another host without it, and starts it',
   { timeout: 500_000 },
   async ({ page, main, plan }) => {
     await plan.make();
@@ -36,5 +36,9 @@ it.runIf(more.MORE)(
     await blocker.getByRole('button', { name: 'Continue without docker03' }).click();
     await plan.issue('limited').waitFor({ timeout: 60_000 });
     expect(await plan.apply()).toBe('done');
+    await main.show('Overview');
+    await page.getByTestId('problems').getByRole('button', { name: 'Start Docker on docker03' }).click();
+    await page.getByText('Docker is running on docker03.').waitFor({ timeout: 60_000 });
+    await main.healthy();
   },
 );

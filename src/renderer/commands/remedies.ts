@@ -1,17 +1,20 @@
-/** The button of each remedy. Only starting agents and ending maintenance act immediately; the others open a plan, a dialog or a page. */
+/** The button of each remedy. Only starting agents or Docker and ending maintenance act immediately; the others open a plan, a dialog or a page. */
 
 import type { LiveProblem, NodeRef, Remedy } from '../../shared/live/index.js';
 import { msg, namesOr } from '../../shared/text/index.js';
 import type { Draft } from '../../shared/topology/index.js';
+import { call, newTask } from '../lib/ipc.js';
 import { useApp } from '../stores/app.js';
-import { useDocument } from '../stores/document.js';
+import { useDocument, validText } from '../stores/document.js';
 import { fieldOfLostHost } from '../stores/host-problems.js';
 import { useLive } from '../stores/live.js';
 import { drawnDraft } from '../stores/members.js';
+import { useRun } from '../stores/run.js';
 import { type Selected, useUi } from '../stores/ui.js';
 import { runCommand } from './commands.js';
 import { HINT_BUTTONS, type HintButton } from './hint-actions.js';
 import { operateNode, setMaintenance } from './nodes.js';
+import { notify, notifyError } from './notify.js';
 import { backUp, openService, showLog } from './pages.js';
 import { watch } from './watch.js';
 
@@ -33,6 +36,18 @@ async function startAgents(nodes: readonly NodeRef[]): Promise<void> {
       await operateNode(next, 'start');
   };
   await Promise.all(Array.from({ length: STARTS_AT_ONCE }, work));
+}
+
+async function startDocker(hosts: readonly string[]): Promise<void> {
+  const [{ key }, text] = [useDocument.getState(), validText()];
+  for (const host of hosts)
+    await call('cluster:start-docker', { task: newTask('docker'), text, host }).then(
+      () => notify(msg`Docker is running on ${host}.`),
+      notifyError,
+    );
+  const { view, summary, planAgain } = useRun.getState();
+  const isShown = useDocument.getState().key === key && useUi.getState().view === 'plan';
+  if (isShown && view !== null && summary === null) await planAgain();
 }
 
 async function endMaintenance(node: string, service: string | undefined): Promise<void> {
@@ -81,6 +96,11 @@ export function buttonOf(remedy: Remedy): HintButton | null {
         run: () => startAgents(remedy.nodes),
       };
     }
+    case 'start-docker':
+      return {
+        label: msg`Start Docker on ${namesOr(remedy.hosts, msg`${remedy.hosts.length} hosts`)}`,
+        run: () => startDocker(remedy.hosts),
+      };
     case 'end-maintenance':
       return { label: msg`End maintenance`, run: () => endMaintenance(remedy.node, remedy.service) };
     case 'log':

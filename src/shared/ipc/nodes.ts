@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { ApplySummary } from '../run/types.js';
 import { ask } from './channel.js';
-import { name, task } from './fields.js';
+import { documentText, name, task } from './fields.js';
 
 export const nodeChannels = {
   'live:operate': ask(
@@ -15,6 +15,7 @@ export const nodeChannels = {
       anyway: z.boolean().optional(),
     }),
   ).answers<ApplySummary | undefined>(),
+  'cluster:start-docker': ask(z.strictObject({ task, text: documentText, host: name })),
   'live:transfer-leadership': ask(z.strictObject({ task, node: name })).answers<{
     readonly leader: string;
   }>(),

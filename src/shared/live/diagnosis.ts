@@ -9,7 +9,7 @@ import { keyOf } from './alerts.js';
 import { isStopped } from './deployed.js';
 import { type Edits, isPendingChange } from './pending.js';
 import { problem } from './problems.js';
-import { ownRemedies, REMEDIES, type Remedy, remedyTest } from './remedies.js';
+import { dockerStarts, ownRemedies, REMEDIES, type Remedy, remedyTest } from './remedies.js';
 import { downServices, downText } from './service-health.js';
 import { LEADERLESS } from './status.js';
 import type { LiveNode, LiveProblem, LiveProblemCode, LiveState, ProblemSeverity } from './types.js';
@@ -352,7 +352,7 @@ export function diagnose(liveState: LiveState, edits: Edits): ClusterDiagnosis {
   const isPossible = remedyTest(failures, edits.offers);
   const fitted = (one: Diagnosis): Diagnosis => {
     if (one.code === 'stale' && !offers.hosts) return { ...one, remedies: [{ kind: 'reconnect' }] };
-    const remedies = one.remedies.filter(isPossible);
+    const remedies = [...dockerStarts(one.problems), ...one.remedies].filter(isPossible);
     const leadsNowhere = remedies.length === 0 && !offers.agents && one.problems[0]?.hint === undefined;
     return { ...(leadsNowhere && { manual: BY_HAND }), ...one, remedies };
   };

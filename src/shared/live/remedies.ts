@@ -8,6 +8,7 @@ import type { LiveProblem, LiveProblemCode } from './types.js';
 /** An action that resolves a problem, or leads to the place where it can be resolved. */
 export type Remedy =
   | { readonly kind: 'start'; readonly nodes: readonly NodeRef[] }
+  | { readonly kind: 'start-docker'; readonly hosts: readonly string[] }
   | { readonly kind: 'end-maintenance'; readonly node: string; readonly service?: string }
   | { readonly kind: 'log'; readonly node: string }
   | { readonly kind: 'place'; readonly datacenter: string; readonly node?: string }
@@ -58,6 +59,14 @@ const host = (problem: LiveProblem): Remedy[] => [
   { kind: 'check-hosts' },
   problem.host === undefined ? place(problem) : { kind: 'host', host: problem.host },
 ];
+
+/** Returns the remedy that starts Docker where these problems found it stopped. One that runs but fails has no hint. */
+export function dockerStarts(problems: readonly LiveProblem[]): Remedy[] {
+  const hosts = problems.flatMap(({ code, host, hint }) =>
+    code === 'docker-unavailable' && hint !== undefined ? (host ?? []) : [],
+  );
+  return hosts.length === 0 ? [] : [{ kind: 'start-docker', hosts }];
+}
 
 const endMaintenance = (problem: LiveProblem): Remedy[] => {
   const { node = '', service } = problem;
@@ -150,6 +159,7 @@ export function remedyTest(
         return canRun('logs NODE', offers);
       case 'end-maintenance':
         return canRun('maintenance', offers);
+      case 'start-docker':
       case 'host':
       case 'check-hosts':
         return offers.hosts;

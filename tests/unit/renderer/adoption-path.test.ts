@@ -34,7 +34,7 @@ it('shows the same loss of two nodes in one row, and different ones apart', () =
   const loss = (node: number, check: string) =>
     lossIssue(
       { name: `node${node}`, host: `docker0${node}` },
-      { name: `check:${check}`, text: msg`${check}` },
+      { name: `check:${check}`, text: msg`${check} ${node}` },
     );
   const plan = { ...planApply(topology, facts), issues: [loss(1, 'disk'), loss(2, 'load'), loss(3, 'disk')] };
   const groups = issueGroups({ plan, request: requestOf({ topology, facts, plan }, 'adoption') });

@@ -5,7 +5,7 @@ import type { PlanView } from '../../../shared/ipc/index.js';
 import { type Remedy, suggestedBy } from '../../../shared/live/index.js';
 import type { IssueCode } from '../../../shared/plan/issue-codes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
-import { english, msg, nameList, plural, subjectOf } from '../../../shared/text/index.js';
+import { causeOf, english, msg, nameList, plural, subjectOf } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
@@ -38,7 +38,9 @@ const LOADABLE: ReadonlySet<IssueCode> = new Set<IssueCode>(['schema-1-image', '
 const OUT_OF_REACH: ReadonlySet<IssueCode> = new Set<IssueCode>(['host-unreachable', 'docker-not-running']);
 
 /** Returns the actions that resolve an issue. */
-function remediesOf(issue: PlanIssue): readonly Remedy[] {
+function remediesOf(issue: PlanIssue, others: readonly PlanIssue[]): readonly Remedy[] {
+  if (issue.code === 'docker-not-running')
+    return [{ kind: 'start-docker', hosts: [issue, ...others].flatMap(({ host }) => host ?? []) }];
   // Its advice is for after the adoption.
   if (issue.code === 'adoption-keyring') return [];
   return suggestedBy(issue);
@@ -112,6 +114,8 @@ function IssueRow({ issue, others, children }: IssueProps & { readonly children:
   const sentence = useSentence();
   const Icon = ICON[issue.severity];
   const { hint } = issue;
+  // What the user confirms is never folded away.
+  const differs = issue.severity === 'confirm' && others.some((one) => causeOf(one) !== causeOf(issue));
   return (
     <li className={styles.issue} data-severity={issue.severity} data-testid={`issue-${issue.code}`}>
       <Icon size={16} aria-hidden className={styles.issueIcon} />
@@ -119,17 +123,19 @@ function IssueRow({ issue, others, children }: IssueProps & { readonly children:
         <p>
           <strong>
             {say(SEVERITY_LABELS[issue.severity])}
-            {issue.host === undefined ? '' : ` · ${issue.host}`}
+            {issue.host === undefined || differs ? '' : ` · ${issue.host}`}
           </strong>{' '}
-          {withCode(sentence(issue.message))}
+          {!differs && withCode(sentence(issue.message))}
         </p>
+        {differs &&
+          [issue, ...others].map((one) => <p key={issueKey(one)}>{withCode(sentence(one.message))}</p>)}
         {hint !== undefined && <p className="muted">{withCode(say(hint))}</p>}
-        <SimilarFindings others={others} />
-        {issue.severity === 'confirm' && others.length > 0 && (
+        {!differs && <SimilarFindings others={others} />}
+        {issue.severity === 'confirm' && others.length > 0 && !differs && (
           <p>{say(msg`${nameList([issue, ...others].map(subjectOf), MAX_NAMED)}`)}</p>
         )}
         {children}
-        <RemedyButtons remedies={remediesOf(issue)} />
+        <RemedyButtons remedies={remediesOf(issue, others)} />
       </div>
     </li>
   );

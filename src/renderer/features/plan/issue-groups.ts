@@ -7,9 +7,14 @@ import { causeOf, groupSimilar } from '../../../shared/text/index.js';
 
 const ORDER: readonly PlanIssue['severity'][] = ['blocker', 'conflict', 'confirm', 'warning', 'note'];
 
-/** Containers that Raftyard did not create have one remedy, whatever their names. */
+/** Issues that are one matter on all hosts, whatever names and values they mention. So is each loss. */
+const ONE_MATTER: ReadonlySet<PlanIssue['code']> = new Set(['foreign-container', 'adoption-settings']);
+
 const keyOf = (issue: PlanIssue): string =>
-  causeOf(issue.code === 'foreign-container' ? { ...issue, message: issue.code } : issue);
+  causeOf({
+    ...issue,
+    message: ONE_MATTER.has(issue.code) ? issue.code : (issue.loss ?? issue.message),
+  });
 
 /** Returns the issues, most severe first. Those that differ only in their host share a row. */
 export const issueGroups = oncePer(({ plan, request }: Pick<PlanView, 'plan' | 'request'>) =>

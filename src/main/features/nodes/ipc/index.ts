@@ -6,11 +6,13 @@ import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../../cluster/index.js';
 import { requireManaged } from '../../../cluster/restart/own-container.js';
+import { topologyOf } from '../../../cluster/topology-of.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import { SAFE_TO_STOP_MS } from '../operation.js';
 import { operateAgent, transferLeader } from '../operations.js';
 import { mayUpgrade, restartNode } from '../restart.js';
+import { startDocker } from '../start-docker.js';
 
 async function refuseUpgrade(plan: Plan): Promise<void> {
   if (mayUpgrade(plan))
@@ -35,6 +37,11 @@ export function nodeHandlers(cluster: ClusterOperations, tasks: Tasks, watched: 
           onEvent: () => undefined,
           review: refuseUpgrade,
         });
+      }),
+    'cluster:start-docker': ({ task, text, host }) =>
+      tasks.run(task, async (signal) => {
+        await startDocker(cluster, topologyOf(text), host, signal);
+        return undefined;
       }),
     'live:transfer-leadership': ({ task, node }) =>
       tasks.run(task, (signal) => transferLeader(cluster, watched(), node, signal)),
