@@ -75,6 +75,7 @@ more.it(
     await part('plan-adoption').click();
     await part('review').getByRole('checkbox').check(SLOW);
     expect(await page.getByRole('checkbox', { name: /I have read this|I accept/ }).count()).toBe(1);
+    expect(await page.getByRole('button', { name: /^Adopt/ }).count()).toBe(1);
     await plan.applyButton.click();
     await part('production-name').fill('shop');
     await page.keyboard.press('Enter');

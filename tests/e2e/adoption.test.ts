@@ -63,8 +63,15 @@ more.it('imports a systemd agent, adopts it, and goes back', { timeout: 900_000 
   await new CanvasPage(app).node('node1').click();
   expect(await part('unmanaged').textContent()).toContain('consul.service');
   expect(await part('stop-node1').count()).toBe(0);
+  const adopt = page.getByRole('button', { name: /^Adopt/ });
+  expect(await adopt.count()).toBe(1);
   await part('logs-node1').click();
   await new LogsPage(app).line(/agent/).waitFor();
+  for (const view of ['Plan', 'Manage'] as const) {
+    await main.show(view);
+    await page.getByText('choose Adopt in the top bar').waitFor();
+    expect(await adopt.count()).toBe(1);
+  }
   await main.show('Overview');
   expect(await part('overview').textContent()).not.toMatch(/TLS is off|ACLs are off/);
 
@@ -78,6 +85,7 @@ more.it('imports a systemd agent, adopts it, and goes back', { timeout: 900_000 
   expect(await plan.issue('adoption-loses').count()).toBeGreaterThanOrEqual(2);
   expect(await page.getByRole('checkbox', { name: 'I have read this' }).count()).toBe(1);
   expect(await plan.applyButton.isDisabled()).toBe(true);
+  expect(await adopt.allTextContents()).toEqual(['Adopt the cluster']);
   await app.answerSaveDialog(file);
   expect(await plan.apply(), String(await part('summary').textContent())).toBe('done');
   expect(await unit()).not.toBe('running');

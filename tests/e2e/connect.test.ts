@@ -13,7 +13,7 @@ import { BackupsPage } from './pages/backups.js';
 import { CanvasPage } from './pages/canvas.js';
 import { ConsulUiPage } from './pages/consul-ui.js';
 import { LogsPage } from './pages/logs.js';
-import { MainPage, VIEW_NAMES } from './pages/main.js';
+import { MainPage } from './pages/main.js';
 
 const SHOP_RULES = `key_prefix "shop/" { policy = "write" } service "shop" { policy = "write" }
   node_prefix "" { policy = "read" } agent_prefix "" { policy = "read" }`;
@@ -47,9 +47,23 @@ it('opens a cluster by address, and shows what its token allows', async () => {
   await part('overview-health').filter({ hasText: 'Health unknown' }).waitFor();
   expect(await part('overview-limits').textContent()).toContain('operator = "read"');
   expect(await findings(page)).toEqual([]);
-  for (const view of VIEW_NAMES) {
+  const pages = [
+    'Overview',
+    'Topology',
+    'History',
+    'Services',
+    'Key/value',
+    'Backups',
+    'Metrics',
+    'Consul UI',
+    'Manage',
+  ] as const;
+  expect(await main.pages.allTextContents()).toEqual([...pages, 'Settings']);
+  await app.menu('export');
+  await main.view('Manage').getByTestId('import-over-ssh').waitFor();
+  for (const view of [...pages, 'Logs'] as const) {
     await main.show(view);
-    if (view === 'Plan' || view === 'Access' || view === 'Export') await part('needs-adoption').waitFor();
+    if (view === 'Manage') await part('import-over-ssh').waitFor();
     if (view === 'Key/value') await page.getByText('No keys are visible').waitFor();
     if (view === 'Backups') expect(await part('open-back-up').isDisabled()).toBe(true);
     expect(await main.view(view).getByRole('alert').allTextContents(), view).toEqual([]);

@@ -31,8 +31,8 @@ const withPassword = appOnRange(() => ({ change: withPasswords, user: 'pw' }), '
 describe('an unknown host key', () => {
   onUnknownHosts(
     'is shown, and Escape rejects it without changing the host',
-    async ({ page, main, questions }) => {
-      await main.button('Check hosts').click();
+    async ({ page, plan, questions }) => {
+      await plan.begin();
       await questions.hostKeys(3, 'refuse');
       await page.getByTestId('checks').waitFor({ timeout: 30_000 });
       const findings = await page.getByLabel('Findings').textContent();
@@ -42,15 +42,15 @@ describe('an unknown host key', () => {
 
   onUnknownHosts(
     'is trusted permanently, unless its checkbox is cleared',
-    async ({ page, main, questions }) => {
-      await main.button('Check hosts').click();
+    async ({ page, plan, questions }) => {
+      await plan.begin();
       await page
         .getByRole('dialog')
         .getByRole('checkbox', { name: /docker02/ })
         .uncheck();
       await questions.hostKeys(3, 'trust');
       await page.getByTestId('checks').waitFor({ timeout: 60_000 });
-      await main.button('Check hosts').click();
+      await plan.checkAgain();
       await page.getByText('Trust the host key of docker02?').waitFor({ timeout: 30_000 });
       await questions.hostKeys(1, 'refuse');
     },
@@ -82,26 +82,23 @@ describe('a failed connection test', () => {
 });
 
 describe('a colleague’s document', () => {
-  ofColleague(
-    'asks for consent only once, and lists what is sent to which host',
-    async ({ page, main, plan }) => {
-      await main.button('Check hosts').click();
-      const consents = page.getByTestId('consents');
-      await consents.waitFor({ timeout: 30_000 });
-      expect(await consents.locator('li').allInnerTexts()).toEqual(
-        ['docker01', 'docker02', 'docker03'].map((name) =>
-          expect.stringMatching(
-            new RegExp(`^${name} pw@127\\.0\\.0\\.1 port \\d+[\\s\\S]*SHA256:[\\s\\S]*← the content of /`),
-          ),
+  ofColleague('asks for consent only once, and lists what is sent to which host', async ({ page, plan }) => {
+    await plan.begin();
+    const consents = page.getByTestId('consents');
+    await consents.waitFor({ timeout: 30_000 });
+    expect(await consents.locator('li').allInnerTexts()).toEqual(
+      ['docker01', 'docker02', 'docker03'].map((name) =>
+        expect.stringMatching(
+          new RegExp(`^${name} pw@127\\.0\\.0\\.1 port \\d+[\\s\\S]*SHA256:[\\s\\S]*← the content of /`),
         ),
-      );
-      await page.getByTestId('give-consent').click();
-      await page.getByTestId('checks').waitFor({ timeout: 60_000 });
-      await plan.make();
-      await plan.lane('docker01').waitFor();
-      expect(await consents.count()).toBe(0);
-    },
-  );
+      ),
+    );
+    await page.getByTestId('give-consent').click();
+    await page.getByTestId('checks').waitFor({ timeout: 60_000 });
+    await plan.make();
+    await plan.lane('docker01').waitFor();
+    expect(await consents.count()).toBe(0);
+  });
 });
 
 describe('a password', () => {

@@ -87,12 +87,12 @@ describe('a server stopped from the app', () => {
 });
 
 describe('a host with drift', () => {
-  it('is reported in the top bar, which links to the plan', async ({ page, main, plan }) => {
+  it('is reported in the top bar, which links to the plan', async ({ page, plan }) => {
     const topology = await rangeDocument();
     const script = `${topology.workdir}/consul-start.sh`;
     await rootScript(topology, 'docker02', `echo '# by hand' >> ${script}`);
     try {
-      await main.button('Check hosts').click();
+      await plan.checkAgain();
       const drift = page.getByTestId('drift');
       await drift.filter({ hasText: '1 difference from the document' }).waitFor({ timeout: 90_000 });
       await drift.click();

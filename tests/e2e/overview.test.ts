@@ -10,7 +10,7 @@ import { RunningApp } from './app.js';
 import { findings } from './axe.js';
 import { CanvasPage } from './pages/canvas.js';
 import { Keyboard } from './pages/keyboard.js';
-import { MainPage, VIEW_NAMES } from './pages/main.js';
+import { MainPage, PAGE_NAMES } from './pages/main.js';
 import { OverviewPage } from './pages/overview.js';
 
 const HOUR_MS = 3_600_000;
@@ -59,7 +59,7 @@ it('opens with the last known state and its age, without connecting', async () =
 it('fits every page into the navigation rail of a small window, and is accessible', async () => {
   await app.resize(1024, 700);
   const rail = app.page.getByRole('navigation', { name: 'Raftyard' });
-  expect(await rail.getByRole('button').allTextContents()).toEqual([...VIEW_NAMES, 'Settings']);
+  expect(await rail.getByRole('button').allTextContents()).toEqual([...PAGE_NAMES, 'Settings']);
   for (const [theme, language] of [
     ['dark', 'zh'],
     ['light', 'en'],

@@ -63,7 +63,6 @@ it('draws the removal of a node, and discards it', async ({ page, main, canvas, 
 });
 
 it('finds a refused login despite an open connection, and continues without that host', async ({
-  app,
   page,
   plan,
 }) => {
@@ -72,7 +71,7 @@ it('finds a refused login despite an open connection, and continues without that
   await onHost(topology, 'docker03', async (connection) => {
     await connection.script('systemctl stop ssh');
     try {
-      await app.menu('check-hosts');
+      await plan.checkAgain();
       await page.getByRole('button', { name: 'Edit docker03' }).click(LONG);
       await page.locator('[data-field="hosts.2.address"]:focus-within').getByText('check failed').waitFor();
       // A plan uses the open connection until the login settings change.

@@ -12,8 +12,8 @@ const it = appOnRange(() => ({
 }));
 beforeEach(afterEarlierTests);
 
-it('shows a failed host check until a connection test passes', async ({ page, main }) => {
-  await page.getByTestId('check-hosts').click();
+it('shows a failed host check until a connection test passes', async ({ page, main, plan }) => {
+  await plan.begin();
   await page.getByTestId('checks').waitFor({ timeout: 60_000 });
   await main.show('Topology');
   await page.getByText('host check failed').waitFor();

@@ -167,7 +167,7 @@ describe('a cluster that is secured by one switch', () => {
     await app.menu('save');
     await expect.poll(() => readFileSync(file.path, 'utf8')).toContain('acl: true');
     await app.restart();
-    await main.button('Check hosts').click();
+    await plan.begin();
     await questions.passphrase(PASSPHRASE);
     await main.healthy();
     await plan.make();

@@ -6,7 +6,7 @@ import { rangeDown } from '../../src/main/range/index.js';
 import { afterEarlierTests, more } from '../integration/steps.js';
 import { RunningApp } from './app.js';
 import { CanvasPage } from './pages/canvas.js';
-import { MainPage } from './pages/main.js';
+import { PlanPage } from './pages/plan.js';
 
 let app: RunningApp;
 
@@ -52,8 +52,9 @@ more.describe('the practice range from the welcome screen', () => {
     await dialog.getByRole('progressbar').waitFor();
     const canvas = new CanvasPage(app);
     for (const name of ['node1', 'node2', 'node3']) await canvas.node(name).waitFor({ timeout: 300_000 });
-    await new MainPage(app).button('Check hosts').click();
-    await page.getByText('No problems on any host.').waitFor({ timeout: 60_000 });
+    await new PlanPage(app).make();
+    expect(await page.getByTestId('checks').count()).toBe(1);
+    expect(await page.getByLabel('Findings').count()).toBe(0);
   });
 
   it('is removed from the same place', async () => {

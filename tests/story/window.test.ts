@@ -18,8 +18,8 @@ const it = appOnRange();
 describe('the lifecycle of a cluster in the app', () => {
   beforeEach(afterEarlierSteps);
 
-  it('checks the hosts without changing them', async ({ page, main }) => {
-    await main.button('Check hosts').click();
+  it('checks the hosts without changing them', async ({ page, plan }) => {
+    await plan.make();
     const checks = page.getByTestId('checks');
     await checks.waitFor({ timeout: 60_000 });
     expect(await checks.getByRole('row').count()).toBe(4);

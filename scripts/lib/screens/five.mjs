@@ -65,16 +65,14 @@ async function deploy(ui, shoot, hosts, topology) {
   await shoot('drawn');
   // Pausing a host keeps the check in progress.
   await hosts[4].machine.pause();
-  await ui.part('check-hosts').click();
+  await ui.part('make-plan').click();
   await shoot('checking', async () => {
-    if (!(await ui.part('looking').isVisible())) await ui.part('check-hosts').click();
+    if (!(await ui.part('looking').isVisible())) await ui.part('make-plan').click();
   });
   await hosts[4].machine.unpause();
-  await ui.part('check-hosts').click();
-  await ui.part('looking').waitFor({ state: 'detached' });
-  await shoot('checks');
   await ui.plan();
   await shoot('plan');
+  await shoot('checks', () => ui.part('checks').scrollIntoViewIfNeeded());
   await ui.page.getByRole('button', { name: /^(Rehearse|预演)/ }).click();
   await shoot('rehearse');
   await ui.closeDialog();

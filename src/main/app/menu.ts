@@ -140,13 +140,13 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
         item('view-overview', say(msg`Overview`), 'CmdOrCtrl+1'),
         item('view-topology', say(msg`Topology`), 'CmdOrCtrl+2'),
         item('view-plan', say(msg`Plan`), 'CmdOrCtrl+3'),
+        item('view-history', say(msg`History`)),
         item('view-services', say(msg`Services`), 'CmdOrCtrl+4'),
         item('view-kv', say(msg`Key/value`), 'CmdOrCtrl+5'),
         item('view-access', say(msg`Access`), 'CmdOrCtrl+6'),
         item('view-backups', say(msg`Backups`), 'CmdOrCtrl+7'),
         item('view-metrics', say(msg`Metrics`), 'CmdOrCtrl+8'),
         item('view-logs', say(msg`Logs`), 'CmdOrCtrl+9'),
-        item('view-history', say(msg`History`)),
         item('view-consul-ui', say(msg`Consul UI`)),
         item('view-export', say(msg`Export`)),
         separator,
@@ -164,7 +164,6 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
     {
       label: say(msg`Cluster`),
       submenu: [
-        item('check-hosts', say(msg`Check Hosts`), 'CmdOrCtrl+Shift+K'),
         item('plan', say(msg`Plan{#verb}`), 'CmdOrCtrl+Shift+P'),
         item(
           'apply',

@@ -64,7 +64,7 @@ export function TopBar() {
   );
 }
 
-/** Renders Check hosts → Plan → Review; the next step is the filled button. A plan is run only from its own page. */
+/** Renders Plan or Adopt, then Review; the next step is the filled button. A plan is run only from its own page. */
 function Actions({ edited }: { readonly edited: boolean }) {
   const say = useSay();
   const run = useRun();
@@ -75,6 +75,8 @@ function Actions({ edited }: { readonly edited: boolean }) {
   const ready = canApply(run, text);
   const running = useVisit(({ state }) => state !== null);
   const adoptable = useAdoptable();
+  // The plan of an adoption has its own button.
+  const showsAdoption = onPlanPage && run.view?.operation === 'adoption' && run.summary === null;
   if (run.phase === 'applying') {
     return (
       <div className={styles.actions}>
@@ -90,14 +92,7 @@ function Actions({ edited }: { readonly edited: boolean }) {
   }
   return (
     <div className={styles.actions}>
-      <ActionButton
-        label={msg`Check hosts`}
-        loading={run.phase === 'checking'}
-        disabled={!valid || busy}
-        onClick={() => runCommand('check-hosts')}
-        data-testid="check-hosts"
-      />
-      {adoptable ? (
+      {adoptable && !showsAdoption && (
         <Button
           variant={ready ? 'default' : 'filled'}
           loading={run.phase === 'planning'}
@@ -107,7 +102,8 @@ function Actions({ edited }: { readonly edited: boolean }) {
         >
           {say(msg`Adopt…`)}
         </Button>
-      ) : (
+      )}
+      {!adoptable && (
         <Button
           variant={ready || (running && !edited) ? 'default' : 'filled'}
           loading={run.phase === 'planning'}

@@ -1,16 +1,17 @@
-import { Settings } from 'lucide-react';
+import { type LucideIcon, Settings } from 'lucide-react';
 import { useEffect, useRef } from 'react';
-import type { Operation } from '../../shared/availability.js';
 import { type Message, msg } from '../../shared/text/index.js';
 import { labelKind } from '../../shared/values/index.js';
 import { useSay } from '../i18n/index.js';
 import { focusPage } from '../lib/focus.js';
-import { useAwaitsAddress, useCan } from '../stores/connection.js';
+import { useAllOffers, useAwaitsAddress } from '../stores/connection.js';
 import { documentLabel, useDocument } from '../stores/document.js';
-import { useUi, VIEW_GROUPS, type View } from '../stores/ui.js';
+import { EXPLANATION, isUsable, pageGroups, tabsOf } from '../stores/navigation.js';
+import { useUi, type View } from '../stores/ui.js';
+import { NotManaged } from '../ui/NotManaged.js';
+import { TabbedPage } from '../ui/PageBar.js';
 import { NotWatching } from '../ui/parts.js';
-import { NeedsAdoption } from '../ui/Unavailable.js';
-import { VIEW_NAMES } from '../ui/views.js';
+import { MANAGE, VIEW_NAMES } from '../ui/views.js';
 import styles from './App.module.css';
 import { DocumentNotices } from './DocumentNotices.js';
 import { useParts } from './loaded-parts.js';
@@ -22,6 +23,7 @@ export function Workspace() {
   const label = useDocument(documentLabel);
   const view = useUi((state) => state.view);
   const document = useDocument((state) => state.key);
+  const name = isUsable(view, useAllOffers()) ? VIEW_NAMES[view] : MANAGE;
   const shown = useRef(view);
   useEffect(() => {
     if (shown.current !== view) focusPage();
@@ -32,68 +34,76 @@ export function Workspace() {
       <TopBar />
       <Rail />
       <DocumentNotices />
-      <main className={styles.main} aria-label={say(VIEW_NAMES[view].label)}>
+      <main className={styles.main} aria-label={say(name.label)}>
         <Page key={document} view={view} />
       </main>
     </div>
   );
 }
 
-/** The operation without which a page has nothing to show. The plan page also shows adoptions. */
-const REQUIRED: Partial<Record<View, readonly [Operation, Message]>> = {
-  plan: ['adopt', msg`Plans need an adopted cluster`],
-  export: ['export', msg`Exports need an adopted cluster`],
-};
-
 /** Pages that have something to show without the cluster. */
 const OFFLINE: ReadonlySet<View> = new Set(['overview', 'topology', 'backups', 'history', 'access']);
 
-/** Renders a page, or the step that the cluster needs for it. */
+/** Renders a view with the tabs of its page. */
 function Page({ view }: { readonly view: View }) {
   const Content = useParts((parts) => parts[view]);
-  const [operation = 'status', title] = REQUIRED[view] ?? [];
-  const available = useCan(operation);
+  const offers = useAllOffers();
   const waiting = useAwaitsAddress();
-  const Icon = VIEW_NAMES[view].icon;
-  if (title !== undefined && !available) return <NeedsAdoption icon={<Icon size={26} />} title={title} />;
-  if (waiting && !OFFLINE.has(view)) return <NotWatching />;
-  return Content && <Content />;
+  if (!isUsable(view, offers) && view !== EXPLANATION) return <NotManaged />;
+  const content = waiting && !OFFLINE.has(view) ? <NotWatching /> : Content && <Content />;
+  const tabs = tabsOf(view, offers);
+  if (tabs.length < 2) return content;
+  return (
+    <TabbedPage tabs={tabs} view={view}>
+      {content}
+    </TabbedPage>
+  );
 }
 
-/** Renders the navigation between the views of the open cluster. */
+/** Renders the navigation between the pages that the open cluster can use. One entry explains the others. */
 function Rail() {
-  const say = useSay();
   const view = useUi((state) => state.view);
+  const offers = useAllOffers();
+  const current = isUsable(view, offers) ? tabsOf(view, offers)[0] : undefined;
   const { show, openDialog } = useUi.getState();
   return (
     <nav className={styles.rail} aria-label="Raftyard">
-      {VIEW_GROUPS.map((group) => (
+      {pageGroups(offers).map((group) => (
         <div key={group[0]} className={styles.railGroup}>
-          {group.map((name) => {
-            const { label, icon: Icon } = VIEW_NAMES[name];
-            return (
-              <button
-                key={name}
-                type="button"
-                className={styles.railItem}
-                aria-current={view === name ? 'page' : undefined}
-                onClick={() => show(name)}
-              >
-                <Icon size={19} strokeWidth={1.75} aria-hidden />
-                {say(label)}
-              </button>
-            );
-          })}
+          {group.map((name) => (
+            <RailItem key={name} {...VIEW_NAMES[name]} current={current === name} run={() => show(name)} />
+          ))}
         </div>
       ))}
-      <button
-        type="button"
-        className={`${styles.railItem} ${styles.railEnd}`}
-        onClick={() => openDialog({ kind: 'settings' })}
-      >
-        <Settings size={19} strokeWidth={1.75} aria-hidden />
-        {say(msg`Settings`)}
-      </button>
+      {!isUsable(EXPLANATION, offers) && (
+        <div className={styles.railGroup}>
+          <RailItem {...MANAGE} current={current === undefined} run={() => show(EXPLANATION)} />
+        </div>
+      )}
+      <RailItem label={msg`Settings`} icon={Settings} atEnd run={() => openDialog({ kind: 'settings' })} />
     </nav>
+  );
+}
+
+interface RailItemProps {
+  readonly label: Message;
+  readonly icon: LucideIcon;
+  readonly current?: boolean;
+  readonly atEnd?: boolean;
+  run(): void;
+}
+
+function RailItem({ label, icon: Icon, current = false, atEnd = false, run }: RailItemProps) {
+  const say = useSay();
+  return (
+    <button
+      type="button"
+      className={atEnd ? `${styles.railItem} ${styles.railEnd}` : styles.railItem}
+      aria-current={current ? 'page' : undefined}
+      onClick={run}
+    >
+      <Icon size={19} strokeWidth={1.75} aria-hidden />
+      {say(label)}
+    </button>
   );
 }

@@ -1,11 +1,11 @@
 /** Command registry shared by the menu, the shortcuts and the buttons. */
-import type { Operation } from '../../shared/availability.js';
 import type { MenuCommand, PlanOptionsInput, PlanView } from '../../shared/ipc/index.js';
 import { onLanguageChange, sayNow } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
 import { can, offers } from '../stores/connection.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { hasKeyDrafts } from '../stores/key-drafts.js';
+import { EXPLANATION } from '../stores/navigation.js';
 import { canRunHere, isDestructive, useRun } from '../stores/run.js';
 import { useUi, VIEWS } from '../stores/ui.js';
 import { closeDocument, openFile, saveFile, showRequested } from './files.js';
@@ -76,15 +76,11 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
   'close-document': () => closeDocument(),
   undo: () => stepDocument('undo'),
   redo: () => stepDocument('redo'),
-  'check-hosts': () => {
-    ui().show('plan');
-    void useRun.getState().check();
-  },
   plan: () => showPlan(),
   apply: () => {
     if (planForShortcut() !== null) void runDisplayedPlan();
   },
-  destroy: () => ui().openDialog({ kind: 'destroy' }),
+  destroy: () => (can('destroy') ? ui().openDialog({ kind: 'destroy' }) : ui().show(EXPLANATION)),
   export: () => ui().show('export'),
   upgrade: () => chooseUpgrade(),
   'back-up': () => backUp(),
@@ -111,14 +107,10 @@ const WITHOUT_DOCUMENT: ReadonlySet<MenuCommand> = new Set<MenuCommand>([
   'about',
 ]);
 
-/** If the cluster cannot run its operation, a command leads to the page that says how to get it. */
-const OPERATIONS: Partial<Record<MenuCommand, Operation>> = { 'check-hosts': 'adopt', destroy: 'destroy' };
-
 /** Runs a command; does nothing if the command is not available now. */
 export function runCommand(command: MenuCommand): void {
   if (!WITHOUT_DOCUMENT.has(command) && !hasDocument()) return;
-  if (!can(OPERATIONS[command] ?? 'status')) ui().show('plan');
-  else (registered.get(command) ?? builtIn[command])?.();
+  (registered.get(command) ?? builtIn[command])?.();
 }
 
 export function listenToMenu(): void {

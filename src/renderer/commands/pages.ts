@@ -72,6 +72,12 @@ export function showLog(node?: string): void {
   open('logs');
 }
 
+/** Repeats the host checks of a plan with new logins, and shows the results. */
+export function checkHosts(): void {
+  open('plan');
+  void useRun.getState().check();
+}
+
 /** Opens the plan page, and plans the restart of a node. */
 export function planNodeRestart(node: string, anyway = false): void {
   useUi.getState().show('plan');

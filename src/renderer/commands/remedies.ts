@@ -11,11 +11,10 @@ import { useLive } from '../stores/live.js';
 import { drawnDraft } from '../stores/members.js';
 import { useRun } from '../stores/run.js';
 import { type Selected, useUi } from '../stores/ui.js';
-import { runCommand } from './commands.js';
 import { HINT_BUTTONS, type HintButton } from './hint-actions.js';
 import { operateNode, setMaintenance } from './nodes.js';
 import { notify, notifyError } from './notify.js';
-import { backUp, openService, showLog } from './pages.js';
+import { backUp, checkHosts, openService, showLog } from './pages.js';
 import { watch } from './watch.js';
 
 const STARTS_AT_ONCE = 8;
@@ -125,7 +124,7 @@ export function buttonOf(remedy: Remedy): HintButton | null {
     case 'back-up':
       return { label: msg`Back up…`, run: backUp };
     case 'check-hosts':
-      return { label: msg`Check hosts`, run: () => runCommand('check-hosts') };
+      return { label: msg`Check hosts`, run: checkHosts };
     case 'reconnect':
       return { label: msg`Reconnect`, run: watch };
     // A new watch prompts for the passphrase again.

@@ -1,8 +1,10 @@
 /** Undo and redo of the document. They act only where their effect is visible, and say what they did. */
 import { type Message, msg } from '../../shared/text/index.js';
 import { editText } from '../lib/edit-text.js';
+import { offers } from '../stores/connection.js';
 import { type DocumentState, fileName, type UndoStep, useDocument } from '../stores/document.js';
 import { checkFile } from '../stores/file.js';
+import { isUsable } from '../stores/navigation.js';
 import { useUi } from '../stores/ui.js';
 import { notifyError, notifyLatest } from './notify.js';
 
@@ -21,9 +23,8 @@ function nextStep(direction: Direction): UndoStep | undefined {
   const { past, future } = useDocument.getState();
   const { view } = useUi.getState();
   const step = direction === 'undo' ? past.at(-1) : future[0];
-  return view === 'topology' || view === 'plan' || (view !== 'kv' && step?.origin === view)
-    ? step
-    : undefined;
+  const showsAll = view === 'topology' || (view === 'plan' && isUsable(view, offers()));
+  return showsAll || (view !== 'kv' && step?.origin === view) ? step : undefined;
 }
 
 /** Returns whether the visible page offers the command. Key/value has its own history. */

@@ -1,5 +1,6 @@
 /** How much of the open cluster Raftyard can reach and change. */
 
+import { useShallow } from 'zustand/react/shallow';
 import { canRun, type Need, type Offers, type Operation, offersOf } from '../../shared/availability.js';
 import type { AddressFeature, ClusterIdentity, Unavailable } from '../../shared/live/types.js';
 import { oncePer } from '../../shared/memo.js';
@@ -23,6 +24,8 @@ export const can = (operation: Operation): boolean => canRun(operation, offers()
 
 export const useCan = (operation: Operation): boolean =>
   useDocument(({ shown }) => canRun(operation, offersIn(shown)));
+
+export const useAllOffers = (): Offers => useDocument(useShallow(({ shown }) => offersIn(shown)));
 
 export const useOffers = (need: Need): boolean => useDocument(({ shown }) => offersIn(shown)[need]);
 

@@ -3,11 +3,11 @@
 import { create } from 'zustand';
 import type { ExportFormat } from '../../shared/export/types.js';
 
-/** The pages of a cluster, in the groups of the navigation: the cluster, its data, diagnosis, export. */
+/** The views of a cluster, in the groups of the navigation: the cluster, its data, diagnosis, export. Some share a page (navigation.ts). */
 export const VIEW_GROUPS = [
-  ['overview', 'topology', 'plan'],
+  ['overview', 'topology', 'plan', 'history'],
   ['services', 'kv', 'access', 'backups'],
-  ['metrics', 'logs', 'history', 'consul-ui'],
+  ['metrics', 'logs', 'consul-ui'],
   ['export'],
 ] as const;
 export const VIEWS = VIEW_GROUPS.flat();

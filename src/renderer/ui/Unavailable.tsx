@@ -4,7 +4,7 @@ import { LockKeyhole } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { AddressFeature, Unavailable } from '../../shared/live/types.js';
 import { type Message, msg } from '../../shared/text/index.js';
-import { askAdoption, importOverSsh } from '../commands/connection.js';
+import { importOverSsh } from '../commands/connection.js';
 import { useSay } from '../i18n/index.js';
 import { useCan, useUnavailable } from '../stores/connection.js';
 import { EditConnection, EmptyState } from './parts.js';
@@ -62,7 +62,7 @@ interface NeedsAdoptionProps {
   readonly children?: ReactNode;
 }
 
-/** Takes the place of a page that only a managed cluster has, and offers the next step towards it. */
+/** Takes the place of content that only a managed cluster has, and names the next step. The Adopt button is the top bar's. */
 export function NeedsAdoption({ icon, title, children }: NeedsAdoptionProps) {
   const say = useSay();
   const adoptable = useCan('adopt');
@@ -72,13 +72,15 @@ export function NeedsAdoption({ icon, title, children }: NeedsAdoptionProps) {
       title={say(title)}
       text={say(
         adoptable
-          ? msg`Raftyard watches and backs up the imported agents, but does not change them until you adopt them.`
+          ? msg`Raftyard watches and backs up the imported agents, but does not change them until you choose Adopt in the top bar.`
           : msg`This cluster is connected by address, so Raftyard cannot reach its hosts. Import it over SSH, then adopt it.`,
       )}
     >
-      <Button onClick={adoptable ? askAdoption : importOverSsh} data-testid="needs-adoption">
-        {say(adoptable ? msg`Adopt…` : msg`Import over SSH…`)}
-      </Button>
+      {!adoptable && (
+        <Button onClick={importOverSsh} data-testid="import-over-ssh">
+          {say(msg`Import over SSH…`)}
+        </Button>
+      )}
       {children}
     </EmptyState>
   );

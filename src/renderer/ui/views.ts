@@ -13,6 +13,7 @@ import {
   PanelsTopLeft,
   ScrollText,
   Share2,
+  Wrench,
 } from 'lucide-react';
 import { type Message, msg } from '../../shared/text/index.js';
 import type { View } from '../stores/ui.js';
@@ -31,3 +32,6 @@ export const VIEW_NAMES: Readonly<Record<View, { readonly label: Message; readon
   'consul-ui': { label: msg`Consul UI`, icon: PanelsTopLeft },
   export: { label: msg`Export`, icon: FileUp },
 };
+
+/** The entry that stands for the pages that a cluster cannot use. */
+export const MANAGE = { label: msg`Manage`, icon: Wrench };

@@ -303,7 +303,6 @@ export const MENU_COMMANDS = [
   'zoom-out',
   'zoom-fit',
   'auto-layout',
-  'check-hosts',
   'plan',
   'apply',
   'upgrade',

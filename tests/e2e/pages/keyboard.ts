@@ -1,6 +1,6 @@
 import type { Locator } from 'playwright';
 import { expect } from 'vitest';
-import { MainPage, type ViewName } from './main.js';
+import { MainPage, PAGE_OF, type ViewName } from './main.js';
 import { Screen } from './screen.js';
 
 const MAX_STOPS = 200;
@@ -54,9 +54,13 @@ export class Keyboard extends Screen {
 
   /** Opens a page from the navigation, which gives it the focus. */
   async show(view: ViewName): Promise<void> {
-    const rail = this.page.getByRole('navigation', { name: 'Raftyard' });
-    await this.activate(rail.getByRole('button', { name: view }), 'Shift+Tab');
-    await this.isIn(new MainPage(this).view(view));
+    const main = new MainPage(this);
+    await this.activate(main.entry(view), 'Shift+Tab');
+    if (view in PAGE_OF) {
+      await this.tabTo(this.page.getByTestId('page-tabs').getByRole('radio', { checked: true }));
+      await this.page.keyboard.press('ArrowRight');
+    }
+    await this.isIn(main.view(view));
   }
 
   /** Waits until a dialog has taken the focus, and closes it with Escape. */

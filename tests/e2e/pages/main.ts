@@ -1,7 +1,8 @@
 import type { Locator } from 'playwright';
 import { Screen } from './screen.js';
 
-export const VIEW_NAMES = [
+/** The pages in the navigation of a managed cluster. */
+export const PAGE_NAMES = [
   'Overview',
   'Topology',
   'Plan',
@@ -10,12 +11,13 @@ export const VIEW_NAMES = [
   'Access',
   'Backups',
   'Metrics',
-  'Logs',
-  'History',
   'Consul UI',
   'Export',
 ] as const;
-export type ViewName = (typeof VIEW_NAMES)[number];
+export type ViewName = (typeof PAGE_NAMES)[number] | 'History' | 'Logs' | 'Manage';
+
+/** The page of each view that is a tab. Without a plan, History is a page of its own. */
+export const PAGE_OF: Partial<Record<ViewName, RegExp>> = { History: /^(Plan|History)$/, Logs: /^Metrics$/ };
 
 /** The frame around every view of a document: navigation rail and top bar. */
 export class MainPage extends Screen {
@@ -28,8 +30,20 @@ export class MainPage extends Screen {
     await this.health.filter({ hasText: 'Healthy', hasNotText: 'over SSH' }).waitFor({ timeout });
   }
 
+  /** The entries of the navigation. */
+  get pages(): Locator {
+    return this.page.getByRole('navigation', { name: 'Raftyard' }).getByRole('button');
+  }
+
+  /** The entry of the navigation that leads to a view. */
+  entry(view: ViewName): Locator {
+    return this.pages.filter({ hasText: PAGE_OF[view] ?? view });
+  }
+
   async show(view: ViewName): Promise<void> {
-    await this.page.getByRole('navigation', { name: 'Raftyard' }).getByRole('button', { name: view }).click();
+    await this.entry(view).click();
+    if (view in PAGE_OF && (await this.entry(view).textContent()) !== view)
+      await this.page.getByTestId('page-tabs').getByText(view).click();
     await this.view(view).locator('> *').first().waitFor();
   }
 

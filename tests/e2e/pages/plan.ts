@@ -32,9 +32,20 @@ export class PlanPage extends Screen {
     return this.page.getByTestId(`issue-${code}`);
   }
 
+  /** Begins to plan, which checks the hosts first. */
+  async begin(): Promise<void> {
+    await new MainPage(this).button(/^Plan/).click();
+  }
+
+  /** Repeats the host checks of the last plan, with new logins. */
+  async checkAgain(): Promise<void> {
+    await new MainPage(this).show('Plan');
+    await this.page.getByTestId('check-again').click();
+  }
+
   /** Plans, and waits for the new plan to replace the previous one on the screen. */
   async make(): Promise<void> {
-    await new MainPage(this).button(/^Plan/).click();
+    await this.begin();
     await this.page.getByTestId('looking').waitFor({ state: 'detached', timeout: 60_000 });
     await this.counts.waitFor({ timeout: 60_000 });
   }

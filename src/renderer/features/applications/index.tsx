@@ -15,9 +15,9 @@ import { useRun } from '../../stores/run.js';
 import { closeDialog, type Dialog, useUi } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { InvalidDocument } from '../../ui/InvalidDocument.js';
+import { NotManaged } from '../../ui/NotManaged.js';
 import { PageBar } from '../../ui/PageBar.js';
 import { Dot, EmptyState } from '../../ui/parts.js';
-import { NeedsAdoption } from '../../ui/Unavailable.js';
 import { ApplicationDetail } from './ApplicationDetail.js';
 import { ApplicationDialog } from './ApplicationDialog.js';
 import styles from './applications.module.css';
@@ -46,16 +46,7 @@ export function AccessView() {
   if (topology !== undefined)
     return (
       <>
-        {editable ? (
-          <Access key={topology.id} topology={topology} open={open} />
-        ) : (
-          <NeedsAdoption
-            icon={<KeyRound size={26} />}
-            title={msg`Application tokens need an adopted cluster`}
-          >
-            <TokenButton />
-          </NeedsAdoption>
-        )}
+        {editable ? <Access key={topology.id} topology={topology} open={open} /> : <NotManaged />}
         {open === 'token' && <TokenDialog cluster={topology.name} onClose={closeDialog} />}
         {conflict !== undefined && <ReplaceKeysDialog conflict={conflict} onClose={closeDialog} />}
         {reclaiming && <ReclaimDialog />}

@@ -41,10 +41,11 @@ import { call } from '../../lib/ipc.js';
 import { can, offers } from '../../stores/connection.js';
 import { isDirty, useDocument } from '../../stores/document.js';
 import { hasAgents, useLive } from '../../stores/live.js';
+import { EXPLANATION, isUsable } from '../../stores/navigation.js';
 import { usePages } from '../../stores/pages.js';
 import { useRun } from '../../stores/run.js';
 import { type Dialog, type DrawerTab, useUi, VIEWS, type View } from '../../stores/ui.js';
-import { VIEW_NAMES } from '../../ui/views.js';
+import { MANAGE, VIEW_NAMES } from '../../ui/views.js';
 import { action, type Extras, obstacles, whyBusy, whyNot } from './action.js';
 import { kvActions } from './kv.js';
 import type { Entry } from './search.js';
@@ -135,10 +136,15 @@ export function clusterActions(): readonly Entry[] {
           action(msg`Import over SSH…`, importOverSsh, msg`adopt take over existing{#synonyms}`),
         ]
       : []),
-    action(msg`Plan{#verb}`, 'plan', msg`apply deploy changes drift diff renew certificates{#synonyms}`, {
-      unavailable: busy('plan'),
-      suggested: true,
-    }),
+    action(
+      msg`Plan{#verb}`,
+      'plan',
+      msg`apply deploy changes drift diff renew certificates check hosts preflight{#synonyms}`,
+      {
+        unavailable: busy('plan'),
+        suggested: true,
+      },
+    ),
     action(msg`Diagnose`, diagnose, msg`doctor troubleshoot cause repair fix no leader{#synonyms}`, daily),
     action(msg`Back up…`, 'back-up', msg`backup take create save snapshot{#synonyms}`, daily),
     action(msg`Restore…`, 'restore', msg`backup snapshot roll back rollback{#synonyms}`, daily),
@@ -156,9 +162,6 @@ export function clusterActions(): readonly Entry[] {
       msg`get create token ACL policy env{#synonyms}`,
       { ...daily, unavailable: whyNot('apply') ?? unusable },
     ),
-    action(msg`Check hosts`, 'check-hosts', msg`preflight test SSH connection doctor{#synonyms}`, {
-      unavailable: busy('adopt'),
-    }),
     action(msg`Adopt…`, askAdoption, msg`manage convert systemd imported{#synonyms}`, {
       unavailable: busy('adopt'),
       suggested: can('adopt') && !can('plan'),
@@ -311,12 +314,22 @@ const PAGE_SYNONYMS: Readonly<Record<View, Message>> = {
   export: msg`scripts Ansible Compose picture PNG SVG{#synonyms}`,
 };
 
-export const pageEntries = (): readonly Entry[] =>
-  VIEWS.map((view) => ({
-    group: 'page',
-    icon: VIEW_NAMES[view].icon,
-    title: VIEW_NAMES[view].label,
-    synonyms: PAGE_SYNONYMS[view],
-    suggested: true,
-    run: () => useUi.getState().show(view),
-  }));
+const pageEntry = (
+  view: View,
+  { icon, label } = VIEW_NAMES[view],
+  synonyms = PAGE_SYNONYMS[view],
+): Entry => ({
+  group: 'page',
+  icon,
+  title: label,
+  synonyms,
+  suggested: true,
+  run: () => useUi.getState().show(view),
+});
+
+/** Returns the views that the cluster can use. The names of the others find their explanation. */
+export function pageEntries(): readonly Entry[] {
+  const usable = VIEWS.filter((view) => isUsable(view, offers())).map((view) => pageEntry(view));
+  if (isUsable(EXPLANATION, offers())) return usable;
+  return [...usable, pageEntry(EXPLANATION, MANAGE, msg`plan access export{#synonyms}`)];
+}

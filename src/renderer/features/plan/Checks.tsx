@@ -4,7 +4,7 @@ import { useMemo, useState } from 'react';
 import { type Remedy, suggestedBy } from '../../../shared/live/index.js';
 import type { CheckName, CheckSeverity, HostCheck } from '../../../shared/plan/checks/index.js';
 import { checksByHosts } from '../../../shared/plan/index.js';
-import { causeOf, english, groupSimilar, msg } from '../../../shared/text/index.js';
+import { causeOf, english, groupSimilar, type HintAction, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { fieldOfCheck } from '../../stores/host-problems.js';
 import { ActionButton } from '../../ui/buttons.js';
@@ -44,6 +44,9 @@ export function Checks({ checks, planned }: ChecksProps) {
       causeOf,
     );
   }, [checks]);
+  // The plan's conflict has the Adopt button.
+  const isOffered = ({ action }: { readonly action: HintAction }): boolean =>
+    !planned || action !== 'adoption';
   return (
     <div className={styles.checks}>
       <table className={styles.matrix} data-testid="checks">
@@ -112,7 +115,7 @@ export function Checks({ checks, planned }: ChecksProps) {
                   </p>
                   {check.hint !== undefined && <p className="muted">{withCode(say(check.hint))}</p>}
                   <SimilarFindings others={others} />
-                  <RemedyButtons remedies={[...suggestedBy(check), ...editOf(check)]} />
+                  <RemedyButtons remedies={[...suggestedBy(check).filter(isOffered), ...editOf(check)]} />
                 </div>
               </li>
             );

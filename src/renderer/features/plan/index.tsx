@@ -6,6 +6,7 @@ import { blockingIssues, isConverged, nothingPlanned, outlineOf } from '../../..
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
+import { checkHosts } from '../../commands/pages.js';
 import { useUpgrade } from '../../commands/upgrade.js';
 import { useSay } from '../../i18n/index.js';
 import { useAdoptable } from '../../stores/adoption.js';
@@ -29,7 +30,7 @@ import { RunError, Summary } from './Summary.js';
 import { UpgradeSection } from './Upgrade.js';
 import { isPlainApply } from './without-hosts.js';
 
-/** Check hosts → plan → apply on one page; earlier results stay visible during the next phase. */
+/** Shows the plan with its host checks, and its run; earlier results stay visible during the next phase. */
 export function PlanPage() {
   const say = useSay();
   const run = useRun();
@@ -114,6 +115,13 @@ export function PlanPage() {
         <section aria-label={say(msg`Host checks`)}>
           <div className={styles.checksHead}>
             <h2 className={styles.heading}>{say(msg`Host checks`)}</h2>
+            <ActionButton
+              label={msg`Check again`}
+              size="compact-sm"
+              disabled={!valid || phase !== 'idle'}
+              onClick={checkHosts}
+              data-testid="check-again"
+            />
             {view === null && phase === 'idle' && <OpenPlanButton />}
           </div>
           <Checks checks={checks} planned={view !== null && summary === null} />
@@ -199,10 +207,9 @@ function Nothing() {
       icon={<ListChecks size={26} />}
       title={say(msg`No plan yet`)}
       text={say(
-        msg`Checking reads the state of every host and changes nothing. A plan shows each step, its changes and its exact command before anything runs.`,
+        msg`Planning checks every host and changes nothing. A plan shows each step, its changes and its exact command before anything runs.`,
       )}
     >
-      <ActionButton label={msg`Check hosts`} onClick={() => runCommand('check-hosts')} />
       <Button onClick={() => runCommand('plan')}>{say(msg`Plan{#verb}`)}</Button>
       <OpenPlanButton />
       <Limit />

@@ -204,7 +204,6 @@ const SHORTCUTS = [
   [msg`Fit to window`, 'Mod+0'],
   [msg`Rename`, 'F2'],
   [msg`Open a node’s menu`, 'Shift+F10'],
-  [msg`Check hosts`, 'Mod+Shift+K'],
   [msg`Plan{#verb}`, 'Mod+Shift+P'],
   [msg`Apply the plan`, 'Mod+Enter'],
   [msg`Export`, 'Mod+E'],

@@ -64,6 +64,8 @@ const QUERIES = {
   'Switch cluster…': ['switch', '切换集群'],
   'Destroy…': ['destroy', 'delete cluster', '删除集群'],
   History: ['Run history', 'show history', '审计', '查看历史'],
+  Plan: ['check hosts', 'preflight', '检查主机'],
+  Logs: ['logs'],
   Overview: ['overview'],
   Firewall: ['firewall'],
   node2: ['node2'],

@@ -2,7 +2,7 @@
 import { endpointText } from '../../../../shared/live/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { UnmanagedAgent } from '../../../../shared/topology/unmanaged.js';
-import { askAdoption, importOverSsh } from '../../../commands/connection.js';
+import { importOverSsh } from '../../../commands/connection.js';
 import type { NodeName } from '../../../commands/nodes.js';
 import { openService } from '../../../commands/pages.js';
 import { useSay } from '../../../i18n/index.js';
@@ -112,7 +112,6 @@ export function Unmanaged({
       <p className={styles.note}>
         {say(forms[form])} {say(msg`Changes to these settings have no effect until you adopt it.`)}
       </p>
-      <ActionButton label={msg`Adopt…`} size="xs" onClick={askAdoption} />
     </section>
   );
 }
