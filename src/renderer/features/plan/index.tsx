@@ -118,6 +118,7 @@ export function PlanPage() {
             <ActionButton
               label={msg`Check again`}
               size="compact-sm"
+              loading={phase === 'checking'}
               disabled={!valid || phase !== 'idle'}
               onClick={checkHosts}
               data-testid="check-again"
