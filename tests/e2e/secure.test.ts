@@ -125,6 +125,20 @@ describe('a cluster that is secured by one switch', () => {
     await page.getByText(/Changes allowed until/).waitFor();
     expect((await consulUi.ask('PUT', '/v1/kv/from-the-page')).status).toBe(200);
     expect((await consulUi.ask('GET', '/v1/acl/token/self')).status).toBe(403);
+    // A login reads ACLs, but cannot delete Raftyard's.
+    const kept = Object.entries(await (await Vault.open(join(home, 'vault.json'), PASSPHRASE)).read(''));
+    const login = kept.find(([name]) => name.endsWith('/acl-management'))?.[1];
+    const list = async (what: string): Promise<{ ID?: string; AccessorID?: string; Description: string }[]> =>
+      JSON.parse((await consulUi.ask('GET', `/v1/acl/${what}`, login)).text);
+    const token = (await list('tokens')).find(({ Description }) => Description.includes('agent node1'));
+    const policy = (await list('policies')).find(({ Description }) => Description.includes('DNS'));
+    for (const [path, why] of [
+      [`token/${token?.AccessorID}`, 'manages this token'],
+      [`policy/${policy?.ID}`, 'depend on this policy'],
+    ] as const) {
+      expect((await consulUi.ask('DELETE', `/v1/acl/${path}`, login)).status).toBe(403);
+      await page.getByTestId('consul-ui-refusal').getByText(why).waitFor();
+    }
     await page.getByTestId('consul-ui-changes').click();
     await page.getByTestId('consul-ui-changes').filter({ hasText: 'Allow changes' }).waitFor();
     expect((await consulUi.ask('PUT', '/v1/kv/from-the-page')).status).toBe(403);

@@ -29,15 +29,23 @@ export class ConsulUiPage {
     });
   }
 
-  /** A request of Consul's page to its own agent. */
-  async ask(method: 'GET' | 'PUT', path: string): Promise<{ status: number; text: string }> {
+  /** A request of Consul's page to its own agent. @param token as after a login */
+  async ask(
+    method: 'GET' | 'PUT' | 'DELETE',
+    path: string,
+    token = '',
+  ): Promise<{ status: number; text: string }> {
     const view = await this.view();
     return await view.evaluate(
-      async ([how, where]) => {
-        const answer = await fetch(where ?? '', how === 'PUT' ? { method: how, body: 'x' } : {});
+      async ({ how, where, secret }) => {
+        const answer = await fetch(where, {
+          method: how,
+          headers: { 'X-Consul-Token': secret },
+          body: how === 'PUT' ? 'x' : null,
+        });
         return { status: answer.status, text: await answer.text() };
       },
-      [method, path],
+      { how: method, where: path, secret: token },
     );
   }
 }
