@@ -2,8 +2,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect } from 'vitest';
 import { readModel, addHosts as withHosts } from '../../src/shared/topology/index.js';
+import { more } from '../integration/steps.js';
 import type { RunningApp } from './app.js';
 import { appOn, type DocumentFile } from './fixture.js';
+import { Keyboard } from './pages/keyboard.js';
 
 const EXAMPLE = new URL('../../assets/examples/three-servers.raftyard', import.meta.url);
 const it = appOn(() => ({ text: readFileSync(EXAMPLE, 'utf8') }), 'test');
@@ -108,6 +110,39 @@ describe('hosts and the bootstrap flag', () => {
     await page.getByRole('group', { name: /^node2,/ }).press('Space');
     await page.getByTestId('palette-bootstrap').press('Enter');
     expect(placed(await saved(app, file))).toEqual([...SERVERS, 'docker05 client']);
+  });
+
+  it.runIf(more.MORE)('are reached by Tab, from a new host to its flag', async ({ app, file, page }) => {
+    const keys = new Keyboard(app);
+    const part = (id: string) => page.getByTestId(id);
+    const select = async (name: RegExp): Promise<void> => {
+      await keys.tabTo(page.getByRole('group', { name }));
+      await page.keyboard.press('Space');
+    };
+    await keys.activate(part('palette-datacenter'));
+    await keys.activate(part('add-host'));
+    await keys.isIn(page.getByRole('dialog'));
+    await keys.type(part('paste-hosts'), 'root@192.0.2.14\nroot@192.0.2.15');
+    await keys.activate(part('add-hosts-submit'));
+    await keys.isOn(part('add-host'));
+    const free = page.getByRole('button', { name: /, unassigned$/ }).first();
+    await keys.activate(free, 'Shift+Tab');
+    await select(/^Datacenter dc1/i);
+    await keys.activate(free, 'Shift+Tab');
+    await select(/^node5,/);
+    await keys.activate(part('palette-bootstrap'), 'Shift+Tab');
+    await part('flag-node5').waitFor();
+    const draft = await saved(app, file);
+    expect(names(draft)).toEqual([
+      ['dc1', ['node1', 'node2', 'node3', 'node5']],
+      ['dc2', ['node4']],
+    ]);
+    expect(draft.datacenters[0]?.nodes.map(({ bootstrap }) => bootstrap)).toEqual([
+      false,
+      false,
+      false,
+      true,
+    ]);
   });
 });
 
