@@ -46,6 +46,7 @@ it('puts a service without a healthy instance first, and opens an instance by ke
   await main.view('Overview').getByTestId('connect').click();
   const first = part('problems').getByRole('listitem').first();
   await first.getByText('Service payments has no healthy instance').waitFor(SOON);
+  await part('overview-health').getByText('Cluster healthy · 1 service down').waitFor(SOON);
   await first.getByRole('button', { name: 'Show payments' }).click();
   await part('service-details').getByText('database refused', { exact: true }).waitFor();
   await part('service-cart').getByText('3 of 4').waitFor(SOON);

@@ -20,7 +20,7 @@ export interface Health {
 
 /**
  * Returns the cluster's most severe state; it is healthy only if *Problems* has no error. Pending changes and the health checks of
- * applications do not count.
+ * applications do not count, but services without a healthy instance are counted beside it.
  * @param time formats a time
  */
 export function healthOf(
@@ -80,6 +80,15 @@ export function healthOf(
   if (errors > 0)
     return { tone: 'warn', text: say(plural(errors, msg`1 error`, msg`${errors} errors`)), asOf };
   if (liveState.problems.some(({ code }) => code === 'access-limited')) return unknown;
+  const down = problems.filter(({ serviceDown }) => serviceDown).length;
+  if (down > 0) {
+    const text = plural(
+      down,
+      msg`Cluster healthy · 1 service down`,
+      msg`Cluster healthy · ${down} services down`,
+    );
+    return { tone: 'warn', text: say(text), asOf };
+  }
   const hosts = liveState.problems.flatMap(({ code, host = '' }) =>
     code === 'host-unreachable' ? [host] : [],
   );

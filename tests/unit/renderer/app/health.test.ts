@@ -2,8 +2,14 @@ import { beforeEach, expect, it } from 'vitest';
 import { useApplied } from '../../../../src/renderer/stores/applied.js';
 import { useDocument } from '../../../../src/renderer/stores/document.js';
 import { healthOf } from '../../../../src/renderer/ui/health.js';
-import { type LiveProblem, problem, summariseCluster } from '../../../../src/shared/live/index.js';
+import {
+  type LiveProblem,
+  type ObservedCheck,
+  problem,
+  summariseCluster,
+} from '../../../../src/shared/live/index.js';
 import { outlineOf } from '../../../../src/shared/live/outline.js';
+import { complete } from '../../../../src/shared/reading.js';
 import { english, msg } from '../../../../src/shared/text/index.js';
 import {
   emptyObservation,
@@ -37,6 +43,38 @@ it('never reports a cluster with an error as healthy', () => {
       english(msg`Healthy · leader ${'node1'}`),
     );
   expect(after(problem('returned', place, msg`back`))).toBe(english(msg`1 error`));
+});
+
+it('counts the services without a healthy instance beside a healthy cluster', () => {
+  const instances = ['cart', 'payments'].flatMap((service) =>
+    NAMES.map((node) => ({ service, id: service, node, address: '192.0.2.1', port: 80, tags: [] })),
+  );
+  const failing = (service: string, nodes: readonly string[] = NAMES, id = service): ObservedCheck[] =>
+    nodes.map((node) => ({
+      node,
+      id,
+      name: id,
+      status: 'critical',
+      output: '',
+      service,
+      serviceId: service,
+    }));
+  const after = (...checks: readonly ObservedCheck[]) => {
+    const seen = withReadings(healthy(), { checks: complete(checks), instances: complete(instances) });
+    return healthOf(
+      { liveState: liveStateOf(seen), watching: true, hostPresence: 'present' },
+      english,
+      String,
+    );
+  };
+  expect(after(...failing('cart', ['node1']))).toMatchObject({
+    tone: 'good',
+    text: 'Healthy · leader node1',
+  });
+  const one = { tone: 'warn', text: 'Cluster healthy · 1 service down' };
+  expect(after(...failing('cart'))).toMatchObject(one);
+  expect(after(...failing('cart', NAMES, '_service_maintenance:cart'))).toMatchObject(one);
+  expect(after(...failing('cart'), ...failing('payments')).text).toBe('Cluster healthy · 2 services down');
 });
 
 it('says that health is unknown over SSH if the checks or all members are hidden', () => {
