@@ -56,10 +56,18 @@ it.runIf(more.MORE)(
     await dialog.getByText('this passphrase protected the exposed secrets').waitFor();
     await next.click();
     await questions.passphrase(NEW, { isNew: true });
-    await page
-      .getByText('Revoke the privileged tokens, and those that you chose')
-      .first()
-      .waitFor({ timeout: 60_000 });
+    const revocation = page.getByText('Revoke the privileged tokens, and those that you chose').first();
+    await revocation.waitFor({ timeout: 60_000 });
+
+    // Leaving discards the plan, but the replacement has begun.
+    await main.show('Overview');
+    const unfinished = page.getByTestId('overview-replacement');
+    await unfinished.getByText('exposed secrets may still work').waitFor({ timeout: 60_000 });
+    await unfinished.getByRole('button', { name: 'Replace all secrets…' }).click();
+    await dialog.getByLabel(/back door/).check({ timeout: 60_000 });
+    await dialog.getByLabel('I have removed them').check();
+    await next.click();
+    await revocation.waitFor({ timeout: 60_000 });
     expect(await plan.apply()).toBe('done');
 
     expect(await page.getByTestId('summary').textContent()).toMatch(
@@ -74,8 +82,10 @@ it.runIf(more.MORE)(
       false,
       true,
     ]);
-    await main.show('Topology');
+    await main.show('Overview');
     await main.healthy();
+    await page.getByTestId('tile-kit').waitFor();
+    await unfinished.waitFor({ state: 'detached' });
   },
   600_000,
 );

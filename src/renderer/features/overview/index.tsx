@@ -24,6 +24,7 @@ import { NextSteps, useNextSteps } from './NextSteps.js';
 import { offeredBy } from './offered.js';
 import styles from './overview.module.css';
 import { Adoption, Limits } from './Reach.js';
+import { Replacement } from './Replacement.js';
 import { Tiles } from './Tiles.js';
 import { useTopics } from './topics.js';
 
@@ -66,6 +67,7 @@ function Running({ state, current }: { readonly state: Outline; readonly current
           <Picture state={state} current={current} />
         </div>
         <Problems urgent={urgent} />
+        {managed && current && <Replacement />}
         {current && <NotChecked />}
         <Adoption />
         <NextSteps steps={steps} offered={remedies} />
