@@ -1,7 +1,6 @@
 import { clusterPresence, hasMembers } from '../../shared/live/index.js';
-import { downServices } from '../../shared/live/service-health.js';
-import { msg, plural } from '../../shared/text/index.js';
-import { type Say, useSay, useTime } from '../i18n/index.js';
+import { msg } from '../../shared/text/index.js';
+import { useSay, useTime } from '../i18n/index.js';
 import { documentLabel, documentName, isDirty, useDocument } from '../stores/document.js';
 import { useKeyDrafts } from '../stores/key-drafts.js';
 import { useLive } from '../stores/live.js';
@@ -27,10 +26,13 @@ export function DescribeCluster() {
     ({ summary, error }) => error !== null || (summary !== null && summary.result !== 'done'),
   );
   // A run can fail while another tab is shown, and leave the cluster healthy.
-  const { tone, text }: Health =
-    failed && isOnPlan && health.tone !== 'bad'
-      ? { tone: 'warn', text: say(msg`Plan not completed`) }
-      : health;
+  const {
+    tone,
+    text,
+    short = text,
+  }: Health = failed && isOnPlan && health.tone !== 'bad'
+    ? { tone: 'warn', text: say(msg`Plan not completed`) }
+    : health;
   return (
     <DescribeTab
       kind="cluster"
@@ -38,7 +40,7 @@ export function DescribeCluster() {
       path={path ?? undefined}
       name={name.slice(0, MAX_TEXT)}
       label={label?.slice(0, MAX_TEXT)}
-      health={{ tone, text: text.slice(0, MAX_TEXT) }}
+      health={{ tone, text: short.slice(0, MAX_TEXT) }}
       unsaved={dirty || hasDrafts}
     />
   );
@@ -54,18 +56,12 @@ function useTabHealth(): Health {
   const { background } = live;
   if (applying) return shown.tone === 'accent' ? shown : { tone: 'accent', text: say(msg`Applying…`) };
   if (background === 'failed') return { tone: 'muted', text: say(msg`Health unknown`) };
-  if (background === null)
-    return withDownServices(shown, downServices(live.liveState?.services ?? []).length, say);
+  if (background === null) return shown;
   const { liveState, summary } = background;
   // The low-rate watch keeps no earlier state, which the top bar would show as stale.
   if (!hasMembers(liveState) && clusterPresence({ ...live, liveState }) !== 'absent')
     return summary.unknown === true && liveState.problems.every(({ code }) => code !== 'host-unreachable')
       ? { tone: 'warn', text: say(msg`Health unknown`) }
       : { tone: 'bad', text: say(msg`no server responds`) };
-  return withDownServices(healthOf({ ...live, liveState }, say, time), summary.down?.length ?? 0, say);
+  return healthOf({ ...live, liveState }, say, time, summary.down?.length ?? 0);
 }
-
-const withDownServices = (health: Health, count: number, say: Say): Health =>
-  health.tone === 'good' && count > 0
-    ? { tone: 'warn', text: say(plural(count, msg`1 service down`, msg`${count} services down`)) }
-    : health;

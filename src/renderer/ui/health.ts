@@ -16,17 +16,21 @@ export interface Health {
   readonly text: string;
   /** When it was read; absent if that is not known, or part of the text. */
   readonly asOf?: string;
+  /** For a narrow place; absent if it is the text. */
+  readonly short?: string;
 }
 
 /**
  * Returns the cluster's most severe state; it is healthy only if *Problems* has no error. Pending changes and the health checks of
  * applications do not count, but services without a healthy instance are counted beside it.
  * @param time formats a time
+ * @param servicesDown their number, for a state that lists no services
  */
 export function healthOf(
   live: LastObservation & { readonly watching: boolean },
   say: Say,
   time: (at: string) => string,
+  servicesDown?: number,
 ): Health {
   const { liveState, watching } = live;
   // An absent cluster is a current result, not stale data.
@@ -80,14 +84,15 @@ export function healthOf(
   if (errors > 0)
     return { tone: 'warn', text: say(plural(errors, msg`1 error`, msg`${errors} errors`)), asOf };
   if (liveState.problems.some(({ code }) => code === 'access-limited')) return unknown;
-  const down = problems.filter(({ serviceDown }) => serviceDown).length;
+  const down = servicesDown ?? problems.filter(({ serviceDown }) => serviceDown).length;
   if (down > 0) {
     const text = plural(
       down,
       msg`Cluster healthy · 1 service down`,
       msg`Cluster healthy · ${down} services down`,
     );
-    return { tone: 'warn', text: say(text), asOf };
+    const short = plural(down, msg`1 service down`, msg`${down} services down`);
+    return { tone: 'warn', text: say(text), short: say(short), asOf };
   }
   const hosts = liveState.problems.flatMap(({ code, host = '' }) =>
     code === 'host-unreachable' ? [host] : [],

@@ -1,5 +1,5 @@
 import { SegmentedControl } from '@mantine/core';
-import { Container, Plus } from 'lucide-react';
+import { Plus } from 'lucide-react';
 import { clusterPresence, type Hop, type LiveState } from '../../../shared/live/index.js';
 import { msg, nameList } from '../../../shared/text/index.js';
 import { addService } from '../../commands/pages.js';
@@ -16,7 +16,6 @@ import { DatacenterBar, PathLine } from '../../ui/DatacenterBar.js';
 import { NoLeader, useLeaderless } from '../../ui/NoLeader.js';
 import { PageBar } from '../../ui/PageBar.js';
 import { ErrorNote, NotWatching, Stale } from '../../ui/parts.js';
-import { NeedsAdoption } from '../../ui/Unavailable.js';
 import { Containers } from './Containers.js';
 import { RemoveServiceDialog, Unlisted, useDefinitions } from './Definitions.js';
 import { LookupPanel } from './Lookup.js';
@@ -35,7 +34,10 @@ export function ServicesView() {
   const say = useSay();
   const live = useLive((state) => (clusterPresence(state) === 'absent' ? null : state.liveState));
   const topology = useDocument((state) => state.model.topology);
-  const tab = usePages((state) => state.servicesTab);
+  const hasContainers = useCan('containers');
+  const tab = usePages(({ servicesTab }) =>
+    servicesTab === 'containers' && !hasContainers ? 'services' : servicesTab,
+  );
   const managed = useCan('apply');
   const leaderless = useLeaderless();
   const adding = usePageDialog('add-service', ({ model }) => model.topology !== undefined) !== null;
@@ -66,7 +68,10 @@ export function ServicesView() {
             aria-label={say(msg`View`)}
             value={tab === 'nodes' ? 'services' : tab}
             onChange={(value) => usePages.setState({ servicesTab: value as typeof tab })}
-            data={TABS.map(([value, label]) => ({ value, label: say(label) }))}
+            data={TABS.filter(([value]) => value !== 'containers' || hasContainers).map(([value, label]) => ({
+              value,
+              label: say(label),
+            }))}
           />
         )}
       </PageBar>
@@ -77,11 +82,7 @@ export function ServicesView() {
       {live === null ? (
         <NotWatching />
       ) : tab === 'containers' ? (
-        can('containers') ? (
-          <Containers liveState={live} />
-        ) : (
-          <NeedsAdoption icon={<Container size={26} />} title={msg`Listing containers needs the hosts`} />
-        )
+        <Containers liveState={live} />
       ) : tab === 'look-up' ? (
         <LookupPanel liveState={live} />
       ) : (
