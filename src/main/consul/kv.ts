@@ -67,7 +67,8 @@ const entry = z
       },
     ],
   );
-const entriesAnswer = z.array(entry).min(1);
+/** Compiled, because a folder can have 100,000 keys. */
+const entriesAnswer = z.compile(z.array(entry).min(1));
 const transactionAnswer = z.object({
   Results: z.array(z.object({ KV: entry })).nullable(),
   Errors: z.array(z.object({ OpIndex: z.number(), What: text })).nullable(),

@@ -40,7 +40,7 @@ interface VirtualTableProps<Row> {
   readonly rows: readonly Row[];
   readonly columns: readonly Column<Row>[];
   rowKey(row: Row): string;
-  /** Adds a column of checkboxes. Memoize it for long tables. */
+  /** Adds a column of checkboxes. For long tables, `keysOf` and `isSelectable` should keep their identity. */
   readonly selection?: Selection<Row> | undefined;
   /** The key of the row that is open elsewhere on the page. The cursor moves there when it changes. */
   readonly currentKey?: string | undefined;
@@ -92,10 +92,11 @@ export function VirtualTable<Row>(props: VirtualTableProps<Row>) {
   const select = (some: readonly Row[], isOn: boolean) => {
     if (!selection) return;
     const keys = new Set(selection.keys);
-    for (const key of some.flatMap(keysOf)) {
-      if (isOn) keys.add(key);
-      else keys.delete(key);
-    }
+    for (const row of some)
+      for (const key of keysOf(row)) {
+        if (isOn) keys.add(key);
+        else keys.delete(key);
+      }
     selection.onChange(keys);
   };
   const fromCursor = (index: number) => rows.slice(Math.min(cursor, index), Math.max(cursor, index) + 1);
@@ -147,7 +148,10 @@ export function VirtualTable<Row>(props: VirtualTableProps<Row>) {
   const gridTemplateColumns = [...(selection ? ['36px'] : []), ...columns.map(({ width }) => width)].join(
     ' ',
   );
-  const all = stateOf(rows);
+  const all = useMemo(
+    () => stateOf(rows),
+    [rows, selection?.keys, selection?.keysOf, selection?.isSelectable],
+  );
   return (
     <table
       ref={table}

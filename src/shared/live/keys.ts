@@ -83,8 +83,13 @@ export const TRANSACTION_OPERATIONS = 64;
 /** Returns a value as text; null if it is not UTF-8 or has non-printable characters. */
 export function textOfValue(base64: string): string | null {
   try {
-    const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
-    const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+    const binary = atob(base64);
+    // ASCII needs no decoding, which is most of the time of a large review.
+    const text = /[\x80-\xff]/.test(binary)
+      ? new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(
+          Uint8Array.from(binary, (character) => character.charCodeAt(0)),
+        )
+      : binary;
     return /[^\P{Cc}\t\r\n]/u.test(text) ? null : text;
   } catch {
     return null;

@@ -3,7 +3,7 @@
 import { changeKind, type KeyChange, textOfValue } from '../../../shared/live/index.js';
 import type { KeyCounts, KeyReview } from '../../../shared/live/key-operations.js';
 import { type Message, msg, nameList } from '../../../shared/text/index.js';
-import { inSlices } from '../../lib/wait.js';
+import { inSlices, pause } from '../../lib/wait.js';
 import type { TitledPlan } from './plan.js';
 
 const MAX_BROKEN = 5;
@@ -20,9 +20,9 @@ export function countsOf(plan: TitledPlan): KeyCounts {
 
 /** Returns the warnings that a confirmation given in advance does not cover. */
 export function risksOf(plan: TitledPlan): readonly Message[] {
-  const locked = plan.transactions.flatMap(({ changes }) =>
-    changes.filter(({ before }) => before?.session !== undefined).map(({ key }) => key),
-  );
+  const locked: string[] = [];
+  for (const { changes } of plan.transactions)
+    for (const { key, before } of changes) if (before?.session !== undefined) locked.push(key);
   return [
     ...(plan.risks ?? []),
     ...(locked.length === 0
@@ -61,12 +61,15 @@ export async function reviewOf(plan: TitledPlan): Promise<KeyReview> {
   for (const turn of [0, ...Object.values(ORDER)])
     for await (const some of inSlices(plan.transactions))
       for (const one of some) changes.push(...one.changes.filter((change) => rank(change) === turn));
+  const broken = await brokenValues(changes);
+  const counts = countsOf(plan);
+  await pause(0);
   return {
     title: plan.title,
     complete: plan.gap === undefined,
-    counts: countsOf(plan),
+    counts,
     transactions: plan.transactions.length,
-    warnings: [...risksOf(plan), ...plan.warnings, ...(await brokenValues(changes)), ...sizeWarnings(plan)],
+    warnings: [...risksOf(plan), ...plan.warnings, ...broken, ...sizeWarnings(plan)],
     changes,
   };
 }

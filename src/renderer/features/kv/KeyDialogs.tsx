@@ -1,6 +1,7 @@
 /** The page's dialog: a form or a list, and then the review of what it asks for. */
 import { Modal } from '@mantine/core';
 import { type ReactNode, useEffect, useState } from 'react';
+import { oncePer } from '../../../shared/memo.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
@@ -24,6 +25,9 @@ interface KeyDialogsProps extends Omit<FormProps, 'onRequest'> {
   readonly lock: ReactNode;
   onWritten(request: KeyChangeRequest): void;
 }
+
+/** A query's key is serialized on every render, and a request can name thousands of keys. */
+const idOf = oncePer(() => crypto.randomUUID());
 
 function formOf(dialog: KeyDialog, props: FormProps): { title: Message; form?: ReactNode; narrow?: boolean } {
   const folder = props.prefix === '' ? msg`all keys` : shownName(props.prefix);
@@ -59,7 +63,7 @@ export function KeyDialogs({ dialog, lock, onWritten, ...props }: KeyDialogsProp
   const asking = useIsAsking();
   const writing = useTask('keys');
   const [request, setRequest] = useState(dialog.kind === 'review' ? dialog.request : null);
-  const plan = useRead(['kv-plan', datacenter, request], async (task) =>
+  const plan = useRead(['kv-plan', datacenter, request && idOf(request)], async (task) =>
     request === null ? false : await call('kv:plan', { task, datacenter, request }),
   );
   // The user dismissed the file dialog of an import.

@@ -78,12 +78,12 @@ export function KeyTable({ from, listing, counts, paused, current, selected, ...
   };
   const press = ({ key: path }: Row, event: KeyboardEvent): void => {
     const { key, metaKey, ctrlKey, altKey } = event;
-    const paths = selected.size > 0 ? rows.map(rowKey).filter((one) => selected.has(one)) : [path];
-    if (key === 'Delete' || (key === 'Backspace' && metaKey)) on.onAction('delete', paths);
+    const paths = () => (selected.size > 0 ? rows.map(rowKey).filter((one) => selected.has(one)) : [path]);
+    if (key === 'Delete' || (key === 'Backspace' && metaKey)) on.onAction('delete', paths());
     else if (metaKey || ctrlKey || altKey) return;
     else if (key === 'Escape' && selected.size > 0) on.onSelect(new Set());
     else if (key === 'Escape' && current !== null) on.onOpen(prefix);
-    else if (key === 'F2') on.onAction('move', paths);
+    else if (key === 'F2') on.onAction('move', paths());
     else if (key.toLowerCase() === 'e') edit(path);
     else if (key === 'ArrowRight') open(path);
     else if (key === 'ArrowLeft' && prefix !== '') open(parentOf(prefix));

@@ -72,16 +72,18 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
   const shownKey = edited || value.data !== null ? key : null;
 
   // A selection holds only rows of the list, and ends when the user opens or searches for something else.
-  const [picked, setPicked] = useState({ place, search, paths: NONE });
+  const [picked, setPicked] = useState({ place, search, rows: listing?.rows, paths: NONE });
   const picks = picked.place === place && picked.search === search && !loading ? picked.paths : NONE;
+  // The table selects only its own rows, so they need checking only against a later listing.
+  const rows = listing?.rows;
   const selected = useMemo(
     () =>
-      picks.size === 0
-        ? NONE
-        : new Set(listing?.rows.map((row) => row.key).filter((path) => picks.has(path))),
-    [listing, picks],
+      picks.size === 0 || picked.rows === rows
+        ? picks
+        : new Set(rows?.map((row) => row.key).filter((path) => picks.has(path))),
+    [rows, picks, picked.rows],
   );
-  const onSelect = (paths: ReadonlySet<string>): void => setPicked({ place, search, paths });
+  const onSelect = (paths: ReadonlySet<string>): void => setPicked({ place, search, rows, paths });
   const onOpen = (path: string): void => {
     if (isFolder(path)) setTyped('');
     const folder = search !== '' && path.startsWith(prefix) ? prefix : parentOf(path);
@@ -92,9 +94,11 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
   const onAction = (action: PathAction, paths: readonly string[]): void =>
     open(dialogFor(action, outermost(paths)));
   const single = shownKey ?? (search === '' ? prefix : '');
-  const targets = selected.size > 0 ? [...selected] : single === '' ? [] : [single];
+  const targets = selected.size > 0 || single === '' ? selected : new Set([single]);
+  const inOrder = (): string[] =>
+    selected.size > 0 ? (rows ?? []).map((row) => row.key).filter((path) => selected.has(path)) : [single];
   const act = (action: PathAction) => (): void =>
-    targets.length === 0 ? notify(msg`Select a key or folder first.`) : onAction(action, targets);
+    targets.size === 0 ? notify(msg`Select a key or folder first.`) : onAction(action, inOrder());
   useKeyUndo(datacenter, paused, open);
   usePageRequest('copy-keys', act('copy'));
   usePageRequest('move-keys', act('move'));

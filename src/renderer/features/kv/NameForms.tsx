@@ -105,7 +105,8 @@ export function Relocate({
   const [first = ''] = paths;
   const several = paths.length > 1;
   const [typed, setTyped] = useState(several ? prefix : first);
-  const pairs = destinations(paths, prefix, typed);
+  // Either all paths change or none, so the first ones stand for a selection of any size.
+  const preview = destinations(paths.slice(0, PREVIEWED), prefix, typed);
   const usable = /^\/?$/.test(typed) || isUsableName(typed.replace(/^\/|\/$/g, ''));
   return (
     <NameForm
@@ -114,19 +115,19 @@ export function Relocate({
       value={typed}
       selected={several ? undefined : [parentOf(first).length, first.replace(/\/$/, '').length]}
       problem={usable ? null : UNUSABLE}
-      ready={pairs.some(({ from, to }) => from !== to)}
+      ready={preview.some(({ from, to }) => from !== to)}
       onChange={setTyped}
-      onSubmit={() => onRequest({ kind, pairs })}
+      onSubmit={() => onRequest({ kind, pairs: destinations(paths, prefix, typed) })}
       onClose={onClose}
     >
       <ul className={styles.pairs}>
-        {pairs.slice(0, PREVIEWED).map(({ from, to }) => (
+        {preview.map(({ from, to }) => (
           <li key={from} className="mono">
             <span className="muted">{shownName(from)} →</span> {shownName(to) || '/'}
           </li>
         ))}
-        {pairs.length > PREVIEWED && (
-          <li className="muted">{say(msg`${pairs.length - PREVIEWED} more like this`)}</li>
+        {paths.length > PREVIEWED && (
+          <li className="muted">{say(msg`${paths.length - PREVIEWED} more like this`)}</li>
         )}
       </ul>
     </NameForm>

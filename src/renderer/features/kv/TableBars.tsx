@@ -59,7 +59,7 @@ const PATH_ACTIONS = [
 ] as const;
 
 /** @param paths the selection, else the open key or folder */
-export function PathActions({ paths }: { readonly paths: readonly string[] }) {
+export function PathActions({ paths }: { readonly paths: ReadonlySet<string> }) {
   const say = useSay();
   const [first] = paths;
   return (
@@ -67,7 +67,7 @@ export function PathActions({ paths }: { readonly paths: readonly string[] }) {
       {first !== undefined && (
         <>
           <strong className={styles.target}>
-            {paths.length > 1 ? say(msg`${paths.length} selected`) : shownName(first)}
+            {paths.size > 1 ? say(msg`${paths.size} selected`) : shownName(first)}
           </strong>
           {PATH_ACTIONS.map(({ action, label, Icon }) => (
             <ActionButton

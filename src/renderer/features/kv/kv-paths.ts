@@ -38,9 +38,10 @@ export function outermost(paths: readonly string[]): string[] {
  * names below `prefix`.
  */
 export function destinations(paths: readonly string[], prefix: string, typed: string): KeyPair[] {
+  const folder = asFolder(typed);
   return paths.map((from) =>
     paths.length > 1
-      ? { from, to: asFolder(typed) + from.slice(prefix.length) }
+      ? { from, to: folder + from.slice(prefix.length) }
       : likePair({ from, to: typed.replace(/^\/+/, '') }),
   );
 }
