@@ -4,9 +4,12 @@
 const SEQUENCES = /\x1b\[[0-?]*[ -/]*[@-~]|\x1b[\]PX^_][^\x07\x1b]*(?:\x07|\x1b\\)?|\x1b[ -/]*[0-~]/g;
 const CONTROLS =
   /[\x00-\x08\x0b-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069\ufeff]/g;
+const ANY_CONTROL = new RegExp(CONTROLS.source);
 
 /** Returns the text without escape sequences, control characters (except line feed and tab) and bidirectional marks. */
 export function clean(text: string): string {
+  // Every sequence begins with a control character.
+  if (!ANY_CONTROL.test(text)) return text;
   return text.replaceAll('\r\n', '\n').replace(SEQUENCES, '').replace(CONTROLS, '');
 }
 
@@ -21,14 +24,25 @@ export const maskControls = (text: string, mask = ' '): string =>
 /** Returns a value that a host reported, such as a version or a path, without control characters and limited in length. */
 export const cleanField = (text: string, limit = 120): string => maskControls(text).trim().slice(0, limit);
 
-/** Returns a copy of the value with every string in it cleaned, including keys. */
+/** Returns the value with every string in it cleaned, including keys. Plain data without control characters is not copied. */
 export function cleaned<T>(value: T): T {
-  return deep(value) as T;
+  return isClean(value) ? value : (deep(value) as T);
+}
+
+function isClean(value: unknown): boolean {
+  if (typeof value === 'string') return !ANY_CONTROL.test(value);
+  if (Array.isArray(value)) return value.every(isClean);
+  if (typeof value !== 'object' || value === null) return true;
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  for (const key in value)
+    if (ANY_CONTROL.test(key) || !isClean((value as Record<string, unknown>)[key])) return false;
+  return true;
 }
 
 function deep(value: unknown): unknown {
   if (typeof value === 'string') return clean(value);
-  if (Array.isArray(value)) return value.map(deep);
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, entry]) => [clean(key), deep(entry)]));
+  if (Array.isArray(value)) return value.map(cleaned);
+  return Object.fromEntries(
+    Object.entries(value as object).map(([key, entry]) => [clean(key), cleaned(entry)]),
+  );
 }

@@ -205,28 +205,31 @@ export const keysAnswer = z.array(text);
 /** Service name → tags of its instances. */
 export const servicesAnswer = z.record(text, list(text));
 
-export const instancesAnswer = z.array(
-  z
-    .object({
-      Node: text,
-      Address: text,
-      ServiceID: text,
-      ServiceName: text,
-      ServiceAddress: text,
-      ServicePort: number,
-      ServicePorts: portsAnswer,
-      ServiceTags: list(text),
-    })
-    .transform((s) =>
-      instanceOf(s, {
-        ID: s.ServiceID,
-        Service: s.ServiceName,
-        Address: s.ServiceAddress,
-        Port: s.ServicePort,
-        Ports: s.ServicePorts,
-        Tags: s.ServiceTags,
-      }),
-    ),
+/** Compiled, like {@link checksAnswer}. */
+export const instancesAnswer = z.compile(
+  z.array(
+    z
+      .object({
+        Node: text,
+        Address: text,
+        ServiceID: text,
+        ServiceName: text,
+        ServiceAddress: text,
+        ServicePort: number,
+        ServicePorts: portsAnswer,
+        ServiceTags: list(text),
+      })
+      .transform((s) =>
+        instanceOf(s, {
+          ID: s.ServiceID,
+          Service: s.ServiceName,
+          Address: s.ServiceAddress,
+          Port: s.ServicePort,
+          Ports: s.ServicePorts,
+          Tags: s.ServiceTags,
+        }),
+      ),
+  ),
 );
 
 const coordinate = z

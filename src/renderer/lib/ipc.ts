@@ -28,9 +28,17 @@ export async function call<C extends Channel>(channel: C, ...request: Arguments<
   return answer.value;
 }
 
+/** The bridge copies objects one property at a time, which takes several times as long as JSON. */
+const LARGE: ReadonlySet<EventName> = new Set(['live:state', 'live:patch']);
+
 /** Subscribes to an event; returns the function that unsubscribes. */
 export function listen<E extends EventName>(event: E, listener: (payload: Events[E]) => void): () => void {
-  return window.raftyard.on(event, listener);
+  if (!LARGE.has(event)) return window.raftyard.on(event, listener);
+  return window.raftyard.on(
+    event,
+    (sent) => listener(typeof sent === 'string' ? JSON.parse(sent) : sent),
+    true,
+  );
 }
 
 /** Returns a name for a task, stream or draft that is unique in this session. */

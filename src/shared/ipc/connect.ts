@@ -43,5 +43,5 @@ export const connectChannels = {
       /** Stores the typed secrets in the keyring. */
       keep: z.boolean().optional(),
     }),
-  ).answers<{ readonly text: string; readonly notes: readonly Text[] }>(),
+  ).answers<{ readonly text: string }>(),
 };

@@ -25,7 +25,14 @@ import type {
 import { isWorkingVoter } from './quorum.js';
 import { placeOf, serverAt } from './server-place.js';
 import { membersOf } from './sight.js';
-import type { LiveCheck, LiveDatacenter, LiveNode, LiveRaftServer, LiveService } from './types.js';
+import type {
+  LiveCheck,
+  LiveDatacenter,
+  LiveNode,
+  LiveRaftServer,
+  LiveService,
+  LiveServiceInstance,
+} from './types.js';
 
 const byName = (a: { readonly name: string }, b: { readonly name: string }): number =>
   a.name < b.name ? -1 : a.name > b.name ? 1 : 0;
@@ -207,30 +214,26 @@ export function servicesOf(
   registered: readonly ObservedInstance[],
   all: readonly ObservedCheck[],
 ): LiveService[] {
-  const checks = groupBy(
-    all.filter((check) => check.serviceId !== '' || check.status !== 'passing'),
-    (check) => JSON.stringify([check.node, check.serviceId]),
+  const byNode = groupBy(all, (check) => check.node);
+  const byInstance = new Map(
+    [...byNode].map(([node, checks]) => [node, groupBy(checks, (check) => check.serviceId)]),
   );
+  const toInstance = ({ node, id, address, port, ports, tags }: ObservedInstance): LiveServiceInstance => {
+    const onNode = byInstance.get(node);
+    const checks = onNode?.get(id)?.map(toCheck) ?? [];
+    const failing = onNode?.get('')?.filter(({ status }) => status !== 'passing') ?? [];
+    const maintenance = maintenanceOf(checks);
+    const instance = { node, id, address, port, tags, checks };
+    // Spreading is several times slower, and most instances have nothing to add.
+    if (ports === undefined && failing.length === 0 && maintenance === undefined) return instance;
+    return {
+      ...instance,
+      ...(ports && { ports }),
+      ...(failing.length > 0 && { failingNodeChecks: failing.map(toCheck) }),
+      ...(maintenance !== undefined && { maintenance }),
+    };
+  };
   return [...groupBy(registered, (instance) => instance.service)]
-    .map(([name, instances]) => ({
-      datacenter,
-      name,
-      instances: instances.map(({ node, id, address, port, ports, tags }) => {
-        const own = (checks.get(JSON.stringify([node, id])) ?? []).map(toCheck);
-        const failingNodeChecks = checks.get(JSON.stringify([node, '']))?.map(toCheck);
-        const maintenance = maintenanceOf(own);
-        return {
-          node,
-          id,
-          address,
-          port,
-          ...(ports === undefined ? {} : { ports }),
-          tags,
-          checks: own,
-          ...(failingNodeChecks === undefined ? {} : { failingNodeChecks }),
-          ...(maintenance === undefined ? {} : { maintenance }),
-        };
-      }),
-    }))
+    .map(([name, instances]) => ({ datacenter, name, instances: instances.map(toInstance) }))
     .sort(byName);
 }

@@ -1,7 +1,7 @@
 /** Computes the timeline events between two live states. */
 import { SERF } from './lookup.js';
 import { isMaintenanceCheck } from './maintenance.js';
-import type { LiveDatacenter, LiveEvent, LiveNode, LiveState } from './types.js';
+import type { LiveDatacenter, LiveEvent, LiveNode, LiveService, LiveState } from './types.js';
 
 type Draft = Omit<LiveEvent, 'at' | 'datacenter'>;
 
@@ -59,7 +59,7 @@ interface Check {
 }
 
 /** Returns every check by a unique key, except `serfHealth`, which repeats the member status, and maintenance checks. */
-function checksOf(liveState: LiveState, datacenter: LiveDatacenter): Map<string, Check> {
+function checksOf(services: readonly LiveService[], datacenter: LiveDatacenter): Map<string, Check> {
   const found = new Map<string, Check>();
   for (const node of datacenter.nodes)
     for (const check of node.nodeChecks)
@@ -70,7 +70,7 @@ function checksOf(liveState: LiveState, datacenter: LiveDatacenter): Map<string,
           status: check.status,
           output: check.output,
         });
-  for (const service of liveState.services) {
+  for (const service of services) {
     if (service.datacenter !== datacenter.name) continue;
     for (const { node, id, checks } of service.instances)
       for (const check of checks)
@@ -107,11 +107,11 @@ interface Paused {
 }
 
 /** Returns nodes and services in maintenance, by a unique key. */
-function pausedIn(liveState: LiveState, datacenter: LiveDatacenter): Map<string, Paused> {
+function pausedIn(services: readonly LiveService[], datacenter: LiveDatacenter): Map<string, Paused> {
   const found = new Map<string, Paused>();
   for (const { name: node, maintenance: reason } of datacenter.nodes)
     if (reason !== undefined) found.set(JSON.stringify([node]), { node, reason });
-  for (const { name: service, instances, datacenter: of } of liveState.services)
+  for (const { name: service, instances, datacenter: of } of services)
     for (const { node, id, maintenance: reason } of instances)
       if (of === datacenter.name && reason !== undefined)
         found.set(JSON.stringify([node, id]), { node, service, reason });
@@ -127,6 +127,12 @@ function maintenanceEvents(before: Map<string, Paused>, after: Map<string, Pause
       .filter(([key]) => !after.has(key))
       .map(([, { reason: _reason, ...what }]): Draft => ({ kind: 'maintenance-off', ...what })),
   ];
+}
+
+/** Returns the services that `other` does not share. An unchanged service keeps its identity from one live state to the next. */
+export function changedServices({ services }: LiveState, other: LiveState): LiveService[] {
+  const unchanged = new Set(other.services);
+  return services.filter((service) => !unchanged.has(service));
 }
 
 function datacenterEvents(
@@ -151,15 +157,17 @@ function datacenterEvents(
   drafts.push(...leaderEvent(old, now));
   if (!firstSight && old.raft !== null && now.raft !== null)
     for (const node of now.nodes) drafts.push(...voterEvent(nodes.get(node.name), node));
+  const remaining = new Set(now.nodes.map(({ name }) => name));
   for (const node of old.nodes)
-    if (node.status === 'alive' && !now.nodes.some((entry) => entry.name === node.name))
+    if (node.status === 'alive' && !remaining.has(node.name))
       drafts.push({ kind: 'node-left', node: node.name, from: node.status });
-  if (!firstSight)
-    drafts.push(
-      ...checkEvents(checksOf(before, old), checksOf(after, now), unstarted),
-      ...maintenanceEvents(pausedIn(before, old), pausedIn(after, now)),
-    );
-  return drafts;
+  if (firstSight) return drafts;
+  const [were, are] = [changedServices(before, after), changedServices(after, before)];
+  return [
+    ...drafts,
+    ...checkEvents(checksOf(were, old), checksOf(are, now), unstarted),
+    ...maintenanceEvents(pausedIn(were, old), pausedIn(are, now)),
+  ];
 }
 
 const COUNTED: ReadonlySet<string> = new Set([

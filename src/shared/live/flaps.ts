@@ -1,4 +1,5 @@
 /** History of service check state changes, kept separate from the live state to keep that small. */
+import { changedServices } from './diff.js';
 import type { CheckStatus, LiveState } from './types.js';
 
 export interface CheckChange {
@@ -26,9 +27,8 @@ export const checkKey = (datacenter: string, node: string, instance: string, che
 
 /** Leaves out the services that are the same in `other`. */
 function statesOf(liveState: LiveState, other: LiveState): Map<string, CheckStatus> {
-  const unchanged = new Set(other.services);
   const states = new Map<string, CheckStatus>();
-  for (const { datacenter, instances } of liveState.services.filter((service) => !unchanged.has(service)))
+  for (const { datacenter, instances } of changedServices(liveState, other))
     for (const { node, id, checks } of instances)
       for (const check of checks) states.set(checkKey(datacenter, node, id, check.id), check.status);
   return states;
@@ -46,6 +46,7 @@ export function rememberChanges(
   if (before === null || before.cluster !== after.cluster || before.services === after.services)
     return history;
   const old = statesOf(before, after);
+  if (old.size === 0) return history;
   const changed = [...statesOf(after, before)].flatMap(([key, to]) => {
     const from = old.get(key);
     return from === undefined || from === to ? [] : [{ key, change: { at: after.asOf, from, to } }];

@@ -142,23 +142,35 @@ export function bestReading<T>(
  * not redraw them. Returns `before` itself if nothing changed. For plain JSON data.
  */
 export function reuse<T>(before: unknown, after: T): T {
-  if (Object.is(before, after)) return after;
+  if (isEqual(before, after)) return before as T;
   if (typeof before !== 'object' || typeof after !== 'object' || before === null || after === null)
     return after;
   if (Array.isArray(after)) {
     if (!Array.isArray(before)) return after;
-    const items: unknown[] = after.map((item: unknown, index) => reuse(before[index], item));
-    const same = before.length === items.length && items.every((item, index) => item === before[index]);
-    return (same ? before : items) as T;
+    return after.map((item: unknown, index) => reuse(before[index], item)) as T;
   }
   if (Array.isArray(before)) return after;
-  const old = before as Readonly<Record<string, unknown>>;
-  const entries = Object.entries(after).map(([key, value]): [string, unknown] => [
-    key,
-    reuse(old[key], value),
-  ]);
-  const same =
-    Object.keys(old).length === entries.length &&
-    entries.every(([key, value]) => Object.hasOwn(old, key) && Object.is(old[key], value));
-  return (same ? before : Object.fromEntries(entries)) as T;
+  return Object.fromEntries(
+    Object.entries(after).map(([key, value]) => [key, reuse((before as Fields)[key], value)]),
+  ) as T;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Compares plain JSON data without copying any, because most of a large state is unchanged. */
+export function isEqual(a: unknown, b: unknown): boolean {
+  if (Object.is(a, b)) return true;
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
+  if (Array.isArray(a) || Array.isArray(b))
+    return (
+      Array.isArray(a) &&
+      Array.isArray(b) &&
+      a.length === b.length &&
+      a.every((item, index) => isEqual(item, b[index]))
+    );
+  const keys = Object.keys(a);
+  return (
+    keys.length === Object.keys(b).length &&
+    keys.every((key) => Object.hasOwn(b, key) && isEqual((a as Fields)[key], (b as Fields)[key]))
+  );
 }

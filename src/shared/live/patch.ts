@@ -39,11 +39,12 @@ export function patchOf(before: unknown, after: unknown): Patch | null {
 
 /** Applies a patch to a copy. Unchanged parts keep their identity. */
 export function patched<T>(before: T, patch: Patch): T {
-  if ('value' in patch) return patch.value as T;
   if ('at' in patch) {
     const list = before as readonly unknown[];
     return [...list.slice(0, patch.at), ...patch.insert, ...list.slice(patch.at + patch.remove)] as T;
   }
+  // JSON drops a `value` that is undefined.
+  if (!('entries' in patch)) return patch.value as T;
   const changed = Object.fromEntries(
     patch.entries.map(([key, inner]) => [key, patched((before as Entries)[key], inner)]),
   );

@@ -1,7 +1,7 @@
 import { wanRtt } from './coordinates.js';
 import { servicesOf, toDatacenter } from './datacenter.js';
 import { type Evidence, lastKnown } from './evidence.js';
-import { reuse } from './merge.js';
+import { isEqual, reuse } from './merge.js';
 import { linkBetween } from './rules/federation.js';
 import { problemsOf } from './rules/index.js';
 import { connectionOf } from './sight.js';
@@ -22,6 +22,9 @@ function wanLinks({ datacenters, wanCoordinates }: Evidence): LiveWanLink[] {
   );
 }
 
+/** What each list of services was built from. They are most of a large state, and change less often than its Raft statistics. */
+const SOURCES = new WeakMap<LiveState['services'], unknown>();
+
 /**
  * Returns the live state of the cluster. Unchanged parts are taken from `previous`, with the same identity.
  * @param now milliseconds since the epoch
@@ -36,6 +39,11 @@ export function buildLiveState(evidence: Evidence, previous: LiveState | null, n
   );
   const stale = datacenters.flatMap(({ staleSince }) => staleSince ?? []).sort();
   const connection = connectionOf(evidence);
+  const sources = evidence.datacenters.map(({ name, instances, checks }) => ({
+    name,
+    instances: lastKnown(instances) ?? [],
+    checks: lastKnown(checks) ?? [],
+  }));
   const liveState: LiveState = {
     ...(connection === undefined ? {} : { connection }),
     cluster: evidence.name,
@@ -49,12 +57,15 @@ export function buildLiveState(evidence: Evidence, previous: LiveState | null, n
     ),
     datacenters,
     wan: wanLinks(evidence),
-    services: evidence.datacenters.flatMap(({ name, instances, checks }) =>
-      servicesOf(name, lastKnown(instances) ?? [], lastKnown(checks) ?? []),
-    ),
+    services:
+      previous !== null && isEqual(SOURCES.get(previous.services), sources)
+        ? previous.services
+        : sources.flatMap(({ name, instances, checks }) => servicesOf(name, instances, checks)),
     problems: problemsOf(evidence, datacenters),
   };
-  return previous === null ? liveState : reuse(previous, liveState);
+  const built = previous === null ? liveState : reuse(previous, liveState);
+  SOURCES.set(built.services, sources);
+  return built;
 }
 
 /** Returns whether anything changed except the timestamp and the Raft statistics. */
@@ -68,6 +79,5 @@ export function hasChanged(before: LiveState | null, after: LiveState): boolean 
       nodes: datacenter.nodes.map(({ raft: _raft, ...node }) => node),
     })),
   });
-  const old = plain(before);
-  return reuse(old, plain(after)) !== old;
+  return !isEqual(plain(before), plain(after));
 }

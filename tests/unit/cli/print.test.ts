@@ -45,6 +45,13 @@ describe('clean', () => {
     const value = { 'k\x1b[2J': ['\x07', { deep: 'x\x1b' }], number: 1, none: null };
     expect(cleaned(value)).toEqual({ k: ['', { deep: 'x' }], number: 1, none: null });
   });
+
+  it('copies only the parts that need cleaning, and lets no other kind of object pass', () => {
+    const value = { plain: [{ text: 'a\nb' }], odd: 'a\r\nb' };
+    expect(cleaned(value)).toEqual({ plain: value.plain, odd: 'a\nb' });
+    expect(cleaned(value).plain).toBe(value.plain);
+    expect(cleaned([new Set(['\x1b'])])).toEqual([{}]);
+  });
 });
 
 describe('columns', () => {

@@ -45,3 +45,9 @@ it('carries only what changed in a long list, and keeps the identity of the rest
     expect(patched(before, patch).at(-1)).toBe(before.at(-1));
   }
 });
+
+it('applies a patch that was sent as JSON, which drops undefined', () => {
+  const before = { hint: 'a', kept: 1 };
+  const patch = JSON.parse(JSON.stringify(patchOf(before, { hint: undefined, kept: 1 })));
+  expect(patched(before, patch)).toEqual({ kept: 1 });
+});

@@ -9,7 +9,7 @@ import { readTopology, setField } from '../../../shared/topology/index.js';
 import { addressDocument } from '../../../shared/topology/serialise.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type AddressDocument, acceptCluster, findCluster, idsOf } from '../../cluster/access/identity.js';
-import { openCluster } from '../../cluster/access/index.js';
+import { type AccessContext, openCluster } from '../../cluster/access/index.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { topologyOf } from '../../cluster/topology-of.js';
 import type { ConsulApi } from '../../consul/client.js';
@@ -119,10 +119,36 @@ export async function reviewCluster(
   return ids !== null;
 }
 
+interface Findings {
+  /** What is unavailable. */
+  readonly notes: readonly Text[];
+  /** Present if the cluster has a fault. */
+  readonly sick?: true;
+}
+
+async function findingsOf(topology: Topology, context: AccessContext): Promise<Findings> {
+  const status = await readStatus(topology, context);
+  return {
+    ...(!status.healthy && !status.unknown && { sick: true }),
+    notes: [
+      ...status.problems.filter(({ code }) => code === 'stale'),
+      ...status.warnings.flatMap(({ code, message }) =>
+        code === 'identity-unknown' ? { message, hint: undefined } : [],
+      ),
+      ...Object.values(status.connection?.unavailable ?? {}),
+    ].map(({ message, hint }) => (hint === undefined ? message : msg`${message}. ${hint}`)),
+  };
+}
+
+interface ConnectOptions {
+  /** A document that gets this connection, instead of a new one, and the question if it leads to another cluster. */
+  readonly existing?: { readonly text: string; readonly confirm: Confirm } | undefined;
+  /** Reads the whole cluster, for a caller that does not watch it next. Otherwise there are no findings. */
+  readonly withFindings?: boolean;
+}
+
 /**
  * Tries a connection that the user gave, and stores the consent to it for the new document. Changes nothing in the cluster.
- * @param existing a document that gets this connection, instead of a new one, and the question if it leads to another cluster
- * @returns `notes`: what is unavailable; `sick`: present if the cluster has a fault
  * @throws RaftyardError usage, auth-failed, host-unreachable, consul-api, io, cancelled
  */
 export async function connectByAddress(
@@ -130,8 +156,8 @@ export async function connectByAddress(
   given: Connection,
   prompts: ConnectorPrompts,
   signal: AbortSignal,
-  existing?: { readonly text: string; readonly confirm: Confirm },
-): Promise<{ readonly text: string; readonly notes: readonly Text[]; readonly sick?: true }> {
+  { existing, withFindings = false }: ConnectOptions,
+): Promise<{ readonly text: string } & Findings> {
   const written = withAbsolutePaths(given);
   const before = existing && topologyOf(existing.text);
   const topology = topologyAt(given, before?.id);
@@ -149,10 +175,10 @@ export async function connectByAddress(
       const ids = await confirmedIds(document, api, existing?.confirm ?? (async () => false));
       if (ids === null) throw new RaftyardError('cancelled', msg`nothing was changed`);
       const connection = ids.length === 0 ? tried : { ...tried, serverIds: ids.toSorted() };
-      const status = await readStatus({ ...topology, ...document }, context);
+      const found = withFindings ? await findingsOf({ ...topology, ...document }, context) : { notes: [] };
       signal.throwIfAborted();
       return {
-        ...(!status.healthy && !status.unknown && { sick: true }),
+        ...found,
         text:
           existing === undefined
             ? addressDocument({ id: topology.id, name, connection })
@@ -160,13 +186,6 @@ export async function connectByAddress(
                 (text, [key, value]) => setField(text, ['connection', key], value),
                 setField(existing.text, ['name'], name),
               ),
-        notes: [
-          ...status.problems.filter(({ code }) => code === 'stale'),
-          ...status.warnings.flatMap(({ code, message }) =>
-            code === 'identity-unknown' ? { message, hint: undefined } : [],
-          ),
-          ...Object.values(status.connection?.unavailable ?? {}),
-        ].map(({ message, hint }) => (hint === undefined ? message : msg`${message}. ${hint}`)),
       };
     });
   } finally {

@@ -16,6 +16,7 @@ import { gapOf, type Reading } from '../../../shared/reading.js';
 const MIN_GAP_MS = 50;
 /** The first live state waits for every datacenter, but at most this long. */
 const FIRST_MS = 2000;
+const FIRST_POLL_MS = 10;
 /** Raft statistics change constantly; on their own they trigger an update only this often. */
 const METRICS_MS = 5000;
 
@@ -148,7 +149,7 @@ export class StatePublisher {
     // The user may be typing the token.
     if (seen.address !== undefined && isPending(seen.address.agent)) return;
     if (this.#waitUntil !== null && !isComplete(seen) && now < this.#waitUntil) {
-      this.#after(MIN_GAP_MS);
+      this.#after(FIRST_POLL_MS);
       return;
     }
     const forced = this.#waitUntil !== null;

@@ -8,6 +8,7 @@ import { UNSUPPORTED } from '../../cluster/observe/servers.js';
 import { toCheck } from '../../cluster/sessions/answers.js';
 import type { ConsulApi, Indexed, Wait } from '../../consul/client.js';
 import { gapFrom } from '../../consul/reading.js';
+import { pause } from '../../lib/wait.js';
 import { follow } from './blocking.js';
 
 /** Pauses grow with the lists, so that a large cluster is not downloaded back to back. */
@@ -30,7 +31,11 @@ export async function readFrom(observer: Observer, source: Source, signal: Abort
 
   const checks = follow(
     blocking((api, wait) => api.checks(wait)),
-    (reading) => set({ checks: mapReading(reading, (all) => all.map(toCheck)) }),
+    async (reading) => {
+      // Parsing thousands of checks and comparing them would together block the window.
+      await pause(0);
+      set({ checks: mapReading(reading, (all) => all.map(toCheck)) });
+    },
     {
       // A change of the token's policies does not raise the index.
       repeats: true,

@@ -1,7 +1,8 @@
 /** Renews the survey of hosts and agents for the live view. */
 import { keyOf } from '../../../shared/live/alerts.js';
+import { toDatacenter } from '../../../shared/live/datacenter.js';
 import type { Evidence } from '../../../shared/live/evidence.js';
-import { buildLiveState } from '../../../shared/live/state.js';
+import { problemsOf } from '../../../shared/live/rules/index.js';
 import type { LiveState } from '../../../shared/live/types.js';
 import { readSurvey } from '../../cluster/observe/index.js';
 import type { Observer } from '../../cluster/observe/observer.js';
@@ -16,10 +17,12 @@ const RECHECK_MS = 15_000;
 /** A survey visits every host, so a flapping node in a large cluster must not trigger them back to back. */
 export const REST_PER_HOST_MS = 500;
 
-const errorsIn = (evidence: Evidence): Set<string> =>
-  new Set(
-    buildLiveState(evidence, null, 0).problems.flatMap((one) => (one.severity === 'error' ? keyOf(one) : [])),
+function errorsIn(evidence: Evidence): Set<string> {
+  const datacenters = evidence.datacenters.map((seen) => toDatacenter(seen, evidence, undefined));
+  return new Set(
+    problemsOf(evidence, datacenters).flatMap((one) => (one.severity === 'error' ? keyOf(one) : [])),
   );
+}
 
 const agentsIn = (liveState: LiveState | null): string =>
   JSON.stringify(

@@ -38,12 +38,9 @@ export async function importAddress(app: App, options: AddressOptions): Promise<
     ...optionWords('--address', given.connection.address),
     ...optionWords('--token', options.token),
   ]);
-  const connected = await connectByAddress(
-    await app.cluster(),
-    given.connection,
-    app.prompts,
-    app.signal,
-  ).catch(adviseOn(app, advice, 'consul-api'));
+  const connected = await connectByAddress(await app.cluster(), given.connection, app.prompts, app.signal, {
+    withFindings: true,
+  }).catch(adviseOn(app, advice, 'consul-api'));
   const { text, sick } = connected;
   const notes = sick ? [...connected.notes, sickCluster(advice)] : connected.notes;
   if (out !== undefined) await writeNew(out, text, force === true);
