@@ -69,6 +69,10 @@ function options() {
 const modernImage = (hosts) =>
   hosts.range.images.filter((name) => name.startsWith('hashicorp/consul')).at(-1);
 
+/** The image of `--consul`, if there is one. */
+const givenImage = (hosts) =>
+  hosts.range.images.find((name) => /^hashicorp\/consul:(?!1\.8\.7$)/.test(name)) ?? modernImage(hosts);
+
 async function measure(hosts, method) {
   await hosts.bare();
   await method.prepare?.();
@@ -193,14 +197,14 @@ const PARTS = {
     (await import('./lib/nodes.mjs')).nodesPart(folder, rounds),
   address: async (_hostsOf, folder, rounds) =>
     (await import('./lib/address.mjs')).addressPart(folder, rounds),
+  connect: async (hostsOf, _folder, rounds) => {
+    const hosts = await hostsOf(1);
+    return (await import('./lib/connect.mjs')).connectPart(hosts, givenImage(hosts), rounds);
+  },
+  filter: async (_hostsOf, folder, rounds) => (await import('./lib/filter.mjs')).filterPart(folder, rounds),
   'address-commands': async (hostsOf, _folder, rounds) => {
     const hosts = await hostsOf(1);
-    const given = hosts.range.images.find((name) => /^hashicorp\/consul:(?!1\.8\.7$)/.test(name));
-    return (await import('./lib/address-commands.mjs')).addressCommandsPart(
-      hosts,
-      given ?? modernImage(hosts),
-      rounds,
-    );
+    return (await import('./lib/address-commands.mjs')).addressCommandsPart(hosts, givenImage(hosts), rounds);
   },
   keys: async (hostsOf, _folder, rounds, rangeTopology) =>
     (await import('./lib/keys.mjs')).keysPart(

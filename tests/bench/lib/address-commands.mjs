@@ -1,58 +1,17 @@
 /** Measures commands on a real Consul that is connected by address, beside Consul's own. */
-import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import { statSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { root, Stop } from '../../../scripts/lib/run.mjs';
-import { freePort, output } from './hosts.mjs';
+import { output } from './hosts.mjs';
 import { fill } from './keys.mjs';
+import { withServer } from './local-server.mjs';
 import { atMost, section } from './report.mjs';
 import { compare } from './turns.mjs';
 
 const KEYS = 60_000;
 const SERVICES = 3000;
-const START_MS = 60_000;
-
-/** Runs the program of an image as a server on this computer's loopback, while `use` runs. */
-async function withServer(hosts, image, use) {
-  const [program, settings] = [join(hosts.folder, 'consul'), join(hosts.folder, 'consul.json')];
-  const copy = `id=$(docker create ${image}) && docker cp -L $id:/bin/consul - | tar -xO | base64 -w0; docker rm -v $id >&2`;
-  writeFileSync(program, await hosts.ssh(hosts.list[0], copy), { encoding: 'base64', mode: 0o755 });
-  const [version, major, minor] = /(\d+)\.(\d+)\.\d+/.exec(await output(program, ['version']));
-  const ports = { dns: -1, ...((major > 1 || minor >= 14) && { grpc_tls: -1 }) };
-  for (const name of ['http', 'server', 'serf_lan', 'serf_wan']) ports[name] = await freePort();
-  writeFileSync(
-    settings,
-    JSON.stringify({ ports, data_dir: join(hosts.folder, 'consul-data'), disable_update_check: true }),
-  );
-  const argv = [
-    'agent',
-    '-server',
-    '-bootstrap',
-    '-node=node1',
-    '-bind=127.0.0.1',
-    `-config-file=${settings}`,
-  ];
-  const server = spawn(program, argv, { stdio: ['ignore', 'pipe', 'inherit'] });
-  const ended = once(server, 'close');
-  const limit = setTimeout(() => server.kill('SIGKILL'), START_MS);
-  try {
-    await new Promise((resolve, reject) => {
-      createInterface({ input: server.stdout }).on(
-        'line',
-        (line) => line.includes('Synced node info') && resolve(),
-      );
-      ended.then(() => reject(new Stop('Consul did not start.')), reject);
-    }).finally(() => clearTimeout(limit));
-    return await use({ program, version, address: `http://127.0.0.1:${ports.http}` });
-  } finally {
-    server.kill('SIGKILL');
-    await ended;
-  }
-}
 
 async function register(address) {
   for (let index = 0; index < SERVICES; index++) {

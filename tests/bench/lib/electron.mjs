@@ -51,8 +51,12 @@ export async function electron() {
       );
       return value;
     };
+    const exit = async () => {
+      if (child.connected) child.send({ exit: true });
+      await ended;
+    };
     try {
-      return await work({ began, inPage, usage: () => usageOf(child.pid) });
+      return await work({ began, inPage, exit, usage: () => usageOf(child.pid) });
     } finally {
       if (child.connected) child.disconnect();
       await ended;

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { root, Stop } from '../../../scripts/lib/run.mjs';
 import { withCluster } from './cluster.mjs';
 import { electron, painted } from './electron.mjs';
+import { transact } from './local-server.mjs';
+import { addPauseMeter } from './pauses.mjs';
 import { atMost, median, section, within } from './report.mjs';
 
 const KEYS = 100_000;
 const FOLDERS = 100;
-const TRANSACTION = 64;
-const WRITERS = 8;
 /** In the value of every 200th key. */
 const NEEDLE = 'db-7.service';
 
@@ -24,15 +24,7 @@ export async function fill(url, count) {
       Value: btoa(JSON.stringify({ id: index, host: `db-${index % 200}.service.consul`, pool: 20 })),
     },
   }));
-  const write = async () => {
-    while (operations.length > 0) {
-      const body = JSON.stringify(operations.splice(-TRANSACTION));
-      const response = await fetch(url, { method: 'PUT', body });
-      const text = await response.text();
-      if (!response.ok) throw new Stop(`Consul refused the keys: ${text}`);
-    }
-  };
-  await Promise.all(Array.from({ length: WRITERS }, write));
+  await transact(url, operations);
 }
 
 /** Returns the times to read all names, to read and search all values, and of that the part that blocks. */
@@ -50,8 +42,8 @@ async function plainRequests(hosts) {
   return { names: listed - began, values: ended - listed, parsing: ended - read, matches };
 }
 
-/** Runs in the page. Opens the key/value page for the first time, plans a move of all keys, and searches all values. */
-async function browse(needle) {
+/** Runs in the page. Opens the key/value page for the first time, plans a move of all keys, searches all values, and selects all keys. */
+export async function browse(needle) {
   const part = (id, inside = '') => document.querySelector(`[data-testid="${id}"] ${inside}`);
   const button = (text) => [...document.querySelectorAll('button')].find((one) => one.textContent === text);
   const alert = () =>
@@ -64,26 +56,13 @@ async function browse(needle) {
     await new Promise((done) => setTimeout(done));
     return performance.now();
   };
-  const tick = () => new Promise((done) => setTimeout(done, 4));
   /** Returns the time until the result of an action is shown, the longest pause of the page, and that of the page or the main process. */
   const measure = async (act, isShown) => {
-    let running = true;
-    const longestWait = async (turn) => {
-      let longest = 0;
-      while (running) {
-        const began = performance.now();
-        await turn();
-        longest = Math.max(longest, performance.now() - began);
-      }
-      return longest;
-    };
-    // Input reaches the page through the main process, so a pause of either blocks the window.
-    const waits = [tick, () => tick().then(() => window.raftyard.invoke('kv:allow', {}))].map(longestWait);
+    const stop = window.meterPauses();
     const began = performance.now();
     act();
     const took = (await until(isShown)) - began;
-    running = false;
-    return [took, ...(await Promise.all(waits))];
+    return [took, ...(await stop())];
   };
   const clicked = performance.now();
   button('Key/value').click();
@@ -114,7 +93,36 @@ async function browse(needle) {
   );
   if (alert() !== undefined) return { error: alert() };
   const found = part('kv-list').ariaRowCount - 1;
-  return { tree, counts, search, page, blocked, found, move, movePage, moveBlocked, moved };
+
+  document.querySelector('main input[type="search"]').select();
+  document.execCommand('delete');
+  part('kv-in-values').click();
+  await until(() => part('kv-count'));
+  const [, , listBlocked] = await measure(
+    () => document.execCommand('insertText', false, 'setting'),
+    () => part('kv-list', 'mark'),
+  );
+  const listed = part('kv-list').ariaRowCount - 1;
+  const [, , selectBlocked] = await measure(
+    () => part('kv-list', 'thead input').click(),
+    () => button('Move or rename…'),
+  );
+  if (alert() !== undefined) return { error: alert() };
+  return {
+    tree,
+    counts,
+    search,
+    page,
+    blocked,
+    found,
+    move,
+    movePage,
+    moveBlocked,
+    moved,
+    listed,
+    listBlocked,
+    selectBlocked,
+  };
 }
 
 /** The part `keys` of the bench. */
@@ -138,6 +146,7 @@ export async function keysPart(hosts, text, rounds) {
           await inPage(painted, '[data-testid="connect"]');
           await inPage(() => window.document.querySelector('[data-testid="connect"]').click());
           await inPage(painted, '[data-testid="overview-health"]');
+          await inPage(addPauseMeter);
           return await inPage(browse, NEEDLE);
         },
       );
@@ -145,8 +154,9 @@ export async function keysPart(hosts, text, rounds) {
       if (app.found !== plain.matches)
         throw new Stop(`The search found ${app.found} of ${plain.matches} keys.`);
       if (app.moved !== KEYS) throw new Stop(`The move covers ${app.moved} of ${KEYS} keys.`);
+      if (app.listed !== KEYS) throw new Stop(`The table lists ${app.listed} of ${KEYS} keys.`);
       console.log(
-        `Round ${round}: folders ${Math.round(app.tree)} ms, counts ${Math.round(app.counts)} ms, longest pause ${Math.round(app.blocked)} ms, of the page ${Math.round(app.page)} ms; in a move ${Math.round(app.moveBlocked)} ms, of the page ${Math.round(app.movePage)} ms`,
+        `Round ${round}: folders ${Math.round(app.tree)} ms, counts ${Math.round(app.counts)} ms, longest pause ${Math.round(app.blocked)} ms, of the page ${Math.round(app.page)} ms; in a move ${Math.round(app.moveBlocked)} ms, of the page ${Math.round(app.movePage)} ms; in a selection ${Math.round(app.selectBlocked)} ms`,
       );
       runs.push({ ...plain, ...app });
     }
@@ -162,6 +172,8 @@ export async function keysPart(hosts, text, rounds) {
     parsing: 'baseline: parsing and searching all values in one piece',
     move: 'from the click until the review of a move of all keys is painted',
     moveBlocked: 'longest pause while that move is planned',
+    listBlocked: 'longest pause while a search lists all keys',
+    selectBlocked: 'longest pause while they are selected',
   };
   const body = `Consul ${consul} has ${KEYS.toLocaleString('en')} small JSON values in ${FOLDERS} folders. The app (Electron ${version}) connects by address, through an SSH
 tunnel to a practice host, and is started anew for each of ${rounds} rounds. The baselines are plain requests from Node through the same tunnel.
@@ -181,6 +193,7 @@ ${Object.entries(rows)
       atMost('search ÷ reading and searching all values', of('search'), of('values'), 3),
       atMost('longest pause ÷ searching in one piece', of('blocked'), of('parsing'), 0.5),
       within('longest pause while a move is planned', of('moveBlocked'), 100, 'ms'),
+      within('longest pause while all keys are selected', of('selectBlocked'), 100, 'ms'),
     ],
     body,
   );

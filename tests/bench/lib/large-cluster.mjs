@@ -5,6 +5,7 @@ import { createServer } from 'node:http';
 
 export const RECORDED = '1.21.4';
 export const INSTANCES_PER_SERVICE = 50;
+const CHANGE_MS = 1000;
 
 const answers = JSON.parse(
   readFileSync(new URL(`../../fixtures/consul-answers/${RECORDED}/plain.json`, import.meta.url), 'utf8'),
@@ -107,6 +108,7 @@ export async function largeCluster(nodes, instances) {
       response.writeHead(status, { 'x-consul-index': index(), 'x-consul-knownleader': 'true' });
       response.end(text ?? JSON.stringify(json));
     };
+    if (searchParams.get('index') === 'none') return response.writeHead(400).end('Invalid index');
     if (Number(searchParams.get('index')) < index()) return answer();
     const wake = () => {
       if (!response.headersSent) answer();
@@ -124,16 +126,24 @@ export async function largeCluster(nodes, instances) {
     socket.once('close', () => connections.open--);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
+  const flip = (instance) => {
+    const check = bodies.get(CHECKS)[instance];
+    check.Status = check.Status === 'passing' ? 'critical' : 'passing';
+    changes += 1;
+    for (const wake of blocked) wake();
+  };
+  let changing;
   return {
     url: `http://127.0.0.1:${server.address().port}`,
     connections,
-    flip(instance) {
-      const check = bodies.get(CHECKS)[instance];
-      check.Status = check.Status === 'passing' ? 'critical' : 'passing';
-      changes += 1;
-      for (const wake of blocked) wake();
+    flip,
+    keepChanging() {
+      let turn = 0;
+      // Another one each time: two changes of one check between two readings would cancel out.
+      changing = setInterval(() => flip(turn++ % INSTANCES_PER_SERVICE), CHANGE_MS);
     },
     close() {
+      clearInterval(changing);
       server.close();
       server.closeAllConnections();
     },

@@ -9,5 +9,8 @@ const page = once(app, 'browser-window-created').then(async ([, window]) => {
   await Promise.all([once(window, 'show'), once(window.webContents, 'dom-ready')]);
   return window.webContents.mainFrame;
 });
-process.on('message', async (code) => process.send({ value: await (await page).executeJavaScript(code) }));
+process.on('message', async (code) => {
+  if (code.exit) app.exit();
+  else process.send({ value: await (await page).executeJavaScript(code) });
+});
 process.on('disconnect', () => app.quit());
