@@ -55,8 +55,12 @@ export async function electron() {
     /** The code's first argument is Electron's module. */
     const inMain = (code, ...values) =>
       evaluate(`(electron) => (${code})(electron, ...${JSON.stringify(values)})`, true);
+    const exit = async () => {
+      if (child.connected) child.send({ exit: true });
+      await ended;
+    };
     try {
-      return await work({ began, inPage, inMain, usage: () => usageOf(child.pid) });
+      return await work({ began, inPage, inMain, exit, usage: () => usageOf(child.pid) });
     } finally {
       if (child.connected) child.disconnect();
       await ended;

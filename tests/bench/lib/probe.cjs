@@ -10,7 +10,8 @@ const page = once(app, 'browser-window-created').then(async ([, window]) => {
   await Promise.all([once(window, 'show'), once(window.webContents, 'dom-ready')]);
   return window.webContents.mainFrame;
 });
-process.on('message', async ({ code, inMain }) => {
+process.on('message', async ({ code, inMain, exit }) => {
+  if (exit) return app.exit();
   const frame = await page;
   process.send({
     value: await (inMain ? runInThisContext(code)(require('electron')) : frame.executeJavaScript(code)),
