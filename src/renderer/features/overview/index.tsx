@@ -66,8 +66,8 @@ function Running({ state, current }: { readonly state: Outline; readonly current
           <Headline state={state} />
           <Picture state={state} current={current} />
         </div>
-        <Problems urgent={urgent} />
         {managed && current && <Replacement />}
+        <Problems urgent={urgent} />
         {current && <NotChecked />}
         <Adoption />
         <NextSteps steps={steps} offered={remedies} />
