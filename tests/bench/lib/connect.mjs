@@ -25,7 +25,7 @@ const PATHS = [
 ];
 
 /** Registers nodes without agents, and their instances with one check each. */
-export async function fillCatalog(address) {
+async function fillCatalog(address) {
   const set = (kind, length, make) =>
     transact(
       `${address}/v1/txn`,
@@ -52,7 +52,7 @@ export async function fillCatalog(address) {
 }
 
 /** Returns the milliseconds to fetch and parse each response once. */
-export async function plainRequests(address) {
+async function plainRequests(address) {
   // The app asks for no compression either.
   const get = async (path) =>
     (await fetch(`${address}/v1/${path}`, { headers: { 'accept-encoding': 'identity' } })).json();

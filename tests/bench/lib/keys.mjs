@@ -43,7 +43,7 @@ async function plainRequests(hosts) {
 }
 
 /** Runs in the page. Opens the key/value page for the first time, plans a move of all keys, searches all values, and selects all keys. */
-export async function browse(needle) {
+async function browse(needle) {
   const part = (id, inside = '') => document.querySelector(`[data-testid="${id}"] ${inside}`);
   const button = (text) => [...document.querySelectorAll('button')].find((one) => one.textContent === text);
   const alert = () =>
