@@ -1,5 +1,6 @@
 /** The last known state of a cluster that is not being watched. */
 import type { Outline } from '../../shared/live/outline.js';
+import { serviceState } from '../../shared/live/service-health.js';
 import { ago, type Message, msg } from '../../shared/text/index.js';
 import { useLanguage, useSay } from '../i18n/index.js';
 import { useNow } from '../lib/now.js';
@@ -14,6 +15,12 @@ const HEALTH: Readonly<Record<Outline['health'], Message>> = {
   'no-response': msg`No server responded when last seen`,
   unknown: msg`Health unknown when last seen`,
 };
+
+/** Returns the headline of a last known state. It is not healthy without qualification if a service was down. */
+export function lastHealth({ health, services }: Pick<Outline, 'health' | 'services'>): Message {
+  const hadOutage = health === 'healthy' && services.some((service) => serviceState(service) === 'down');
+  return hadOutage ? msg`Services down when last seen` : HEALTH[health];
+}
 
 /** Returns a function that formats the age of a timestamp, and renders again as time passes. */
 function useAge(): (at: string) => string {
@@ -34,5 +41,5 @@ export function useLastKnown(): { readonly health: string; readonly age: string 
   const say = useSay();
   const age = useAge();
   const last = useVisit(({ state, current }) => (current ? null : state));
-  return last && { health: say(HEALTH[last.health]), age: say(msg`last seen ${age(last.at)}`) };
+  return last && { health: say(lastHealth(last)), age: say(msg`last seen ${age(last.at)}`) };
 }

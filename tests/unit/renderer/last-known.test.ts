@@ -1,0 +1,12 @@
+import { expect, it } from 'vitest';
+import { lastHealth } from '../../../src/renderer/ui/last-known.js';
+import { english } from '../../../src/shared/text/index.js';
+
+it.each([
+  ['healthy', 2, 'Healthy when last seen'],
+  ['healthy', 3, 'Services down when last seen'],
+  ['no-leader', 3, 'No leader when last seen'],
+] as const)('describes a %s cluster with %i of 3 failing instances', (health, failing, text) => {
+  const payments = { name: 'payments', datacenter: 'dc1', instances: 3, failing, maintenance: 0, warning: 0 };
+  expect(english(lastHealth({ health, services: [payments] }))).toBe(text);
+});
