@@ -84,7 +84,13 @@ it('opens a second cluster beside the first, without its permission or its edits
 
 it('returns to the page, the key and the unwritten edit, and writes it to its own cluster', async () => {
   await switchTo('trial');
-  expect(await keys.editor.textContent()).toBe('greenish');
+  // Typing goes on where it stopped.
+  await keys.editor.click();
+  await switchTo('shop');
+  await switchTo('trial');
+  await keys.press('End', 'Space');
+  expect(await keys.editor.textContent()).toBe('greenish ');
+  await keys.press('Backspace');
   await keys.click('Review change');
   await keys.dialog.waitFor();
 
@@ -92,6 +98,7 @@ it('returns to the page, the key and the unwritten edit, and writes it to its ow
   await app.toTab(() => app.menu('next-cluster'));
   expect(await keys.dialog.count()).toBe(0);
   await app.toTab(() => tab('trial').getByRole('button', { name: 'Close trial' }).click());
+  await app.page.getByText('Close the dialog first').waitFor();
   await keys.confirm('Write the value');
   expect([await stored(staging), await stored(production)]).toEqual(['greenish', 'red']);
 });
@@ -158,9 +165,12 @@ it('reports a failure of the cluster in the background', async () => {
   await staging.http(
     'PUT',
     'agent/service/register',
-    JSON.stringify({ Name: 'payments', Check: { TTL: '1h', Status: 'critical' } }),
+    JSON.stringify({ Name: 'payments', Check: { TTL: '1h', Status: 'passing' } }),
   );
+  await staging.http('PUT', 'agent/check/fail/service:payments?note=refused');
   await health.filter({ hasText: '1 service down' }).waitFor(LONG);
+  await staging.http('PUT', 'agent/check/pass/service:payments');
+  await health.filter({ hasText: 'Healthy' }).waitFor({ ...LONG, state: 'attached' });
   await staging.stop();
   await health.filter({ hasText: 'no server responds' }).waitFor(LONG);
   expect(await health.getAttribute('data-tone')).toBe('bad');
@@ -171,6 +181,11 @@ it('gives a cluster no permission of the one that was closed in its tab', async 
   await part('kv-changes').filter({ hasText: 'Lock' }).waitFor();
   await app.toTab(() => app.menu('close-document'));
   await main.button('trial').waitFor();
+  await main.show('Overview');
+  // What happened in the background is in the timeline, once.
+  await part('overview-events').waitFor();
+  const events = await part('overview-events').getByRole('listitem').allTextContents();
+  expect(events.filter((text) => text.includes('payments'))).toHaveLength(2);
   expect(await part('cluster-strip').count()).toBe(0);
   await app.answerOpenDialog(pathOf('shop'));
   await app.toTab(() => app.menu('open'));

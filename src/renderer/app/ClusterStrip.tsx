@@ -6,7 +6,7 @@ import { labelKind } from '../../shared/values/index.js';
 import { showAllClusters } from '../commands/start-cluster.js';
 import { useSay } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';
-import { showTab, useTabs } from '../stores/tabs.js';
+import { showTab, useIsShown, useTabs } from '../stores/tabs.js';
 import { Dot, Label } from '../ui/parts.js';
 import styles from './strip.module.css';
 
@@ -14,9 +14,23 @@ import styles from './strip.module.css';
 export function ClusterStrip() {
   const say = useSay();
   const { listed, own } = useTabs();
+  const strip = useRef<HTMLElement>(null);
+  const isShown = useIsShown();
+  // Otherwise a key that is pressed after the return would lead to the other cluster again.
+  useEffect(() => {
+    if (isShown && strip.current?.contains(document.activeElement) === true)
+      strip.current.querySelector<HTMLElement>('[aria-current="true"]')?.focus();
+  }, [isShown]);
   if (listed.every(({ id }) => id === own)) return null;
   return (
-    <nav className={styles.strip} aria-label={say(msg`Open clusters`)} data-testid="cluster-strip">
+    <nav
+      ref={strip}
+      // A click leaves the focus where the user is typing.
+      onMouseDown={(event) => event.preventDefault()}
+      className={styles.strip}
+      aria-label={say(msg`Open clusters`)}
+      data-testid="cluster-strip"
+    >
       <button
         type="button"
         className={styles.all}

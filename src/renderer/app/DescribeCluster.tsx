@@ -60,7 +60,7 @@ function useTabHealth(): Health {
   const { liveState, summary } = background;
   // The low-rate watch keeps no earlier state, which the top bar would show as stale.
   if (!hasMembers(liveState) && clusterPresence({ ...live, liveState }) !== 'absent')
-    return summary.unknown === true && liveState.problems.every(({ code }) => code !== 'host-unreachable')
+    return liveState.problems.some(({ code }) => code === 'token-needed' || code === 'access-limited')
       ? { tone: 'warn', text: say(msg`Health unknown`) }
       : { tone: 'bad', text: say(msg`no server responds`) };
   return healthOf({ ...live, liveState }, say, time, summary.down?.length ?? 0);

@@ -13,7 +13,7 @@ import { showOwnTab } from '../stores/tabs.js';
 import { useUi } from '../stores/ui.js';
 import { beginVisit, lastView, wasConnected } from '../stores/visit.js';
 import { useNodeOperations } from './nodes.js';
-import { notify, notifyError, notifyWarning } from './notify.js';
+import { notify, notifyError, notifyLatest, notifyWarning } from './notify.js';
 import { watch } from './watch.js';
 
 /** Shows a document in this tab. The caller must have handled unsaved changes. */
@@ -103,7 +103,10 @@ function reportSecretsFile({ path, problem }: SecretsFileCopy): void {
 /** Closes the cluster from the strip. An open dialog may belong to running work, so it is shown instead. */
 export function closeFromStrip(): void {
   if (document.querySelector('[aria-modal="true"]') === null) closeDocument();
-  else showOwnTab();
+  else {
+    showOwnTab();
+    notifyLatest(msg`Close the dialog first, then the cluster.`);
+  }
 }
 
 /** Closes the tab's cluster, after the user has decided about running work and unsaved changes. */

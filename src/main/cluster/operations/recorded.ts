@@ -25,14 +25,20 @@ export class OperationRecord {
   readonly #journal: Journal;
   readonly #run: RecordedRun;
 
-  /** Notes the time; nothing is written yet. */
-  constructor(topology: Topology, context: UseCaseContext, operation: Operation, title: Message) {
+  /** Writes nothing yet. @param began for an operation whose title is known only at its end */
+  constructor(
+    topology: Topology,
+    context: UseCaseContext,
+    operation: Operation,
+    title: Message,
+    began = new Date(),
+  ) {
     this.#topology = topology;
     this.#context = context;
     this.#journal = new Journal(context.journalDir, topology.id);
     this.#run = {
       run: randomUUID(),
-      at: new Date().toISOString(),
+      at: began.toISOString(),
       who: context.holder,
       kind: 'apply',
       operation,

@@ -2,7 +2,7 @@
 import { offersOf } from '../../../shared/availability.js';
 import { toEnvelope } from '../../../shared/errors.js';
 import { groupBy } from '../../../shared/group-by.js';
-import { failureOf, PENDING } from '../../../shared/live/evidence.js';
+import { type Evidence, failureOf, PENDING } from '../../../shared/live/evidence.js';
 import {
   type Alert,
   Alerts,
@@ -47,7 +47,7 @@ export interface BackgroundWatchOptions {
   /** Alerts reported before this watch; default: none. */
   readonly alerts?: Alerts;
   /** Called after each full check of the hosts. */
-  readonly onSummary?: (summary: ClusterSummary, liveState: LiveState) => void;
+  readonly onSummary?: (summary: ClusterSummary, liveState: LiveState, evidence: Evidence) => void;
 }
 
 /** Does not retry a host for an hour after it refused the login, to avoid getting this computer banned. */
@@ -183,6 +183,7 @@ export async function watchAlerts(
           ...(down.length > 0 && { down }),
         },
         liveState,
+        evidence,
       );
       if (alert !== null) onAlert(alert);
     }

@@ -1,16 +1,9 @@
 /** Turns evidence into live states and events, at a limited rate. */
-import {
-  answers,
-  type DatacenterEvidence,
-  type Evidence,
-  failureOf,
-  isPending,
-  lastKnown,
-} from '../../../shared/live/evidence.js';
-import { diffLive, type LiveEvent, type LiveState, type NodeMetrics } from '../../../shared/live/index.js';
+import { answers, type Evidence, failureOf, isPending } from '../../../shared/live/evidence.js';
+import type { LiveEvent, LiveState, NodeMetrics } from '../../../shared/live/index.js';
 import { checksOf, membersOf } from '../../../shared/live/sight.js';
 import { buildLiveState, hasChanged } from '../../../shared/live/state.js';
-import { gapOf, type Reading } from '../../../shared/reading.js';
+import { eventsBetween } from './events.js';
 
 /** At most twenty live states per second. */
 const MIN_GAP_MS = 50;
@@ -50,15 +43,6 @@ const isComplete = ({ datacenters }: Evidence): boolean =>
       (seen.servers.some(answers) && ![membersOf(seen), checksOf(seen), seen.instances].some(isPending)),
   );
 
-/** Returns how much of a datacenter is in view. What only comes into view, or leaves it, has not changed. */
-function sightOf(seen: DatacenterEvidence | undefined, ofChecks: boolean): string {
-  if (seen === undefined) return '';
-  const lists: Reading<unknown>[] = ofChecks ? [checksOf(seen), seen.instances] : [];
-  // The document's nodes are always in view.
-  if (seen.planned === null) lists.push(membersOf(seen));
-  return lists.map((list) => [lastKnown(list) === undefined, gapOf(list)?.cause === 'filtered']).join();
-}
-
 /** In the window, a document that has not been applied yet is no outage. */
 const unlessUndeployed = (liveState: LiveState): LiveState =>
   liveState.connection === undefined &&
@@ -71,19 +55,12 @@ const unlessUndeployed = (liveState: LiveState): LiveState =>
       }
     : liveState;
 
-const FROM_CHECKS: ReadonlySet<LiveEvent['kind']> = new Set([
-  'check-critical',
-  'check-passing',
-  'maintenance-on',
-  'maintenance-off',
-]);
-
 /** Emits live states from the evidence while it runs. */
 export class StatePublisher {
   #latest: LiveState | null = null;
   /** That of the latest live state. */
   #earlier: Evidence | undefined;
-  /** See {@link diffLive}. */
+  /** See {@link eventsBetween}. */
   readonly #unstarted = new Set<string>();
   #running = false;
   #timer: NodeJS.Timeout | undefined;
@@ -156,20 +133,16 @@ export class StatePublisher {
     this.#waitUntil = null;
     const before = this.#latest;
     const after = unlessUndeployed(buildLiveState(seen, before, Date.now()));
-    const both = [this.#earlier, seen];
+    const earlier = this.#earlier;
     this.#earlier = seen;
     if (!forced && !hasChanged(before, after) && now - this.#emittedAt < METRICS_MS) return;
     this.#emittedAt = now;
     this.#latest = after;
-    const events = diffLive(before, after, this.#unstarted).filter(({ kind, datacenter }) => {
-      const [old, now] = both.map((one) =>
-        sightOf(
-          one?.datacenters.find(({ name }) => name === datacenter),
-          FROM_CHECKS.has(kind),
-        ),
-      );
-      return old === now;
-    });
+    const events = eventsBetween(
+      { state: before, evidence: earlier },
+      { state: after, evidence: seen },
+      this.#unstarted,
+    );
     if (events.length > 0) this.handlers.onEvents(events);
     this.handlers.onState(after);
   }

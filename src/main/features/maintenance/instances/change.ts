@@ -77,6 +77,7 @@ export async function changeInstances(
     const verdicts = new Map(now.map((one) => [keyOf(one), one]));
     const changed: Reviewed[] = [];
     const failed: InstancesChanged['failed'][number][] = [];
+    const began = new Date();
     try {
       await forEachAtOnce(instances, CHANGES_AT_ONCE, async (one) => {
         stopIfAborted(context);
@@ -107,7 +108,7 @@ export async function changeInstances(
       );
       const operation = action === 'deregister' ? action : 'maintenance';
       if (changed.length > 0)
-        await new OperationRecord(topology, context, operation, titleOf(action, changed)).endOn(
+        await new OperationRecord(topology, context, operation, titleOf(action, changed), began).endOn(
           'done',
           hosts,
         );

@@ -5,7 +5,7 @@ import { READ_TOKEN } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { Visibility } from '../../../../shared/ipc/index.js';
 import { patchOf } from '../../../../shared/live/patch.js';
-import type { LiveState } from '../../../../shared/live/types.js';
+import type { LiveEvent, LiveState } from '../../../../shared/live/types.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { AccessContext } from '../../../cluster/access/index.js';
@@ -13,6 +13,7 @@ import { type ClusterOperations, type ClusterSecrets, withReadToken } from '../.
 import { topologyOf } from '../../../cluster/topology-of.js';
 import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
 import { watchAlerts } from '../background.js';
+import { BackgroundEvents } from '../background-events.js';
 import { type ClusterWatch, watchCluster } from '../index.js';
 
 /** Watches the cluster of one tab, and sends its state as events. While another tab is shown, the low-rate watch takes over. */
@@ -30,6 +31,8 @@ export class LiveSession {
   #visibility: Visibility = 'shown';
   #asking: AccessContext | null = null;
   #lowRate: AbortController | null = null;
+  /** The events since the last live state. */
+  #meanwhile: BackgroundEvents | null = null;
   /** Incremented by every start and stop, so that a pending start can detect that it is obsolete. */
   #turn = 0;
   /** Nodes that were chosen in the charts. */
@@ -62,10 +65,19 @@ export class LiveSession {
     this.#lowRate = new AbortController();
     const { signal } = this.#lowRate;
     setMaxListeners(0, signal);
+    this.#meanwhile ??= new BackgroundEvents();
+    const timeline = this.#meanwhile;
     // Notifications are left to the watch that the user turns on in the list of clusters.
     watchAlerts(this.#topology, { ...this.#asking, signal }, () => undefined, {
-      onSummary: (summary, liveState) => this.#outbox.send('live:background', { liveState, summary }),
+      onSummary: (summary, liveState, evidence) => {
+        this.#outbox.send('live:background', { liveState, summary });
+        this.#sendEvents(timeline.next(evidence, Date.now()));
+      },
     }).catch(() => signal.aborted || this.#outbox.send('live:background', null));
+  }
+
+  #sendEvents(events: readonly LiveEvent[]): void {
+    if (events.length > 0) this.#outbox.send('live:events', events);
   }
 
   async start(text: string): Promise<void> {
@@ -101,6 +113,7 @@ export class LiveSession {
           if (sent?.connection === undefined) this.#outbox.send('live:state', liveState);
           else this.#outbox.send('live:patch', patchOf(sent, liveState) ?? { entries: [] });
           sent = liveState;
+          this.#meanwhile = null;
           // Ask only once, and only if the cluster actually withholds data.
           if (!this.#unlocking && liveState.problems.some(({ code }) => code === 'token-needed')) {
             this.#unlocking = true;
@@ -108,7 +121,7 @@ export class LiveSession {
           }
         },
         onMetrics: (metrics) => this.#outbox.send('live:metrics', metrics),
-        onEvents: (events) => this.#outbox.send('live:events', events),
+        onEvents: (events) => this.#sendEvents(events.filter((one) => !this.#meanwhile?.hasReported(one))),
       },
       { sampled: this.#sampled },
     );
@@ -145,6 +158,7 @@ export class LiveSession {
     const watch = this.#watch;
     this.#watch = null;
     this.#asking = null;
+    this.#meanwhile = null;
     this.#run();
     await watch?.close();
     this.#release?.();

@@ -1,0 +1,63 @@
+import { expect, it } from 'vitest';
+import { BackgroundEvents } from '../../../src/main/features/watch/background-events.js';
+import type { Evidence } from '../../../src/shared/live/evidence.js';
+import { complete } from '../../../src/shared/reading.js';
+import {
+  emptyObservation,
+  failed,
+  healthy,
+  onAllServers,
+  planned,
+  withNoAnswer,
+  withReadings,
+} from './fixture.js';
+
+const withCheck = (status: 'passing' | 'critical', seen = healthy()): Evidence =>
+  withReadings(seen, {
+    checks: complete([
+      { node: 'node4', id: 'c', name: 'http', status, output: 'x', serviceId: 'web-1', service: 'web' },
+    ]),
+  });
+const silent = onAllServers(emptyObservation(planned, 0), (view) => withNoAnswer(view, 'refused'));
+
+/** Returns the events of readings that are a second apart, each as its second and its kind. */
+function timeline(...readings: Evidence[]): string[] {
+  const events = new BackgroundEvents();
+  return readings.flatMap((reading, second) =>
+    events.next(reading, second * 1000).map(({ at, kind }) => `${Date.parse(at) / 1000} ${kind}`),
+  );
+}
+
+it('dates a failure and a recovery without reading the catalog', () => {
+  const readings = (['passing', 'critical', 'critical', 'passing'] as const).map((one) => withCheck(one));
+  expect(timeline(...readings)).toEqual(['1 check-critical', '3 check-passing']);
+});
+
+it('takes a check that is failing at the first reading for no event', () => {
+  expect(timeline(withCheck('critical'), withCheck('critical'))).toEqual([]);
+});
+
+it.each([
+  ['over SSH', silent],
+  ['by address', { ...silent, datacenters: [] }],
+])('reports silence %s once, and then only what has changed', (_how, none) => {
+  expect(timeline(withCheck('passing'), none, none, withCheck('critical', healthy('node2')))).toEqual([
+    '1 stale',
+    '3 fresh',
+    '3 leader-moved',
+    '3 check-critical',
+  ]);
+});
+
+it('does not report checks that only come back into view', () => {
+  const unread = withReadings(healthy(), { checks: failed('timeout') });
+  expect(timeline(withCheck('critical'), unread, withCheck('critical'))).toEqual([]);
+});
+
+it('recognizes its own events when the live view finds them again', () => {
+  const events = new BackgroundEvents();
+  events.next(healthy(), 0);
+  events.next(healthy('node2'), 1000);
+  const moved = { at: '', datacenter: 'dc1', kind: 'leader-moved', from: 'node1' } as const;
+  expect(['node2', 'node3'].map((to) => events.hasReported({ ...moved, to }))).toEqual([true, false]);
+});
