@@ -3,12 +3,9 @@ import { z } from 'zod';
 import type { HostCheck } from '../plan/checks/index.js';
 import type { Facts } from '../plan/facts.js';
 import type { ApplySummary } from '../run/types.js';
-import { MAX_HOSTS } from '../values/limits.js';
 import { ask } from './channel.js';
 import { documentText, name, nothing, options, path, task } from './fields.js';
 import type { OpenedPlan, PlanView } from './types.js';
-
-const limit = z.array(name).max(MAX_HOSTS).readonly().optional();
 
 export const deployChannels = {
   'cluster:preflight': ask(z.strictObject({ task, text: documentText })).answers<{
@@ -17,7 +14,7 @@ export const deployChannels = {
   }>(),
   /** With `limit`, an apply checks and changes only the servers and these hosts. `saved`: ID of the plan last opened from a file; any other result is refused as outdated. */
   'cluster:plan': ask(
-    z.strictObject({ task, text: documentText, options: options.extend({ limit }), saved: name.optional() }),
+    z.strictObject({ task, text: documentText, options, saved: name.optional() }),
   ).answers<PlanView>(),
   'cluster:plan-destroy': ask(
     z.strictObject({

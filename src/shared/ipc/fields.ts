@@ -1,7 +1,7 @@
 /** Schemas of common request fields. */
 
 import { z } from 'zod';
-import { MAX_DATACENTERS, MAX_TEXT } from '../values/limits.js';
+import { MAX_DATACENTERS, MAX_HOSTS, MAX_TEXT } from '../values/limits.js';
 
 export const documentText = z.string().max(MAX_TEXT);
 export const path = z.string().min(1).max(4096);
@@ -39,6 +39,7 @@ export const options = z.strictObject({
   image: z.string().min(1).max(512).optional(),
   upgrade: z.boolean().optional(),
   overwrite: z.boolean().optional(),
+  limit: z.array(name).max(MAX_HOSTS).readonly().optional(),
   startEmpty: z.array(name).max(MAX_DATACENTERS).readonly().optional(),
 });
 export const sshClient = z.enum(['builtin', 'openssh']);
