@@ -137,7 +137,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
     if (response.status !== 200) return refuse(path, response);
     const index = Number(response.headers['x-consul-index'] ?? Number.NaN);
     return {
-      value: read(schema, path, response),
+      value: await requester.readInSteps(schema, path, response),
       // An index of 0 would not block: every query would return immediately.
       index: Number.isFinite(index) ? Math.max(1, index) : null,
     };

@@ -10,6 +10,7 @@ import type { Host } from '../../shared/topology/types.js';
 import { parseEndpoint } from '../../shared/values/index.js';
 import { readBody } from '../host/ssh/agent.js';
 import type { HostConnection, HttpRequest, HttpResponse, Listener } from '../host/types.js';
+import { pause } from '../lib/wait.js';
 import { recipientOf, type TokenSource } from './authorised.js';
 import type { Denials } from './denials.js';
 import { execHttp } from './exec-http.js';
@@ -24,6 +25,9 @@ import {
   unexpectedForm,
 } from './refusals.js';
 import { parseJson } from './schemas.js';
+
+/** In characters. */
+const LARGE_BODY = 500_000;
 
 export interface ApiEndpoint {
   /** As the host reaches it; absent: the container's own loopback, reached with `docker exec`. */
@@ -188,18 +192,43 @@ export function requesterFor(connection: HostConnection, options: ConsulApiOptio
   }
 
   function read<S extends z.ZodType>(schema: S, path: string, response: HttpResponse): z.output<S> {
-    if (hasTooManyValues(response.body))
+    requireFewValues(path, response);
+    return validated(schema, path, jsonOf(path, response));
+  }
+
+  /** Like {@link read}. A large response is read in steps, because the app's input waits for each of them. */
+  async function readInSteps<S extends z.ZodType>(
+    schema: S,
+    path: string,
+    response: HttpResponse,
+  ): Promise<z.output<S>> {
+    if (response.body.length < LARGE_BODY) return read(schema, path, response);
+    await pause(0);
+    requireFewValues(path, response);
+    await pause(0);
+    const json = jsonOf(path, response);
+    await pause(0);
+    return validated(schema, path, json);
+  }
+
+  function requireFewValues(path: string, { body }: HttpResponse): void {
+    if (hasTooManyValues(body))
       throw new RaftyardError(
         'consul-api',
         msg`Consul's response to ${path} has more than ${MAX_VALUES} values`,
         { host },
       );
-    let json: unknown;
+  }
+
+  function jsonOf(path: string, { body }: HttpResponse): unknown {
     try {
-      json = parseJson(response.body);
+      return parseJson(body);
     } catch (cause) {
       throw new Unreadable(msg`Consul's response to ${path} is not JSON`, host, { cause });
     }
+  }
+
+  function validated<S extends z.ZodType>(schema: S, path: string, json: unknown): z.output<S> {
     const parsed = schema.safeParse(json);
     if (parsed.success) return parsed.data;
     throw unexpectedForm(host, path, parsed.error.issues[0]);
@@ -211,7 +240,7 @@ export function requesterFor(connection: HostConnection, options: ConsulApiOptio
 
   async function get<S extends z.ZodType>(schema: S, path: string): Promise<z.output<S>> {
     const response = await send('GET', path);
-    return response.status === 200 ? read(schema, path, response) : refuse(path, response);
+    return response.status === 200 ? await readInSteps(schema, path, response) : refuse(path, response);
   }
 
   /** Sends a request that must succeed. */
@@ -227,5 +256,5 @@ export function requesterFor(connection: HostConnection, options: ConsulApiOptio
 
   const put = (path: string, body?: string, how?: SendOptions) => write('PUT', path, body, how);
 
-  return { send, get, put, write, read, refuse, putBytes, stream, whole };
+  return { send, get, put, write, read, readInSteps, refuse, putBytes, stream, whole };
 }

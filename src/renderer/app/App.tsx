@@ -1,5 +1,5 @@
 import { Notification, useMantineColorScheme } from '@mantine/core';
-import { lazy, Suspense, useEffect } from 'react';
+import { lazy, type ReactNode, Suspense, useEffect } from 'react';
 import { dismissToast, useToasts } from '../commands/notify.js';
 import { Welcome } from '../features/welcome/Welcome.js';
 import { useSay } from '../i18n/index.js';
@@ -25,7 +25,6 @@ export function App() {
   const { colorScheme, setColorScheme } = useMantineColorScheme();
   const scheme = theme === 'system' ? 'auto' : theme;
   const open = useDocument((state) => state.key !== null);
-  const shown = useIsShown();
   const lab = useUi((state) => state.lab);
   const Workspace = useParts((parts) => parts.workspace);
   const Dialogs = useParts((parts) => parts.dialogs);
@@ -38,7 +37,7 @@ export function App() {
   return (
     <>
       <ClusterStrip />
-      <div className={styles.screen} data-shown={shown}>
+      <Screen>
         {open && Workspace ? (
           <Workspace />
         ) : lab ? (
@@ -48,11 +47,20 @@ export function App() {
         ) : (
           <Welcome />
         )}
-      </div>
+      </Screen>
       {!open && <DescribeTab kind={lab ? 'lab' : 'start'} />}
       {Dialogs && <Dialogs />}
       <Toasts />
     </>
+  );
+}
+
+/** A component of its own, so that a switch does not render its content again. */
+function Screen({ children }: { readonly children: ReactNode }) {
+  return (
+    <div className={styles.screen} data-shown={useIsShown()}>
+      {children}
+    </div>
   );
 }
 

@@ -29,7 +29,7 @@ export async function call<C extends Channel>(channel: C, ...request: Arguments<
 }
 
 /** The bridge copies objects one property at a time, which takes several times as long as JSON. */
-const LARGE: ReadonlySet<EventName> = new Set(['live:state', 'live:patch']);
+const LARGE: ReadonlySet<EventName> = new Set(['live:state', 'live:patch', 'live:background']);
 
 /** Subscribes to an event; returns the function that unsubscribes. */
 export function listen<E extends EventName>(event: E, listener: (payload: Events[E]) => void): () => void {

@@ -14,7 +14,7 @@ import {
   type PlannedNode,
 } from './evidence.js';
 import { isMaintenanceCheck, maintenanceOf } from './maintenance.js';
-import { leaderIn, mergedLeader, mergedMembers, mergedRaft, rivalLeaders } from './merge.js';
+import { isEqual, leaderIn, mergedLeader, mergedMembers, mergedRaft, rivalLeaders } from './merge.js';
 import type {
   ObservedCheck,
   ObservedInstance,
@@ -208,6 +208,35 @@ export function toDatacenter(
 export const isWorking = (node: LiveNode | undefined): boolean =>
   node?.status === 'alive' ? !node.notWorking : node?.status === 'none' && node.reachable === true;
 
+/** The last result for each instance. One changed check must not cause all instances to be built and compared again. */
+const BUILT = new WeakMap<
+  ObservedInstance,
+  {
+    readonly own: readonly ObservedCheck[];
+    readonly failing: readonly ObservedCheck[];
+    readonly instance: LiveServiceInstance;
+  }
+>();
+
+/** @param failing the checks of its node that do not pass */
+function instanceOf(
+  { node, id, address, port, ports, tags }: ObservedInstance,
+  own: readonly ObservedCheck[],
+  failing: readonly ObservedCheck[],
+): LiveServiceInstance {
+  const checks = own.map(toCheck);
+  const maintenance = maintenanceOf(checks);
+  const instance = { node, id, address, port, tags, checks };
+  // Spreading is several times slower, and most instances have nothing to add.
+  if (ports === undefined && failing.length === 0 && maintenance === undefined) return instance;
+  return {
+    ...instance,
+    ...(ports && { ports }),
+    ...(failing.length > 0 && { failingNodeChecks: failing.map(toCheck) }),
+    ...(maintenance !== undefined && { maintenance }),
+  };
+}
+
 /** Returns services with their instances, and each instance with its checks. */
 export function servicesOf(
   datacenter: string,
@@ -218,20 +247,16 @@ export function servicesOf(
   const byInstance = new Map(
     [...byNode].map(([node, checks]) => [node, groupBy(checks, (check) => check.serviceId)]),
   );
-  const toInstance = ({ node, id, address, port, ports, tags }: ObservedInstance): LiveServiceInstance => {
-    const onNode = byInstance.get(node);
-    const checks = onNode?.get(id)?.map(toCheck) ?? [];
+  const toInstance = (observed: ObservedInstance): LiveServiceInstance => {
+    const onNode = byInstance.get(observed.node);
+    const own = onNode?.get(observed.id) ?? [];
     const failing = onNode?.get('')?.filter(({ status }) => status !== 'passing') ?? [];
-    const maintenance = maintenanceOf(checks);
-    const instance = { node, id, address, port, tags, checks };
-    // Spreading is several times slower, and most instances have nothing to add.
-    if (ports === undefined && failing.length === 0 && maintenance === undefined) return instance;
-    return {
-      ...instance,
-      ...(ports && { ports }),
-      ...(failing.length > 0 && { failingNodeChecks: failing.map(toCheck) }),
-      ...(maintenance !== undefined && { maintenance }),
-    };
+    const known = BUILT.get(observed);
+    if (known !== undefined && isEqual(known.own, own) && isEqual(known.failing, failing))
+      return known.instance;
+    const instance = instanceOf(observed, own, failing);
+    BUILT.set(observed, { own, failing, instance });
+    return instance;
   };
   return [...groupBy(registered, (instance) => instance.service)]
     .map(([name, instances]) => ({ datacenter, name, instances: instances.map(toInstance) }))

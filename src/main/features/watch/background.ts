@@ -20,7 +20,7 @@ import { type AccessContext, type AgentRoute, openCluster } from '../../cluster/
 import { observe } from '../../cluster/observe/index.js';
 import { HostLink, REFUSALS } from '../../cluster/observe/link.js';
 import type { HostConnector, HostLease } from '../../host/types.js';
-import { pause, stopIfAborted } from '../../lib/wait.js';
+import { pause } from '../../lib/wait.js';
 import { readDownServices } from './down-services.js';
 import { REST_PER_HOST_MS } from './survey.js';
 
@@ -165,8 +165,8 @@ export async function watchAlerts(
       if (performance.now() - last.at < (hasCause ? topology.hosts.length * REST_PER_HOST_MS : last.holdsMs))
         continue;
       const evidence = await observe(access);
-      // After an interruption hosts appear unreachable.
-      stopIfAborted(context);
+      // Ends the watch after an interruption, when hosts appear unreachable. It also lets the window's input through.
+      await pause(0, context);
       isUnreachable = failureOf(evidence.address?.agent ?? PENDING)?.code === 'host-unreachable';
       const liveState = buildLiveState(evidence, null, Date.now());
       last = {
@@ -175,7 +175,7 @@ export async function watchAlerts(
         holdsMs: fullCheckMs(topology, !hasError(liveState.problems)),
       };
       const down = onSummary ? await readDownServices(access, evidence.datacenters, liveState) : [];
-      stopIfAborted(context);
+      await pause(0, context);
       const alert = alerts.next(liveState, last.at, gapsOver(evidence, liveState.datacenters));
       onSummary?.(
         {

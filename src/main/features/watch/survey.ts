@@ -7,6 +7,7 @@ import type { LiveState } from '../../../shared/live/types.js';
 import { readSurvey } from '../../cluster/observe/index.js';
 import type { Observer } from '../../cluster/observe/observer.js';
 import { newRound } from '../../cluster/observe/round.js';
+import { pause } from '../../lib/wait.js';
 import { Poller } from './poller.js';
 
 /** Also delays the first survey, so that the view loads first. */
@@ -42,7 +43,11 @@ export function surveyPoller(observer: Observer, latest: () => LiveState | null)
         agents === last.agents ? last.holdsMs : observer.evidence.hosts.length * REST_PER_HOST_MS;
       if (performance.now() - last.at < Math.min(restMs, last.holdsMs)) return TICK_MS;
       const survey = await readSurvey(newRound(observer, signal));
-      const [known, found] = [errorsIn(observer.evidence), errorsIn({ ...observer.evidence, survey })];
+      const { evidence } = observer;
+      const known = errorsIn(evidence);
+      // For 1,000 nodes, both together would block the window.
+      await pause(0, { signal });
+      const found = errorsIn({ ...evidence, survey });
       // Report an error only when it is seen twice: an apply causes transient ones, as when an agent starts before its token is created.
       const withheld = !last.withheld && [...found].some((key) => !known.has(key));
       if (!withheld) observer.update({ survey });

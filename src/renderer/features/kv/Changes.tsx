@@ -1,7 +1,7 @@
 /** The parts of a review or comparison: counts, warnings, and the list of keys. */
 import { Button, Loader } from '@mantine/core';
 import { ChevronRight, TriangleAlert } from 'lucide-react';
-import { memo, type ReactNode, useState } from 'react';
+import { memo, type ReactNode, useDeferredValue, useState } from 'react';
 import type { KeyChange } from '../../../shared/live/index.js';
 import type { KeyCounts } from '../../../shared/live/key-operations.js';
 import { type Message, msg, numberText, type Text } from '../../../shared/text/index.js';
@@ -15,6 +15,8 @@ import type { KeyPlan } from './requests.js';
 import styles from './review.module.css';
 
 const KINDS = ['new', 'changed', 'deleted', 'unchanged'] as const;
+
+const AT_ONCE = 20;
 
 type Labels = Readonly<Record<keyof KeyCounts, Message>>;
 
@@ -79,12 +81,14 @@ export const ChangeList = memo(function ChangeList({
 }: ChangeListProps) {
   const say = useSay();
   const [changes, setChanges] = useState(first);
+  // The rows below the first screenful follow in short steps, between which the page takes input.
+  const shown = useDeferredValue(changes, changes.slice(0, AT_ONCE));
   const { run, running, error } = useTask('kv-changes');
   const more = async (): Promise<void> =>
     setChanges([...changes, ...(await call('kv:changes', { id, offset: changes.length }))]);
   return (
     <div className={styles.changes}>
-      {changes.map((change) => (
+      {shown.map((change) => (
         <Change key={change.key} change={change} labels={labels} expanded={total <= few}>
           {choice?.(change.key)}
         </Change>

@@ -1,7 +1,7 @@
 /** The catalog as one table, with its filters, the actions on a selection, and the details of the open row. */
 import { Select } from '@mantine/core';
 import { Layers } from 'lucide-react';
-import { type KeyboardEvent, useDeferredValue, useEffect, useMemo, useRef, useState } from 'react';
+import { type KeyboardEvent, memo, useDeferredValue, useEffect, useMemo, useRef, useState } from 'react';
 import type { LiveState } from '../../../shared/live/index.js';
 import type { InstanceAction, InstanceName } from '../../../shared/live/instance-changes.js';
 import { msg, plural } from '../../../shared/text/index.js';
@@ -61,21 +61,38 @@ interface ServiceTableProps {
 }
 
 export function ServiceTable({ liveState, byNode }: ServiceTableProps) {
+  const { services, datacenters } = liveState;
+  const [filter, setFilter] = useState(NO_FILTER);
+  const nodes = byNode ? datacenters : null;
+  const all = useMemo(
+    () => (nodes === null ? serviceRows(services) : nodeRows({ services, datacenters: nodes })),
+    [services, nodes],
+  );
+  return (
+    <div className={styles.catalog}>
+      <Filters groups={all} byNode={byNode} filter={filter} onChange={setFilter} />
+      <Results {...{ liveState, byNode, all, setFilter }} applied={useDeferredValue(filter)} />
+    </div>
+  );
+}
+
+interface ResultsProps extends ServiceTableProps {
+  readonly all: readonly GroupRow[];
+  readonly applied: Filter;
+  setFilter(filter: Filter): void;
+}
+
+/** Memoized, so that a key press renders only the filters at once. */
+const Results = memo(function Results({ liveState, byNode, all, applied, setFilter }: ResultsProps) {
   const say = useSay();
   const { services, datacenters, problems } = liveState;
   const frame = useRef<HTMLDivElement>(null);
-  const [filter, setFilter] = useState(NO_FILTER);
   const [expanded, setExpanded] = useState(NONE);
   const [keys, setKeys] = useState(NONE);
   const [opened, setOpened] = useState<Opened | null>(null);
   const [change, setChange] = useState<{ action: InstanceAction; instances: readonly InstanceName[] } | null>(
     null,
   );
-  const all = useMemo(
-    () => (byNode ? nodeRows({ services, datacenters }) : serviceRows(services)),
-    [byNode, services, datacenters],
-  );
-  const applied = useDeferredValue(filter);
   const groups = useMemo(() => filtered(all, applied), [all, applied]);
   const rows = useMemo(() => flattened(groups, expanded), [groups, expanded]);
   const unread = useMemo(() => withoutChecks({ services, datacenters }), [services, datacenters]);
@@ -140,8 +157,7 @@ export function ServiceTable({ liveState, byNode }: ServiceTableProps) {
     'data-testid': action,
   });
   return (
-    <div className={styles.catalog}>
-      <Filters groups={all} byNode={byNode} filter={filter} onChange={setFilter} />
+    <>
       <div className={styles.panes} ref={frame}>
         {rows.length === 0 ? (
           <EmptyState
@@ -192,9 +208,9 @@ export function ServiceTable({ liveState, byNode }: ServiceTableProps) {
         )}
       </div>
       {change && <ChangeInstances {...change} onClose={() => setChange(null)} />}
-    </div>
+    </>
   );
-}
+});
 
 interface FiltersProps {
   readonly groups: readonly GroupRow[];

@@ -1,5 +1,6 @@
 import { SegmentedControl } from '@mantine/core';
 import { Plus } from 'lucide-react';
+import { memo, useDeferredValue } from 'react';
 import { clusterPresence, type Hop, type LiveState } from '../../../shared/live/index.js';
 import { msg, nameList } from '../../../shared/text/index.js';
 import { addService } from '../../commands/pages.js';
@@ -33,6 +34,8 @@ const TABS = [
 export function ServicesView() {
   const say = useSay();
   const live = useLive((state) => (clusterPresence(state) === 'absent' ? null : state.liveState));
+  // The table follows a new state in short steps, between which the page takes input.
+  const shown = useDeferredValue(live);
   const topology = useDocument((state) => state.model.topology);
   const hasContainers = useCan('containers');
   const tab = usePages(({ servicesTab }) =>
@@ -86,7 +89,7 @@ export function ServicesView() {
       ) : tab === 'look-up' ? (
         <LookupPanel liveState={live} />
       ) : (
-        <Catalog live={live} byNode={tab === 'nodes'} />
+        <Catalog live={shown ?? live} byNode={tab === 'nodes'} />
       )}
       <ChangeDialog />
       {adding && topology !== undefined && <ServiceDialog topology={topology} onClose={closeDialog} />}
@@ -111,7 +114,13 @@ function ChangeDialog() {
 }
 
 /** Shows the instances of the selected datacenter, by service or by node. */
-function Catalog({ live, byNode }: { readonly live: LiveState; readonly byNode: boolean }) {
+const Catalog = memo(function Catalog({
+  live,
+  byNode,
+}: {
+  readonly live: LiveState;
+  readonly byNode: boolean;
+}) {
   const { datacenter, agent } = useDatacenter();
   // Another cluster can have instances with the same names, so a selection must not carry over.
   const document = useDocument(({ key }) => key);
@@ -139,7 +148,7 @@ function Catalog({ live, byNode }: { readonly live: LiveState; readonly byNode: 
       <ServiceTable key={document} liveState={liveState} byNode={byNode} />
     </>
   );
-}
+});
 
 interface PathsProps {
   readonly live: LiveState;

@@ -71,7 +71,8 @@ export class LiveSession {
     watchAlerts(this.#topology, { ...this.#asking, signal }, () => undefined, {
       onSummary: (summary, liveState, evidence) => {
         this.#outbox.send('live:background', { liveState, summary });
-        this.#sendEvents(timeline.next(evidence, Date.now()));
+        // In a task of its own: a large state takes long enough to send.
+        setTimeout(() => signal.aborted || this.#sendEvents(timeline.next(evidence, Date.now())));
       },
     }).catch(() => signal.aborted || this.#outbox.send('live:background', null));
   }
