@@ -32,8 +32,11 @@ export class AppWindow {
   }
 
   async close() {
+    const closed = this.app.waitForEvent('close').catch(() => undefined);
     // The app is gone before it can answer.
     await this.app.evaluate(({ app }) => app.exit(0)).catch(() => undefined);
+    // Until then it writes to its folder.
+    await closed;
     rmSync(this.home, { recursive: true, force: true, maxRetries: 5 });
   }
 
