@@ -42,39 +42,53 @@ async function filterServices(searches) {
   return await stop();
 }
 
+/** Returns the medians of the longest pause of the page, and of the page or the main process. */
+async function measure(withApp, folder, cluster, rounds) {
+  const runs = [];
+  for (let round = 1; round <= rounds; round++) {
+    const [page, blocked] = await withConnected(withApp, folder, cluster.url, SERVICES, async (inPage) => {
+      await inPage(() =>
+        [...document.querySelectorAll('nav button')].find((one) => one.textContent === 'Services').click(),
+      );
+      await inPage(painted, '[data-testid="service-web-1"]');
+      await inPage(addPauseMeter);
+      return await inPage(filterServices, SEARCHES);
+    });
+    console.log(
+      `Round ${round}: longest pause ${Math.round(blocked)} ms, of the page ${Math.round(page)} ms`,
+    );
+    runs.push([page, blocked]);
+  }
+  return [0, 1].map((at) => Math.round(median(runs.map((run) => run[at]))));
+}
+
 /** The part `filter` of the bench. */
 export async function filterPart(folder, rounds) {
   const { version, withApp } = await electron();
   const cluster = await largeCluster(NODES, INSTANCES);
-  cluster.keepChanging();
-  const runs = [];
+  let quiet;
+  let changing;
   try {
-    for (let round = 1; round <= rounds; round++) {
-      const [page, blocked] = await withConnected(withApp, folder, cluster.url, SERVICES, async (inPage) => {
-        await inPage(() =>
-          [...document.querySelectorAll('nav button')].find((one) => one.textContent === 'Services').click(),
-        );
-        await inPage(painted, '[data-testid="service-web-1"]');
-        await inPage(addPauseMeter);
-        return await inPage(filterServices, SEARCHES);
-      });
-      console.log(
-        `Round ${round}: longest pause ${Math.round(blocked)} ms, of the page ${Math.round(page)} ms`,
-      );
-      runs.push({ page, blocked });
-    }
+    quiet = await measure(withApp, folder, cluster, rounds);
+    cluster.keepChanging();
+    changing = await measure(withApp, folder, cluster, rounds);
   } finally {
     cluster.close();
   }
-  const of = (what) => median(runs.map((run) => run[what]));
-  const body = `Three searches are typed in a new app (Electron ${version}) for each of ${rounds} rounds. A mock of Consul ${RECORDED} has 1,000 nodes, and one check
-changes every second. Load average at the end: ${loadavg()[0].toFixed(1)}.
+  const body = `Three searches are typed in a new app (Electron ${version}) for each of ${rounds} rounds, on a mock of Consul ${RECORDED} with 1,000 nodes.
+Load average at the end: ${loadavg()[0].toFixed(1)}.
 
-The longest pause of the page or the main process is ${Math.round(of('blocked'))} ms; that of the page alone is ${Math.round(of('page'))} ms.`;
+| Longest pause, median in ms | Page | Page or main process |
+|---|---|---|
+| no changes | ${quiet.join(' | ')} |
+| a check changes every second | ${changing.join(' | ')} |`;
   return section(
     'filter',
     'Filtering 10,000 instances',
-    [within('window blocked by filtering 10,000 instances', of('blocked'), 100, 'ms')],
+    [
+      within('window blocked by filtering 10,000 instances', quiet[1], 100, 'ms'),
+      within('the same while checks change', changing[1], 100, 'ms'),
+    ],
     body,
   );
 }

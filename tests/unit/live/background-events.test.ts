@@ -6,6 +6,7 @@ import {
   emptyObservation,
   failed,
   healthy,
+  liveStateOf,
   onAllServers,
   planned,
   withNoAnswer,
@@ -24,7 +25,9 @@ const silent = onAllServers(emptyObservation(planned, 0), (view) => withNoAnswer
 function timeline(...readings: Evidence[]): string[] {
   const events = new BackgroundEvents();
   return readings.flatMap((reading, second) =>
-    events.next(reading, second * 1000).map(({ at, kind }) => `${Date.parse(at) / 1000} ${kind}`),
+    events
+      .next(liveStateOf(reading, null, second * 1000), reading)
+      .map(({ at, kind }) => `${Date.parse(at) / 1000} ${kind}`),
   );
 }
 
@@ -56,8 +59,7 @@ it('does not report checks that only come back into view', () => {
 
 it('recognizes its own events when the live view finds them again', () => {
   const events = new BackgroundEvents();
-  events.next(healthy(), 0);
-  events.next(healthy('node2'), 1000);
+  for (const reading of [healthy(), healthy('node2')]) events.next(liveStateOf(reading), reading);
   const moved = { at: '', datacenter: 'dc1', kind: 'leader-moved', from: 'node1' } as const;
   expect(['node2', 'node3'].map((to) => events.hasReported({ ...moved, to }))).toEqual([true, false]);
 });

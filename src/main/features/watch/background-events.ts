@@ -1,51 +1,63 @@
 /** Keeps a cluster's timeline going from the readings of the low-rate watch. */
-import type { DatacenterEvidence, Evidence } from '../../../shared/live/evidence.js';
-import type { LiveEvent, LiveState } from '../../../shared/live/index.js';
-import { checksOf } from '../../../shared/live/sight.js';
-import { buildLiveState } from '../../../shared/live/state.js';
-import { mapReading } from '../../../shared/reading.js';
+import { servicesOf } from '../../../shared/live/datacenter.js';
+import { type Evidence, lastKnown } from '../../../shared/live/evidence.js';
+import type { LiveEvent, LiveState, ObservedCheck } from '../../../shared/live/index.js';
 import { eventsBetween } from './events.js';
 
-/** That watch does not read the catalog. Events need only the instances that have checks, which the checks name. */
-const withCheckedInstances = (seen: DatacenterEvidence): DatacenterEvidence => ({
-  ...seen,
-  instances: mapReading(checksOf(seen), (checks) => {
-    const ofServices = checks.filter(({ serviceId }) => serviceId !== '');
-    return [
-      ...new Map(ofServices.map((one) => [JSON.stringify([one.node, one.serviceId]), one])).values(),
-    ].map(({ node, service, serviceId }) => ({
-      node,
-      service,
-      id: serviceId,
-      address: '',
-      port: 0,
-      tags: [],
-    }));
-  }),
-});
+interface Observation {
+  readonly state: LiveState;
+  readonly evidence: Evidence;
+}
+
+const checksIn = ({ evidence }: Observation, datacenter: string): readonly ObservedCheck[] =>
+  evidence.datacenters
+    .flatMap(({ name, checks }) => (name === datacenter && lastKnown(checks)) || [])
+    .filter(({ serviceId }) => serviceId !== '');
+
+/**
+ * Returns the events of one datacenter. The low-rate watch does not read the catalog, so its states get their instances from the checks:
+ * only those with a critical check in either reading, because no other can have an event.
+ */
+function eventsOf(
+  datacenter: string,
+  before: Observation,
+  after: Observation,
+  unstarted: Set<string>,
+): LiveEvent[] {
+  const [were, are] = [checksIn(before, datacenter), checksIn(after, datacenter)];
+  const critical = [...were, ...are].filter(({ status }) => status === 'critical');
+  const ids = new Set(critical.map(({ serviceId }) => serviceId));
+  const withServices = ({ state, evidence }: Observation, all: readonly ObservedCheck[]): Observation => {
+    const checks = all.filter(({ serviceId }) => ids.has(serviceId));
+    const instances = [...new Map(checks.map((one) => [`${one.node}/${one.serviceId}`, one])).values()].map(
+      ({ node, service, serviceId }) => ({ node, service, id: serviceId, address: '', port: 0, tags: [] }),
+    );
+    return { state: { ...state, services: servicesOf(datacenter, instances, checks) }, evidence };
+  };
+  return eventsBetween(withServices(before, were), withServices(after, are), unstarted).filter(
+    (event) => event.datacenter === datacenter,
+  );
+}
 
 const keyOf = ({ kind, datacenter, node, service, check, to }: LiveEvent): string =>
   JSON.stringify([kind, datacenter, node, service, check, to]);
 
 export class BackgroundEvents {
   /** The last reading in which each datacenter answered. A reading without an answer knows no members, which is no change. */
-  readonly #answered = new Map<string, { readonly state: LiveState; readonly evidence: Evidence }>();
+  readonly #answered = new Map<string, Observation>();
   readonly #silent = new Set<string>();
   readonly #unstarted = new Set<string>();
   readonly #reported = new Set<string>();
 
-  /** Returns the events since the previous reading. @param now milliseconds since the epoch */
-  next(reading: Evidence, now: number): LiveEvent[] {
-    const evidence = { ...reading, datacenters: reading.datacenters.map(withCheckedInstances) };
-    const state = buildLiveState(evidence, null, now);
+  /** Returns the events since the previous reading. */
+  next(state: LiveState, evidence: Evidence): LiveEvent[] {
     const answering = state.datacenters.flatMap(({ name, staleSince }) => (staleSince === null ? name : []));
     const events: LiveEvent[] = [];
     for (const [datacenter, before] of this.#answered) {
       const change = { at: state.asOf, datacenter, from: before.state.asOf };
       if (answering.includes(datacenter)) {
         if (this.#silent.delete(datacenter)) events.push({ ...change, kind: 'fresh' });
-        const all = eventsBetween(before, { state, evidence }, this.#unstarted);
-        events.push(...all.filter((event) => event.datacenter === datacenter));
+        events.push(...eventsOf(datacenter, before, { state, evidence }, this.#unstarted));
       } else if (!this.#silent.has(datacenter)) {
         this.#silent.add(datacenter);
         events.push({ ...change, kind: 'stale' });

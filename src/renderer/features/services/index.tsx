@@ -89,7 +89,7 @@ export function ServicesView() {
       ) : tab === 'look-up' ? (
         <LookupPanel liveState={live} />
       ) : (
-        <Catalog live={shown ?? live} byNode={tab === 'nodes'} />
+        shown && <Catalog live={shown} byNode={tab === 'nodes'} />
       )}
       <ChangeDialog />
       {adding && topology !== undefined && <ServiceDialog topology={topology} onClose={closeDialog} />}

@@ -72,7 +72,7 @@ export class LiveSession {
       onSummary: (summary, liveState, evidence) => {
         this.#outbox.send('live:background', { liveState, summary });
         // In a task of its own: a large state takes long enough to send.
-        setTimeout(() => signal.aborted || this.#sendEvents(timeline.next(evidence, Date.now())));
+        setTimeout(() => signal.aborted || this.#sendEvents(timeline.next(liveState, evidence)));
       },
     }).catch(() => signal.aborted || this.#outbox.send('live:background', null));
   }
