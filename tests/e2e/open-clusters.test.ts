@@ -132,6 +132,16 @@ it('asks in each tab before the window closes, and keeps all edits if one of the
   }
 });
 
+it('asks a tab again that the user has returned to while the window was closing', async () => {
+  await closeWindow();
+  await app.toTab(() => part('discard').click());
+  await switchTo('shop');
+  await switchTo('trial');
+  await app.toTab(() => part('discard').click());
+  await keys.confirm('Keep open');
+  expect(await keys.editor.textContent()).toBe('red2');
+});
+
 it('keeps the clusters open behind the first screen, which lists them first', async () => {
   await app.toTab(() => app.menu('new'));
   await part('paste-hosts').waitFor();
@@ -193,4 +203,13 @@ it('gives a cluster no permission of the one that was closed in its tab', async 
   await main.show('Key/value');
   await keys.name('app/').waitFor();
   expect(await part('kv-changes').textContent()).toContain('Allow changes');
+});
+
+it('reports a cluster whose page crashes in the background', async () => {
+  await app.electron.evaluate(({ BrowserWindow }) => {
+    const [view] = BrowserWindow.getAllWindows()[0]?.contentView.children ?? [];
+    (view as Electron.WebContentsView).webContents.forcefullyCrashRenderer();
+  });
+  await app.page.getByText('trial was closed after an error').waitFor();
+  await part('cluster-strip').waitFor({ state: 'detached' });
 });

@@ -10,6 +10,8 @@ const ANSWER_MS = 5000;
 export interface CloseGuard {
   /** A page's response to the last close request. Resolves when the window stays open after all. */
   answer(tab: Tab, answer: 'close' | 'stay'): Promise<void>;
+  /** Called when the tabs have changed. A user who returns to a tab that has agreed may edit it again. */
+  follow(): void;
 }
 
 async function confirmStuck(window: BrowserWindow, language: Language): Promise<boolean> {
@@ -33,14 +35,18 @@ async function confirmStuck(window: BrowserWindow, language: Language): Promise<
 export function guardClosing(window: BrowserWindow, tabs: Tabs, language: () => Language): CloseGuard {
   /** The tabs that have agreed, each with the function that tells it that the window stays. */
   const agreed = new Map<Tab, () => void>();
+  let asked: Tab | undefined;
   let timer: NodeJS.Timeout | undefined;
+  const stay = (): void => {
+    for (const tell of agreed.values()) tell();
+    agreed.clear();
+  };
   const answer: CloseGuard['answer'] = (tab, given) =>
     new Promise((stays) => {
       clearTimeout(timer);
       agreed.set(tab, stays);
-      if (given === 'close') return window.close();
-      for (const tell of agreed.values()) tell();
-      agreed.clear();
+      if (given === 'close') window.close();
+      else stay();
     });
   window.on('close', (event) => {
     const tab = [tabs.shown, ...tabs.all].find((one) => !agreed.has(one) && one.mustAskBeforeClosing);
@@ -57,7 +63,13 @@ export function guardClosing(window: BrowserWindow, tabs: Tabs, language: () => 
       () => undefined,
     );
     tabs.show(tab);
+    asked = tab;
     tab.send('app:close-requested', { running: tab.work.running() });
   });
-  return { answer };
+  return {
+    answer,
+    follow: () => {
+      if (tabs.shown !== asked && agreed.has(tabs.shown)) stay();
+    },
+  };
 }

@@ -188,8 +188,9 @@ export class MainWindow implements Outbox {
   /** Updates everything that depends on the tabs. */
   #follow(): void {
     if (this.#open === null) return;
-    const { window, tabs } = this.#open;
+    const { window, tabs, guard } = this.#open;
     if (window.isDestroyed()) return;
+    guard.follow();
     const { path } = tabs.shown.description;
     this.documentPath = path ?? this.documentPath;
     window.setRepresentedFilename(path ?? '');

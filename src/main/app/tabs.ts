@@ -1,6 +1,7 @@
 /** The tabs of one window: which exist, which is shown, and where a document opens. */
 import type { BrowserWindow, WebContents, WebContentsView } from 'electron';
 import type { OpenedDocument, Start, TabDescription } from '../../shared/ipc/index.js';
+import { msg } from '../../shared/text/index.js';
 import { Tab, type TabWork } from './tab.js';
 import type { createView } from './window.js';
 
@@ -159,6 +160,14 @@ export class Tabs {
     const tab = new Tab(contents, view, this.#deps.createWork);
     this.#all.push(tab);
     contents.on('did-start-loading', () => tab.reset());
+    // Otherwise the cluster would leave the strip unnoticed.
+    contents.on('render-process-gone', () => {
+      const { name } = tab.description;
+      if (name !== undefined && tab !== this.#shown && this.#all.includes(tab))
+        this.#shown.send('connection:warning', {
+          text: msg`${name} was closed after an error. Open it again from All clusters.`,
+        });
+    });
     return tab;
   }
 
