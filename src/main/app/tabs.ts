@@ -160,8 +160,8 @@ export class Tabs {
     const tab = new Tab(contents, view, this.#deps.createWork);
     this.#all.push(tab);
     contents.on('did-start-loading', () => tab.reset());
-    // Otherwise the cluster would leave the strip unnoticed.
-    contents.on('render-process-gone', () => {
+    // Otherwise the cluster would leave the strip unnoticed. It must precede the reload, which forgets the name.
+    contents.prependListener('render-process-gone', () => {
       const { name } = tab.description;
       if (name !== undefined && tab !== this.#shown && this.#all.includes(tab))
         this.#shown.send('connection:warning', {
