@@ -149,10 +149,11 @@ export class Tabs {
   #create(): Tab {
     const { view, load } = this.#deps.createView();
     this.#loads.push(load);
-    view.setVisible(false);
     this.#deps.window.contentView.addChildView(view);
     const tab = this.#add(view.webContents, view);
+    // A hidden view does not pass its size on, and its page would be laid out only when it is first shown.
     this.#fit();
+    view.setVisible(false);
     return tab;
   }
 

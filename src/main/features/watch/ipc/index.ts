@@ -29,6 +29,8 @@ export class LiveSession {
   /** Whether the user was already asked to unlock the vault during this watch. */
   #unlocking = false;
   #visibility: Visibility = 'shown';
+  /** Whether the page has received a live state of this watch. */
+  #hasState = false;
   #asking: AccessContext | null = null;
   #lowRate: AbortController | null = null;
   /** The events since the last live state. */
@@ -59,9 +61,11 @@ export class LiveSession {
   #run(): void {
     this.#lowRate?.abort();
     this.#lowRate = null;
-    if (this.#visibility === 'shown') this.#watch?.resume();
+    // A tab that opens in the background is read once in full, so that its page is ready when it is shown.
+    const isLive = this.#visibility === 'shown' || (this.#visibility === 'background' && !this.#hasState);
+    if (isLive) this.#watch?.resume();
     else this.#watch?.pause();
-    if (this.#visibility !== 'background' || this.#topology === null || this.#asking === null) return;
+    if (isLive || this.#visibility === 'hidden' || this.#topology === null || this.#asking === null) return;
     this.#lowRate = new AbortController();
     const { signal } = this.#lowRate;
     setMaxListeners(0, signal);
@@ -91,6 +95,7 @@ export class LiveSession {
     this.#secrets = secrets;
     this.#token = secrets?.token(READ_TOKEN) ?? null;
     this.#unlocking = false;
+    this.#hasState = false;
     const { connector, release } = this.#cluster.connections.hold(topology);
     this.#release = release;
     this.#topology = topology;
@@ -115,8 +120,10 @@ export class LiveSession {
           else this.#outbox.send('live:patch', patchOf(sent, liveState) ?? { entries: [] });
           sent = liveState;
           this.#meanwhile = null;
+          this.#hasState = true;
+          if (this.#visibility !== 'shown') this.#run();
           // Ask only once, and only if the cluster actually withholds data.
-          if (!this.#unlocking && liveState.problems.some(({ code }) => code === 'token-needed')) {
+          else if (!this.#unlocking && liveState.problems.some(({ code }) => code === 'token-needed')) {
             this.#unlocking = true;
             void this.#unlock();
           }
