@@ -8,7 +8,7 @@ import type { KeyGuard } from '../../shared/live/key-transactions.js';
 import { TRANSACTION_OPERATIONS } from '../../shared/live/keys.js';
 import { msg } from '../../shared/text/index.js';
 import type { HttpResponse } from '../host/types.js';
-import { pause } from '../lib/wait.js';
+import { letOthersRun } from '../lib/wait.js';
 import { datacenterQuery, type OtherDatacenter, routingQuery } from './other-datacenter.js';
 import { INVALID_QUERY, queryDropped } from './proxy-pages.js';
 import { InvalidKeyName, rejectsKeyName } from './refusals.js';
@@ -156,7 +156,7 @@ export function kvMethods({ send, get, read, refuse, putBytes }: Requester, host
           'consul-api',
           msg`Consul's response to ${path} has more than ${MAX_ENTRIES} values`,
         );
-      await pause(0);
+      await letOthersRun();
     }
     return found;
   }

@@ -25,19 +25,3 @@ export function limitOf(method: HttpRequest['method'], path: string): Pick<HttpR
 
 /** A parsed value takes far more memory than its text, which can be two bytes. Exporting 100,000 keys takes 800,000 values. */
 export const MAX_VALUES = 4_000_000;
-
-const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = [0x22, 0x5c, 0x2c, 0x5b, 0x7b];
-
-/** Returns whether a JSON text has more than {@link MAX_VALUES} values, without parsing it. */
-export function hasTooManyValues(json: string): boolean {
-  if (json.length <= MAX_VALUES) return false;
-  let values = 0;
-  let inString = false;
-  for (let at = 0; at < json.length && values <= MAX_VALUES; at += 1) {
-    const code = json.charCodeAt(at);
-    if (code === QUOTE) inString = !inString;
-    else if (inString) at += code === BACKSLASH ? 1 : 0;
-    else if (code === COMMA || code === BRACKET || code === BRACE) values += 1;
-  }
-  return values > MAX_VALUES;
-}

@@ -4,17 +4,19 @@ import { Readable } from 'node:stream';
 import type { z } from 'zod';
 import { API_PORT, TOKEN_HEADER } from '../../shared/consul/index.js';
 import { RaftyardError } from '../../shared/errors.js';
+import { atOnce, type Steps } from '../../shared/steps.js';
 import { msg } from '../../shared/text/index.js';
 import { httpApiOf } from '../../shared/topology/listen.js';
 import type { Host } from '../../shared/topology/types.js';
 import { parseEndpoint } from '../../shared/values/index.js';
 import { readBody } from '../host/ssh/agent.js';
 import type { HostConnection, HttpRequest, HttpResponse, Listener } from '../host/types.js';
-import { pause } from '../lib/wait.js';
+import { inSteps } from '../lib/wait.js';
 import { recipientOf, type TokenSource } from './authorised.js';
 import type { Denials } from './denials.js';
 import { execHttp } from './exec-http.js';
-import { hasTooManyValues, limitOf, MAX_VALUES } from './limits.js';
+import { parseLargeJson, TooManyValues } from './large-json.js';
+import { limitOf, MAX_VALUES } from './limits.js';
 import { isFromConsul, proxyError } from './proxy-pages.js';
 import {
   namesAclObject,
@@ -24,10 +26,6 @@ import {
   Unreadable,
   unexpectedForm,
 } from './refusals.js';
-import { parseJson } from './schemas.js';
-
-/** In characters. */
-const LARGE_BODY = 500_000;
 
 export interface ApiEndpoint {
   /** As the host reaches it; absent: the container's own loopback, reached with `docker exec`. */
@@ -191,48 +189,35 @@ export function requesterFor(connection: HostConnection, options: ConsulApiOptio
     return execHttp(connection, container ?? '', request);
   }
 
-  function read<S extends z.ZodType>(schema: S, path: string, response: HttpResponse): z.output<S> {
-    requireFewValues(path, response);
-    return validated(schema, path, jsonOf(path, response));
-  }
-
-  /** Like {@link read}. A large response is read in steps, because the app's input waits for each of them. */
-  async function readInSteps<S extends z.ZodType>(
+  function* reading<S extends z.ZodType>(
     schema: S,
     path: string,
-    response: HttpResponse,
-  ): Promise<z.output<S>> {
-    if (response.body.length < LARGE_BODY) return read(schema, path, response);
-    await pause(0);
-    requireFewValues(path, response);
-    await pause(0);
-    const json = jsonOf(path, response);
-    await pause(0);
-    return validated(schema, path, json);
-  }
-
-  function requireFewValues(path: string, { body }: HttpResponse): void {
-    if (hasTooManyValues(body))
+    { body }: HttpResponse,
+  ): Steps<z.output<S>> {
+    let json: unknown;
+    try {
+      json = yield* parseLargeJson(body);
+    } catch (cause) {
+      if (!(cause instanceof TooManyValues))
+        throw new Unreadable(msg`Consul's response to ${path} is not JSON`, host, { cause });
       throw new RaftyardError(
         'consul-api',
         msg`Consul's response to ${path} has more than ${MAX_VALUES} values`,
         { host },
       );
-  }
-
-  function jsonOf(path: string, { body }: HttpResponse): unknown {
-    try {
-      return parseJson(body);
-    } catch (cause) {
-      throw new Unreadable(msg`Consul's response to ${path} is not JSON`, host, { cause });
     }
+    const parsed = schema.safeParse(json);
+    if (!parsed.success) throw unexpectedForm(host, path, parsed.error.issues[0]);
+    yield;
+    return parsed.data;
   }
 
-  function validated<S extends z.ZodType>(schema: S, path: string, json: unknown): z.output<S> {
-    const parsed = schema.safeParse(json);
-    if (parsed.success) return parsed.data;
-    throw unexpectedForm(host, path, parsed.error.issues[0]);
-  }
+  const read = <S extends z.ZodType>(schema: S, path: string, response: HttpResponse): z.output<S> =>
+    atOnce(reading(schema, path, response));
+
+  /** Like {@link read}, for a response that can be large. */
+  const readInSteps = <S extends z.ZodType>(schema: S, path: string, response: HttpResponse) =>
+    inSteps(reading(schema, path, response));
 
   function refuse(path: string, response: HttpResponse): never {
     throw refusalOf(host, path, response);

@@ -74,7 +74,8 @@ const member = z
     tags: value.Tags,
   }));
 export type Member = z.output<typeof member>;
-export const membersAnswer = list(member);
+/** Compiled, like {@link checksAnswer}. */
+export const membersAnswer = z.compile(list(member));
 
 export const keyringAnswer = z.array(
   z

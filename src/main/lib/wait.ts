@@ -1,7 +1,8 @@
 /** Waits for a time or for a condition. The only module that sleeps between polls. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { RaftyardError } from '../../shared/errors.js';
+import type { Steps } from '../../shared/steps.js';
 import { msg } from '../../shared/text/index.js';
 
 /** Signal that ends a wait early, and the host named in the error. */
@@ -33,7 +34,16 @@ export async function pause(ms: number, cancellable: Cancellable = {}): Promise<
   }
 }
 
-const SLICE = { items: 250, ms: 10 };
+/**
+ * Lets the requests that are waiting be served. A timer would not: those of two computations become due in turn, without a pause.
+ * @throws RaftyardError cancelled
+ */
+export async function letOthersRun(cancellable: Cancellable = {}): Promise<void> {
+  await nextTurn();
+  stopIfAborted(cancellable);
+}
+
+const SLICE = { items: 250, ms: 5 };
 
 /** Yields a long sequence in short lists, and lets other requests be served in between. @throws RaftyardError cancelled */
 export async function* inSlices<T>(items: Iterable<T>, cancellable: Cancellable = {}): AsyncGenerator<T[]> {
@@ -45,10 +55,21 @@ export async function* inSlices<T>(items: Iterable<T>, cancellable: Cancellable 
     yield some;
     some = [];
     if (performance.now() < due) continue;
-    await pause(0, cancellable);
+    await letOthersRun(cancellable);
     due = performance.now() + SLICE.ms;
   }
   if (some.length > 0) yield some;
+}
+
+/** Runs a computation, and lets other requests be served between its steps. A short one ends before this returns. @throws RaftyardError cancelled */
+export async function inSteps<T>(steps: Steps<T>, cancellable: Cancellable = {}): Promise<T> {
+  for (let due = performance.now() + SLICE.ms; ; ) {
+    const step = steps.next();
+    if (step.done) return step.value;
+    if (performance.now() < due) continue;
+    await letOthersRun(cancellable);
+    due = performance.now() + SLICE.ms;
+  }
 }
 
 /** Like `flatMap`, {@link inSlices}. */

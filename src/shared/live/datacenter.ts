@@ -1,6 +1,8 @@
 /** Builds the live state of one datacenter from the evidence. Pure. */
 import { groupBy } from '../group-by.js';
+import { oncePer } from '../memo.js';
 import { visibleIn } from '../reading.js';
+import { atOnce, mapSteps, type Steps } from '../steps.js';
 import { addressOf, quorumOf } from '../values/index.js';
 import { lanRtt } from './coordinates.js';
 import {
@@ -39,6 +41,8 @@ const byName = (a: { readonly name: string }, b: { readonly name: string }): num
 
 const toCheck = ({ id, name, status, output }: ObservedCheck): LiveCheck => ({ id, name, status, output });
 
+const checksByNode = oncePer((checks: readonly ObservedCheck[]) => groupBy(checks, ({ node }) => node));
+
 function voterOf(name: string, place: string, role: string, raft: ObservedRaft | null): boolean | null {
   if (role !== 'server') return false;
   if (raft === null) return null;
@@ -52,12 +56,12 @@ function voterOf(name: string, place: string, role: string, raft: ObservedRaft |
 function checksOfNode(
   checks: readonly ObservedCheck[],
 ): Pick<LiveNode, 'checks' | 'nodeChecks' | 'maintenance'> {
-  const count = (status: string): number =>
-    checks.filter((check) => check.status === status && !isMaintenanceCheck(check.id)).length;
+  const counts = { passing: 0, warning: 0, critical: 0 };
+  for (const { id, status } of checks) if (!isMaintenanceCheck(id)) counts[status] += 1;
   const own = checks.filter((check) => check.serviceId === '').map(toCheck);
   const maintenance = maintenanceOf(own);
   return {
-    checks: { passing: count('passing'), warning: count('warning'), critical: count('critical') },
+    checks: counts,
     nodeChecks: own,
     ...(maintenance === undefined ? {} : { maintenance }),
   };
@@ -113,11 +117,11 @@ function staleSince({ servers }: DatacenterEvidence, startedAt: number): string 
   return new Date(Math.max(startedAt, ...servers.map((view) => view.answeredAt ?? 0))).toISOString();
 }
 
-export function toDatacenter(
+export function* datacenterSteps(
   seen: DatacenterEvidence,
   evidence: Evidence,
   previous: LiveDatacenter | undefined,
-): LiveDatacenter {
+): Steps<LiveDatacenter> {
   const nodes = seen.planned ?? [];
   const members = mergedMembers(seen) ?? [];
   const planned = new Map(nodes.map((node) => [node.name, node]));
@@ -134,7 +138,8 @@ export function toDatacenter(
   const leader = rivals.find((node) => node === previous?.leader) ?? named;
   const ofRival = seen.servers.find(({ node }) => node === leader && rivals.includes(node));
   const raft = lastKnown(ofRival?.raft ?? PENDING) ?? mergedRaft(seen);
-  const checks = groupBy(lastKnown(seen.checks) ?? [], (check) => check.node);
+  yield;
+  const checks = checksByNode(lastKnown(seen.checks) ?? []);
   const hosts = new Map(evidence.hosts.map((host) => [host.name, host]));
   const silent = new Set(evidence.survey.agents.flatMap((agent) => (agent.silent ? agent.node : [])));
   const isListed = membersOf(seen).state === 'complete';
@@ -184,7 +189,7 @@ export function toDatacenter(
   const others = members
     .filter(({ name }) => !planned.has(name))
     .sort((a, b) => Number(b.server) - Number(a.server));
-  const all = new Map([...nodes, ...others].map(({ name }) => [name, toNode(name)]));
+  const all = new Map(yield* mapSteps([...nodes, ...others], ({ name }) => [name, toNode(name)] as const));
   const servers = raftServers(raft, leader, (server) => raftName(server, nodes, members));
   const voters = (servers ?? []).filter(({ voter }) => voter).map(({ node }) => all.get(node));
   // A voter that ACLs hide is not dead.
@@ -238,14 +243,20 @@ function instanceOf(
 }
 
 /** Returns services with their instances, and each instance with its checks. */
-export function servicesOf(
+export const servicesOf = (...of: Parameters<typeof serviceSteps>): LiveService[] =>
+  atOnce(serviceSteps(...of));
+
+/** The steps of {@link servicesOf}. */
+export function* serviceSteps(
   datacenter: string,
   registered: readonly ObservedInstance[],
   all: readonly ObservedCheck[],
-): LiveService[] {
-  const byNode = groupBy(all, (check) => check.node);
+): Steps<LiveService[]> {
   const byInstance = new Map(
-    [...byNode].map(([node, checks]) => [node, groupBy(checks, (check) => check.serviceId)]),
+    yield* mapSteps(
+      [...checksByNode(all)],
+      ([node, checks]) => [node, groupBy(checks, (check) => check.serviceId)] as const,
+    ),
   );
   const toInstance = (observed: ObservedInstance): LiveServiceInstance => {
     const onNode = byInstance.get(observed.node);
@@ -258,7 +269,8 @@ export function servicesOf(
     BUILT.set(observed, { own, failing, instance });
     return instance;
   };
-  return [...groupBy(registered, (instance) => instance.service)]
-    .map(([name, instances]) => ({ datacenter, name, instances: instances.map(toInstance) }))
-    .sort(byName);
+  const services: LiveService[] = [];
+  for (const [name, instances] of groupBy(registered, (instance) => instance.service))
+    services.push({ datacenter, name, instances: yield* mapSteps(instances, toInstance) });
+  return services.sort(byName);
 }

@@ -1,11 +1,12 @@
+import { atOnce, type Steps } from '../steps.js';
 import { wanRtt } from './coordinates.js';
-import { servicesOf, toDatacenter } from './datacenter.js';
+import { datacenterSteps, serviceSteps } from './datacenter.js';
 import { type Evidence, lastKnown } from './evidence.js';
 import { isEqual, reuse } from './merge.js';
 import { linkBetween } from './rules/federation.js';
-import { problemsOf } from './rules/index.js';
+import { problemSteps } from './rules/index.js';
 import { connectionOf } from './sight.js';
-import type { LiveState, LiveWanLink } from './types.js';
+import type { LiveDatacenter, LiveService, LiveState, LiveWanLink } from './types.js';
 
 function wanLinks({ datacenters, wanCoordinates }: Evidence): LiveWanLink[] {
   const of = (name: string) =>
@@ -22,28 +23,56 @@ function wanLinks({ datacenters, wanCoordinates }: Evidence): LiveWanLink[] {
   );
 }
 
+const sourcesOf = ({ datacenters }: Evidence) =>
+  datacenters.map(({ name, instances, checks }) => [name, lastKnown(instances), lastKnown(checks)] as const);
+
+type Sources = ReturnType<typeof sourcesOf>;
+type Services = LiveState['services'];
+
 /** What each list of services was built from. They are most of a large state, and change less often than its Raft statistics. */
-const SOURCES = new WeakMap<LiveState['services'], unknown>();
+const SOURCES = new WeakMap<Services, Sources>();
+
+function* servicesFrom(sources: Sources, previous: Services = []): Steps<Services> {
+  const [known, wanted] = [SOURCES.get(previous)?.flat(), sources.flat()];
+  if (known?.length === wanted.length && known.every((one, index) => one === wanted[index])) return previous;
+  const services: LiveService[] = [];
+  for (const [name, instances = [], checks = []] of sources)
+    for (const service of yield* serviceSteps(name, instances, checks)) {
+      services.push(reuse(previous[services.length], service));
+      yield;
+    }
+  return services;
+}
+
+export function* datacentersOf(evidence: Evidence, previous: LiveState | null): Steps<LiveDatacenter[]> {
+  const datacenters: LiveDatacenter[] = [];
+  for (const seen of evidence.datacenters) {
+    const before = previous?.datacenters.find(({ name }) => name === seen.name);
+    datacenters.push(yield* datacenterSteps(seen, evidence, before));
+    yield;
+  }
+  return datacenters;
+}
 
 /**
  * Returns the live state of the cluster. Unchanged parts are taken from `previous`, with the same identity.
  * @param now milliseconds since the epoch
  */
-export function buildLiveState(evidence: Evidence, previous: LiveState | null, now: number): LiveState {
-  const datacenters = evidence.datacenters.map((seen) =>
-    toDatacenter(
-      seen,
-      evidence,
-      previous?.datacenters.find(({ name }) => name === seen.name),
-    ),
-  );
+export const buildLiveState = (evidence: Evidence, previous: LiveState | null, now: number): LiveState =>
+  atOnce(liveStateSteps(evidence, previous, now));
+
+/** The steps of {@link buildLiveState}. */
+export function* liveStateSteps(
+  evidence: Evidence,
+  previous: LiveState | null,
+  now: number,
+): Steps<LiveState> {
+  const datacenters = yield* datacentersOf(evidence, previous);
+  const sources = sourcesOf(evidence);
+  const services = yield* servicesFrom(sources, previous?.services);
+  const problems = yield* problemSteps(evidence, datacenters);
   const stale = datacenters.flatMap(({ staleSince }) => staleSince ?? []).sort();
   const connection = connectionOf(evidence);
-  const sources = evidence.datacenters.map(({ name, instances, checks }) => ({
-    name,
-    instances: lastKnown(instances) ?? [],
-    checks: lastKnown(checks) ?? [],
-  }));
   const liveState: LiveState = {
     ...(connection === undefined ? {} : { connection }),
     cluster: evidence.name,
@@ -57,12 +86,10 @@ export function buildLiveState(evidence: Evidence, previous: LiveState | null, n
     ),
     datacenters,
     wan: wanLinks(evidence),
-    services:
-      previous !== null && isEqual(SOURCES.get(previous.services), sources)
-        ? previous.services
-        : sources.flatMap(({ name, instances, checks }) => servicesOf(name, instances, checks)),
-    problems: problemsOf(evidence, datacenters),
+    services,
+    problems,
   };
+  yield;
   const built = previous === null ? liveState : reuse(previous, liveState);
   SOURCES.set(built.services, sources);
   return built;

@@ -5,7 +5,7 @@ import { type StoredKey, textOfValue } from '../../../shared/live/index.js';
 import type { Completeness, FolderCounts } from '../../../shared/live/key-operations.js';
 import { byRank, folderCounts, naturalRank } from '../../../shared/live/key-paths.js';
 import { gapOf, visibleIn } from '../../../shared/reading.js';
-import { flatMapInSlices, pause } from '../../lib/wait.js';
+import { flatMapInSlices, letOthersRun } from '../../lib/wait.js';
 import { completeness, type Keys, type ReadOptions } from './changes.js';
 
 /** Consul's size limit for values (https://developer.hashicorp.com/consul/api-docs/kv). */
@@ -75,7 +75,7 @@ export async function readKvRows(keys: Keys, names: readonly string[], through?:
   const rows: KvValue[] = [];
   for (const [key, entry] of stored) {
     rows.push(shownValue(key, entry, ROW_BYTES));
-    if (entry.base64.length > ROW_BYTES) await pause(0);
+    if (entry.base64.length > ROW_BYTES) await letOthersRun();
   }
   return rows;
 }

@@ -3,7 +3,7 @@
 import { changeKind, type KeyChange, textOfValue } from '../../../shared/live/index.js';
 import type { KeyCounts, KeyReview } from '../../../shared/live/key-operations.js';
 import { type Message, msg, nameList } from '../../../shared/text/index.js';
-import { inSlices, pause } from '../../lib/wait.js';
+import { inSlices, letOthersRun } from '../../lib/wait.js';
 import type { TitledPlan } from './plan.js';
 
 const MAX_BROKEN = 5;
@@ -63,7 +63,7 @@ export async function reviewOf(plan: TitledPlan): Promise<KeyReview> {
       for (const one of some) changes.push(...one.changes.filter((change) => rank(change) === turn));
   const broken = await brokenValues(changes);
   const counts = countsOf(plan);
-  await pause(0);
+  await letOthersRun();
   return {
     title: plan.title,
     complete: plan.gap === undefined,

@@ -1,6 +1,6 @@
 /** Searches the names and values of keys. Consul has no search, so the folder is downloaded. */
 import type { KeyMatch, KeySearch } from '../../../shared/live/key-operations.js';
-import { pause } from '../../lib/wait.js';
+import { letOthersRun } from '../../lib/wait.js';
 import { completeness, type Keys } from './changes.js';
 
 /** Other requests are served after this many milliseconds of searching. */
@@ -31,7 +31,7 @@ export async function searchKeys(
   let due = 0;
   for (const [key, { base64 }] of stored) {
     if (performance.now() > due) {
-      await pause(0, keys);
+      await letOthersRun(keys);
       due = performance.now() + SLICE_MS;
     }
     const value = Buffer.from(base64, 'base64').toString();

@@ -12,7 +12,7 @@ import {
 } from '../../../shared/live/index.js';
 import { lastSaved } from '../../../shared/live/rules/backups.js';
 import { gapsOver } from '../../../shared/live/rules/index.js';
-import { buildLiveState } from '../../../shared/live/state.js';
+import { liveStateSteps } from '../../../shared/live/state.js';
 import type { LiveState } from '../../../shared/live/types.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -20,7 +20,7 @@ import { type AccessContext, type AgentRoute, openCluster } from '../../cluster/
 import { observe } from '../../cluster/observe/index.js';
 import { HostLink, REFUSALS } from '../../cluster/observe/link.js';
 import type { HostConnector, HostLease } from '../../host/types.js';
-import { pause } from '../../lib/wait.js';
+import { inSteps, letOthersRun, pause } from '../../lib/wait.js';
 import { readDownServices } from './down-services.js';
 import { REST_PER_HOST_MS } from './survey.js';
 
@@ -166,16 +166,16 @@ export async function watchAlerts(
         continue;
       const evidence = await observe(access);
       // Ends the watch after an interruption, when hosts appear unreachable. It also lets the window's input through.
-      await pause(0, context);
+      await letOthersRun(context);
       isUnreachable = failureOf(evidence.address?.agent ?? PENDING)?.code === 'host-unreachable';
-      const liveState = buildLiveState(evidence, null, Date.now());
+      const liveState = await inSteps(liveStateSteps(evidence, null, Date.now()), context);
       last = {
         heartbeat,
         at: performance.now(),
         holdsMs: fullCheckMs(topology, !hasError(liveState.problems)),
       };
       const down = onSummary ? await readDownServices(access, evidence.datacenters, liveState) : [];
-      await pause(0, context);
+      await letOthersRun(context);
       const alert = alerts.next(liveState, last.at, gapsOver(evidence, liveState.datacenters));
       onSummary?.(
         {

@@ -2,7 +2,9 @@
 import { answers, type Evidence, failureOf, isPending } from '../../../shared/live/evidence.js';
 import type { LiveEvent, LiveState, NodeMetrics } from '../../../shared/live/index.js';
 import { checksOf, membersOf } from '../../../shared/live/sight.js';
-import { buildLiveState, hasChanged } from '../../../shared/live/state.js';
+import { hasChanged, liveStateSteps } from '../../../shared/live/state.js';
+import type { Steps } from '../../../shared/steps.js';
+import { inSteps } from '../../lib/wait.js';
 import { eventsBetween } from './events.js';
 
 /** At most twenty live states per second. */
@@ -65,6 +67,8 @@ export class StatePublisher {
   #running = false;
   #timer: NodeJS.Timeout | undefined;
   #quiet: NodeJS.Timeout | undefined;
+  /** Set while a live state is being built; `outdated` if the evidence has changed meanwhile. */
+  #building: { outdated: boolean } | undefined;
   #emittedAt = Number.NEGATIVE_INFINITY;
   /** When to stop waiting for every datacenter; null once a live state was sent. */
   #waitUntil: number | null = null;
@@ -94,18 +98,20 @@ export class StatePublisher {
     this.#quiet = undefined;
     clearTimeout(this.#timer);
     this.#timer = undefined;
+    this.#building = undefined;
   }
 
   /** Reports the current evidence as soon as the rate allows it. */
   schedule(): void {
     if (!this.#running || this.#timer !== undefined) return;
-    this.#after(Math.max(0, this.#emittedAt + MIN_GAP_MS - performance.now()));
+    if (this.#building !== undefined) this.#building.outdated = true;
+    else this.#after(Math.max(0, this.#emittedAt + MIN_GAP_MS - performance.now()));
   }
 
   /** Dates the latest live state by the last answer. An answer that changes nothing schedules nothing, and building a state is costly. */
   #renew(): void {
     const latest = this.#latest;
-    if (latest?.staleSince !== null || this.#timer !== undefined || this.#waitUntil !== null) return;
+    if (latest?.staleSince !== null || this.#timer || this.#building || this.#waitUntil !== null) return;
     const views = this.seen().datacenters.flatMap(({ servers }) => servers.filter(answers));
     const answeredAt = Math.max(...views.map((view) => view.answeredAt ?? 0));
     if (answeredAt - Date.parse(latest.asOf) < METRICS_MS) return;
@@ -116,11 +122,11 @@ export class StatePublisher {
   #after(ms: number): void {
     this.#timer = setTimeout(() => {
       this.#timer = undefined;
-      this.#emit();
+      void inSteps(this.#emit());
     }, ms);
   }
 
-  #emit(): void {
+  *#emit(): Steps<void> {
     const now = performance.now();
     const seen = this.seen();
     // The user may be typing the token.
@@ -129,21 +135,24 @@ export class StatePublisher {
       this.#after(FIRST_POLL_MS);
       return;
     }
+    const building = { outdated: false };
+    this.#building = building;
+    const before = { state: this.#latest, evidence: this.#earlier };
+    const after = unlessUndeployed(yield* liveStateSteps(seen, before.state, Date.now()));
+    yield;
+    // Stopped between two steps.
+    if (this.#building !== building) return;
+    this.#building = undefined;
     const forced = this.#waitUntil !== null;
     this.#waitUntil = null;
-    const before = this.#latest;
-    const after = unlessUndeployed(buildLiveState(seen, before, Date.now()));
-    const earlier = this.#earlier;
     this.#earlier = seen;
-    if (!forced && !hasChanged(before, after) && now - this.#emittedAt < METRICS_MS) return;
-    this.#emittedAt = now;
-    this.#latest = after;
-    const events = eventsBetween(
-      { state: before, evidence: earlier },
-      { state: after, evidence: seen },
-      this.#unstarted,
-    );
-    if (events.length > 0) this.handlers.onEvents(events);
-    this.handlers.onState(after);
+    if (forced || hasChanged(before.state, after) || now - this.#emittedAt >= METRICS_MS) {
+      this.#emittedAt = now;
+      this.#latest = after;
+      const events = eventsBetween(before, { state: after, evidence: seen }, this.#unstarted);
+      if (events.length > 0) this.handlers.onEvents(events);
+      this.handlers.onState(after);
+    }
+    if (building.outdated) this.schedule();
   }
 }

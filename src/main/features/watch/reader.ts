@@ -8,7 +8,7 @@ import { UNSUPPORTED } from '../../cluster/observe/servers.js';
 import { toCheck } from '../../cluster/sessions/answers.js';
 import type { ConsulApi, Indexed, Wait } from '../../consul/client.js';
 import { gapFrom } from '../../consul/reading.js';
-import { pause } from '../../lib/wait.js';
+import { letOthersRun } from '../../lib/wait.js';
 import { follow } from './blocking.js';
 
 /** Pauses grow with the lists, so that a large cluster is not downloaded back to back. */
@@ -33,7 +33,7 @@ export async function readFrom(observer: Observer, source: Source, signal: Abort
     blocking((api, wait) => api.checks(wait)),
     async (reading) => {
       // Parsing thousands of checks and comparing them would together block the window.
-      await pause(0);
+      await letOthersRun();
       set({ checks: mapReading(reading, (all) => all.map(toCheck)) });
     },
     {

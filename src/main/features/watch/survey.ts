@@ -1,13 +1,14 @@
 /** Renews the survey of hosts and agents for the live view. */
 import { keyOf } from '../../../shared/live/alerts.js';
-import { toDatacenter } from '../../../shared/live/datacenter.js';
 import type { Evidence } from '../../../shared/live/evidence.js';
-import { problemsOf } from '../../../shared/live/rules/index.js';
+import { problemSteps } from '../../../shared/live/rules/index.js';
+import { datacentersOf } from '../../../shared/live/state.js';
 import type { LiveState } from '../../../shared/live/types.js';
+import type { Steps } from '../../../shared/steps.js';
 import { readSurvey } from '../../cluster/observe/index.js';
 import type { Observer } from '../../cluster/observe/observer.js';
 import { newRound } from '../../cluster/observe/round.js';
-import { pause } from '../../lib/wait.js';
+import { inSteps } from '../../lib/wait.js';
 import { Poller } from './poller.js';
 
 /** Also delays the first survey, so that the view loads first. */
@@ -18,11 +19,9 @@ const RECHECK_MS = 15_000;
 /** A survey visits every host, so a flapping node in a large cluster must not trigger them back to back. */
 export const REST_PER_HOST_MS = 500;
 
-function errorsIn(evidence: Evidence): Set<string> {
-  const datacenters = evidence.datacenters.map((seen) => toDatacenter(seen, evidence, undefined));
-  return new Set(
-    problemsOf(evidence, datacenters).flatMap((one) => (one.severity === 'error' ? keyOf(one) : [])),
-  );
+function* errorsIn(evidence: Evidence): Steps<Set<string>> {
+  const problems = yield* problemSteps(evidence, yield* datacentersOf(evidence, null));
+  return new Set(problems.flatMap((one) => (one.severity === 'error' ? keyOf(one) : [])));
 }
 
 const agentsIn = (liveState: LiveState | null): string =>
@@ -44,10 +43,8 @@ export function surveyPoller(observer: Observer, latest: () => LiveState | null)
       if (performance.now() - last.at < Math.min(restMs, last.holdsMs)) return TICK_MS;
       const survey = await readSurvey(newRound(observer, signal));
       const { evidence } = observer;
-      const known = errorsIn(evidence);
-      // For 1,000 nodes, both together would block the window.
-      await pause(0, { signal });
-      const found = errorsIn({ ...evidence, survey });
+      const known = await inSteps(errorsIn(evidence), { signal });
+      const found = await inSteps(errorsIn({ ...evidence, survey }), { signal });
       // Report an error only when it is seen twice: an apply causes transient ones, as when an agent starts before its token is created.
       const withheld = !last.withheld && [...found].some((key) => !known.has(key));
       if (!withheld) observer.update({ survey });

@@ -2,6 +2,7 @@
 
 import { withRunnableHints } from '../../availability.js';
 import { visibleIn } from '../../reading.js';
+import type { Steps } from '../../steps.js';
 import type { HidingGap } from '../alerts.js';
 import type { Evidence } from '../evidence.js';
 import { bySeverity } from '../problems.js';
@@ -32,9 +33,16 @@ const RULES = [
 ].flat();
 
 /** Returns all problems of a cluster, errors first, and notes on what was not checked. */
-export function problemsOf(evidence: Evidence, datacenters: readonly LiveDatacenter[]): LiveProblem[] {
+export function* problemSteps(
+  evidence: Evidence,
+  datacenters: readonly LiveDatacenter[],
+): Steps<LiveProblem[]> {
   const cluster = { evidence, datacenters };
-  const results = RULES.map((rule) => rule(cluster));
+  const results: ReturnType<(typeof RULES)[number]>[] = [];
+  for (const rule of RULES) {
+    results.push(rule(cluster));
+    yield;
+  }
   const found = [
     ...results.flatMap(({ problems }) => problems),
     ...gapProblems(
@@ -53,7 +61,8 @@ export function gapsOver(
   datacenters: readonly LiveDatacenter[],
 ): (problem: LiveProblem) => HidingGap[] {
   const cluster = { evidence, datacenters };
-  const skipped = RULES.flatMap((rule) => rule(cluster).skipped);
+  // Needed only when a problem has disappeared.
+  let skipped: readonly Skipped[] | undefined;
   return ({ code, datacenter, node, host, service = '' }) => {
     if (evidence.address?.identity?.match === 'other' || datacenters.length === 0) return [EVERYTHING];
     const index = datacenters.findIndex(({ name }) => name === datacenter);
@@ -75,6 +84,7 @@ export function gapsOver(
         ? place.datacenter === datacenter || live === undefined
         : place.node === node;
     };
+    skipped ??= RULES.flatMap((rule) => rule(cluster).skipped);
     return skipped
       .filter(
         (one) => one.codes.includes(code) && covers(one) && !(one.gap.cause === 'filtered' && isListed()),
