@@ -69,6 +69,8 @@ export function VirtualTable<Row>(props: VirtualTableProps<Row>) {
     count: rows.length,
     getScrollElement: () => table.current,
     estimateSize: () => ROW_HEIGHT,
+    // Otherwise the first rows are rendered when the table is measured, which React cannot interrupt.
+    initialRect: { width: innerWidth, height: innerHeight - 8 * ROW_HEIGHT },
     overscan: 6,
     // The header covers the first row's height of the scrolled area.
     scrollMargin: ROW_HEIGHT,

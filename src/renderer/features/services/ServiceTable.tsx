@@ -1,5 +1,4 @@
 /** The catalog as one table, with its filters, the actions on a selection, and the details of the open row. */
-import { Select } from '@mantine/core';
 import { Layers } from 'lucide-react';
 import { type KeyboardEvent, memo, useDeferredValue, useEffect, useMemo, useRef, useState } from 'react';
 import type { LiveState } from '../../../shared/live/index.js';
@@ -10,11 +9,11 @@ import { useOtherCluster } from '../../stores/connection.js';
 import { usePages } from '../../stores/pages.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { EmptyState } from '../../ui/parts.js';
-import { SearchInput } from '../../ui/SearchInput.js';
 import { type Selection, VirtualTable } from '../../ui/VirtualTable.js';
 import { ChangeInstances } from './ChangeInstances.js';
 import { columnsOf } from './columns.js';
 import { Details } from './Details.js';
+import { Filters } from './Filters.js';
 import {
   type Filter,
   filtered,
@@ -25,20 +24,10 @@ import {
   nodeRows,
   type Row,
   serviceRows,
-  tagsOf,
   withoutChecks,
 } from './rows.js';
 import styles from './services.module.css';
 
-const HEALTH_FILTERS = [
-  ['all', msg`Any health`],
-  ['down', msg`No healthy instance`],
-  ['critical', msg`Critical`],
-  ['warning', msg`Warning`],
-  ['maintenance', msg`In maintenance`],
-  ['passing', msg`Passing`],
-] as const;
-const MAX_TAG_OPTIONS = 50;
 const NONE: ReadonlySet<string> = new Set();
 
 const rowKey = ({ key }: Row): string => key;
@@ -211,63 +200,3 @@ const Results = memo(function Results({ liveState, byNode, all, applied, setFilt
     </>
   );
 });
-
-interface FiltersProps {
-  readonly groups: readonly GroupRow[];
-  readonly byNode: boolean;
-  readonly filter: Filter;
-  onChange(filter: Filter): void;
-}
-
-function Filters({ groups, byNode, filter, onChange }: FiltersProps) {
-  const say = useSay();
-  const tags = useMemo(() => [...new Set(groups.flatMap(tagsOf))].filter(Boolean).sort(), [groups]);
-  return (
-    <div className={styles.filters}>
-      <SearchInput
-        className={styles.search}
-        size="xs"
-        label={msg`Search services, tags, nodes`}
-        value={filter.query}
-        onChange={(query) => onChange({ ...filter, query })}
-        data-testid="services-search"
-      />
-      <Select
-        aria-label={say(msg`Health`)}
-        size="xs"
-        w={170}
-        allowDeselect={false}
-        value={filter.health}
-        data={HEALTH_FILTERS.map(([value, label]) => ({ value, label: say(label) }))}
-        onChange={(value) => onChange({ ...filter, health: (value ?? 'all') as Filter['health'] })}
-      />
-      <Select
-        aria-label={say(msg`Tag`)}
-        placeholder={say(msg`Any tag`)}
-        size="xs"
-        w={150}
-        searchable
-        clearable
-        clearButtonProps={{ 'aria-label': say(msg`Any tag`) }}
-        limit={MAX_TAG_OPTIONS}
-        value={filter.tag}
-        // A tag that no instance has any more must stay visible while it filters.
-        data={filter.tag === null || tags.includes(filter.tag) ? tags : [filter.tag, ...tags]}
-        onChange={(tag) => onChange({ ...filter, tag })}
-      />
-      <Select
-        aria-label={say(msg`Grouping`)}
-        size="xs"
-        w={130}
-        allowDeselect={false}
-        value={byNode ? 'nodes' : 'services'}
-        data={[
-          { value: 'services', label: say(msg`By service`) },
-          { value: 'nodes', label: say(msg`By node`) },
-        ]}
-        onChange={(value) => usePages.setState({ servicesTab: value === 'nodes' ? 'nodes' : 'services' })}
-        data-testid="services-grouping"
-      />
-    </div>
-  );
-}
