@@ -149,6 +149,22 @@ more.describe('the key/value page', () => {
     expect(await stored('flags/')).toEqual({ F1: 'off', f2: 'off', f10: 'off' });
   });
 
+  it('selects all keys but one, and none that appears later', async () => {
+    for (const name of ['a', 'b', 'c']) await put(`some/${name}`, '1');
+    await keys.open('some/', 'a');
+    await page.getByText(/^1 byte · index/).waitFor();
+    const all = keys.table.getByRole('checkbox', { name: 'Select all' });
+    await all.check();
+    await keys.row('b').getByRole('checkbox').uncheck();
+    expect(await all.evaluate((box: HTMLInputElement) => box.indeterminate)).toBe(true);
+    await put('some/d', '1');
+    expect(await keys.row('d').getByRole('checkbox').isChecked()).toBe(false);
+    await page.getByText('2 selected').waitFor();
+    await keys.table.press('Delete');
+    await keys.confirm('Delete 2 keys');
+    expect(await stored('some/')).toEqual({ b: '1', d: '1' });
+  });
+
   it('merges a change to other lines, and lists the overwritten value in the history', async () => {
     await put('merge/a', 'one\ntwo\nthree');
     await keys.open('merge/', 'a');

@@ -26,7 +26,9 @@ export interface Column<Row> {
 export interface Selection<Row> {
   /** The keys of the selected rows. Keys of rows that are not in the table are left as they are. */
   readonly keys: ReadonlySet<string>;
-  onChange(keys: ReadonlySet<string>): void;
+  /** If true, `keys` are those that are not selected. If it is given at all, selecting all rows inverts an empty set. */
+  readonly inverted?: boolean;
+  onChange(keys: ReadonlySet<string>, inverted: boolean): void;
   /** The name of a row in the label of its checkbox. */
   nameOf(row: Row): string;
   /** By default every row can be selected. */
@@ -83,21 +85,26 @@ export function VirtualTable<Row>(props: VirtualTableProps<Row>) {
 
   const keysOf = (row: Row): readonly string[] =>
     !selection || selection.isSelectable?.(row) === false ? [] : (selection.keysOf?.(row) ?? [rowKey(row)]);
+  const inverted = selection?.inverted === true;
   const stateOf = (some: readonly Row[]) => {
     const keys = selection?.keys;
-    const isAny = !!keys?.size && some.some((row) => keysOf(row).some((key) => keys.has(key)));
-    const checked = isAny && some.every((row) => keysOf(row).every((key) => keys.has(key)));
+    if (!keys?.size) return { checked: inverted, indeterminate: false };
+    const isSelected = (key: string) => keys.has(key) !== inverted;
+    const isAny = some.some((row) => keysOf(row).some(isSelected));
+    const checked = isAny && some.every((row) => keysOf(row).every(isSelected));
     return { checked, indeterminate: isAny && !checked };
   };
   const select = (some: readonly Row[], isOn: boolean) => {
     if (!selection) return;
+    if (selection.inverted !== undefined && some.length === rows.length)
+      return selection.onChange(new Set(), isOn);
     const keys = new Set(selection.keys);
     for (const row of some)
       for (const key of keysOf(row)) {
-        if (isOn) keys.add(key);
+        if (isOn !== inverted) keys.add(key);
         else keys.delete(key);
       }
-    selection.onChange(keys);
+    selection.onChange(keys, inverted);
   };
   const fromCursor = (index: number) => rows.slice(Math.min(cursor, index), Math.max(cursor, index) + 1);
   const moveTo = (index: number) => {
@@ -150,7 +157,7 @@ export function VirtualTable<Row>(props: VirtualTableProps<Row>) {
   );
   const all = useMemo(
     () => stateOf(rows),
-    [rows, selection?.keys, selection?.keysOf, selection?.isSelectable],
+    [rows, selection?.keys, inverted, selection?.keysOf, selection?.isSelectable],
   );
   return (
     <table

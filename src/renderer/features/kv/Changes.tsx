@@ -4,7 +4,7 @@ import { ChevronRight, TriangleAlert } from 'lucide-react';
 import { memo, type ReactNode, useDeferredValue, useState } from 'react';
 import type { KeyChange } from '../../../shared/live/index.js';
 import type { KeyCounts } from '../../../shared/live/key-operations.js';
-import { type Message, msg, numberText, type Text } from '../../../shared/text/index.js';
+import { type Message, msg, numberText, plural, type Text } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
@@ -124,7 +124,7 @@ function Change({ change: { key, before, after, overtaken }, labels, expanded, c
         <button type="button" className={styles.toggle} aria-expanded={open} onClick={() => setOpen(!open)}>
           <ChevronRight size={14} aria-hidden />
           <code>{shownName(key)}</code>
-          {open && <small>{say(msg`${from} → ${to} bytes`)}</small>}
+          {open && <small>{say(plural(to, msg`${from} → 1 byte`, msg`${from} → ${to} bytes`))}</small>}
           <span className={styles.tag} data-kind={kind}>
             {say(labels[kind])}
           </span>

@@ -12,6 +12,7 @@ import styles from './kv.module.css';
 import { shownName } from './kv-paths.js';
 import { type Counts, type From, type Listing, type Row, useRowValues } from './reads.js';
 import type { PathAction } from './requests.js';
+import { countOf, NO_SELECTION, pathsOf, type SelectedRows } from './selection.js';
 import { fitsInRow, ValueCell } from './ValueCell.js';
 
 interface KeyTableProps {
@@ -21,8 +22,8 @@ interface KeyTableProps {
   /** Stops polling. */
   readonly paused: boolean;
   readonly current: string | null;
-  readonly selected: ReadonlySet<string>;
-  onSelect(paths: ReadonlySet<string>): void;
+  readonly selected: SelectedRows;
+  onSelect(selected: SelectedRows): void;
   onOpen(path: string): void;
   onAction(action: PathAction, paths: readonly string[]): void;
 }
@@ -78,10 +79,11 @@ export function KeyTable({ from, listing, counts, paused, current, selected, ...
   };
   const press = ({ key: path }: Row, event: KeyboardEvent): void => {
     const { key, metaKey, ctrlKey, altKey } = event;
-    const paths = () => (selected.size > 0 ? rows.map(rowKey).filter((one) => selected.has(one)) : [path]);
+    const hasSelection = countOf(selected) > 0;
+    const paths = () => (hasSelection ? pathsOf(selected) : [path]);
     if (key === 'Delete' || (key === 'Backspace' && metaKey)) on.onAction('delete', paths());
     else if (metaKey || ctrlKey || altKey) return;
-    else if (key === 'Escape' && selected.size > 0) on.onSelect(new Set());
+    else if (key === 'Escape' && hasSelection) on.onSelect(NO_SELECTION);
     else if (key === 'Escape' && current !== null) on.onOpen(prefix);
     else if (key === 'F2') on.onAction('move', paths());
     else if (key.toLowerCase() === 'e') edit(path);
@@ -160,7 +162,12 @@ export function KeyTable({ from, listing, counts, paused, current, selected, ...
         rows={rows}
         columns={columns}
         rowKey={rowKey}
-        selection={{ keys: selected, onChange: on.onSelect, nameOf }}
+        selection={{
+          keys: selected.keys,
+          inverted: selected.inverted,
+          onChange: (keys, inverted) => on.onSelect({ rows, keys, inverted }),
+          nameOf,
+        }}
         currentKey={current ?? undefined}
         onActivate={({ key }) => open(key)}
         onRowKeyDown={press}

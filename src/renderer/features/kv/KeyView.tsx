@@ -6,7 +6,7 @@ import { FORMAT_NAMES, formatOf, valueProblem } from '../../../shared/features/k
 import { indentedJson } from '../../../shared/features/kv/json-text.js';
 import type { KvValue } from '../../../shared/ipc/index.js';
 import { lastPart, parentOf } from '../../../shared/live/key-paths.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, plural } from '../../../shared/text/index.js';
 import { copyText } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { dropDraft, keepDraft, useKeyDraft } from '../../stores/key-drafts.js';
@@ -66,7 +66,13 @@ export default function KeyView({ datacenter, name: key, value, line, open, onCl
           <p className="muted">
             {base === null
               ? say(msg`New key`)
-              : say(msg`${base.bytes} bytes · index ${base.modifyIndex} · flags ${base.flags}`)}
+              : say(
+                  plural(
+                    base.bytes,
+                    msg`1 byte · index ${base.modifyIndex} · flags ${base.flags}`,
+                    msg`${base.bytes} bytes · index ${base.modifyIndex} · flags ${base.flags}`,
+                  ),
+                )}
             {encoding.crlf && ' · CRLF'}
             {encoding.bom && ' · BOM'}
             {base?.text === null && ` ${say(msg`· not text, shown in base64`)}`}

@@ -23,6 +23,7 @@ import { outermost } from './kv-paths.js';
 import { NoKeys } from './NoKeys.js';
 import { type From, useListing } from './reads.js';
 import { dialogFor, type KeyChangeRequest, type KeyDialog, type PathAction } from './requests.js';
+import { countOf, NO_SELECTION, pathsOf, type SelectedRows, selectionIn } from './selection.js';
 import { Drafts, Location, PathActions } from './TableBars.js';
 import { useKeyUndo } from './undo.js';
 
@@ -30,7 +31,6 @@ import { useKeyUndo } from './undo.js';
 const KeyView = lazy(() => import('./KeyView.js'));
 
 const TYPING_MS = 300;
-const NONE: ReadonlySet<string> = new Set();
 
 interface KvBrowserProps {
   readonly from: From;
@@ -72,18 +72,12 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
   const shownKey = edited || value.data !== null ? key : null;
 
   // A selection holds only rows of the list, and ends when the user opens or searches for something else.
-  const [picked, setPicked] = useState({ place, search, rows: listing?.rows, paths: NONE });
-  const picks = picked.place === place && picked.search === search && !loading ? picked.paths : NONE;
-  // The table selects only its own rows, so they need checking only against a later listing.
+  const [picked, setPicked] = useState({ place, search, selected: NO_SELECTION });
+  const picks =
+    picked.place === place && picked.search === search && !loading ? picked.selected : NO_SELECTION;
   const rows = listing?.rows;
-  const selected = useMemo(
-    () =>
-      picks.size === 0 || picked.rows === rows
-        ? picks
-        : new Set(rows?.map((row) => row.key).filter((path) => picks.has(path))),
-    [rows, picks, picked.rows],
-  );
-  const onSelect = (paths: ReadonlySet<string>): void => setPicked({ place, search, rows, paths });
+  const selected = useMemo(() => selectionIn(rows ?? [], picks), [rows, picks]);
+  const onSelect = (next: SelectedRows): void => setPicked({ place, search, selected: next });
   const onOpen = (path: string): void => {
     if (isFolder(path)) setTyped('');
     const folder = search !== '' && path.startsWith(prefix) ? prefix : parentOf(path);
@@ -94,11 +88,13 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
   const onAction = (action: PathAction, paths: readonly string[]): void =>
     open(dialogFor(action, outermost(paths)));
   const single = shownKey ?? (search === '' ? prefix : '');
-  const targets = selected.size > 0 || single === '' ? selected : new Set([single]);
-  const inOrder = (): string[] =>
-    selected.size > 0 ? (rows ?? []).map((row) => row.key).filter((path) => selected.has(path)) : [single];
-  const act = (action: PathAction) => (): void =>
-    targets.size === 0 ? notify(msg`Select a key or folder first.`) : onAction(action, inOrder());
+  const count = countOf(selected);
+  const targets = (): string[] => (count > 0 ? pathsOf(selected) : single === '' ? [] : [single]);
+  const act = (action: PathAction) => (): void => {
+    const paths = targets();
+    if (paths.length === 0) notify(msg`Select a key or folder first.`);
+    else onAction(action, paths);
+  };
   useKeyUndo(datacenter, paused, open);
   usePageRequest('copy-keys', act('copy'));
   usePageRequest('move-keys', act('move'));
@@ -110,7 +106,7 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
   });
   const written = (request: KeyChangeRequest): void => {
     setDialog(null);
-    onSelect(NONE);
+    onSelect(NO_SELECTION);
     if (request.kind === 'set') for (const one of request.values) dropDraft(datacenter, one.key);
     if (request.kind === 'delete' && request.paths.includes(prefix)) onOpen(parentOf(prefix));
     const moved =
@@ -220,7 +216,9 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
         )}
       </div>
       <Drafts datacenter={datacenter} current={shownKey} open={open} />
-      {listing !== undefined && listing.rows.length > 0 && <PathActions paths={targets} />}
+      {listing !== undefined && listing.rows.length > 0 && (
+        <PathActions target={count > 1 ? count : targets()[0]} />
+      )}
       <div className={styles.route}>
         <PathLine path={listing?.path ?? []} />
       </div>

@@ -4,7 +4,7 @@ import { Copy, FolderInput, PencilLine, Trash2 } from 'lucide-react';
 import { useEffect } from 'react';
 import { isFolder } from '../../../shared/live/key-paths.js';
 import { keyCountText } from '../../../shared/snapshots/label.js';
-import { msg, plural } from '../../../shared/text/index.js';
+import { msg, numberText, plural } from '../../../shared/text/index.js';
 import { registerCommand } from '../../commands/commands.js';
 import { openKey, startKvTask } from '../../commands/pages.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
@@ -58,16 +58,18 @@ const PATH_ACTIONS = [
   { action: 'delete', label: msg`Delete…`, Icon: Trash2 },
 ] as const;
 
-/** @param paths the selection, else the open key or folder */
-export function PathActions({ paths }: { readonly paths: ReadonlySet<string> }) {
+/** @param target the number of selected rows, or the only path that the actions apply to */
+export function PathActions({ target }: { readonly target: number | string | undefined }) {
   const say = useSay();
-  const [first] = paths;
+  const language = useLanguage();
   return (
     <div className={styles.foot}>
-      {first !== undefined && (
+      {target !== undefined && (
         <>
           <strong className={styles.target}>
-            {paths.size > 1 ? say(msg`${paths.size} selected`) : shownName(first)}
+            {typeof target === 'number'
+              ? say(msg`${numberText(target, language)} selected`)
+              : shownName(target)}
           </strong>
           {PATH_ACTIONS.map(({ action, label, Icon }) => (
             <ActionButton

@@ -254,7 +254,7 @@ function Mark({ name, is }: { readonly name: string; readonly is: boolean }) {
   return (
     <span className={styles.mark} data-is={is}>
       <Icon size={14} aria-hidden /> {name}
-      <span className="visually-hidden">{say(is ? msg`included` : msg`does not respond`)}</span>
+      <span className="visually-hidden">{say(is ? msg`included` : msg`excluded`)}</span>
     </span>
   );
 }
