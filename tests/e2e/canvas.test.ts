@@ -172,6 +172,18 @@ describe('cards', () => {
     ]);
   });
 
+  it.runIf(more.MORE)('keep the focus when their menu moves them', async ({ app, page, canvas }) => {
+    await page.getByTestId('palette-datacenter').click();
+    await canvas.datacenter('dc2').waitFor();
+    const card = page.getByRole('group', { name: /^node2,/ });
+    await card.press('Shift+F10');
+    await page.getByRole('menuitem', { name: 'Move to dc2' }).press('Enter');
+    await page.getByRole('group', { name: /^Datacenter dc2: 1 server/ }).waitFor();
+    await canvas.stands(card);
+    await new Keyboard(app).isIn(card);
+    expect(await canvas.inSight(['node2'])).toEqual(['node2']);
+  });
+
   it('pass the bootstrap flag to another card when it is dragged', async ({ app, file, page, canvas }) => {
     await canvas.stands(page.getByTestId('flag-node1'));
     await page.getByTestId('flag-node1').dragTo(canvas.node('node2'), { force: true, steps: 8 });

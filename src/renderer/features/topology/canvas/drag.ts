@@ -2,6 +2,7 @@
 import type { Layout, Position } from '../../../../shared/ipc/index.js';
 import { type Draft, freeHosts, moveNodes, type NodeRef } from '../../../../shared/topology/index.js';
 import { attempt } from '../../../commands/notify.js';
+import { useUi } from '../../../stores/ui.js';
 import {
   areaAt,
   areaNear,
@@ -171,12 +172,13 @@ export function commitMoves(
   });
 }
 
-/** Moves the selected nodes to free positions in another datacenter. */
+/** Moves the selected nodes to free positions in another datacenter. The view and the focus follow the first. */
 export function moveTo(refs: readonly NodeRef[], datacenter: number): void {
   attempt(() => {
     const moved = moveNodes(doc().text, refs, datacenter);
     doc().change({ text: moved.text });
     addToLayout({});
     selectNodes(moved.refs);
+    useUi.setState(({ selection }) => ({ reveal: selection[0] ?? null }));
   });
 }
