@@ -70,6 +70,12 @@ it('asks before Plan and Save if the document changed both in the app and on dis
   await main.button(/^Plan/).click();
   await page.getByRole('region', { name: 'Changes in the file' }).getByText('+label: staging').waitFor();
   expect(await findings(page)).toEqual([]);
+  await page.emulateMedia({ colorScheme: 'dark' });
+  const overwrite = page.getByRole('button', { name: 'Overwrite the file' });
+  await expect
+    .poll(() => overwrite.evaluate((one) => getComputedStyle(one).color))
+    .toBe('rgb(248, 113, 113)');
+  await page.emulateMedia({ colorScheme: 'light' });
   await choose(page, 'Cancel');
   await page.getByText('No plan yet').waitFor();
   await app.menu('save');

@@ -36,6 +36,8 @@ const variantColorResolver: VariantColorsResolver = (input) => {
       hover: 'color-mix(in srgb, var(--ry-bad) 88%, var(--ry-text))',
       color: 'var(--ry-panel)',
     };
+  // In the dark scheme, Mantine's subtle red is nearly white.
+  if (input.variant === 'subtle' && input.color === 'red') return { ...colors, color: 'var(--ry-bad)' };
   const own = input.color === undefined || input.color === 'raft';
   return input.variant === 'filled' && own ? { ...colors, color: 'var(--ry-on-accent)' } : colors;
 };
