@@ -296,6 +296,11 @@ function applicationFailures(checks: readonly LiveProblem[]): Diagnosis[] {
 
 const RANK: Readonly<Record<ProblemSeverity, number>> = { error: 0, warning: 1, note: 2 };
 
+/** Failing services come first among the warnings, because applications notice them. */
+const byUrgency = (a: Diagnosis, b: Diagnosis): number =>
+  RANK[a.severity] - RANK[b.severity] ||
+  Number(b.code === 'check-critical') - Number(a.code === 'check-critical');
+
 /** Returns the causes of a cluster's problems, and separately the differences that are only edits to the document. */
 export function diagnose(liveState: LiveState, edits: Edits): ClusterDiagnosis {
   const offers = edits.offers();
@@ -357,7 +362,7 @@ export function diagnose(liveState: LiveState, edits: Edits): ClusterDiagnosis {
     return { ...(leadsNowhere && { manual: BY_HAND }), ...one, remedies };
   };
   return {
-    problems: problems.map(fitted).toSorted((a, b) => RANK[a.severity] - RANK[b.severity]),
+    problems: problems.map(fitted).toSorted(byUrgency),
     unchecked: liveState.problems.filter(({ code }) => code === 'unchecked'),
     pending: rest.filter(isPending),
   };

@@ -254,8 +254,8 @@ describe('a service without a healthy instance', () => {
     const old = problem('version-unsupported', { datacenter: 'dc1' }, msg`old version`);
     expect(summaries(stateWith(failing, [old]))).toEqual([
       'service payments has no healthy instance',
-      'old version',
       'service cart is failing its health check on node1',
+      'old version',
     ]);
   });
 
