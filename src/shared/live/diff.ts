@@ -1,6 +1,7 @@
 /** Computes the timeline events between two live states. */
 import { SERF } from './lookup.js';
 import { isMaintenanceCheck } from './maintenance.js';
+import { looksUnstarted } from './new-checks.js';
 import type { LiveDatacenter, LiveEvent, LiveNode, LiveService, LiveState } from './types.js';
 
 type Draft = Omit<LiveEvent, 'at' | 'datacenter'>;
@@ -86,14 +87,14 @@ function checksOf(services: readonly LiveService[], datacenter: LiveDatacenter):
   return found;
 }
 
-/** Consul registers a check as critical, without output, until its first run. That is no failure, and the first pass no recovery. */
+/** A new check is no failure before its first run, and its first pass no recovery. */
 function checkEvents(before: Map<string, Check>, after: Map<string, Check>, unstarted: Set<string>): Draft[] {
   const events: Draft[] = [];
   for (const key of unstarted) if (before.has(key) && !after.has(key)) unstarted.delete(key);
   for (const [key, { status, output, ...what }] of after) {
     const was = unstarted.delete(key) ? undefined : before.get(key)?.status;
     if (status === was) continue;
-    if (status === 'critical' && was === undefined && output === '') unstarted.add(key);
+    if (was === undefined && looksUnstarted({ status, output })) unstarted.add(key);
     else if (status === 'critical') events.push({ kind: 'check-critical', ...what });
     else if (status === 'passing' && was === 'critical') events.push({ kind: 'check-passing', ...what });
   }

@@ -10,6 +10,7 @@ import {
   hasError,
   summariseCluster,
 } from '../../../shared/live/index.js';
+import { NewChecks } from '../../../shared/live/new-checks.js';
 import { lastSaved } from '../../../shared/live/rules/backups.js';
 import { gapsOver } from '../../../shared/live/rules/index.js';
 import { liveStateSteps } from '../../../shared/live/state.js';
@@ -157,14 +158,15 @@ export async function watchAlerts(
   const heartbeats = [...servers.values()].map(
     (routes) => new Heartbeat(routes, connector, servers.size > 1),
   );
+  const newChecks = new NewChecks();
   let last = { heartbeat: '', at: Number.NEGATIVE_INFINITY, holdsMs: 0 };
   try {
     for (; ; await pause(HEARTBEAT_MS, context)) {
       const heartbeat = (await Promise.all(heartbeats.map((one) => one.take(signal)))).join('\n');
-      const hasCause = heartbeat !== last.heartbeat || alerts.unsettled;
+      const hasCause = heartbeat !== last.heartbeat || alerts.unsettled || newChecks.waiting;
       if (performance.now() - last.at < (hasCause ? topology.hosts.length * REST_PER_HOST_MS : last.holdsMs))
         continue;
-      const evidence = await observe(access);
+      const evidence = newChecks.without(await observe(access), performance.now());
       // Ends the watch after an interruption, when hosts appear unreachable. It also lets the window's input through.
       await letOthersRun(context);
       isUnreachable = failureOf(evidence.address?.agent ?? PENDING)?.code === 'host-unreachable';

@@ -1,0 +1,44 @@
+/** Keeps a new health check from raising an alert before its first run. Pure. */
+import { mapReading, visibleIn } from '../reading.js';
+import type { Evidence } from './evidence.js';
+import type { ObservedCheck } from './observations.js';
+import type { LiveCheck } from './types.js';
+
+/** An agent first runs a check at a random time within its interval. One that has not run after this time is reported. */
+const FIRST_RUN_MS = 60_000;
+
+/** Consul registers a check as critical, without output. */
+export const looksUnstarted = ({ status, output }: Pick<LiveCheck, 'status' | 'output'>): boolean =>
+  status === 'critical' && output === '';
+
+const keyOf = ({ node, id }: ObservedCheck): string => `${node}\n${id}`;
+
+export class NewChecks {
+  /** For each datacenter that was read: when each of its checks stops counting as new. */
+  readonly #until = new Map<string, ReadonlyMap<string, number>>();
+  #waiting = false;
+
+  /** Whether the last evidence had a check that has yet to run. */
+  get waiting(): boolean {
+    return this.#waiting;
+  }
+
+  /**
+   * Returns the evidence without the checks that have appeared since an earlier one, and have not run yet.
+   * @param now milliseconds on a monotonic clock
+   */
+  without(evidence: Evidence, now: number): Evidence {
+    this.#waiting = false;
+    const datacenters = evidence.datacenters.map((seen) => {
+      const [checks, before] = [visibleIn(seen.checks), this.#until.get(seen.name)];
+      if (checks === undefined) return seen;
+      const endOf = (check: ObservedCheck): number =>
+        before !== undefined && looksUnstarted(check) ? (before.get(keyOf(check)) ?? now + FIRST_RUN_MS) : 0;
+      this.#until.set(seen.name, new Map(checks.map((check) => [keyOf(check), endOf(check)])));
+      const started = checks.filter((check) => endOf(check) <= now);
+      this.#waiting ||= started.length < checks.length;
+      return { ...seen, checks: mapReading(seen.checks, () => started) };
+    });
+    return { ...evidence, datacenters };
+  }
+}
