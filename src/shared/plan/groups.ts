@@ -100,7 +100,7 @@ function groupOf(steps: readonly [Step, ...Step[]]): StepGroup {
     steps,
     cases: casesOf(steps),
     risk: RISKS.findLast((risk) => steps.some((step) => step.risk === risk)) ?? 'none',
-    notes: [...groupBy(notes, patternOf).values()].map(mergeTexts),
+    notes: [...groupBy(notes, patternOf).values()].map((alike) => mergeTexts(alike)),
   };
 }
 

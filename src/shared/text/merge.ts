@@ -24,15 +24,15 @@ export function nameList(names: readonly string[], most = MAX_NAMED): MessageVal
   return sorted.length <= most ? sorted : `${sorted[0]} … ${sorted.at(-1)}`;
 }
 
-/** Merges texts with the same pattern into one that lists all names. */
-export function mergeTexts(items: readonly NamedText[]): Text {
+/** Merges texts with the same pattern into one that lists their names, as `nameList` does. */
+export function mergeTexts(items: readonly NamedText[], most = MAX_NAMED): Text {
   const own = new Set(items.flatMap((one) => one.own));
   const merged = (values: readonly MessageValue[]): MessageValue => {
     const [first = ''] = values;
     if (isMessage(first)) return mergedMessage(first, values.filter(isMessage));
     if (isList(first))
       return first.map((_, index) => merged(values.filter(isList).map((list) => list[index] ?? '')));
-    return typeof first === 'string' && own.has(first) ? nameList(values.map(String)) : first;
+    return typeof first === 'string' && own.has(first) ? nameList(values.map(String), most) : first;
   };
   const mergedMessage = (first: Message, all: readonly Message[]): Message => ({
     ...first,

@@ -67,7 +67,7 @@ it.each([
   expect(notes.match(/may lack nodes.*/g)).toEqual([expect.stringContaining(reason)]);
 });
 
-it('reports a finding common to all agents once, and other findings by agent name', async () => {
+it('reports a finding once, and names every host unless it is common to all', async () => {
   const { notes } = await read(
     [1, 2, 3, 4, 5, 6, 7].map((n) => ({
       address: address(n),
@@ -77,7 +77,16 @@ it('reports a finding common to all agents once, and other findings by agent nam
   expect(notes.match(/^.*is lost with its container/gm)).toEqual([
     expect.stringContaining('the data of c1 … c7'),
   ]);
-  expect(notes.match(/, client$/gm)).toHaveLength(4);
+  const hosts = notes.match(/^.*(?=: .*, client$)/gm);
+  expect(hosts?.map((names) => names.split(', ').length)).toEqual([4]);
+});
+
+it('reports the equal findings of three hosts once', async () => {
+  const { notes } = await read(three((n) => ({ name: 'consul', command: ['agent'], agent: server(n) })));
+  expect(notes.match(/^.*is lost with its container/gm)).toEqual([
+    expect.stringMatching(/^\S+, \S+, \S+: the data of c1, c2, c3 is/),
+  ]);
+  expect(notes.match(/, server$/gm)).toHaveLength(1);
 });
 
 describe('import recognizes three servers configured by', () => {

@@ -40,3 +40,18 @@ it('shows the same loss of two nodes in one row, and different ones apart', () =
   const groups = issueGroups({ plan, request: requestOf({ topology, facts, plan }, 'adoption') });
   expect(groups.map((group) => group.map(({ node }) => node))).toEqual([['node1', 'node3'], ['node2']]);
 });
+
+it('shows the changed settings of all nodes in one row, although their values differ', () => {
+  const topology = threeServers();
+  const facts = bareFacts(topology);
+  const issues = [1, 2, 3].map((n) => ({
+    severity: 'confirm' as const,
+    code: 'adoption-settings' as const,
+    host: `docker0${n}`,
+    node: `node${n}`,
+    message: msg`${`node${n}`}: ${msg`these settings change: ${`retry_join ["192.0.2.${n}"] → []`}`}`,
+  }));
+  const plan = { ...planApply(topology, facts), issues };
+  const request = requestOf({ topology, facts, plan }, 'adoption');
+  expect(issueGroups({ plan, request })).toEqual([issues]);
+});

@@ -2,7 +2,7 @@
 
 import { droppedOptions } from '../../../shared/consul/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg, type Text } from '../../../shared/text/index.js';
+import { msg, type NamedText, type Text } from '../../../shared/text/index.js';
 import { readTopology } from '../../../shared/topology/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import { isHostEntryName } from '../../../shared/values/index.js';
@@ -18,7 +18,7 @@ import { verifyConnected } from './connected.js';
 import { answers, describe, type Found } from './describe.js';
 import { documentOf, imageNote, USUAL_WORKDIRS } from './document.js';
 import { looksSick, membershipNotes, refuseTwoClusters } from './membership.js';
-import { notesOn } from './notes.js';
+import { mergeEqual, notesOn } from './notes.js';
 import { mayReceiveTokens, otherUsersProcess, otherUserText } from './owner.js';
 import { imageOf, importConfig } from './settings.js';
 
@@ -71,7 +71,7 @@ async function examine(
 async function findOn(
   host: Host,
   context: HostContext,
-): Promise<{ readonly found: Found[]; readonly notes: Text[] }> {
+): Promise<{ readonly found: Found[]; readonly notes: NamedText[] }> {
   return await withHost(host, context, async (connection) => {
     const { agents, elsewhere } = await discoverAgents(connection);
     const pids = elsewhere.map(({ pid }) => String(pid));
@@ -102,7 +102,10 @@ async function findOn(
       ...(pids.length > 0 ? [skipped] : []),
       ...agents.flatMap((agent) => otherUsersProcess(agent, connection.user) ?? []).map(otherUserText),
     ];
-    return { found: await Promise.all(found), notes: notes.map((note) => msg`${host.name}: ${note}`) };
+    return {
+      found: await Promise.all(found),
+      notes: notes.map((note) => ({ text: msg`${host.name}: ${note}`, own: [host.name] })),
+    };
   });
 }
 
@@ -132,7 +135,10 @@ export async function importCluster(
       ...membershipNotes(agents),
       ...imageNote(agents),
       ...notesOn(agents),
-      ...machines.flatMap(({ notes }) => notes),
+      ...mergeEqual(
+        machines.flatMap(({ notes }) => notes),
+        machines.length,
+      ),
     ],
     unmanaged: agents.flatMap(({ name, unmanaged }) => (unmanaged === undefined ? [] : name)),
     errors: findings.flatMap(({ severity, message }) => (severity === 'error' ? [message] : [])),

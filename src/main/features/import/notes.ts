@@ -1,13 +1,6 @@
 /** Import notes: the findings, and each setting that the document cannot represent. */
 import { groupBy } from '../../../shared/group-by.js';
-import {
-  groupSimilar,
-  mergeTexts,
-  msg,
-  type NamedText,
-  patternOf,
-  type Text,
-} from '../../../shared/text/index.js';
+import { mergeTexts, msg, type NamedText, patternOf, type Text } from '../../../shared/text/index.js';
 import { RPC_PORT } from '../../../shared/values/index.js';
 import type { AgentContainer } from '../../cluster/discovery/containers.js';
 import type { RunningAgent } from '../../cluster/discovery/discovery.js';
@@ -197,7 +190,16 @@ function prometheusNotes(agents: readonly Described[]): readonly Text[] {
     : [];
 }
 
-/** Returns notes per agent; a note that applies to all of many agents appears once. */
+/**
+ * Returns equal notes once, with their names. Only a note on all agents or hosts may shorten the list to the first and last name.
+ * @param total how many agents or hosts there are
+ */
+export const mergeEqual = (notes: readonly NamedText[], total: number): Text[] =>
+  [...groupBy(notes, patternOf).values()].map((equal) =>
+    equal.length === total ? mergeTexts(equal) : mergeTexts(equal, equal.length),
+  );
+
+/** Returns the notes on agents. */
 function notesOnEach(agents: readonly Described[]): readonly Text[] {
   const classic = hasClassicStyle(agents);
   const notes = agents.flatMap((described) => {
@@ -219,11 +221,7 @@ function notesOnEach(agents: readonly Described[]): readonly Text[] {
       ...configNotes(described, classic),
     ].map((text) => ({ text, own: [host.name, runner, name] }));
   });
-  const alike = groupBy(notes, patternOf);
-  // Do not merge a note on only some agents: a long list of names is shortened to the first and last, which would hide the affected agents.
-  const keyOf = (note: NamedText): string =>
-    alike.get(patternOf(note))?.length === agents.length ? patternOf(note) : JSON.stringify(note);
-  return groupSimilar(notes, keyOf).map(mergeTexts);
+  return mergeEqual(notes, agents.length);
 }
 
 /** Returns all notes: those on agents, then those on the whole cluster. */
