@@ -92,7 +92,7 @@ const READ = [
   'session_prefix "" { policy = "read" }',
 ];
 
-const policyName = (node: string): string => nodePolicyName('raftyard-agent-', node);
+export const agentPolicyName = (node: string): string => nodePolicyName('raftyard-agent-', node);
 
 const READ_POLICY: AclPolicy = {
   name: 'raftyard-read',
@@ -131,7 +131,7 @@ export const readsOperator = (role: Role, version: string | undefined): boolean 
  * @param version of its Consul; undefined if unknown
  */
 const agentPolicy = ({ name: node, role, services = [] }: Node, version: string | undefined): AclPolicy => ({
-  name: policyName(node),
+  name: agentPolicyName(node),
   description: `Raftyard: the agent ${node}`,
   rules: [
     `agent ${quoted(node)} { policy = "write" }`,

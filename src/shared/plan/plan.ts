@@ -14,7 +14,7 @@ import { APPLY } from './phases.js';
 import { factsDigest } from './relevant.js';
 import { isLarge } from './scale.js';
 import { changesHost } from './step-kinds.js';
-import { changesOnlyServices, withoutStoppedDocker } from './stopped-docker.js';
+import { changesOnlyServices, waitingForReached, withoutStoppedDocker } from './stopped-docker.js';
 import type { Plan, PlanIssue } from './types.js';
 import { isUnread } from './unread.js';
 
@@ -39,7 +39,7 @@ export function planApply(topology: Topology, facts: Facts, options: PlanOptions
     );
   const whole = planOn(facts);
   const others = withoutStoppedDocker(topology, facts, blockingIssues(whole));
-  const partial = others && planOn(others);
+  const partial = others && waitingForReached(topology, others, planOn(others));
   const isSafe =
     partial !== null &&
     changesOnlyServices(partial.steps, facts) &&

@@ -2,8 +2,12 @@
  * A server whose Docker is stopped blocks a plan, because its container is unknown. Services are defined on one agent and stop nothing, so a
  * plan that changes only those can leave that host out, like one that is unreachable.
  */
+import { agentPolicyName } from '../desired/index.js';
+import { msg } from '../text/index.js';
 import { allNodes } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
+import { quorumOf } from '../values/index.js';
+import { PlanBuilder, stepWith } from './builder.js';
 import type { Facts } from './facts.js';
 import { changesHost } from './step-kinds.js';
 import type { PlanIssue, Step } from './types.js';
@@ -41,10 +45,33 @@ export function changesOnlyServices(steps: readonly Step[], facts: Facts): boole
     const found = facts[host];
     return found?.reachable === true && (found.agent?.leader ?? '') !== '';
   };
-  const hosts = new Set(steps.flatMap(({ host, action }) => (action.kind === 'services' ? host : [])));
-  return (
-    hosts.size > 0 &&
-    [...hosts].every(hasLeader) &&
-    steps.filter(changesHost).every(({ host, action }) => hosts.has(host) && OF_SERVICES.has(action.kind))
+  const served = steps.filter(({ action }) => action.kind === 'services');
+  const hosts = new Set(served.map(({ host }) => host));
+  const policies = new Set(served.map(({ node = '' }) => agentPolicyName(node)));
+  // With ACLs, an agent's policy names its services, and their file is secret. Any server may write the policy.
+  const isOfServices = ({ host, action }: Step): boolean =>
+    action.kind === 'acl-tokens'
+      ? action.tokens.length === 0 && action.policies.every(({ name }) => policies.has(name))
+      : hosts.has(host) &&
+        (action.kind === 'secret-file'
+          ? action.path.endsWith('/services.json')
+          : OF_SERVICES.has(action.kind));
+  return hosts.size > 0 && [...hosts].every(hasLeader) && steps.filter(changesHost).every(isOfServices);
+}
+
+/** Returns the plan with its waits for quorum limited to the servers that it reaches, if those suffice: a wait for all would fail. */
+export function waitingForReached(topology: Topology, facts: Facts, plan: PlanBuilder): PlanBuilder {
+  const reached = new Set(
+    allNodes(topology).flatMap(({ node }) => (facts[node.host]?.reachable === true ? node.name : [])),
   );
+  const steps = plan.steps.map((step) => {
+    const { action } = step;
+    if (action.kind !== 'quorum') return step;
+    const servers = action.servers.filter((name) => reached.has(name));
+    const { length } = action.servers;
+    if (servers.length === length || servers.length < quorumOf(length).needed) return step;
+    const after = msg`${servers} are voters and agree on the leader`;
+    return stepWith(step, { action: { ...action, servers, members: servers }, after });
+  });
+  return new PlanBuilder({ steps, issues: plan.issues, last: plan.last });
 }

@@ -13,13 +13,14 @@ import {
   templateOf,
 } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
-import type { Facts } from '../../../src/shared/plan/facts.js';
+import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply, planDestroy } from '../../../src/shared/plan/index.js';
 import type { Plan, Step, StepKind } from '../../../src/shared/plan/types.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Service, ServiceCheck, Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 import { knowing } from './secured.js';
+import { issuesToResolve } from './six-hosts.js';
 
 const service = (name: string, change: Partial<Service> = {}): Service => ({
   name,
@@ -250,6 +251,54 @@ describe('services under ACLs', () => {
     const reload = steps(plan, 'agent-reload')[0];
     expect(reload?.needs).toContain(tokens?.id);
     expect(changeCount(planApply(served, locked(served), { secrets }))).toBe(0);
+  });
+
+  describe('while Docker is stopped on another server', () => {
+    /** @param lost a token that Consul does not have */
+    function stopped(topology: Topology, lost = ''): Facts {
+      const facts = locked(topology) as Record<string, ReachableFacts>;
+      const { policies, tokens } = aclObjects(topology);
+      const kept = tokens.filter(({ secret }) => secret !== lost);
+      const found = {
+        tokens: Object.fromEntries(kept.map(({ secret, policies }) => [secret, { stored: true, policies }])),
+        rules: Object.fromEntries(policies.map(({ name, rules }) => [name, rules])),
+        earlier: [],
+        dns: true,
+        storeAhead: false,
+      };
+      const {
+        docker: _engine,
+        agent: _agent,
+        volume: _volume,
+        ...rest
+      } = facts['docker03'] as ReachableFacts;
+      const dockerProblem = { code: 'docker-not-running', message: 'stopped', retryable: true } as const;
+      return {
+        ...facts,
+        docker02: {
+          ...(facts['docker02'] as ReachableFacts),
+          acl: { node: 'node2', container: 'consul02', found },
+        },
+        docker03: { ...rest, containers: [], dockerProblem },
+      };
+    }
+
+    it.each([
+      ['added', acl, served],
+      ['removed', served, acl],
+    ])('are %s after a confirmation, with their agent’s policy', (_, before, after) => {
+      const plan = planApply(after, stopped(before), { secrets });
+      expect(issuesToResolve(plan)).toEqual(['confirm host-unreachable']);
+      expect(steps(plan, 'acl-tokens').map(({ action }) => action)).toMatchObject([
+        { policies: [{ name: 'raftyard-agent-node1' }], tokens: [] },
+      ]);
+      expect(plan.steps.filter(({ host }) => host === 'docker03')).toEqual([]);
+    });
+
+    it('wait if a token has to be written too', () => {
+      const plan = planApply(served, stopped(acl, READ_TOKEN), { secrets });
+      expect(issuesToResolve(plan)).toContain('blocker docker-not-running');
+    });
   });
 
   it('allow an agent exactly the services of its node', () => {

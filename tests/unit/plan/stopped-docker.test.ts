@@ -1,9 +1,19 @@
 import { expect, it } from 'vitest';
+import { withStoppedDocker } from '../../../src/renderer/features/plan/without-hosts.js';
+import { checkHosts } from '../../../src/shared/plan/checks/index.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { blockingIssues, planApply } from '../../../src/shared/plan/index.js';
 import type { Service, Topology } from '../../../src/shared/topology/types.js';
 import { bareFacts } from './fixture.js';
-import { deployed, issuesToResolve, servers, stepsOfKind, withAgents, withNodes } from './six-hosts.js';
+import {
+  deployed,
+  issuesToResolve,
+  servers,
+  stepsOfKind,
+  withAgents,
+  withNodes,
+  withUnreachable,
+} from './six-hosts.js';
 
 const three = servers(3);
 const web: Service = { name: 'web', id: 'web', port: 80, tags: [], meta: {}, checks: [] };
@@ -21,6 +31,17 @@ it('adds a service elsewhere, after a confirmation, while Docker is stopped on a
   expect(issuesToResolve(plan)).toEqual(['confirm host-unreachable']);
   expect(stepsOfKind(plan, 'services').map(({ host }) => host)).toEqual(['docker01']);
   expect(plan.steps.filter(({ host }) => host === 'docker03')).toEqual([]);
+  expect(stepsOfKind(plan, 'quorum').map(({ action }) => action)).toMatchObject([
+    { servers: ['node1', 'node2'], members: ['node1', 'node2'] },
+  ]);
+});
+
+it('offers to start Docker also where the plan leaves its host out, but not on a host that SSH does not reach', () => {
+  const topology = serving(three, 'node1');
+  const offered = (facts: Facts): string[] =>
+    withStoppedDocker(planApply(topology, facts).issues, checkHosts(topology, facts));
+  expect(offered(stopped(deployed(three)))).toEqual(['docker03']);
+  expect(offered(withUnreachable(deployed(three), 'docker03'))).toEqual([]);
 });
 
 it.each<[string, Topology, Facts?]>([

@@ -20,7 +20,7 @@ import { SimilarFindings } from '../../ui/SimilarFindings.js';
 import { withCode } from '../../ui/with-code.js';
 import { issueGroups } from './issue-groups.js';
 import styles from './plan.module.css';
-import { limitWithout } from './without-hosts.js';
+import { limitWithout, withStoppedDocker } from './without-hosts.js';
 
 const MAX_NAMED = 30;
 const ICON = {
@@ -38,9 +38,13 @@ const LOADABLE: ReadonlySet<IssueCode> = new Set<IssueCode>(['schema-1-image', '
 const OUT_OF_REACH: ReadonlySet<IssueCode> = new Set<IssueCode>(['host-unreachable', 'docker-not-running']);
 
 /** Returns the actions that resolve an issue. */
-function remediesOf(issue: PlanIssue, others: readonly PlanIssue[]): readonly Remedy[] {
-  if (issue.code === 'docker-not-running')
-    return [{ kind: 'start-docker', hosts: [issue, ...others].flatMap(({ host }) => host ?? []) }];
+function remediesOf(
+  issue: PlanIssue,
+  others: readonly PlanIssue[],
+  checks: PlanView['checks'],
+): readonly Remedy[] {
+  const hosts = withStoppedDocker([issue, ...others], checks);
+  if (hosts.length > 0) return [{ kind: 'start-docker', hosts }];
   // Its advice is for after the adoption.
   if (issue.code === 'adoption-keyring') return [];
   return suggestedBy(issue);
@@ -60,6 +64,7 @@ export function Issues({ view }: { readonly view: PlanView }) {
           <Fragment key={`${issueKey(issue)}/${english(issue.message)}`}>
             <IssueRow issue={issue} others={others}>
               {!reviewed.includes(group) && <IssueChoice issue={issue} others={others} />}
+              <RemedyButtons remedies={remediesOf(issue, others, view.checks)} />
             </IssueRow>
             {group === reviewed.at(-1) && <Review groups={reviewed} />}
           </Fragment>
@@ -135,7 +140,6 @@ function IssueRow({ issue, others, children }: IssueProps & { readonly children:
           <p>{say(msg`${nameList([issue, ...others].map(subjectOf), MAX_NAMED)}`)}</p>
         )}
         {children}
-        <RemedyButtons remedies={remediesOf(issue, others)} />
       </div>
     </li>
   );

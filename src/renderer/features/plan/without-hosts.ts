@@ -1,5 +1,6 @@
 /** Decides whether a plan can go on without some hosts. The planner checks the resulting limit again. Pure. */
 import type { PlanOptionsInput, PlanView } from '../../../shared/ipc/index.js';
+import type { PlanIssue } from '../../../shared/plan/types.js';
 import { allNodes, type Topology } from '../../../shared/topology/index.js';
 
 type Shown = Pick<PlanView, 'operation' | 'plan'>;
@@ -25,3 +26,12 @@ export function limitWithout(
   const others = topology.hosts.flatMap(({ name }) => (roles.get(name) === 'server' ? [] : name));
   return (options.limit ?? others).filter((host) => !hosts.includes(host));
 }
+
+/** Returns the hosts of these issues whose Docker is stopped. A plan that can go on without such a host reports it as unreachable. */
+export const withStoppedDocker = (issues: readonly PlanIssue[], checks: PlanView['checks']): string[] =>
+  issues.flatMap(({ code, host = '' }) => {
+    const isLeftOut =
+      code === 'host-unreachable' &&
+      checks.some((one) => one.host === host && one.check === 'docker' && one.severity === 'blocker');
+    return code === 'docker-not-running' || isLeftOut ? host : [];
+  });
