@@ -11,6 +11,7 @@ import { useUi } from '../stores/ui.js';
 import { FallbackRuntime } from '../ui/FallbackRuntime.js';
 import { HintButtons } from '../ui/HintButtons.js';
 import { ERROR_TITLES } from '../ui/labels.js';
+import { withCode } from '../ui/with-code.js';
 import styles from './App.module.css';
 import { ClusterStrip } from './ClusterStrip.js';
 import { DescribeTab } from './DescribeTab.js';
@@ -83,8 +84,8 @@ function Toasts() {
           }
           onClose={() => dismissToast(id)}
         >
-          {text ?? say(error?.message ?? '')}
-          {error?.hint !== undefined && ` ${say(error.hint)}`}
+          {withCode(text ?? say(error?.message ?? ''))}
+          {error?.hint !== undefined && <div>{withCode(say(error.hint))}</div>}
           {error !== undefined && document === openDocument && <HintButtons of={error} />}
         </Notification>
       ))}
