@@ -39,14 +39,20 @@ async function startAgents(nodes: readonly NodeRef[]): Promise<void> {
 
 async function startDocker(hosts: readonly string[]): Promise<void> {
   const [{ key }, text] = [useDocument.getState(), validText()];
-  for (const host of hosts)
-    await call('cluster:start-docker', { task: newTask('docker'), text, host }).then(
+  const showsPlan = (): boolean => {
+    const { view, summary } = useRun.getState();
+    const isShown = useDocument.getState().key === key && useUi.getState().view === 'plan';
+    return isShown && view !== null && summary === null;
+  };
+  for (const host of hosts) {
+    // An earlier host's agent may need the later ones for a quorum.
+    const awaitAgent = host === hosts.at(-1) && showsPlan();
+    await call('cluster:start-docker', { task: newTask('docker'), text, host, awaitAgent }).then(
       () => notify(msg`Docker is running on ${host}.`),
       notifyError,
     );
-  const { view, summary, planAgain } = useRun.getState();
-  const isShown = useDocument.getState().key === key && useUi.getState().view === 'plan';
-  if (isShown && view !== null && summary === null) await planAgain();
+  }
+  if (showsPlan()) await useRun.getState().planAgain();
 }
 
 async function endMaintenance(node: string, service: string | undefined): Promise<void> {

@@ -15,7 +15,10 @@ export const nodeChannels = {
       anyway: z.boolean().optional(),
     }),
   ).answers<ApplySummary | undefined>(),
-  'cluster:start-docker': ask(z.strictObject({ task, text: documentText, host: name })),
+  /** With `awaitAgent`, also gives the host's agent time to rejoin. */
+  'cluster:start-docker': ask(
+    z.strictObject({ task, text: documentText, host: name, awaitAgent: z.boolean() }),
+  ),
   'live:transfer-leadership': ask(z.strictObject({ task, node: name })).answers<{
     readonly leader: string;
   }>(),

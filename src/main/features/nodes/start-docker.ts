@@ -1,13 +1,19 @@
 /** Starts a host's Docker Engine at the user's request. */
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
+import { allNodes } from '../../../shared/topology/index.js';
 import { show } from '../../../shared/topology/text.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { locked } from '../../cluster/apply/host-lock.js';
-import type { ClusterOperations } from '../../cluster/index.js';
+import { type ClusterOperations, withReadToken } from '../../cluster/index.js';
 import { OperationRecord } from '../../cluster/operations/recorded.js';
+import { ownContainer } from '../../cluster/restart/own-container.js';
+import { agentApi } from '../../cluster/sessions/servers.js';
+import type { ConsulApi } from '../../consul/client.js';
+import { Absent, UnknownToken } from '../../consul/refusals.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
+import { pollUntil, retry } from '../../lib/wait.js';
 
 /** A unit that failed too often is not started before it is reset. */
 const START = `if [ ! -d /run/systemd/system ]; then service docker start; exit; fi
@@ -16,8 +22,11 @@ unit=docker.service
 systemctl reset-failed $unit 2>/dev/null
 systemctl start $unit`;
 const START_MS = 120_000;
+const RESPONDING = { everyMs: 250, withinMs: 15_000, attempts: 5 };
+const REJOINING = { everyMs: 500, withinMs: 30_000 };
 
-async function start(connection: HostConnection, signal: AbortSignal): Promise<void> {
+/** Starts the engine, and waits until it responds. */
+export async function startEngine(connection: HostConnection, signal: AbortSignal): Promise<void> {
   const host = connection.host.name;
   const { code, stderr } = await connection.script(START, [], { root: true, signal, timeoutMs: START_MS });
   if (code !== 0)
@@ -25,7 +34,10 @@ async function start(connection: HostConnection, signal: AbortSignal): Promise<v
       host,
       hint: msg`See \`journalctl -u docker\` on the host.`,
     });
-  await connection.docker();
+  // The first answer can be that of a request which the live view made on this connection before the start.
+  const isTransient = (error: unknown): boolean =>
+    error instanceof RaftyardError && error.code === 'docker-not-running';
+  await retry({ ...RESPONDING, signal, isTransient }, () => connection.docker());
 }
 
 /** Starts Docker, and so the containers that have a restart policy. @throws RaftyardError usage, lock-held, command-failed, and connection errors */
@@ -41,12 +53,43 @@ export async function startDocker(
     withHost(host, context, (connection) =>
       locked(connection, topology.id, 'start Docker', async () => {
         const record = new OperationRecord(topology, context, 'start', msg`Start Docker on ${name}`);
-        await start(connection, signal).catch(async (error: unknown) => {
+        await startEngine(connection, signal).catch(async (error: unknown) => {
           await record.endOnLocked('failed', connection);
           throw error;
         });
         await record.endOnLocked('done', connection);
       }),
     ),
+  );
+}
+
+/** Returns whether an agent answers as usual. A server rejects valid tokens until it has caught up, also while autopilot calls it healthy. */
+async function hasRejoined(api: ConsulApi): Promise<boolean> {
+  try {
+    if ((await api.leader()) === '') return false;
+    await api.self();
+    return true;
+  } catch (error) {
+    return error instanceof Absent && !(error instanceof UnknownToken);
+  }
+}
+
+/** Gives the agent on a host time to rejoin, if its container runs. The next plan reports an agent that has not. */
+export async function awaitAgentOn(
+  cluster: ClusterOperations,
+  topology: Topology,
+  name: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const place = allNodes(topology).find(({ host }) => host.name === name);
+  if (place === undefined) return;
+  const secrets = await cluster.secrets.forQueries(topology).catch(() => null);
+  await cluster.connections.use(topology, signal, (context) =>
+    withHost(place.host, withReadToken(context, secrets), async (connection) => {
+      const own = await ownContainer(connection, topology, place.node).catch(() => null);
+      if (own?.info.State.Running !== true) return;
+      const api = agentApi(connection, place.node.container);
+      await pollUntil({ ...REJOINING, signal }, () => hasRejoined(api), Boolean);
+    }),
   );
 }

@@ -12,7 +12,7 @@ import type { Tasks } from '../../../ipc/tasks.js';
 import { SAFE_TO_STOP_MS } from '../operation.js';
 import { operateAgent, transferLeader } from '../operations.js';
 import { mayUpgrade, restartNode } from '../restart.js';
-import { startDocker } from '../start-docker.js';
+import { awaitAgentOn, startDocker } from '../start-docker.js';
 
 async function refuseUpgrade(plan: Plan): Promise<void> {
   if (mayUpgrade(plan))
@@ -38,9 +38,11 @@ export function nodeHandlers(cluster: ClusterOperations, tasks: Tasks, watched: 
           review: refuseUpgrade,
         });
       }),
-    'cluster:start-docker': ({ task, text, host }) =>
+    'cluster:start-docker': ({ task, text, host, awaitAgent }) =>
       tasks.run(task, async (signal) => {
-        await startDocker(cluster, topologyOf(text), host, signal);
+        const topology = topologyOf(text);
+        await startDocker(cluster, topology, host, signal);
+        if (awaitAgent) await awaitAgentOn(cluster, topology, host, signal);
         return undefined;
       }),
     'live:transfer-leadership': ({ task, node }) =>
