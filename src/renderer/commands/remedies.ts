@@ -11,6 +11,7 @@ import { useLive } from '../stores/live.js';
 import { drawnDraft } from '../stores/members.js';
 import { useRun } from '../stores/run.js';
 import { type Selected, useUi } from '../stores/ui.js';
+import { diagnose } from './doctor.js';
 import { HINT_BUTTONS, type HintButton } from './hint-actions.js';
 import { operateNode, setMaintenance } from './nodes.js';
 import { notify, notifyError } from './notify.js';
@@ -131,6 +132,8 @@ export function buttonOf(remedy: Remedy): HintButton | null {
       return { label: msg`Back up…`, run: backUp };
     case 'check-hosts':
       return { label: msg`Check hosts`, run: checkHosts };
+    case 'diagnose':
+      return { label: msg`Find the cause`, run: diagnose };
     case 'reconnect':
       return { label: msg`Reconnect`, run: watch };
     // A new watch prompts for the passphrase again.

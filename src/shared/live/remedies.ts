@@ -20,7 +20,7 @@ export type Remedy =
       readonly page: 'services' | 'metrics' | 'logs' | 'consul-ui';
       readonly needsHosts?: true;
     }
-  | { readonly kind: 'back-up' | 'check-hosts' | 'reconnect' | 'unlock' }
+  | { readonly kind: 'back-up' | 'check-hosts' | 'diagnose' | 'reconnect' | 'unlock' }
   | Suggested;
 
 interface Suggested {
@@ -104,7 +104,8 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'node-unreachable': (problem) => [log(problem), place(problem)],
   'node-left': (problem) => [PLAN, log(problem)],
   'node-missing': (problem) => [PLAN, log(problem)],
-  'not-joined': (problem) => [log(problem), PLAN],
+  // The usual cause is a blocked port, for which a plan can be up to date.
+  'not-joined': (problem) => [...suggestedBy(problem), { kind: 'diagnose' }, log(problem)],
   'not-a-voter': (problem) => [log(problem)],
   'not-in-topology': () => [PLAN],
   'client-failing': (problem) => [log(problem), place(problem)],

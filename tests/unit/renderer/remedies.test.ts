@@ -39,6 +39,11 @@ it.each(CODES.filter((code) => code !== 'unchecked'))(
   },
 );
 
+it('leads from a server that is cut off to the diagnosis, not to a plan without changes', () => {
+  const cutOff = problem('not-joined', { datacenter: 'dc1', node: 'node3' }, msg`no leader`);
+  expect(labels(ownRemedies(cutOff))).toEqual(['Find the cause', 'Logs of node3']);
+});
+
 it('keeps gaps apart from problems, and offers Unlock only for the vault', () => {
   const hints = [undefined, msg`Allow sudo.`, msg`Unlock it${suggest('vault')}.`];
   const problems = hints.map((hint) => problem('unchecked', { datacenter: 'dc1' }, msg`a: b`, hint));
