@@ -173,12 +173,6 @@ export class MainWindow implements Outbox {
     this.#stage = 'open';
   }
 
-  /** Sets whether a tab has unsaved changes. */
-  setDirty(tab: Tab, dirty: boolean): void {
-    tab.dirty = dirty;
-    this.#open?.window.setDocumentEdited(this.tabs.all.some((one) => one.dirty));
-  }
-
   /** Passes on the user's answer to `app:close-requested`. Resolves when the window stays open after all. */
   answerClose(tab: Tab, answer: 'close' | 'stay'): Promise<void> {
     if (answer === 'stay') this.quitting = false;
@@ -194,6 +188,7 @@ export class MainWindow implements Outbox {
     const { path } = tabs.shown.description;
     this.documentPath = path ?? this.documentPath;
     window.setRepresentedFilename(path ?? '');
+    window.setDocumentEdited(tabs.all.some(({ description }) => description.unsaved));
     this.#deps.onTabs(tabs.shown);
     if (this.#stage !== 'open' || !tabs.all.includes(tabs.shown)) return;
     const paths = tabs.listed.flatMap(({ description }) => description.path ?? []);

@@ -225,7 +225,7 @@ function start(keyring: Encryption | null, onFinder: ReturnType<typeof listenToF
       drafts,
       layouts,
       isOpen: (key) => window.tabs.all.some(({ description }) => description.key === key),
-      onDirty: (dirty) => window.setDirty(tab, dirty),
+      onDirty: (dirty) => window.tabs.setUnsaved(tab, dirty),
       onRecent: () => menu.renew(),
     }),
   }));

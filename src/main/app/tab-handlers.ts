@@ -49,7 +49,6 @@ export function tabHandlers(tab: Tab, { window, menu, dialogs, read }: TabHandle
     },
     'tabs:closed': () => {
       window.tabs.closed(tab);
-      window.setDirty(tab, false);
     },
   } satisfies SomeHandlers;
 }

@@ -9,6 +9,7 @@ import {
   type Request,
   type Start,
   type TabDescription,
+  type TabState,
   type Visibility,
 } from '../../shared/ipc/index.js';
 import { type Handlers, type Outbox, sanitiseForDisplay } from '../ipc/gateway.js';
@@ -38,10 +39,8 @@ let nextId = 0;
 
 export class Tab implements Outbox {
   readonly id = nextId++;
-  description: TabDescription = { kind: 'start' };
+  description: TabState = { kind: 'start' };
   menuState = NO_DOCUMENT;
-  /** Whether closing would lose edits. */
-  dirty = false;
   work: TabWork;
   #ready = false;
   #rendered = false;
@@ -68,7 +67,8 @@ export class Tab implements Outbox {
   }
 
   get mustAskBeforeClosing(): boolean {
-    return this.#ready && !this.contents.isCrashed() && (this.dirty || this.work.running());
+    const { unsaved = false } = this.description;
+    return this.#ready && !this.contents.isCrashed() && (unsaved || this.work.running());
   }
 
   send<E extends EventName>(event: E, payload: Events[E]): void {
@@ -107,7 +107,7 @@ export class Tab implements Outbox {
 
   describe(description: TabDescription): void {
     this.#rendered = true;
-    this.description = description;
+    this.description = { ...description, unsaved: this.description.unsaved === true };
   }
 
   /** Forgets the page, which is being loaded again. Its unsaved document stays as a draft. */
@@ -115,7 +115,6 @@ export class Tab implements Outbox {
     if (!this.#ready) return;
     this.#ready = false;
     this.#rendered = false;
-    this.dirty = false;
     this.description = { kind: 'start' };
     this.work.interrupt();
   }
@@ -124,7 +123,6 @@ export class Tab implements Outbox {
   vacate(): void {
     this.work.close();
     this.work = this.createWork(this);
-    this.dirty = false;
     this.description = { kind: 'start' };
   }
 }

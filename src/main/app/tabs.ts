@@ -111,6 +111,12 @@ export class Tabs {
     else this.#announce();
   }
 
+  setUnsaved(tab: Tab, unsaved: boolean): void {
+    if (unsaved === (tab.description.unsaved === true)) return;
+    tab.description = { ...tab.description, unsaved };
+    this.#announce();
+  }
+
   /** Removes a tab whose page has closed its cluster. The last one stays, and shows the first screen. */
   closed(tab: Tab): void {
     const at = this.#all.indexOf(tab);

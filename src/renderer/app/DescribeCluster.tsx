@@ -1,8 +1,7 @@
 import { clusterPresence, hasMembers } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
 import { useSay, useTime } from '../i18n/index.js';
-import { documentLabel, documentName, isDirty, useDocument } from '../stores/document.js';
-import { useKeyDrafts } from '../stores/key-drafts.js';
+import { documentLabel, documentName, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
@@ -17,8 +16,6 @@ export function DescribeCluster() {
   const path = useDocument((state) => state.path);
   const name = useDocument(documentName);
   const label = useDocument(documentLabel);
-  const dirty = useDocument(isDirty);
-  const hasDrafts = useKeyDrafts(({ drafts }) => drafts.length > 0);
   const say = useSay();
   const health = useTabHealth();
   const isOnPlan = useUi(({ view }) => view === 'plan');
@@ -41,7 +38,6 @@ export function DescribeCluster() {
       name={name.slice(0, MAX_TEXT)}
       label={label?.slice(0, MAX_TEXT)}
       health={{ tone, text: short.slice(0, MAX_TEXT) }}
-      unsaved={dirty || hasDrafts}
     />
   );
 }

@@ -23,7 +23,6 @@ const description = z.strictObject({
   label: text.optional(),
   /** In the user's language. */
   health: z.strictObject({ tone: z.enum(['good', 'warn', 'bad', 'muted', 'accent']), text }).optional(),
-  unsaved: z.boolean().optional(),
   /** A dialog or a question waits for the user. */
   waiting: z.boolean().optional(),
 });
@@ -31,10 +30,15 @@ const description = z.strictObject({
 /** What a page reports about itself. */
 export type TabDescription = z.infer<typeof description>;
 
+export interface TabState extends TabDescription {
+  /** Whether closing would lose edits. It comes with the draft, which does not wait for the page to render. */
+  readonly unsaved?: boolean;
+}
+
 /** The tabs, as one page sees them. */
 export interface TabList {
   /** In the order of the strip. */
-  readonly listed: readonly (TabDescription & { readonly id: number })[];
+  readonly listed: readonly (TabState & { readonly id: number })[];
   /** The tab of the page that receives the list. */
   readonly own: number;
   readonly shown: number;
