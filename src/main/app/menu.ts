@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Menu, type MenuItemConstructorOptions } from 'electron';
 import type { MenuCommand, RecentFile, Request } from '../../shared/ipc/index.js';
+import { WITHOUT_DOCUMENT } from '../../shared/ipc/menu.js';
 import { format, type Language, msg, type Text } from '../../shared/text/index.js';
 import { NO_DOCUMENT } from './tab.js';
 
@@ -20,17 +21,6 @@ interface MenuDeps {
 }
 
 type Item = MenuItemConstructorOptions;
-
-/** Commands that are available without a document. */
-const ALWAYS: ReadonlySet<MenuCommand> = new Set<MenuCommand>([
-  'new',
-  'open',
-  'all-clusters',
-  'find',
-  'view-settings',
-  'shortcuts',
-  'about',
-]);
 
 /** The application menu, rebuilt whenever its state changes. */
 export class AppMenu {
@@ -61,7 +51,7 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
   const item = (command: MenuCommand, label: string, accelerator?: string, enabled = true): Item => ({
     id: command,
     label,
-    enabled: enabled && (state.document || ALWAYS.has(command)),
+    enabled: enabled && (state.document || WITHOUT_DOCUMENT.has(command)),
     click: () => deps.command(command),
     ...(accelerator === undefined ? {} : { accelerator }),
   });

@@ -1,5 +1,6 @@
 /** Command registry shared by the menu, the shortcuts and the buttons. */
 import type { MenuCommand, PlanOptionsInput, PlanView } from '../../shared/ipc/index.js';
+import { WITHOUT_DOCUMENT } from '../../shared/ipc/menu.js';
 import { onLanguageChange, sayNow } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
 import { can, offers } from '../stores/connection.js';
@@ -100,16 +101,6 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
   shortcuts: () => ui().openDialog({ kind: 'shortcuts' }),
   about: () => ui().openDialog({ kind: 'about' }),
 };
-
-const WITHOUT_DOCUMENT: ReadonlySet<MenuCommand> = new Set<MenuCommand>([
-  'new',
-  'open',
-  'all-clusters',
-  'find',
-  'view-settings',
-  'shortcuts',
-  'about',
-]);
 
 /** Runs a command; does nothing if the command is not available now. */
 export function runCommand(command: MenuCommand): void {
