@@ -77,11 +77,6 @@ export function openFile(request: Request<'document:open'> = {}): void {
   call('document:open', request).catch(notifyError);
 }
 
-/** Opens text that has no file yet: a template, an import, the practice range. */
-export function openText(text: string): void {
-  guarded(() => show({ path: null, text, layout: {} }));
-}
-
 /** Saves the document and returns whether it is on disk now. */
 export async function saveFile(as = false): Promise<boolean> {
   try {

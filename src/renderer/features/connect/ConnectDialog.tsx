@@ -8,7 +8,7 @@ import { english, type Message, msg } from '../../../shared/text/index.js';
 import { baseUrl, isPlainHttp, TLS_KEYS } from '../../../shared/topology/connection.js';
 import { reconnect } from '../../commands/connection.js';
 import { diagnoseEntered } from '../../commands/doctor.js';
-import { guarded, show } from '../../commands/files.js';
+import { show } from '../../commands/files.js';
 import { notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
@@ -71,7 +71,7 @@ export function ConnectDialog({ edit }: { readonly edit: boolean }) {
     if (opened === null || address.current === null || useDocument.getState().key !== key) return;
     closeDialog();
     if (edit) await reconnect(opened.text);
-    else guarded(() => show({ path: null, text: opened.text, layout: {}, connect: true }));
+    else show({ path: null, text: opened.text, layout: {}, connect: true });
   };
   const paste = (event: ClipboardEvent): void => {
     const pasted = withPasted(form, event.clipboardData.getData('text'));

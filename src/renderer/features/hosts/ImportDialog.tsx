@@ -4,7 +4,7 @@ import type { Response } from '../../../shared/ipc/index.js';
 import { english, type Message, msg, plural, type Text } from '../../../shared/text/index.js';
 import { reconnect } from '../../commands/connection.js';
 import { diagnoseEntered } from '../../commands/doctor.js';
-import { guarded, show } from '../../commands/files.js';
+import { show } from '../../commands/files.js';
 import { notifyError } from '../../commands/notify.js';
 import { watch } from '../../commands/watch.js';
 import { useSay } from '../../i18n/index.js';
@@ -76,13 +76,11 @@ export function ImportDialog({ connected }: { readonly connected: boolean }) {
       if (unmanaged.length === 0 && notAdoptable === undefined) noteForeignContainers();
     };
     closeDialog();
-    if (from === null)
-      guarded(() => {
-        show({ path: null, text, layout: {} });
-        opened();
-        if (!offers().agents) void watch();
-      });
-    else if (useDocument.getState().key === from.key) {
+    if (from === null) {
+      show({ path: null, text, layout: {} });
+      opened();
+      if (!offers().agents) void watch();
+    } else if (useDocument.getState().key === from.key) {
       reconnect(text).catch(notifyError);
       opened();
     }

@@ -4,7 +4,7 @@ import { msg, plural } from '../../../shared/text/index.js';
 import { TEMPLATES } from '../../../shared/topology/index.js';
 import { firstWith, RECOMMENDED } from '../../../shared/versions/index.js';
 import { showPlan } from '../../commands/commands.js';
-import { guarded, show } from '../../commands/files.js';
+import { show } from '../../commands/files.js';
 import { attempt } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
@@ -41,10 +41,8 @@ export function NewClusterDialog() {
     attempt(() => {
       const text = documentOf(name.trim() || say(msg`my cluster`), choice);
       closeDialog();
-      guarded(() => {
-        show({ path: null, text, layout: {} });
-        if (plan && useDocument.getState().model.topology !== undefined) showPlan();
-      });
+      show({ path: null, text, layout: {} });
+      if (plan && useDocument.getState().model.topology !== undefined) showPlan();
     });
   const roleOf = ({ name: host }: EnteredHost) => {
     const role = preview.roles.get(host);

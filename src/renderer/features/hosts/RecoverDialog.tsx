@@ -5,7 +5,7 @@ import { revisionText } from '../../../shared/features/pull/text.js';
 import type { Response } from '../../../shared/ipc/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { workingDirectory } from '../../../shared/topology/fields.js';
-import { guarded, show } from '../../commands/files.js';
+import { show } from '../../commands/files.js';
 import { notifyError } from '../../commands/notify.js';
 import { savePulled } from '../../commands/pull.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
@@ -100,11 +100,10 @@ function Review({ found }: { readonly found: Found }) {
   const chosen = found[index];
   if (chosen === undefined) return null;
   const { text, revision, sensitive } = chosen;
-  const open = (): void =>
-    guarded(() => {
-      show({ path: null, text, layout: {} });
-      savePulled(revision).catch(notifyError);
-    });
+  const open = (): void => {
+    show({ path: null, text, layout: {} });
+    savePulled(revision).catch(notifyError);
+  };
   return (
     <>
       {found.length > 1 && (

@@ -2,12 +2,13 @@ import { Button, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { DEFAULT_IMAGE } from '../../../shared/versions/index.js';
-import { openText } from '../../commands/files.js';
+import { show } from '../../commands/files.js';
 import { notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { useTask } from '../../lib/tasks.js';
+import { useDocument } from '../../stores/document.js';
 import { closeDialog } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { Dialog } from '../../ui/dialogs.js';
@@ -38,9 +39,9 @@ export function RangeDialog() {
         ...(images.length === 0 ? {} : { consulImages: images }),
       }),
     );
-    if (made === null) return;
-    closeDialog();
-    openText(made.text);
+    // A file may have been opened in this tab meanwhile.
+    if (made !== null && useDocument.getState().key === null)
+      show({ path: null, text: made.text, layout: {} });
   };
   const choose = async (): Promise<void> => {
     const chosen = await call('range:choose-consul');
