@@ -156,9 +156,11 @@ it('keeps the clusters open behind the first screen, which lists them first', as
 
 it('opens the same clusters after a restart, each on its page', async () => {
   const recent = join(app.home, 'app', 'recent.json');
-  const shown = (): unknown =>
-    JSON.parse(readFileSync(recent, 'utf8')).find(({ open }: { open?: true }) => open)?.name;
-  await expect.poll(shown).toBe('shop.raftyard');
+  const files = (): { name: string; openedAt: string; open?: true }[] =>
+    JSON.parse(readFileSync(recent, 'utf8'));
+  const opened = () => files().map(({ name, openedAt }) => [name, openedAt]);
+  await expect.poll(() => files().find(({ open }) => open)?.name).toBe('shop.raftyard');
+  const before = opened();
   await app.restart();
   await main.button('shop').waitFor();
   await main.view('Key/value').waitFor();
@@ -168,6 +170,7 @@ it('opens the same clusters after a restart, each on its page', async () => {
       expect.stringMatching(/^trialstagingHealthy/),
       expect.stringMatching(/^shopproductionHealthy/),
     ]);
+  expect(opened()).toEqual(before);
 });
 
 it('reports a failure of the cluster in the background', async () => {

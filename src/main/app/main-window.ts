@@ -23,6 +23,8 @@ interface MainWindowDeps {
   readonly drafts: DraftStore;
   /** Reads a document, and adds it to the recent files. */
   readonly read: (path: string) => Promise<OpenedDocument>;
+  /** Reads a recent document, and leaves its place in the list. */
+  readonly readAgain: (path: string) => Promise<OpenedDocument>;
   readonly createWork: (tab: Tab) => TabWork;
   /** Called when the tabs have changed. */
   readonly onTabs: (shown: Tab) => void;
@@ -151,26 +153,29 @@ export class MainWindow implements Outbox {
     return { open: await this.tabs.ready(tab), applyAtOnce };
   }
 
-  /** Opens the clusters that were open when the window closed. The first screen is shown instead of one if it has drafts to offer. */
+  /**
+   * Opens the clusters that were open when the window closed, and waits only for the one to show. The first screen is shown instead if it
+   * has drafts to offer.
+   */
   async #restore(): Promise<void> {
-    const { recent, drafts, read } = this.#deps;
+    const { recent, drafts, readAgain } = this.#deps;
     const { lastOpen, lastTabs } = recent;
     const { tabs } = this;
     this.#stage = 'restoring';
     const unsaved = lastTabs.length === 0 ? [] : await drafts.list();
-    const taken = new Set(
-      [...unsaved, ...tabs.all.map(({ description }) => description)].map(({ path }) => path),
-    );
-    // A file that was moved or deleted leaves the list.
-    const found = await Promise.all(
-      lastTabs.map((path) => (taken.has(path) ? null : read(path).catch(() => null))),
-    );
-    const mayShow = unsaved.length === 0 && tabs.listed.length === 0;
-    for (const document of found.filter((one) => one !== null))
-      tabs.open(document.path, Promise.resolve({ ...document, resume: true }), {
-        background: !mayShow || document.path !== lastOpen,
-      });
-    this.#stage = 'open';
+    const reopen = async (path: string, mayShow: boolean): Promise<void> => {
+      if (unsaved.some((draft) => draft.path === path)) return;
+      const document = await readAgain(path).catch(() => null);
+      if (document === null || this.#open?.tabs !== tabs || this.openPaths.includes(path)) return;
+      const background = !mayShow || tabs.listed.length > 0;
+      tabs.open(path, Promise.resolve({ ...document, resume: true }), { background });
+    };
+    if (lastOpen !== undefined) await reopen(lastOpen, unsaved.length === 0);
+    void Promise.all(lastTabs.map((path) => path !== lastOpen && reopen(path, false))).then(() => {
+      if (this.#open?.tabs !== tabs) return;
+      this.#stage = 'open';
+      tabs.arrange(lastTabs);
+    });
   }
 
   /** Passes on the user's answer to `app:close-requested`. Resolves when the window stays open after all. */

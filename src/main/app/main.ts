@@ -6,7 +6,7 @@ import { app, ipcMain, Menu, nativeTheme, protocol, session, shell } from 'elect
 import { type Language, loadLanguage, resolveLanguage } from '../../shared/text/index.js';
 import type { ClusterList } from '../features/watch/cluster-list.js';
 import { clusterListHandlers } from '../features/watch/ipc/background.js';
-import { documentHandlers, openDocument } from '../ipc/documents.js';
+import { documentHandlers, openDocument, readDocument } from '../ipc/documents.js';
 import { openGateway } from '../ipc/gateway.js';
 import { OnDemand } from '../ipc/on-demand.js';
 import { Questions, questionHandlers } from '../ipc/questions.js';
@@ -98,7 +98,8 @@ function setupWindow(language: () => Language, createWork: (tab: Tab) => TabWork
   const recent = new RecentStore(folder);
   const layouts = new LayoutStore(folder);
   const drafts = new DraftStore(folder);
-  const read = (path: string) => openDocument({ recent, layouts, onRecent: () => menu.renew() }, path);
+  const stores = { recent, layouts, onRecent: () => menu.renew() };
+  const read = (path: string) => openDocument(stores, path);
   const window: MainWindow = new MainWindow({
     states: new WindowStateStore(folder),
     language,
@@ -106,6 +107,7 @@ function setupWindow(language: () => Language, createWork: (tab: Tab) => TabWork
     recent,
     drafts,
     read,
+    readAgain: (path) => readDocument(stores, path),
     createWork,
     onTabs: (shown) => menu.setState(shown.menuState),
   });

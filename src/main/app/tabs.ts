@@ -98,6 +98,13 @@ export class Tabs {
     else this.show(tab);
   }
 
+  /** Puts the tabs in the order of these paths, after any others. */
+  arrange(paths: readonly string[]): void {
+    const place = ({ description }: Tab): number => paths.indexOf(description.path ?? '');
+    this.#all = this.#all.toSorted((a, b) => place(a) - place(b));
+    this.#announce();
+  }
+
   /** Called when a page listens to events. @returns its document */
   ready(tab: Tab): Promise<OpenedDocument | null> {
     this.#announce();

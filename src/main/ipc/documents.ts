@@ -24,19 +24,24 @@ export interface DocumentDeps {
   readonly onRecent: () => void;
 }
 
-/** Reads a document with its layout, and adds it to the recent files. */
-export async function openDocument(
-  deps: Pick<DocumentDeps, 'recent' | 'layouts' | 'onRecent'>,
-  path: string,
-): Promise<OpenedDocument> {
+type ReadDeps = Pick<DocumentDeps, 'recent' | 'layouts' | 'onRecent'>;
+
+/** Reads a document, and adds it to the recent files. */
+export async function openDocument(deps: ReadDeps, path: string): Promise<OpenedDocument> {
+  const document = await readDocument(deps, path);
+  // The document does not wait until the list is on the disk, and opens even if the list cannot be written.
+  deps.recent
+    .add(path)
+    .catch(() => undefined)
+    .then(deps.onRecent);
+  return document;
+}
+
+/** Reads a document with its layout. A file that cannot be read leaves the recent files. */
+export async function readDocument(deps: ReadDeps, path: string): Promise<OpenedDocument> {
   try {
     const text = await readTopologyFile(path);
     const copy = await copyNote(deps.recent, path, text);
-    // The document does not wait until the list is on the disk, and opens even if the list cannot be written.
-    deps.recent
-      .add(path)
-      .catch(() => undefined)
-      .then(deps.onRecent);
     const lastVisit = deps.recent.visitOf(path);
     const [layout, applied] = await Promise.all([deps.layouts.read(text), appliedNote(text)]);
     return { path, text, layout, ...copy, ...applied, ...(lastVisit && { lastVisit }) };
