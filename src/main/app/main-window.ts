@@ -40,6 +40,8 @@ export class MainWindow implements Outbox {
   #start: StartArguments | null;
   /** Until the window is `open`, the stored tabs are those of the last one. */
   #stage: 'opening' | 'restoring' | 'open' = 'opening';
+  /** The input of the last update; most changes of a tab concern only its health. */
+  #followed = '';
 
   constructor(deps: MainWindowDeps) {
     this.#deps = deps;
@@ -191,13 +193,19 @@ export class MainWindow implements Outbox {
     if (window.isDestroyed()) return;
     guard.follow();
     const { path } = tabs.shown.description;
+    const paths = tabs.listed.flatMap(({ description }) => description.path ?? []);
+    const isEdited = tabs.all.some(({ description }) => description.unsaved);
+    const { recent, onTabs } = this.#deps;
+    // A file can have its tab before it is among the recent files, which store the tabs.
+    const input = JSON.stringify([tabs.shown.id, path, paths, isEdited, this.#stage, recent.files[0]?.path]);
+    if (input === this.#followed) return;
+    this.#followed = input;
     this.documentPath = path ?? this.documentPath;
     window.setRepresentedFilename(path ?? '');
-    window.setDocumentEdited(tabs.all.some(({ description }) => description.unsaved));
-    this.#deps.onTabs(tabs.shown);
+    window.setDocumentEdited(isEdited);
+    onTabs(tabs.shown);
     if (this.#stage !== 'open' || !tabs.all.includes(tabs.shown)) return;
-    const paths = tabs.listed.flatMap(({ description }) => description.path ?? []);
     // At worst, the next start shows other tabs.
-    this.#deps.recent.setTabs(paths, path).catch(() => undefined);
+    recent.setTabs(paths, path).catch(() => undefined);
   }
 }
