@@ -1,6 +1,6 @@
 /** Two clusters that are open at the same time, each a Consul agent that is reached by address. */
 import { randomUUID } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { afterEarlierTests } from '../integration/steps.js';
@@ -110,9 +110,12 @@ it('undoes nothing of another cluster', async () => {
   expect([await keys.dialog.count(), await stored(staging)]).toEqual([0, 'greenish']);
 });
 
-it('shows the tab of a file that is open already', async () => {
+it('shows the tab of a file that is open already, without reading the file', async () => {
   await app.answerOpenDialog(pathOf('trial'));
+  renameSync(pathOf('trial'), pathOf('away'));
   await app.toTab(() => app.menu('open'));
+  renameSync(pathOf('away'), pathOf('trial'));
+  expect(readFileSync(join(app.home, 'app', 'recent.json'), 'utf8')).toContain('trial.raftyard');
   expect(await part('cluster-tab').count()).toBe(2);
   await part('kv-changes').filter({ hasText: 'Lock' }).waitFor();
 });

@@ -130,7 +130,7 @@ export class MainWindow implements Outbox {
 
   /** Opens a file for the operating system, a second instance or the menu. @param connect also shows the cluster's problems */
   show(path: string, connect = false): void {
-    if (!isTopologyFile(path) || this.#open === null) return;
+    if (!isTopologyFile(path) || this.#open === null || this.tabs.reveal(path, { connect })) return;
     const reading = this.#deps.read(path).then((document) => ({ ...document, connect }));
     if (!this.tabs.shown.isRendered) this.tabs.open(path, reading);
     else
@@ -140,9 +140,10 @@ export class MainWindow implements Outbox {
       );
   }
 
-  /** Shows a document in its tab, or in a new one. */
+  /** Shows a document in a free tab, unless it got one while it was read. */
   place(document: OpenedDocument): void {
-    this.#open?.tabs.open(document.path, Promise.resolve(document));
+    if (this.#open?.tabs.reveal(document.path, document) === false)
+      this.tabs.open(document.path, Promise.resolve(document));
   }
 
   /** Called when a page listens to events. @returns the document to open, and whether to apply it immediately */

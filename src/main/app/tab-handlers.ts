@@ -26,10 +26,8 @@ export function tabHandlers(tab: Tab, { window, menu, dialogs, read }: TabHandle
     },
     'document:open': async ({ path, orText, ...opening }) => {
       const chosen = path ?? (await dialogs.openTopology());
-      if (chosen === null) return;
+      if (chosen === null || window.tabs.reveal(chosen, opening)) return;
       const document = await read(chosen).catch((error: unknown) => {
-        // An open document stays usable without its file.
-        if (window.openPaths.includes(chosen)) return { path: chosen, text: '', layout: {} };
         if (orText === undefined) throw error;
         return { path: null, text: orText, layout: {} };
       });

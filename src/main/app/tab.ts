@@ -5,6 +5,7 @@ import {
   type EventName,
   type Events,
   type OpenedDocument,
+  type Opening,
   PREFIX,
   type Request,
   type Start,
@@ -47,6 +48,7 @@ export class Tab implements Outbox {
   /** The document that was requested before the page could show it. It is read while the page loads. */
   #document: Promise<OpenedDocument> | undefined;
   #start: Start | undefined;
+  #opening: Opening | undefined;
 
   /** @param view absent for the window's own page, which can only be covered */
   constructor(
@@ -78,8 +80,8 @@ export class Tab implements Outbox {
 
   /** Gives the tab a document. It counts as open from now on, so that no second tab gets the same file. */
   open(path: string | null, document: Promise<OpenedDocument>): void {
-    if (this.description.kind === 'start')
-      this.description = { kind: 'cluster', ...(path !== null && { path, name: basename(path) }) };
+    this.description = { kind: 'cluster', ...(path !== null && { path, name: basename(path) }) };
+    this.#opening = undefined;
     const isReady = this.#ready;
     if (!isReady) this.#document = document;
     // A page that is still loading gets the document, or the failure, when it is ready.
@@ -87,6 +89,14 @@ export class Tab implements Outbox {
       (opened) => isReady && this.send('document:open-requested', opened),
       () => undefined,
     );
+  }
+
+  /** Does what the tab's document was opened again for, as soon as the page shows it. */
+  begin({ connect, resume, plan }: Opening): void {
+    const opening = { connect, resume, plan };
+    const isShown = this.description.key !== undefined;
+    this.#opening = isShown ? undefined : opening;
+    if (isShown) this.send('document:begin-requested', opening);
   }
 
   /** Opens a dialog of the first screen, as soon as the page listens. */
@@ -108,6 +118,7 @@ export class Tab implements Outbox {
   describe(description: TabDescription): void {
     this.#rendered = true;
     this.description = { ...description, unsaved: this.description.unsaved === true };
+    if (this.#opening !== undefined) this.begin(this.#opening);
   }
 
   /** Forgets the page, which is being loaded again. Its unsaved document stays as a draft. */
@@ -115,6 +126,7 @@ export class Tab implements Outbox {
     if (!this.#ready) return;
     this.#ready = false;
     this.#rendered = false;
+    this.#opening = undefined;
     this.description = { kind: 'start' };
     this.work.interrupt();
   }

@@ -1,6 +1,6 @@
 /** The tabs of one window: which exist, which is shown, and where a document opens. */
 import type { BrowserWindow, WebContents, WebContentsView } from 'electron';
-import type { OpenedDocument, Start, TabDescription } from '../../shared/ipc/index.js';
+import type { OpenedDocument, Opening, Start, TabDescription } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
 import { Tab, type TabWork } from './tab.js';
 import type { createView } from './window.js';
@@ -85,14 +85,22 @@ export class Tabs {
     if (start !== undefined) tab.start(start);
   }
 
+  /** Shows the tab that has a file, which stays usable even if the file is gone. @returns false if there is none */
+  reveal(path: string | null, opening: Opening): boolean {
+    const tab = this.#all.find(({ description }) => description.path === path);
+    if (tab === undefined) return false;
+    tab.begin(opening);
+    this.show(tab);
+    return true;
+  }
+
   /**
-   * Opens a document in the tab that has its file, or else in a free one.
+   * Opens a document that has no tab yet in a free one.
    * @param options.background the shown tab stays
    */
   open(path: string | null, document: Promise<OpenedDocument>, { background = false } = {}): void {
-    const known = this.#all.find(({ description }) => description.path === path);
-    const tab = known ?? this.#free(background) ?? this.#create();
-    if (known === undefined) this.#moveToEnd(tab);
+    const tab = this.#free(background) ?? this.#create();
+    this.#moveToEnd(tab);
     tab.open(path, document);
     if (background) this.#announce();
     else this.show(tab);

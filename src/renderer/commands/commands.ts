@@ -10,7 +10,7 @@ import { EXPLANATION } from '../stores/navigation.js';
 import { canRunHere, isDestructive, useRun } from '../stores/run.js';
 import { useUi, VIEWS } from '../stores/ui.js';
 import { writeDraft } from './autosave.js';
-import { closeDocument, closeFromStrip, openFile, saveFile, showRequested } from './files.js';
+import { begin, closeDocument, closeFromStrip, openFile, saveFile, showRequested } from './files.js';
 import { backUp, restoreBackup } from './pages.js';
 import { actionLabel, runDisplayedPlan } from './plan-action.js';
 import { showAllClusters, startCluster } from './start-cluster.js';
@@ -111,6 +111,7 @@ export function runCommand(command: MenuCommand): void {
 export function listenToMenu(): void {
   listen('menu:command', ({ command }) => runCommand(command));
   listen('document:open-requested', showRequested);
+  listen('document:begin-requested', begin);
   listen('tabs:close-requested', closeFromStrip);
   listen('tabs:start-requested', ({ start }) => startCluster(start));
   listen('app:close-requested', ({ running }) => {

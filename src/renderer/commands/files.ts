@@ -32,7 +32,7 @@ export function show(document: RestoredDocument): void {
 }
 
 /** Does what a document was opened for. */
-function begin({ connect, resume, plan }: Opening): void {
+export function begin({ connect, resume, plan }: Opening): void {
   if (connect === true && resume !== true) useUi.getState().show('overview');
   if (connect === true && !useLive.getState().watching) void watch();
   if (plan !== undefined) showSavedPlan(plan);
@@ -49,10 +49,9 @@ export function showSavedPlan(saved: NonNullable<Opening['plan']>): void {
   void useRun.getState().plan(saved.options, saved);
 }
 
-/** Shows a document that the main process sends to this tab. The open one keeps its edits and its run. */
+/** Shows a document that the main process sends to this tab, which may not have reported a recovered draft yet. */
 export function showRequested(document: OpenedDocument): void {
-  if (document.path !== null && document.path === useDocument.getState().path) begin(document);
-  else guarded(() => show(document));
+  guarded(() => show(document));
 }
 
 /** Looks up the last valid version of a document that was saved with errors. */

@@ -34,7 +34,7 @@ export interface SecretsFileCopy {
 const digest = z.string().length(64).nullable();
 
 export const documentChannels = {
-  /** Shows a file dialog if there is no path. The document goes to its tab, or to a new one, as `document:open-requested`. */
+  /** Shows a file dialog if there is no path. Shows the file's tab, or sends the document to a free one as `document:open-requested`. */
   'document:open': ask(
     z.strictObject({
       path: path.optional(),

@@ -12,6 +12,7 @@ import type {
   LogLine,
   MenuCommand,
   OpenedDocument,
+  Opening,
   Question,
   Settings,
   UpdateState,
@@ -23,8 +24,9 @@ export interface Events {
   'tabs:changed': TabList;
   'tabs:close-requested': undefined;
   'tabs:start-requested': { readonly start: Start };
-  /** A document for this tab; it may be the one that is open already. */
   'document:open-requested': OpenedDocument;
+  /** The document of this tab was opened again. */
+  'document:begin-requested': Opening;
   /** The user closes the window with unsaved changes or running tasks. */
   'app:close-requested': { readonly running: boolean };
   'app:settings': Settings;

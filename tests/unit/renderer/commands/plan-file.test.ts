@@ -52,7 +52,7 @@ beforeEach(async () => {
     'document:open': tabHandlers(
       {} as Tab,
       {
-        window: { openPaths: [], place: showRequested },
+        window: { tabs: { reveal: () => false }, place: showRequested },
         read: async (path: string) => ({ path, text: readFileSync(path, 'utf8'), layout: {} }),
       } as never,
     )['document:open'],
