@@ -27,6 +27,14 @@ const stored = async ({ address }: PlainConsul): Promise<string> =>
 const closeWindow = () =>
   app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());
 
+/** Playwright's keys go straight to the page, past the main process. */
+const pressCtrlTab = () =>
+  app.electron.evaluate(({ webContents }) =>
+    webContents
+      .getFocusedWebContents()
+      ?.sendInputEvent({ type: 'keyDown', keyCode: 'Tab', modifiers: ['control'] }),
+  );
+
 async function offer(name: string, { address }: PlainConsul): Promise<void> {
   const lines = [
     `id: ${randomUUID()}`,
@@ -95,7 +103,7 @@ it('returns to the page, the key and the unwritten edit, and writes it to its ow
   await keys.dialog.waitFor();
 
   // The review stays with its cluster, and keeps it open.
-  await app.toTab(() => app.menu('next-cluster'));
+  await app.toTab(pressCtrlTab);
   expect(await keys.dialog.count()).toBe(0);
   await app.toTab(() => tab('trial').getByRole('button', { name: 'Close trial' }).click());
   await app.page.getByText('Close the dialog first').waitFor();

@@ -181,6 +181,12 @@ export class Tabs {
     const tab = new Tab(contents, view, this.#deps.createWork);
     this.#all.push(tab);
     contents.on('did-start-loading', () => tab.reset());
+    // The menu gets only the keys that the page leaves alone, and dialogs and terminals take every Tab.
+    contents.on('before-input-event', (event, { type, key, control, shift, alt, meta }) => {
+      if (type !== 'keyDown' || key !== 'Tab' || !control || alt || meta) return;
+      event.preventDefault();
+      this.step(shift ? -1 : 1);
+    });
     // Otherwise the cluster would leave the strip unnoticed. It must precede the reload, which forgets the name.
     contents.prependListener('render-process-gone', () => {
       const { name } = tab.description;
