@@ -1,6 +1,11 @@
 /** The cluster's health in a few words. */
 
-import { clusterPresence, hasMembers, type LastObservation } from '../../shared/live/index.js';
+import {
+  clusterPresence,
+  hasMembers,
+  type LastObservation,
+  type LiveProblemCode,
+} from '../../shared/live/index.js';
 import { isUnread } from '../../shared/live/outline.js';
 import { isHealthUnknown } from '../../shared/live/status.js';
 import { msg, namesOr, plural } from '../../shared/text/index.js';
@@ -19,6 +24,9 @@ export interface Health {
   /** For a narrow place; absent if it is the text. */
   readonly short?: string;
 }
+
+/** Problems of this computer's access, not of the cluster. */
+const UNREAD: ReadonlySet<LiveProblemCode> = new Set(['access-limited', 'token-needed']);
 
 /**
  * Returns the cluster's most severe state; it is healthy only if *Problems* has no error. Pending changes and the health checks of
@@ -78,12 +86,10 @@ export function healthOf(
   const cut = liveState.wan.find(({ state }) => state === 'cut');
   if (cut !== undefined && problems.some(({ code }) => code === 'wan-cut'))
     return { tone: 'warn', text: say(msg`Disconnected · ${cut.a} and ${cut.b}`), asOf };
-  const errors = problems.filter(
-    ({ severity, code }) => severity === 'error' && code !== 'access-limited',
-  ).length;
+  const errors = problems.filter(({ severity, code }) => severity === 'error' && !UNREAD.has(code)).length;
   if (errors > 0)
     return { tone: 'warn', text: say(plural(errors, msg`1 error`, msg`${errors} errors`)), asOf };
-  if (liveState.problems.some(({ code }) => code === 'access-limited')) return unknown;
+  if (liveState.problems.some(({ code }) => UNREAD.has(code))) return unknown;
   const down = servicesDown ?? problems.filter(({ serviceDown }) => serviceDown).length;
   if (down > 0) {
     const text = plural(

@@ -90,6 +90,15 @@ it('says that health is unknown over SSH if the checks or all members are hidden
   }
 });
 
+it('does not count a locked vault as an error of the cluster', () => {
+  const found = [
+    problem('token-needed', { datacenter: 'dc1' }, msg`locked`),
+    problem('check-critical', { datacenter: 'dc1', node: 'node3', service: 'web' }, msg`web`),
+  ];
+  const liveState = liveStateOf(withFound(healthy(), found));
+  expect(sayOf({ liveState, watching: true, hostPresence: 'present' })).toBe('Health unknown');
+});
+
 it('distinguishes an uninspected cluster from one that is not running', () => {
   const nothing = { liveState: null, watching: false };
   expect(sayOf({ ...nothing, hostPresence: 'unseen' })).toBe(english(msg`not connected yet`));
