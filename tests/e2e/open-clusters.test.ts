@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Locator } from 'playwright';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { afterEarlierTests } from '../integration/steps.js';
 import { type PlainConsul, plainConsul } from '../plain-consul.js';
@@ -198,6 +199,19 @@ it('reports a failure of the cluster in the background', async () => {
   await staging.stop();
   await health.filter({ hasText: 'no server responds' }).waitFor(LONG);
   expect(await health.getAttribute('data-tone')).toBe('bad');
+});
+
+it('shows every cluster of a crowded strip, and keeps dialogs below it', async () => {
+  // Narrower than any window, in place of more clusters.
+  await part('cluster-strip').evaluate((strip) => strip.style.setProperty('width', '300px'));
+  await app.menu('shortcuts');
+  const box = async (of: Locator) => (await of.boundingBox()) ?? { x: NaN, y: NaN, width: NaN, height: NaN };
+  const last = await box(tab('shop'));
+  expect(last.x + last.width).toBeLessThanOrEqual(300);
+  await expect.poll(async () => (await box(keys.dialog)).y).toBeGreaterThanOrEqual(last.y + last.height);
+  await keys.press('Escape');
+  await keys.dialog.waitFor({ state: 'detached' });
+  await part('cluster-strip').evaluate((strip) => strip.style.removeProperty('width'));
 });
 
 it('gives a cluster no permission of the one that was closed in its tab', async () => {

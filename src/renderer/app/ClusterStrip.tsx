@@ -21,7 +21,9 @@ export function ClusterStrip() {
     if (isShown && strip.current?.contains(document.activeElement) === true)
       strip.current.querySelector<HTMLElement>('[aria-current="true"]')?.focus();
   }, [isShown]);
-  if (listed.every(({ id }) => id === own)) return null;
+  const isAlone = listed.every(({ id }) => id === own);
+  useEffect(() => (isAlone || strip.current === null ? undefined : publishHeight(strip.current)), [isAlone]);
+  if (isAlone) return null;
   return (
     <nav
       ref={strip}
@@ -48,16 +50,23 @@ export function ClusterStrip() {
   );
 }
 
+/** Keeps `--ry-strip` at the strip's height, so that dialogs stay below it. Returns a function that stops this. */
+function publishHeight(strip: HTMLElement): () => void {
+  const { style } = document.documentElement;
+  const observer = new ResizeObserver(() => style.setProperty('--ry-strip', `${strip.offsetHeight}px`));
+  observer.observe(strip);
+  return () => {
+    observer.disconnect();
+    style.removeProperty('--ry-strip');
+  };
+}
+
 function Entry({ tab, isOwn }: { readonly tab: TabList['listed'][number]; readonly isOwn: boolean }) {
   const say = useSay();
-  const entry = useRef<HTMLDivElement>(null);
-  useEffect(() => {
-    if (isOwn) entry.current?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
-  }, [isOwn]);
   const { id, kind, path, label, health, unsaved, waiting } = tab;
   const name = kind === 'lab' ? say(msg`Lab`) : tab.name || say(msg`my cluster`);
   return (
-    <div ref={entry} className={styles.tab} data-label={label && labelKind(label)} data-testid="cluster-tab">
+    <div className={styles.tab} data-label={label && labelKind(label)} data-testid="cluster-tab">
       <button
         type="button"
         className={styles.show}
