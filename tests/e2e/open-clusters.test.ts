@@ -129,6 +129,14 @@ it('shows the tab of a file that is open already, without reading the file', asy
   await part('kv-changes').filter({ hasText: 'Lock' }).waitFor();
 });
 
+it('shows the problems of an open cluster that is opened for them, as from the list of watched clusters', async () => {
+  await switchTo('shop');
+  const request = JSON.stringify({ path: pathOf('trial'), connect: true });
+  await app.toTab(() => app.page.evaluate(`window.raftyard.invoke('document:open', ${request})`));
+  await main.button('trial').waitFor();
+  await main.view('Overview').waitFor();
+});
+
 it('asks in each tab before the window closes, and keeps all edits if one of them says no', async () => {
   await editColor('1');
   await switchTo('shop');
