@@ -1,7 +1,8 @@
 /** Two clusters that are open at the same time, each a Consul agent that is reached by address. */
 import { randomUUID } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Locator } from 'playwright';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { afterEarlierTests } from '../integration/steps.js';
 import { type PlainConsul, plainConsul } from '../plain-consul.js';
@@ -26,6 +27,14 @@ const stored = async ({ address }: PlainConsul): Promise<string> =>
   await (await fetch(`${address}/v1/kv/app/color?raw`)).text();
 const closeWindow = () =>
   app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());
+
+/** Playwright's keys go straight to the page, past the main process. */
+const pressCtrlTab = () =>
+  app.electron.evaluate(({ webContents }) =>
+    webContents
+      .getFocusedWebContents()
+      ?.sendInputEvent({ type: 'keyDown', keyCode: 'Tab', modifiers: ['control'] }),
+  );
 
 async function offer(name: string, { address }: PlainConsul): Promise<void> {
   const lines = [
@@ -95,7 +104,7 @@ it('returns to the page, the key and the unwritten edit, and writes it to its ow
   await keys.dialog.waitFor();
 
   // The review stays with its cluster, and keeps it open.
-  await app.toTab(() => app.menu('next-cluster'));
+  await app.toTab(pressCtrlTab);
   expect(await keys.dialog.count()).toBe(0);
   await app.toTab(() => tab('trial').getByRole('button', { name: 'Close trial' }).click());
   await app.page.getByText('Close the dialog first').waitFor();
@@ -110,11 +119,22 @@ it('undoes nothing of another cluster', async () => {
   expect([await keys.dialog.count(), await stored(staging)]).toEqual([0, 'greenish']);
 });
 
-it('shows the tab of a file that is open already', async () => {
+it('shows the tab of a file that is open already, without reading the file', async () => {
   await app.answerOpenDialog(pathOf('trial'));
+  renameSync(pathOf('trial'), pathOf('away'));
   await app.toTab(() => app.menu('open'));
+  renameSync(pathOf('away'), pathOf('trial'));
+  expect(readFileSync(join(app.home, 'app', 'recent.json'), 'utf8')).toContain('trial.raftyard');
   expect(await part('cluster-tab').count()).toBe(2);
   await part('kv-changes').filter({ hasText: 'Lock' }).waitFor();
+});
+
+it('shows the problems of an open cluster that is opened for them, as from the list of watched clusters', async () => {
+  await switchTo('shop');
+  const request = JSON.stringify({ path: pathOf('trial'), connect: true });
+  await app.toTab(() => app.page.evaluate(`window.raftyard.invoke('document:open', ${request})`));
+  await main.button('trial').waitFor();
+  await main.view('Overview').waitFor();
 });
 
 it('asks in each tab before the window closes, and keeps all edits if one of them says no', async () => {
@@ -156,9 +176,11 @@ it('keeps the clusters open behind the first screen, which lists them first', as
 
 it('opens the same clusters after a restart, each on its page', async () => {
   const recent = join(app.home, 'app', 'recent.json');
-  const shown = (): unknown =>
-    JSON.parse(readFileSync(recent, 'utf8')).find(({ open }: { open?: true }) => open)?.name;
-  await expect.poll(shown).toBe('shop.raftyard');
+  const files = (): { name: string; openedAt: string; open?: true }[] =>
+    JSON.parse(readFileSync(recent, 'utf8'));
+  const opened = () => files().map(({ name, openedAt }) => [name, openedAt]);
+  await expect.poll(() => files().find(({ open }) => open)?.name).toBe('shop.raftyard');
+  const before = opened();
   await app.restart();
   await main.button('shop').waitFor();
   await main.view('Key/value').waitFor();
@@ -168,6 +190,7 @@ it('opens the same clusters after a restart, each on its page', async () => {
       expect.stringMatching(/^trialstagingHealthy/),
       expect.stringMatching(/^shopproductionHealthy/),
     ]);
+  expect(opened()).toEqual(before);
 });
 
 it('reports a failure of the cluster in the background', async () => {
@@ -184,6 +207,19 @@ it('reports a failure of the cluster in the background', async () => {
   await staging.stop();
   await health.filter({ hasText: 'no server responds' }).waitFor(LONG);
   expect(await health.getAttribute('data-tone')).toBe('bad');
+});
+
+it('shows every cluster of a crowded strip, and keeps dialogs below it', async () => {
+  // Narrower than any window, in place of more clusters.
+  await part('cluster-strip').evaluate((strip) => strip.style.setProperty('width', '300px'));
+  await app.menu('shortcuts');
+  const box = async (of: Locator) => (await of.boundingBox()) ?? { x: NaN, y: NaN, width: NaN, height: NaN };
+  const last = await box(tab('shop'));
+  expect(last.x + last.width).toBeLessThanOrEqual(300);
+  await expect.poll(async () => (await box(keys.dialog)).y).toBeGreaterThanOrEqual(last.y + last.height);
+  await keys.press('Escape');
+  await keys.dialog.waitFor({ state: 'detached' });
+  await part('cluster-strip').evaluate((strip) => strip.style.removeProperty('width'));
 });
 
 it('gives a cluster no permission of the one that was closed in its tab', async () => {

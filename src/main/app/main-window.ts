@@ -23,6 +23,8 @@ interface MainWindowDeps {
   readonly drafts: DraftStore;
   /** Reads a document, and adds it to the recent files. */
   readonly read: (path: string) => Promise<OpenedDocument>;
+  /** Reads a recent document, and leaves its place in the list. */
+  readonly readAgain: (path: string) => Promise<OpenedDocument>;
   readonly createWork: (tab: Tab) => TabWork;
   /** Called when the tabs have changed. */
   readonly onTabs: (shown: Tab) => void;
@@ -38,6 +40,8 @@ export class MainWindow implements Outbox {
   #start: StartArguments | null;
   /** Until the window is `open`, the stored tabs are those of the last one. */
   #stage: 'opening' | 'restoring' | 'open' = 'opening';
+  /** The input of the last update; most changes of a tab concern only its health. */
+  #followed = '';
 
   constructor(deps: MainWindowDeps) {
     this.#deps = deps;
@@ -126,7 +130,7 @@ export class MainWindow implements Outbox {
 
   /** Opens a file for the operating system, a second instance or the menu. @param connect also shows the cluster's problems */
   show(path: string, connect = false): void {
-    if (!isTopologyFile(path) || this.#open === null) return;
+    if (!isTopologyFile(path) || this.#open === null || this.tabs.reveal(path, { connect })) return;
     const reading = this.#deps.read(path).then((document) => ({ ...document, connect }));
     if (!this.tabs.shown.isRendered) this.tabs.open(path, reading);
     else
@@ -136,9 +140,10 @@ export class MainWindow implements Outbox {
       );
   }
 
-  /** Shows a document in its tab, or in a new one. */
+  /** Shows a document in a free tab, unless it got one while it was read. */
   place(document: OpenedDocument): void {
-    this.#open?.tabs.open(document.path, Promise.resolve(document));
+    if (this.#open?.tabs.reveal(document.path, document) === false)
+      this.tabs.open(document.path, Promise.resolve(document));
   }
 
   /** Called when a page listens to events. @returns the document to open, and whether to apply it immediately */
@@ -151,32 +156,29 @@ export class MainWindow implements Outbox {
     return { open: await this.tabs.ready(tab), applyAtOnce };
   }
 
-  /** Opens the clusters that were open when the window closed. The first screen is shown instead of one if it has drafts to offer. */
+  /**
+   * Opens the clusters that were open when the window closed, and waits only for the one to show. The first screen is shown instead if it
+   * has drafts to offer.
+   */
   async #restore(): Promise<void> {
-    const { recent, drafts, read } = this.#deps;
+    const { recent, drafts, readAgain } = this.#deps;
     const { lastOpen, lastTabs } = recent;
     const { tabs } = this;
     this.#stage = 'restoring';
     const unsaved = lastTabs.length === 0 ? [] : await drafts.list();
-    const taken = new Set(
-      [...unsaved, ...tabs.all.map(({ description }) => description)].map(({ path }) => path),
-    );
-    // A file that was moved or deleted leaves the list.
-    const found = await Promise.all(
-      lastTabs.map((path) => (taken.has(path) ? null : read(path).catch(() => null))),
-    );
-    const mayShow = unsaved.length === 0 && tabs.listed.length === 0;
-    for (const document of found.filter((one) => one !== null))
-      tabs.open(document.path, Promise.resolve({ ...document, resume: true }), {
-        background: !mayShow || document.path !== lastOpen,
-      });
-    this.#stage = 'open';
-  }
-
-  /** Sets whether a tab has unsaved changes. */
-  setDirty(tab: Tab, dirty: boolean): void {
-    tab.dirty = dirty;
-    this.#open?.window.setDocumentEdited(this.tabs.all.some((one) => one.dirty));
+    const reopen = async (path: string, mayShow: boolean): Promise<void> => {
+      if (unsaved.some((draft) => draft.path === path)) return;
+      const document = await readAgain(path).catch(() => null);
+      if (document === null || this.#open?.tabs !== tabs || this.openPaths.includes(path)) return;
+      const background = !mayShow || tabs.listed.length > 0;
+      tabs.open(path, Promise.resolve({ ...document, resume: true }), { background });
+    };
+    if (lastOpen !== undefined) await reopen(lastOpen, unsaved.length === 0);
+    void Promise.all(lastTabs.map((path) => path !== lastOpen && reopen(path, false))).then(() => {
+      if (this.#open?.tabs !== tabs) return;
+      this.#stage = 'open';
+      tabs.arrange(lastTabs);
+    });
   }
 
   /** Passes on the user's answer to `app:close-requested`. Resolves when the window stays open after all. */
@@ -192,12 +194,19 @@ export class MainWindow implements Outbox {
     if (window.isDestroyed()) return;
     guard.follow();
     const { path } = tabs.shown.description;
+    const paths = tabs.listed.flatMap(({ description }) => description.path ?? []);
+    const isEdited = tabs.all.some(({ description }) => description.unsaved);
+    const { recent, onTabs } = this.#deps;
+    // A file can have its tab before it is among the recent files, which store the tabs.
+    const input = JSON.stringify([tabs.shown.id, path, paths, isEdited, this.#stage, recent.files[0]?.path]);
+    if (input === this.#followed) return;
+    this.#followed = input;
     this.documentPath = path ?? this.documentPath;
     window.setRepresentedFilename(path ?? '');
-    this.#deps.onTabs(tabs.shown);
+    window.setDocumentEdited(isEdited);
+    onTabs(tabs.shown);
     if (this.#stage !== 'open' || !tabs.all.includes(tabs.shown)) return;
-    const paths = tabs.listed.flatMap(({ description }) => description.path ?? []);
     // At worst, the next start shows other tabs.
-    this.#deps.recent.setTabs(paths, path).catch(() => undefined);
+    recent.setTabs(paths, path).catch(() => undefined);
   }
 }

@@ -1,6 +1,6 @@
 /** The tabs of one window: which exist, which is shown, and where a document opens. */
 import type { BrowserWindow, WebContents, WebContentsView } from 'electron';
-import type { OpenedDocument, Start, TabDescription } from '../../shared/ipc/index.js';
+import type { OpenedDocument, Opening, Start, TabDescription } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
 import { Tab, type TabWork } from './tab.js';
 import type { createView } from './window.js';
@@ -85,17 +85,32 @@ export class Tabs {
     if (start !== undefined) tab.start(start);
   }
 
+  /** Shows the tab that has a file, which stays usable even if the file is gone. @returns false if there is none */
+  reveal(path: string | null, opening: Opening): boolean {
+    const tab = this.#all.find(({ description }) => description.path === path);
+    if (tab === undefined) return false;
+    tab.begin(opening);
+    this.show(tab);
+    return true;
+  }
+
   /**
-   * Opens a document in the tab that has its file, or else in a free one.
+   * Opens a document that has no tab yet in a free one.
    * @param options.background the shown tab stays
    */
   open(path: string | null, document: Promise<OpenedDocument>, { background = false } = {}): void {
-    const known = this.#all.find(({ description }) => description.path === path);
-    const tab = known ?? this.#free(background) ?? this.#create();
-    if (known === undefined) this.#moveToEnd(tab);
+    const tab = this.#free(background) ?? this.#create();
+    this.#moveToEnd(tab);
     tab.open(path, document);
     if (background) this.#announce();
     else this.show(tab);
+  }
+
+  /** Puts the tabs in the order of these paths, after any others. */
+  arrange(paths: readonly string[]): void {
+    const place = ({ description }: Tab): number => paths.indexOf(description.path ?? '');
+    this.#all = this.#all.toSorted((a, b) => place(a) - place(b));
+    this.#announce();
   }
 
   /** Called when a page listens to events. @returns its document */
@@ -109,6 +124,12 @@ export class Tabs {
     tab.describe(description);
     if (tab === this.#next) this.show(tab);
     else this.#announce();
+  }
+
+  setUnsaved(tab: Tab, unsaved: boolean): void {
+    if (unsaved === (tab.description.unsaved === true)) return;
+    tab.description = { ...tab.description, unsaved };
+    this.#announce();
   }
 
   /** Removes a tab whose page has closed its cluster. The last one stays, and shows the first screen. */
@@ -161,6 +182,12 @@ export class Tabs {
     const tab = new Tab(contents, view, this.#deps.createWork);
     this.#all.push(tab);
     contents.on('did-start-loading', () => tab.reset());
+    // The menu gets only the keys that the page leaves alone, and dialogs and terminals take every Tab.
+    contents.on('before-input-event', (event, { type, key, control, shift, alt, meta }) => {
+      if (type !== 'keyDown' || key !== 'Tab' || !control || alt || meta) return;
+      event.preventDefault();
+      this.step(shift ? -1 : 1);
+    });
     // Otherwise the cluster would leave the strip unnoticed. It must precede the reload, which forgets the name.
     contents.prependListener('render-process-gone', () => {
       const { name } = tab.description;

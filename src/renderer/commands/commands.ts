@@ -1,5 +1,6 @@
 /** Command registry shared by the menu, the shortcuts and the buttons. */
 import type { MenuCommand, PlanOptionsInput, PlanView } from '../../shared/ipc/index.js';
+import { WITHOUT_DOCUMENT } from '../../shared/ipc/menu.js';
 import { onLanguageChange, sayNow } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
 import { can, offers } from '../stores/connection.js';
@@ -9,7 +10,7 @@ import { EXPLANATION } from '../stores/navigation.js';
 import { canRunHere, isDestructive, useRun } from '../stores/run.js';
 import { useUi, VIEWS } from '../stores/ui.js';
 import { writeDraft } from './autosave.js';
-import { closeDocument, closeFromStrip, openFile, saveFile, showRequested } from './files.js';
+import { begin, closeDocument, closeFromStrip, openFile, saveFile, showRequested } from './files.js';
 import { backUp, restoreBackup } from './pages.js';
 import { actionLabel, runDisplayedPlan } from './plan-action.js';
 import { showAllClusters, startCluster } from './start-cluster.js';
@@ -101,16 +102,6 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
   about: () => ui().openDialog({ kind: 'about' }),
 };
 
-const WITHOUT_DOCUMENT: ReadonlySet<MenuCommand> = new Set<MenuCommand>([
-  'new',
-  'open',
-  'all-clusters',
-  'find',
-  'view-settings',
-  'shortcuts',
-  'about',
-]);
-
 /** Runs a command; does nothing if the command is not available now. */
 export function runCommand(command: MenuCommand): void {
   if (!WITHOUT_DOCUMENT.has(command) && !hasDocument()) return;
@@ -120,6 +111,7 @@ export function runCommand(command: MenuCommand): void {
 export function listenToMenu(): void {
   listen('menu:command', ({ command }) => runCommand(command));
   listen('document:open-requested', showRequested);
+  listen('document:begin-requested', begin);
   listen('tabs:close-requested', closeFromStrip);
   listen('tabs:start-requested', ({ start }) => startCluster(start));
   listen('app:close-requested', ({ running }) => {
