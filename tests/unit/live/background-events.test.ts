@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
-import { BackgroundEvents } from '../../../src/main/features/watch/background-events.js';
+import { BackgroundEvents, ReportedEvents } from '../../../src/main/features/watch/background-events.js';
 import type { Evidence } from '../../../src/shared/live/evidence.js';
+import type { LiveEvent } from '../../../src/shared/live/types.js';
 import { complete } from '../../../src/shared/reading.js';
 import {
   emptyObservation,
@@ -57,9 +58,32 @@ it('does not report checks that only come back into view', () => {
   expect(timeline(withCheck('critical'), unread, withCheck('critical'))).toEqual([]);
 });
 
-it('recognizes its own events when the live view finds them again', () => {
-  const events = new BackgroundEvents();
-  for (const reading of [healthy(), healthy('node2')]) events.next(liveStateOf(reading), reading);
-  const moved = { at: '', datacenter: 'dc1', kind: 'leader-moved', from: 'node1' } as const;
-  expect(['node2', 'node3'].map((to) => events.hasReported({ ...moved, to }))).toEqual([true, false]);
+const event = (kind: LiveEvent['kind'], more: Partial<LiveEvent>): LiveEvent => ({
+  at: '',
+  datacenter: 'dc1',
+  kind,
+  ...more,
+});
+const stopped = event('container-stopped', { node: 'node1' });
+const started = event('container-started', { node: 'node1' });
+
+/** Returns what remains of the live view's reports, after the low-rate watch has reported some events. */
+function remaining(
+  background: readonly LiveEvent[],
+  ...reports: readonly (readonly LiveEvent[])[]
+): LiveEvent[] {
+  const reported = new ReportedEvents();
+  reported.add(background);
+  return reports.flatMap((events) => reported.without(events));
+}
+
+it('drops its own events when the live view finds them again, also in a later report', () => {
+  const [moved, elsewhere] = [event('leader-moved', { to: 'node2' }), event('leader-moved', { to: 'node3' })];
+  expect(remaining([moved, stopped], [moved], [stopped])).toEqual([]);
+  expect(remaining([moved], [elsewhere])).toEqual([elsewhere]);
+});
+
+it('keeps an event that happens again', () => {
+  expect(remaining([stopped], [stopped], [started], [stopped])).toEqual([started, stopped]);
+  expect(remaining([stopped, started], [stopped], [started])).toEqual([stopped, started]);
 });

@@ -39,15 +39,11 @@ function eventsOf(
   );
 }
 
-const keyOf = ({ kind, datacenter, node, service, check, to }: LiveEvent): string =>
-  JSON.stringify([kind, datacenter, node, service, check, to]);
-
 export class BackgroundEvents {
   /** The last reading in which each datacenter answered. A reading without an answer knows no members, which is no change. */
   readonly #answered = new Map<string, Observation>();
   readonly #silent = new Set<string>();
   readonly #unstarted = new Set<string>();
-  readonly #reported = new Set<string>();
 
   /** Returns the events since the previous reading. */
   next(state: LiveState, evidence: Evidence): LiveEvent[] {
@@ -64,12 +60,31 @@ export class BackgroundEvents {
       }
     }
     for (const name of answering) this.#answered.set(name, { state, evidence });
-    for (const event of events) this.#reported.add(keyOf(event));
     return events;
   }
+}
 
-  /** Returns whether an event was reported. The live view finds it again when it resumes, with the wrong time. */
-  hasReported(event: LiveEvent): boolean {
-    return this.#reported.has(keyOf(event));
+/** Returns what an event changes the state of, such as one container, or a datacenter's leader. */
+function subjectOf({ kind, datacenter, node, service, check, to }: LiveEvent): string {
+  const [topic] = kind.replace('fresh', 'stale').split('-');
+  if (topic === 'leader') return JSON.stringify([topic, datacenter]);
+  return JSON.stringify([topic, datacenter, node, service, check, topic === 'wan' && to]);
+}
+
+/** The events of the low-rate watch. The live view finds them again when it resumes, with the wrong time, as its readings come in. */
+export class ReportedEvents {
+  readonly #last = new Map<string, LiveEvent>();
+
+  add(events: readonly LiveEvent[]): void {
+    for (const event of events) this.#last.set(subjectOf(event), event);
+  }
+
+  /** Returns the live view's events without those. Only its first event on each subject can be one of them. */
+  without(events: readonly LiveEvent[]): LiveEvent[] {
+    return events.filter((event) => {
+      const last = this.#last.get(subjectOf(event));
+      this.#last.delete(subjectOf(event));
+      return last?.kind !== event.kind || last.node !== event.node || last.to !== event.to;
+    });
   }
 }

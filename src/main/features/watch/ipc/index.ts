@@ -13,7 +13,7 @@ import { type ClusterOperations, type ClusterSecrets, withReadToken } from '../.
 import { topologyOf } from '../../../cluster/topology-of.js';
 import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
 import { watchAlerts } from '../background.js';
-import { BackgroundEvents } from '../background-events.js';
+import { BackgroundEvents, ReportedEvents } from '../background-events.js';
 import { type ClusterWatch, watchCluster } from '../index.js';
 
 /** Watches the cluster of one tab, and sends its state as events. While another tab is shown, the low-rate watch takes over. */
@@ -33,8 +33,9 @@ export class LiveSession {
   #hasState = false;
   #asking: AccessContext | null = null;
   #lowRate: AbortController | null = null;
-  /** The events since the last live state. */
+  /** The readings since the last live state. */
   #meanwhile: BackgroundEvents | null = null;
+  #reported = new ReportedEvents();
   /** Incremented by every start and stop, so that a pending start can detect that it is obsolete. */
   #turn = 0;
   /** Nodes that were chosen in the charts. */
@@ -76,7 +77,11 @@ export class LiveSession {
       onSummary: (summary, liveState, evidence) => {
         this.#outbox.send('live:background', { liveState, summary });
         // In a task of its own: a large state takes long enough to send.
-        setTimeout(() => signal.aborted || this.#sendEvents(timeline.next(liveState, evidence)));
+        setTimeout(() => {
+          const events = signal.aborted ? [] : timeline.next(liveState, evidence);
+          this.#reported.add(events);
+          this.#sendEvents(events);
+        });
       },
     }).catch(() => signal.aborted || this.#outbox.send('live:background', null));
   }
@@ -129,7 +134,7 @@ export class LiveSession {
           }
         },
         onMetrics: (metrics) => this.#outbox.send('live:metrics', metrics),
-        onEvents: (events) => this.#sendEvents(events.filter((one) => !this.#meanwhile?.hasReported(one))),
+        onEvents: (events) => this.#sendEvents(this.#reported.without(events)),
       },
       { sampled: this.#sampled },
     );
@@ -166,6 +171,7 @@ export class LiveSession {
     const watch = this.#watch;
     this.#watch = null;
     this.#asking = null;
+    this.#reported = new ReportedEvents();
     this.#meanwhile = null;
     this.#run();
     await watch?.close();
