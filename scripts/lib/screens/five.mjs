@@ -159,7 +159,7 @@ async function keep(ui, shoot, topology) {
   await shoot('changed', () => reveal('section-upkeep'));
   await ui.menu('upgrade');
   await ui.part('upgrade-to').click();
-  await ui.page.getByRole('option').last().click();
+  await ui.page.getByRole('option').first().click();
   await ui.part('upgrade-show').click();
   await ui.part('upgrade-way').waitFor();
   await shoot('upgrade');
