@@ -193,6 +193,18 @@ it('opens the same clusters after a restart, each on its page', async () => {
   expect(opened()).toEqual(before);
 });
 
+it('has the page of a restored cluster filled and laid out before it is shown', async () => {
+  const pages = await app.electron.evaluate(({ webContents }) =>
+    Promise.all(
+      webContents
+        .getAllWebContents()
+        .map((page) => page.executeJavaScript('({ width: innerWidth, text: document.body.innerText })')),
+    ),
+  );
+  const [shown] = pages;
+  expect(pages).toEqual(Array(2).fill({ width: shown.width, text: expect.stringContaining('New key') }));
+});
+
 it('reports a failure of the cluster in the background', async () => {
   const health = tab('trial').locator('[data-tone]');
   await staging.http(
