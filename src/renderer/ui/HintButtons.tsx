@@ -42,13 +42,14 @@ export function RemedyButtons({ remedies, urgent = false }: RemedyButtonsProps) 
     if (adoptable && remedy.kind === 'hint' && remedy.action === 'adoption') return [];
     const button = buttonOf(remedy);
     const id = remedy.kind === 'hint' ? `hint-${remedy.action}` : `remedy-${remedy.kind}`;
-    return button === null ? [] : [{ id, button, disabled: busy && !NAVIGATION.has(remedy.kind) }];
+    const key = JSON.stringify(remedy);
+    return button === null ? [] : [{ key, id, button, disabled: busy && !NAVIGATION.has(remedy.kind) }];
   });
   if (buttons.length === 0 || !hasDocument) return null;
   return (
     <div className={styles.hintButtons}>
-      {buttons.map((one, index) => (
-        <RemedyButton key={one.id} {...one} filled={urgent && index === 0} />
+      {buttons.map(({ key, ...one }, index) => (
+        <RemedyButton key={key} {...one} filled={urgent && index === 0} />
       ))}
     </div>
   );

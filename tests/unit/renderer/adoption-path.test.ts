@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import { memberList } from '../../../src/renderer/features/hosts/member-list.js';
-import { issueGroups } from '../../../src/renderer/features/plan/issue-groups.js';
+import { checkGroups, issueGroups } from '../../../src/renderer/features/plan/issue-groups.js';
 import { parseHostList } from '../../../src/shared/features/inventory/index.js';
 import { lossIssue } from '../../../src/shared/plan/adoption/losses.js';
+import { ADOPT_CONTAINER } from '../../../src/shared/plan/host/issues.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import { requestOf } from '../../../src/shared/plan/request/index.js';
 import { msg } from '../../../src/shared/text/index.js';
@@ -54,4 +55,36 @@ it('shows the changed settings of all nodes in one row, although their values di
   const plan = { ...planApply(topology, facts), issues };
   const request = requestOf({ topology, facts, plan }, 'adoption');
   expect(issueGroups({ plan, request })).toEqual([issues]);
+});
+
+it('shows the notes on bootstrap flags in one row, although nodes and hosts have different names', () => {
+  const topology = threeServers();
+  const facts = bareFacts(topology);
+  const issues = [1, 2].map((n) => ({
+    severity: 'note' as const,
+    code: 'at-next-re-creation' as const,
+    host: `docker0${n}`,
+    message: msg`${`node${n}`}: the bootstrap flags differ from the document; this has no effect until the container is next recreated`,
+  }));
+  const plan = { ...planApply(topology, facts), issues };
+  expect(issueGroups({ plan, request: requestOf({ topology, facts, plan }, 'apply') })).toEqual([issues]);
+});
+
+it('shows equal host checks in one row from two hosts on, and different ones apart', () => {
+  const disk = (host: string, free: number) =>
+    ({ host, check: 'disk', severity: 'warning', message: msg`${free} MB` }) as const;
+  const container = (host: string) =>
+    ({
+      host,
+      check: 'container',
+      severity: 'blocker',
+      message: msg`${`consul-${host}`} exists`,
+      hint: ADOPT_CONTAINER,
+    }) as const;
+  const groups = checkGroups([disk('a', 1), container('a'), disk('b', 2), container('b'), disk('c', 1)]);
+  expect(groups.map((group) => group.map(({ host, check }) => `${host} ${check}`))).toEqual([
+    ['a container', 'b container'],
+    ['a disk', 'c disk'],
+    ['b disk'],
+  ]);
 });

@@ -4,7 +4,7 @@ import { useMemo, useState } from 'react';
 import { type Remedy, suggestedBy } from '../../../shared/live/index.js';
 import type { CheckName, CheckSeverity, HostCheck } from '../../../shared/plan/checks/index.js';
 import { checksByHosts } from '../../../shared/plan/index.js';
-import { causeOf, english, groupSimilar, type HintAction, msg } from '../../../shared/text/index.js';
+import { english, type HintAction, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { fieldOfCheck } from '../../stores/host-problems.js';
 import { ActionButton } from '../../ui/buttons.js';
@@ -12,6 +12,7 @@ import { RemedyButtons } from '../../ui/HintButtons.js';
 import { CHECK_NAMES } from '../../ui/labels.js';
 import { SimilarFindings } from '../../ui/SimilarFindings.js';
 import { withCode } from '../../ui/with-code.js';
+import { checkGroups } from './issue-groups.js';
 import styles from './plan.module.css';
 
 const ORDER: readonly CheckSeverity[] = ['blocker', 'warning', 'note', 'ok'];
@@ -23,6 +24,8 @@ const ICON: Readonly<Record<CheckSeverity, typeof Check>> = {
 };
 
 const ROWS_AT_ONCE = 50;
+/** A row of equal findings has the buttons of its first hosts. */
+const HOSTS_WITH_REMEDIES = 3;
 
 interface ChecksProps {
   readonly checks: readonly HostCheck[];
@@ -37,13 +40,7 @@ export function Checks({ checks, planned }: ChecksProps) {
   const [limit, setLimit] = useState(ROWS_AT_ONCE);
   const rows = useMemo(() => checksByHosts(checks, apart), [checks, apart]);
   const names = useMemo(() => [...new Set(checks.map((check) => check.check))], [checks]);
-  const found = useMemo(() => {
-    const failed = checks.filter(({ severity }) => severity !== 'ok' && severity !== 'note');
-    return groupSimilar(
-      failed.sort((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity)),
-      causeOf,
-    );
-  }, [checks]);
+  const found = useMemo(() => checkGroups(checks), [checks]);
   // The plan's conflict has the Adopt button.
   const isOffered = ({ action }: { readonly action: HintAction }): boolean =>
     !planned || action !== 'adoption';
@@ -101,6 +98,9 @@ export function Checks({ checks, planned }: ChecksProps) {
         <ul className={styles.issues} aria-label={say(msg`Findings`)}>
           {found.slice(0, limit).map(([check, ...others]) => {
             const Icon = ICON[check.severity];
+            const remedies = [check, ...others]
+              .slice(0, HOSTS_WITH_REMEDIES)
+              .flatMap((one) => [...suggestedBy(one).filter(isOffered), ...editOf(one)]);
             return (
               <li
                 key={`${check.host}/${check.check}/${english(check.message)}`}
@@ -115,7 +115,9 @@ export function Checks({ checks, planned }: ChecksProps) {
                   </p>
                   {check.hint !== undefined && <p className="muted">{withCode(say(check.hint))}</p>}
                   <SimilarFindings others={others} />
-                  <RemedyButtons remedies={[...suggestedBy(check).filter(isOffered), ...editOf(check)]} />
+                  <RemedyButtons
+                    remedies={[...new Map(remedies.map((one) => [JSON.stringify(one), one])).values()]}
+                  />
                 </div>
               </li>
             );

@@ -5,7 +5,7 @@ import type { PlanView } from '../../../shared/ipc/index.js';
 import { type Remedy, suggestedBy } from '../../../shared/live/index.js';
 import type { IssueCode } from '../../../shared/plan/issue-codes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
-import { causeOf, english, msg, nameList, plural, subjectOf } from '../../../shared/text/index.js';
+import { causeOf, english, msg, nameList, plural } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
@@ -22,7 +22,6 @@ import { issueGroups } from './issue-groups.js';
 import styles from './plan.module.css';
 import { limitWithout, withStoppedDocker } from './without-hosts.js';
 
-const MAX_NAMED = 30;
 const ICON = {
   blocker: CircleAlert,
   conflict: CircleAlert,
@@ -136,9 +135,6 @@ function IssueRow({ issue, others, children }: IssueProps & { readonly children:
           [issue, ...others].map((one) => <p key={issueKey(one)}>{withCode(sentence(one.message))}</p>)}
         {hint !== undefined && <p className="muted">{withCode(say(hint))}</p>}
         {!differs && <SimilarFindings others={others} />}
-        {issue.severity === 'confirm' && others.length > 0 && !differs && (
-          <p>{say(msg`${nameList([issue, ...others].map(subjectOf), MAX_NAMED)}`)}</p>
-        )}
         {children}
       </div>
     </li>
