@@ -1,4 +1,5 @@
 /** Containers that were started by hand are connected by address, imported over SSH and adopted, as one cluster. */
+import { randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
@@ -12,11 +13,12 @@ import { RunningApp } from './app.js';
 import { BackupsPage } from './pages/backups.js';
 import { MainPage } from './pages/main.js';
 import { PlanPage } from './pages/plan.js';
+import { QuestionDialogs } from './pages/questions.js';
 
 const SLOW = { timeout: 120_000 };
 
 more.it(
-  'keeps the name, label and snapshots from an address to the adoption',
+  'keeps the name, label, snapshots and token from an address to the adoption',
   { timeout: 900_000 },
   async () => {
     const machines = machinesOf(range).slice(0, 3);
@@ -24,7 +26,9 @@ more.it(
     if (first === undefined) throw new Error('the range has no host');
     await removeAgents(machines);
     onTestFinished(() => removeAgents(machines));
-    await startByHand(machines, CONSUL);
+    const token = randomUUID();
+    const acl = `acl { enabled = true, default_policy = "deny", tokens { master = "${token}", agent = "${token}" } }`;
+    await startByHand(machines, CONSUL, `-hcl 'primary_datacenter = "dc1"' -hcl '${acl}'`, token);
     await first.run(
       `! systemctl is-active -q firewalld || firewall-cmd -q --add-rich-rule='rule port port=8500 protocol=tcp accept'`,
     );
@@ -40,10 +44,20 @@ more.it(
     const [main, plan, backups] = [new MainPage(app), new PlanPage(app), new BackupsPage(app)];
     const part = (id: string) => page.getByTestId(id);
 
+    const asked: (string | null)[] = [];
     await page.addLocatorHandler(part('trust-key'), (button) => button.click());
+    await page.addLocatorHandler(part('secret-input'), async (input) => {
+      asked.push(await page.getByRole('dialog').last().textContent());
+      await input.fill(token);
+      await part('secret-submit').click();
+    });
+    await page.addLocatorHandler(part('passphrase-again'), () =>
+      new QuestionDialogs(app).passphrase('four words for the vault', { isNew: true }),
+    );
     await part('welcome-connect').click();
     await expect.poll(() => part('connect-address').inputValue(), SLOW).not.toBe('');
     await part('connect-address').fill(`http://${first.address}:8500`);
+    await part('connect-token').fill(token);
     await part('connect-go').click();
     await main.healthy();
     expect(await page.getByRole('button', { name: 'Edit connection…' }).count()).toBe(1);
@@ -69,6 +83,9 @@ more.it(
     // An ordinary plan has one conflict, and never suggests removing the servers.
     await app.menu('plan');
     expect(await plan.issue('foreign-container').textContent(SLOW)).not.toContain('remove');
+    const findings = page.getByLabel('Findings').getByRole('listitem').filter({ hasText: 'already exists' });
+    expect(await findings.allTextContents()).toEqual([expect.stringMatching(/node1.*node2, node3/)]);
+    expect(asked).toEqual([]);
     expect(await page.getByRole('button', { name: 'Adopt…' }).count()).toBe(1);
 
     await part('adopt').click();
@@ -92,5 +109,6 @@ more.it(
     await main.show('Backups');
     await expect.poll(() => backups.rows.count(), SLOW).toBe(2);
     expect((await backups.rows.allTextContents()).join()).not.toContain('another cluster');
+    expect(asked).toEqual([]);
   },
 );

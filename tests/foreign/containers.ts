@@ -3,7 +3,12 @@ import type { Machine } from '../lifecycle/machine.js';
 import { formed, nodeName, OPEN_PORTS } from './hosts.js';
 
 /** Starts the servers consul01, consul02 and so on, with anonymous volumes, and waits until they form a cluster. */
-export async function startByHand(servers: readonly Machine[], image: string, options = ''): Promise<void> {
+export async function startByHand(
+  servers: readonly Machine[],
+  image: string,
+  options = '',
+  token = '',
+): Promise<void> {
   for (const [index, machine] of servers.entries()) {
     const join = index === 0 ? `-bootstrap-expect ${servers.length}` : `-retry-join ${servers[0]?.address}`;
     await machine.run(`set -e
@@ -11,7 +16,7 @@ export async function startByHand(servers: readonly Machine[], image: string, op
       docker run --pull never -d --restart always -h ${nodeName(machine)} --net=host --name consul0${index + 1} ${image} \\
         agent -ui -client 0.0.0.0 -server -advertise ${machine.address} ${join} ${options}`);
   }
-  await formed(servers);
+  await formed(servers, [], token);
 }
 
 /**

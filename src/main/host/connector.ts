@@ -137,6 +137,10 @@ class Connector implements HostConnector {
     return new Connector(this.options, this.#secrets);
   }
 
+  reuseToken(token: string): void {
+    this.#secrets.reuseToken(token);
+  }
+
   get registries(): RegistryPasswords {
     return {
       get: (account, through, ask) => this.#secrets.registry(account, through, ask),

@@ -13,7 +13,7 @@ export const delegateTo = (connection: HostConnection): HostConnection => ({
   readFile: (path) => connection.readFile(path),
   docker: () => connection.docker(),
   forward: (address, port, options) => connection.forward(address, port, options),
-  token: async () => (await connection.token?.()) ?? null,
+  token: async (why) => (await connection.token?.(why)) ?? null,
   allowsUnverified: async (doubt) => (await connection.allowsUnverified?.(doubt)) === true,
   prepare: (target, count, until) => connection.prepare?.(target, count, until),
   http: (request) => connection.http(request),

@@ -145,8 +145,13 @@ export interface HostConnection {
   prepare?(target: HttpTarget, count: number, until?: Promise<void>): void;
   /** Opens a TCP channel from the host to an address. */
   forward(address: string, port: number, options?: ForwardOptions): Promise<Duplex>;
-  /** Returns the ACL token that the document references for this host's agent; null if there is none. Absent: there never is. */
-  token?(): Promise<string | null>;
+  /**
+   * Returns the ACL token that the document references for this host's agent; null if there is none. Absent: there never is.
+   * @param why the text of the prompt, if there is one
+   */
+  token?(why?: Text): Promise<string | null>;
+  /** By address: returns the ACL token that the connection adds itself. Wrappers do not pass it on. */
+  loginToken?(): Promise<string | null>;
   /** Returns whether tokens may be sent despite a doubt. Without a document, the user is asked once; with one, only warned. Absent: no. */
   allowsUnverified?(doubt: Doubt): Promise<boolean>;
   /** Resolves when the connection is lost or closed. */
@@ -168,6 +173,8 @@ export interface HostConnector {
   readonly registries?: RegistryPasswords;
   /** Returns a connector with the same passwords that logs in again. The caller must close it. Absent: no connection is kept open. */
   fresh?(): HostConnector;
+  /** Passes a typed ACL token to {@link ConnectorPrompts.reuse}, for these hosts. */
+  reuseToken?(token: string): void;
   /** Closes every connection. */
   close(): Promise<void>;
 }
@@ -249,6 +256,8 @@ export interface ConnectorPrompts {
   secret(question: SecretQuestion): Promise<string | null>;
   /** Returns the token that the user last gave for an address, without asking: it may have been replaced. */
   latestToken?(boundTo: string, kind?: SecretQuestion['kind']): string | undefined;
+  /** Answers this question once with a secret that the user typed for another one. It stays in memory. */
+  reuse?(question: Pick<SecretQuestion, 'kind' | 'boundTo'>, secret: string): void;
 }
 
 export interface ConnectorOptions {

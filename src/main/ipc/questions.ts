@@ -107,6 +107,11 @@ export class Questions implements ConnectorPrompts {
   readonly latestToken = (boundTo: string, kind: SecretQuestion['kind'] = 'token'): string | undefined =>
     this.#accepted.get(nameOf({ kind, boundTo }));
 
+  reuse(question: Pick<SecretQuestion, 'kind' | 'boundTo'>, secret: string): void {
+    this.#accepted.set(nameOf(question), secret);
+    this.#tried.delete(nameOf(question));
+  }
+
   /** Records the user's answer to a question. */
   async remember(
     question: SecretQuestion,
@@ -114,7 +119,8 @@ export class Questions implements ConnectorPrompts {
   ): Promise<void> {
     this.#onSecret(secret);
     if (question.boundTo === undefined) return;
-    if (question.rejected !== undefined) this.#accepted.set(nameOf(question), secret);
+    if (question.rejected !== undefined || this.#accepted.has(nameOf(question)))
+      this.#accepted.set(nameOf(question), secret);
     if (keep && this.#keeper.durable) await this.#keeper.set(nameOf(question), secret);
     else if (question.rejected !== undefined) this.#keeper.forget(nameOf(question));
   }

@@ -185,6 +185,19 @@ describe('a prompt', () => {
     expect(await asking(keeper(true), { secret: 'x', keep: false }).questions.hostKey(key)).toBe(false);
   });
 
+  it('reuses a typed token once, for its hosts only, and does not store it', async () => {
+    const kept = keeper(true);
+    const { questions } = asking(kept, { secret: 'typed again', keep: false });
+    const question = { host: 'a', kind: 'token', prompt: 'Token', boundTo: 'token hosts' } as const;
+    await questions.secret(question);
+    questions.reuse(question, 'reused');
+    expect(await questions.secret({ ...question, boundTo: 'token others' })).toBe('typed again');
+    expect(await questions.secret(question)).toBe('reused');
+    expect(kept.get('token token hosts')).toBeNull();
+    expect(await questions.secret(question)).toBe('typed again');
+    expect(questions.latestToken('token hosts')).toBe('typed again');
+  });
+
   it('ends without an answer when its window is gone', async () => {
     const { sent, outbox } = window();
     const questions = new Questions(outbox, keeper(true), () => undefined);

@@ -109,6 +109,24 @@ export class Connections {
     ).finally(release);
   }
 
+  /** Returns the ACL token of a document's address; null if it has none. @throws RaftyardError auth-failed */
+  async addressToken(of: HostsOf, signal: AbortSignal): Promise<string | null> {
+    if (of.id === undefined || of.connection === undefined) return null;
+    const { connector, release } = this.#holdUnguarded(of);
+    return await withHost(
+      addressHost(of.connection),
+      { connector, signal },
+      async (link) => (await link.loginToken?.()) ?? null,
+    ).finally(release);
+  }
+
+  /** Answers the next prompt for the ACL token of these hosts with one that the user has already typed. */
+  reuseToken(of: HostsOf, token: string): void {
+    const { connector, release } = this.#holdUnguarded(of);
+    connector.reuseToken?.(token);
+    release();
+  }
+
   /** Closes every connection: when the app exits, and when passwords must be prompted for again. */
   async close(): Promise<void> {
     const all = [...this.#shared.values()];

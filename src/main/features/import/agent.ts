@@ -5,7 +5,7 @@ import { msg, type Text } from '../../../shared/text/index.js';
 import { endpoint, isLoopback, RPC_PORT, sameAddress } from '../../../shared/values/index.js';
 import type { RunningAgent } from '../../cluster/discovery/discovery.js';
 import { consulApi, type Member, type Self, type Setup } from '../../consul/client.js';
-import { gapFrom } from '../../consul/reading.js';
+import { gapFrom, isDenied } from '../../consul/reading.js';
 import { Absent } from '../../consul/refusals.js';
 import { viaAgent } from '../../host/ssh/unmanaged.js';
 import type { HostConnection } from '../../host/types.js';
@@ -14,6 +14,8 @@ import { listening } from './listening.js';
 import { type Route, routesTo, unmanagedOf } from './routes.js';
 
 export interface AgentAnswers {
+  /** ACLs refused or filtered a part of the answers. */
+  readonly restricted?: boolean;
   readonly self: Self;
   readonly setup: Setup;
   /** LAN gossip pool; without the agent itself if ACLs hide it. */
@@ -99,7 +101,11 @@ export async function askAgent(
         continue;
       }
       const unread: Text[] = [];
-      const note = (error: unknown): undefined => void unread.push(gapFrom(error).reason);
+      let refused = false;
+      const note = (error: unknown): undefined => {
+        refused ||= isDenied(error);
+        unread.push(gapFrom(error).reason);
+      };
       const [members = [], wan = [], autopilot, leader] = await Promise.all([
         api.members().catch(note),
         self.server ? api.members({ wan: true }).catch(note) : [],
@@ -107,8 +113,8 @@ export async function askAgent(
         api.leader().catch(() => ''),
       ]);
       // Before Consul 1.11, the only sign of filtering is that the agent itself is missing.
-      if (filtered || (unread.length === 0 && !members.some(({ name }) => name === self.nodeName)))
-        unread.push(msg`ACLs hide some entries from this token`);
+      filtered ||= unread.length === 0 && !members.some(({ name }) => name === self.nodeName);
+      if (filtered) unread.push(msg`ACLs hide some entries from this token`);
       const listens = listeners.flatMap(({ address, port }) => (port === place.port ? [address] : []));
       return {
         self,
@@ -120,6 +126,7 @@ export async function askAgent(
         place,
         listens,
         unread: unread[0],
+        restricted: refused || filtered,
       };
     } catch (error) {
       stopIfAborted({ signal });

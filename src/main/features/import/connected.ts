@@ -3,8 +3,36 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { idsOf, knownIds, serversAmong } from '../../cluster/access/identity.js';
+import { openCluster } from '../../cluster/access/index.js';
+import type { ClusterOperations } from '../../cluster/index.js';
 import { recordCluster, shareServer } from '../../store/cluster-identities.js';
 import { answers, type Described } from './describe.js';
+import type { AddressToken } from './token.js';
+
+/** Returns the token that was typed for a document's address, if any. @throws RaftyardError io */
+export async function addressToken(
+  cluster: ClusterOperations,
+  topology: Topology,
+  signal: AbortSignal,
+): Promise<AddressToken | undefined> {
+  const { id, name, connection } = topology;
+  if (connection?.token !== 'prompt') return undefined;
+  const token = await cluster.connections.addressToken(topology, signal).catch(() => null);
+  if (token === null) return undefined;
+  const known = await knownIds({ id, name, connection });
+  const found = await cluster.connections
+    .use(topology, signal, (context) =>
+      openCluster(topology, context).query({}, async ({ api }) =>
+        (await Promise.all([api.members(), api.members({ wan: true }).catch(() => [])])).flat(),
+      ),
+    )
+    // The known servers can be verified without the address.
+    .catch(() => []);
+  // The address may lead to another cluster by now.
+  const members = shareServer(known, idsOf(serversAmong(found))) ? found : [];
+  const ids = idsOf(members.map(({ tags }) => ({ id: tags['id'] ?? '' })));
+  return { cluster: name, token, members: [...known, ...ids] };
+}
 
 /** Returns the node IDs of the servers in the agents' own datacenters. */
 const serverIdsAmong = (agents: readonly Described[]): string[] =>

@@ -21,6 +21,7 @@ import { looksSick, membershipNotes, refuseTwoClusters } from './membership.js';
 import { mergeEqual, notesOn } from './notes.js';
 import { mayReceiveTokens, otherUsersProcess, otherUserText } from './owner.js';
 import { imageOf, importConfig } from './settings.js';
+import { ImportToken } from './token.js';
 
 export interface Imported {
   /** A `.raftyard` document. */
@@ -71,6 +72,7 @@ async function examine(
 async function findOn(
   host: Host,
   context: HostContext,
+  token: ImportToken,
 ): Promise<{ readonly found: Found[]; readonly notes: NamedText[] }> {
   return await withHost(host, context, async (connection) => {
     const { agents, elsewhere } = await discoverAgents(connection);
@@ -91,11 +93,12 @@ async function findOn(
       const name = isHostEntryName(named) ? named : `${host.name}-${index + 1}`;
       const trusted = await mayReceiveTokens(connection, running);
       const { token: _token, ...tokenless } = host;
+      const read = (through: HostConnection) => examine(through, running, context.signal);
       return {
         host: { ...(trusted ? host : tokenless), ...(shared && { name }) },
         shared,
         undone,
-        ...(await examine(trusted ? connection : withoutTokens(connection), running, context.signal)),
+        ...(await (trusted ? token.examine(connection, running, read) : read(withoutTokens(connection)))),
       };
     });
     const notes = [
@@ -118,8 +121,9 @@ export async function importCluster(
   hosts: readonly Host[],
   context: HostContext,
   connected?: Topology,
+  token = new ImportToken(),
 ): Promise<Imported> {
-  const machines = await Promise.all(hosts.map((host) => findOn(host, context)));
+  const machines = await Promise.all(hosts.map((host) => findOn(host, context, token)));
   const agents = machines.flatMap(({ found }) => found).map(describe);
   refuseTwoClusters(agents);
   const unverified = connected === undefined ? [] : await verifyConnected(connected, agents);

@@ -90,6 +90,10 @@ export class AddressConnection implements HostConnection {
     });
   }
 
+  async loginToken(): Promise<string | null> {
+    return (await this.#route.secrets.token?.get()) ?? null;
+  }
+
   async http(request: HttpRequest): Promise<HttpResponse> {
     // Over a single socket, a TCP load balancer keeps to one agent.
     const ofAgent = request.path.startsWith('/v1/agent/');

@@ -7,7 +7,7 @@ import type Docker from 'dockerode';
 import PQueue from 'p-queue';
 import { RaftyardError } from '../../../shared/errors.js';
 import { flushFile } from '../../../shared/shell/flush.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { endpoint } from '../../../shared/values/index.js';
 import { sha256 } from '../../lib/sha256.js';
@@ -352,8 +352,8 @@ export class SshConnection implements HostConnection {
     });
   }
 
-  token(): Promise<string | null> {
-    return this.secrets.token(this.host);
+  token(why?: Text): Promise<string | null> {
+    return this.secrets.token(this.host, why);
   }
 
   allowsUnverified(doubt: Doubt): Promise<boolean> {

@@ -114,7 +114,7 @@ export class Secrets {
   }
 
   /** Returns the ACL token that a host's entry references; null if there is none. One typed by the user is shared by all hosts. */
-  async token(host: Host): Promise<string | null> {
+  async token(host: Host, prompt: Text = msg`Cluster ACL token`): Promise<string | null> {
     const { token: reference } = host;
     if (reference === undefined) return null;
     if (readsThisComputer(reference)) {
@@ -124,15 +124,18 @@ export class Secrets {
     }
     const known = this.#known.get(TYPED_TOKEN);
     if (known !== undefined) return await known;
-    const value = this.prompts.secret({
-      host: host.name,
-      kind: 'token',
-      prompt: msg`Cluster ACL token`,
-      boundTo: `token ${this.consents.everyHost}`,
-    });
+    const value = this.prompts.secret({ host: host.name, prompt, ...this.#tokenScope });
     this.#known.set(TYPED_TOKEN, value);
     value.catch(() => this.#known.delete(TYPED_TOKEN));
     return await value;
+  }
+
+  reuseToken(token: string): void {
+    this.prompts.reuse?.(this.#tokenScope, token);
+  }
+
+  get #tokenScope() {
+    return { kind: 'token', boundTo: `token ${this.consents.everyHost}` } as const;
   }
 
   /** Drops the login secrets of a host after they were rejected. */

@@ -107,7 +107,7 @@ export function ConnectDialog({ edit }: { readonly edit: boolean }) {
           />
           <SecretInput
             label={say(msg`ACL token`)}
-            description={say(msg`Sent only to this address, and never written to the document.`)}
+            description={say(msg`Sent only to this cluster, and never written to the document.`)}
             placeholder={say(msg`Optional: the token, env:NAME or file:PATH`)}
             {...field('token')}
           />

@@ -120,7 +120,11 @@ export function ImportDialog({ connected }: { readonly connected: boolean }) {
         <Checkbox
           mt="sm"
           className={styles.text}
-          label={say(msg`The cluster uses ACLs: prompt for a token`)}
+          label={say(
+            from?.topology.connection?.token === 'prompt'
+              ? msg`Send the ACL token that you connected with to the cluster’s agents`
+              : msg`The cluster uses ACLs: prompt for a token`,
+          )}
           checked={token}
           disabled={running}
           onChange={(event) => setToken(event.currentTarget.checked)}
