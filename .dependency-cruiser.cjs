@@ -8,7 +8,7 @@ const only = (name, from, allowed) => ({
 /** Messages: whoever says something to a person makes them. */
 const text = '^src/shared/text/';
 /** What everything stands on: messages, the parsers and rules of single values, the tables of Consul's versions, readings, availability, groupBy and memo. */
-const ground = '^src/shared/((text|values|versions)/|group-by|memo|reading|availability)';
+const ground = '^src/shared/((text|values|versions)/|group-by|memo|steps|reading|availability)';
 /** These layers' folders in every capability, and their parts of the contract. */
 const capability = (layers) => `^src/shared/capabilities/([^/]+/(${layers})/|contract/(${layers})\\.ts)`;
 const contract = '^src/(shared/capabilities/contract/|main/capabilities/contract\\.ts)';
@@ -152,7 +152,7 @@ module.exports = {
         ...npm('yaml'),
       ],
     ),
-    only('lib', '^src/main/lib/', ['^src/main/lib/', '^src/shared/errors', text]),
+    only('lib', '^src/main/lib/', ['^src/main/lib/', '^src/shared/(errors|steps)', text]),
     {
       name: 'one-way-to-wait',
       comment: 'pauses that an abort ends: pause and pollUntil of src/main/lib/wait.ts',

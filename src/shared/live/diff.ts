@@ -2,7 +2,7 @@
 import { SERF } from './lookup.js';
 import { isMaintenanceCheck } from './maintenance.js';
 import { looksUnstarted } from './new-checks.js';
-import type { LiveDatacenter, LiveEvent, LiveNode, LiveService, LiveState } from './types.js';
+import type { CheckStatus, LiveDatacenter, LiveEvent, LiveNode, LiveService, LiveState } from './types.js';
 
 type Draft = Omit<LiveEvent, 'at' | 'datacenter'>;
 
@@ -55,7 +55,7 @@ interface Check {
   readonly node: string;
   readonly service?: string;
   readonly check: string;
-  readonly status: string;
+  readonly status: CheckStatus;
   readonly output: string;
 }
 
