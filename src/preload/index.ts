@@ -5,10 +5,9 @@ import { PREFIX } from '../shared/ipc/prefix.js';
 contextBridge.exposeInMainWorld('raftyard', {
   invoke: (channel: string, request: unknown): Promise<unknown> =>
     ipcRenderer.invoke(`${PREFIX}${channel}`, request),
-  on: (event: string, listener: (payload: unknown) => void, asJson = false): (() => void) => {
+  on: (event: string, listener: (payload: unknown) => void): (() => void) => {
     const name = `${PREFIX}${event}`;
-    const inner = (_: unknown, payload: unknown): void =>
-      listener(asJson ? JSON.stringify(payload) : payload);
+    const inner = (_: unknown, payload: unknown): void => listener(payload);
     ipcRenderer.on(name, inner);
     return () => {
       ipcRenderer.removeListener(name, inner);

@@ -29,6 +29,15 @@ export function cleaned<T>(value: T): T {
   return isClean(value) ? value : (deep(value) as T);
 }
 
+/** How JSON writes a control character other than line feed and tab. After a backslash, ordinary text can look the same. */
+const ESCAPED_CONTROL = /\\(?:[bfr]|u00)/;
+
+/** Returns the {@link cleaned} value as JSON. One search of the text is much faster than one of each string. */
+export function cleanedJson(value: unknown): string {
+  const json = JSON.stringify(value);
+  return ANY_CONTROL.test(json) || ESCAPED_CONTROL.test(json) ? JSON.stringify(cleaned(value)) : json;
+}
+
 function isClean(value: unknown): boolean {
   if (typeof value === 'string') return !ANY_CONTROL.test(value);
   if (Array.isArray(value)) return value.every(isClean);

@@ -162,7 +162,7 @@ describe('a thousand nodes', () => {
       }));
       await app.electron.evaluate(
         ({ BrowserWindow }, { channel, json }) =>
-          BrowserWindow.getAllWindows()[0]?.webContents.send(channel, JSON.parse(json)),
+          BrowserWindow.getAllWindows()[0]?.webContents.send(channel, json),
         { channel: `${PREFIX}live:state`, json: JSON.stringify({ ...seen, datacenters }) },
       );
       await expect.poll(() => colourAt(page, at(1.3, 0)), SOON).toBe(colour);

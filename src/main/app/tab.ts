@@ -1,6 +1,7 @@
 /** One tab of the window: a page with its own document, undo history and dialogs, and the work that runs for it. */
 import { basename } from 'node:path';
 import type { WebContents, WebContentsView } from 'electron';
+import { cleanedJson } from '../../shared/clean.js';
 import {
   type EventName,
   type Events,
@@ -13,6 +14,7 @@ import {
   type TabState,
   type Visibility,
 } from '../../shared/ipc/index.js';
+import { LARGE_EVENTS } from '../../shared/ipc/large-events.js';
 import { type Handlers, type Outbox, sanitiseForDisplay } from '../ipc/gateway.js';
 import type { Questions } from '../ipc/questions.js';
 
@@ -74,8 +76,9 @@ export class Tab implements Outbox {
   }
 
   send<E extends EventName>(event: E, payload: Events[E]): void {
-    if (!this.contents.isDestroyed())
-      this.contents.send(`${PREFIX}${event}`, sanitiseForDisplay(event, payload));
+    if (this.contents.isDestroyed()) return;
+    const sent = LARGE_EVENTS.has(event) ? cleanedJson(payload) : sanitiseForDisplay(event, payload);
+    this.contents.send(`${PREFIX}${event}`, sent);
   }
 
   /** Gives the tab a document. It counts as open from now on, so that no second tab gets the same file. */

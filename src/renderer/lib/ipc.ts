@@ -8,6 +8,7 @@ import type {
   Request,
   Response,
 } from '../../shared/ipc/index.js';
+import { LARGE_EVENTS } from '../../shared/ipc/large-events.js';
 
 declare global {
   interface Window {
@@ -28,16 +29,10 @@ export async function call<C extends Channel>(channel: C, ...request: Arguments<
   return answer.value;
 }
 
-/** The bridge copies objects one property at a time, which takes several times as long as JSON. */
-const LARGE: ReadonlySet<EventName> = new Set(['live:state', 'live:patch', 'live:background']);
-
 /** Subscribes to an event; returns the function that unsubscribes. */
 export function listen<E extends EventName>(event: E, listener: (payload: Events[E]) => void): () => void {
-  if (!LARGE.has(event)) return window.raftyard.on(event, listener);
-  return window.raftyard.on(
-    event,
-    (sent) => listener(typeof sent === 'string' ? JSON.parse(sent) : sent),
-    true,
+  return window.raftyard.on(event, (sent) =>
+    listener(LARGE_EVENTS.has(event) && typeof sent === 'string' ? JSON.parse(sent) : sent),
   );
 }
 

@@ -83,14 +83,8 @@ export type Envelope<T> =
 /** The API that preload exposes as `window.raftyard`. */
 export interface RaftyardBridge {
   invoke<C extends Channel>(channel: C, request: Request<C>): Promise<Envelope<Response<C>>>;
-  /** Subscribes to an event. Returns the unsubscribe function. */
+  /** Subscribes to an event; a large one arrives as JSON text. Returns the unsubscribe function. */
   on<E extends EventName>(event: E, listener: (payload: Events[E]) => void): () => void;
-  /** With `asJson`, a payload may arrive as JSON text. */
-  on<E extends EventName>(
-    event: E,
-    listener: (payload: Events[E] | string) => void,
-    asJson: true,
-  ): () => void;
   /** Returns the path of a file dropped onto the window; empty if it has none. */
   pathOf(file: unknown): string;
 }

@@ -110,8 +110,8 @@ const whole = (snapshot) =>
 
 /** Runs in the page: connects, and keeps the latest live state. */
 function connect() {
-  window.raftyard.on('live:state', (liveState) => {
-    window.latest = liveState;
+  window.raftyard.on('live:state', (json) => {
+    window.latest = JSON.parse(json);
   });
   document.querySelector('[data-testid=health] + button').click();
 }
@@ -120,8 +120,8 @@ function connect() {
 function leaderLossTimes(old) {
   const crown = document.querySelector('.react-flow__node .lucide-crown');
   return new Promise((done) => {
-    const stop = window.raftyard.on('live:state', async ({ datacenters }) => {
-      if (datacenters[0].leader === old) return;
+    const stop = window.raftyard.on('live:state', async (json) => {
+      if (JSON.parse(json).datacenters[0].leader === old) return;
       stop();
       const told = Date.now();
       do await new Promise(requestAnimationFrame);
