@@ -230,7 +230,7 @@ describe('a cluster of three servers', () => {
     });
     const liveState = seen.watch.current();
     expect(liveState?.problems.map((problem) => problem.code)).toContain('quorum-at-risk');
-    expect(liveState === null ? null : quorumAfterLosing(liveState, 'dc1', [now])?.stopsWrites).toBe(true);
+    expect(liveState === null ? null : quorumAfterLosing(liveState, 'dc1', [now])?.writes).toBe('stopped');
     expect(liveState?.readingFrom['dc1']).not.toBe(old);
 
     const count = seen.events.length;

@@ -99,7 +99,8 @@ describe('a secured server and client', LONG, () => {
 
   it('are healthy, and each way names what it has not checked', async () => {
     const [managed, , addressed] = await agreeOn(ways, 'healthy');
-    expect(managed?.live.problems.filter(({ code }) => code === 'unchecked')).toHaveLength(1);
+    // An earlier file may have saved a backup of the practice cluster.
+    expect(managed?.text).not.toMatch(/^not checked: (?!backups: this computer has saved none)/m);
     expect(addressed?.text).toMatch(/disks.*: no host login/);
   });
 
@@ -258,7 +259,7 @@ describe('three secured servers', LONG, () => {
       'not-joined node3',
       'quorum-at-risk dc1',
     ))
-      expect(quorumAfterLosing(live, 'dc1', ['node2'])).toMatchObject({ tolerates: 0, stopsWrites: true });
+      expect(quorumAfterLosing(live, 'dc1', ['node2'])).toMatchObject({ tolerates: 0, writes: 'stopped' });
   });
 
   it('lose one, and then their quorum, which is not blamed on the tokens', async () => {

@@ -165,7 +165,11 @@ export function* datacenterSteps(
     const works = isWorkingVoter({
       down: isSilent || (container ?? 'running') !== 'running',
       followsLeader: leader !== null && reachable && view !== undefined ? leaderIn(view) !== '' : undefined,
-      caughtUp: leader === null ? undefined : lagging?.every((one) => serverAt(one.address) !== place),
+      // After an election, autopilot briefly calls even the new leader unhealthy.
+      caughtUp:
+        leader === null || leader === name
+          ? undefined
+          : lagging?.every((one) => serverAt(one.address) !== place),
     });
     return {
       name,

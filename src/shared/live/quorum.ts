@@ -21,8 +21,6 @@ export interface QuorumForecast extends Quorum {
   readonly aliveAfter: number;
   /** `at-risk`: writes continue, but losing one more voter stops them. `stopped`: no leader, no writes. */
   readonly writes: 'safe' | 'at-risk' | 'stopped';
-  /** Whether writes work now and this loss stops them. */
-  readonly stopsWrites: boolean;
   /** false if Consul cannot report voters, so that every server counts as one. */
   readonly exact: boolean;
 }
@@ -54,11 +52,5 @@ export function quorumAfterLosing(
   const aliveAfter = Math.max(0, now.alive - lost);
   const writes = aliveAfter < now.needed ? 'stopped' : aliveAfter === now.needed ? 'at-risk' : 'safe';
   // A single-server cluster cannot lose any voter; it is reported as at risk.
-  return {
-    ...now,
-    aliveAfter,
-    writes,
-    stopsWrites: now.alive >= now.needed && writes === 'stopped',
-    exact,
-  };
+  return { ...now, aliveAfter, writes, exact };
 }

@@ -42,7 +42,6 @@ describe('quorum', () => {
       voters: 3,
       aliveAfter: 2,
       writes: 'at-risk',
-      stopsWrites: false,
       exact: true,
     });
     expect(quorumAfterLosing(three, 'dc1', ['node4'])).toMatchObject({ aliveAfter: 3, writes: 'safe' });
@@ -57,12 +56,12 @@ describe('quorum', () => {
       );
     // Docker reports a stopped container before gossip reports a failed agent.
     const early = liveStateOf(withContainers(healthy(), { node3: 'exited' }));
-    expect(quorumAfterLosing(early, 'dc1', ['node2'])).toMatchObject({ aliveAfter: 1, stopsWrites: true });
-    expect(quorumAfterLosing(early, 'dc1', ['node3'])).toMatchObject({ aliveAfter: 2, stopsWrites: false });
+    expect(quorumAfterLosing(early, 'dc1', ['node2'])).toMatchObject({ aliveAfter: 1, writes: 'stopped' });
+    expect(quorumAfterLosing(early, 'dc1', ['node3'])).toMatchObject({ aliveAfter: 2, writes: 'at-risk' });
     const two = liveStateOf(seen);
-    expect(quorumAfterLosing(two, 'dc1', ['node2'])).toMatchObject({ aliveAfter: 1, stopsWrites: true });
+    expect(quorumAfterLosing(two, 'dc1', ['node2'])).toMatchObject({ aliveAfter: 1, writes: 'stopped' });
     // Losing an already failed server changes nothing.
-    expect(quorumAfterLosing(two, 'dc1', ['node3'])).toMatchObject({ aliveAfter: 2, stopsWrites: false });
+    expect(quorumAfterLosing(two, 'dc1', ['node3'])).toMatchObject({ aliveAfter: 2, writes: 'at-risk' });
   });
 
   it('counts servers if voters are not reported, and indicates that', () => {
@@ -72,7 +71,7 @@ describe('quorum', () => {
     expect(quorumAfterLosing(liveStateOf(seen), 'dc1', 2)).toMatchObject({
       voters: 3,
       aliveAfter: 1,
-      stopsWrites: true,
+      writes: 'stopped',
       exact: false,
     });
     expect(quorumAfterLosing(liveStateOf(seen), 'dc9', 1)).toBeNull();

@@ -55,8 +55,15 @@ it.each<[string, Evidence]>([
     quorum: { alive: 2, tolerates: 0 },
     nodes: [{}, {}, { notWorking: true }, {}],
   });
-  expect(quorumAfterLosing(liveState, 'dc1', ['node2'])?.stopsWrites).toBe(true);
-  expect(quorumAfterLosing(liveState, 'dc1', ['node3'])?.stopsWrites).toBe(false);
+  expect(quorumAfterLosing(liveState, 'dc1', ['node2'])?.writes).toBe('stopped');
+  expect(quorumAfterLosing(liveState, 'dc1', ['node3'])?.writes).toBe('at-risk');
+});
+
+it('counts the leader, whatever autopilot says of it', () => {
+  const seen = withReadings(healthy(), {
+    autopilot: complete([{ name: 'node1', address: leaderAt('node1') }]),
+  });
+  expect(liveStateOf(seen).datacenters[0]).toMatchObject({ leader: 'node1', quorum: { alive: 3 } });
 });
 
 it('counts a voter whose host only this computer cannot reach', () => {
