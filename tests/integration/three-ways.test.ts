@@ -10,6 +10,7 @@ import { MANAGEMENT_TOKEN, READ_TOKEN } from '../../src/shared/desired/index.js'
 import { quorumAfterLosing } from '../../src/shared/live/index.js';
 import type { InstanceAction } from '../../src/shared/live/instance-changes.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { temporaryFolder } from '../temporary.js';
 import { failEachRead } from './read-failures.js';
 import { ALL, secretsFor } from './secured.js';
 import {
@@ -98,9 +99,11 @@ describe('a secured server and client', LONG, () => {
   }, LONG.timeout);
 
   it('are healthy, and each way names what it has not checked', async () => {
+    // An earlier file may have saved a backup of the practice cluster in the usual folder.
+    vi.stubEnv('RAFTYARD_HOME', temporaryFolder('three-ways-'));
+    onTestFinished(() => void vi.unstubAllEnvs());
     const [managed, , addressed] = await agreeOn(ways, 'healthy');
-    // An earlier file may have saved a backup of the practice cluster.
-    expect(managed?.text).not.toMatch(/^not checked: (?!backups: this computer has saved none)/m);
+    expect(managed?.live.problems.filter(({ code }) => code === 'unchecked')).toHaveLength(1);
     expect(addressed?.text).toMatch(/disks.*: no host login/);
   });
 
