@@ -61,7 +61,7 @@ export function gapsOver(
   datacenters: readonly LiveDatacenter[],
 ): (problem: LiveProblem) => HidingGap[] {
   const cluster = { evidence, datacenters };
-  // Needed only when a problem has disappeared.
+  // Not needed for a cluster without problems.
   let skipped: readonly Skipped[] | undefined;
   return ({ code, datacenter, node, host, service = '' }) => {
     if (evidence.address?.identity?.match === 'other' || datacenters.length === 0) return [EVERYTHING];
