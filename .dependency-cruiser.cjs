@@ -14,11 +14,11 @@ const capability = (layers) => `^src/shared/capabilities/([^/]+/(${layers})/|con
 const contract = '^src/(shared/capabilities/contract/|main/capabilities/contract\\.ts)';
 const capabilityNames = '^src/shared/capabilities/contract/index';
 /** The one file of each layer that lists the capabilities. */
-const capabilityLists = '^src/(shared/(topology|desired|plan|export)|main/cluster)/capabilities\\.ts';
+const capabilityLists = '^src/(shared/(topology|desired|plan|export)|main/engine)/capabilities\\.ts';
 /** The list of the images that capabilities run. */
 const capabilityImages = '^src/shared/desired/capability-images\\.ts';
 /** The folder of a feature or capability in the main process; its front ends are in `cli` and `ipc`. */
-const unit = '^src/main/(features|capabilities)/[^/]+/';
+const unit = '^src/main/(features|operations|capabilities)/[^/]+/';
 const workflows = `${unit}(?!cli/|ipc/)`;
 const npm = (...names) => names.map((n) => `^node_modules/${n}/`);
 module.exports = {
@@ -57,10 +57,10 @@ module.exports = {
           '^src/(shared/ipc/|main/app/operations\\.ts|main/cli/program/index\\.ts)',
           capabilityImages,
           // It prints the registrar's example.
-          '^src/main/features/deploy/cli/first-service\\.ts',
+          '^src/main/operations/apply/cli/first-service\\.ts',
           // They deregister an instance with the registrar's operation, and check whether it would return.
           '^src/main/features/doctor/repair/remove\\.ts',
-          '^src/main/features/maintenance/instances/',
+          '^src/main/operations/maintenance/instances/',
         ],
       },
       to: { path: '^src/(shared|main)/capabilities/', pathNot: contract },
@@ -175,8 +175,8 @@ module.exports = {
       '^src/shared/',
       '^node_modules/',
     ]),
-    only('cluster', '^src/main/cluster/', [
-      '^src/main/(cluster|host|consul|store|lib)/',
+    only('engine', '^src/main/engine/', [
+      '^src/main/(engine|host|consul|store|lib)/',
       '^src/main/capabilities/[^/]+/index',
       contract,
       '^src/shared/',
@@ -188,7 +188,7 @@ module.exports = {
       [
         workflows,
         contract,
-        '^src/main/(cluster|twin|host|consul|store|lib)/',
+        '^src/main/(engine|twin|host|consul|store|lib)/',
         '^src/main/range/(index|types)',
         '^src/shared/',
         '^node_modules/',
@@ -197,7 +197,7 @@ module.exports = {
     only('registrar', '^src/registrar/', ['^src/registrar/', '^src/shared/(?!plan|export|ipc)']),
     only('twin', '^src/main/twin/', [
       '^src/main/(twin|store|lib)/',
-      '^src/main/(cluster|range)/(index|types)',
+      '^src/main/(engine|range)/(index|types)',
       '^src/shared/',
     ]),
     only('lab', '^src/shared/lab/', ['^src/shared/(lab/|topology/types|errors)', ground]),
@@ -235,7 +235,7 @@ module.exports = {
       ['^src/main/ipc/', `${unit}ipc/`],
       [
         `${unit}(?!cli/)`,
-        '^src/main/(ipc|cluster|range|twin|store|host/(index|types))',
+        '^src/main/(ipc|engine|range|twin|store|host/(index|types))',
         '^src/shared/',
         '^node_modules/',
       ],
@@ -279,9 +279,9 @@ module.exports = {
       [
         `${unit}(?!ipc/)`,
         '^src/main/(cli|store|twin)/',
-        '^src/main/cluster/(topology-of|operations/index)',
+        '^src/main/engine/(topology-of|operations/index)',
         '^src/main/lib/signals',
-        '^src/main/(cluster|range|host)/(index|types)',
+        '^src/main/(engine|range|host)/(index|types)',
         '^src/shared/',
         '^node_modules/',
       ],

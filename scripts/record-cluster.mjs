@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { ClusterSecrets, preflight, withReadToken } from '../dist/main/cluster/index.js';
+import { ClusterSecrets, preflight, withReadToken } from '../dist/main/engine/index.js';
 import { createConnector } from '../dist/main/host/index.js';
 import { Vault } from '../dist/main/store/secrets/vault.js';
 import { changeCount, planApply } from '../dist/shared/plan/index.js';

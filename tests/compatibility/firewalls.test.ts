@@ -6,4 +6,4 @@ beforeAll(async () => {
   await rootScript(await rangeDocument(), 'docker01', 'dpkg --purge ufw');
 });
 
-await import('../integration/packet-filter.test.js');
+await import('../integration/apply/packet-filter.test.js');

@@ -1,7 +1,7 @@
 /** Hosts that are set up like Ubuntu servers: an administrator with a sudo password, and ufw instead of firewalld. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { topologyOf } from '../../src/main/cluster/topology-of.js';
+import { topologyOf } from '../../src/main/engine/state/topology-of.js';
 import { rangeTopology } from '../../src/main/range/index.js';
 import { FULLY_SECURED } from '../../src/shared/topology/index.js';
 import { givenSuite } from '../integration/given.js';

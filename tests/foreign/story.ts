@@ -2,7 +2,7 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { topologyOf } from '../../src/main/cluster/topology-of.js';
+import { topologyOf } from '../../src/main/engine/state/topology-of.js';
 import { serialiseTopology, type Topology } from '../../src/shared/topology/index.js';
 import { Agent } from '../lifecycle/agent.js';
 import { SERVICE } from '../lifecycle/application.js';

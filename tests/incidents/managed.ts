@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { clusterPrefix } from '../../src/main/cluster/secrets/index.js';
+import { clusterPrefix } from '../../src/main/engine/secrets/index.js';
 import { Vault } from '../../src/main/store/secrets/vault.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import { createQuickVault } from '../quick-vault.js';

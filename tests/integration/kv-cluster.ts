@@ -5,7 +5,7 @@ import { createServer, request } from 'node:http';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { expect } from 'vitest';
-import { nodeLocations } from '../../src/main/cluster/sessions/servers.js';
+import { nodeLocations } from '../../src/main/engine/agents/servers.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import { NOT_SECURED, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';

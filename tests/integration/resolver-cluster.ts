@@ -2,9 +2,9 @@
 import { Resolver } from 'node:dns/promises';
 import { createReadStream } from 'node:fs';
 import { expect } from 'vitest';
-import type { ClusterSecrets } from '../../src/main/cluster/index.js';
-import type { ProgressEvent } from '../../src/main/cluster/types.js';
 import { askDns } from '../../src/main/consul/dns.js';
+import type { ClusterSecrets } from '../../src/main/engine/index.js';
+import type { ProgressEvent } from '../../src/main/engine/types.js';
 import { execInHost } from '../../src/main/range/exec.js';
 import { preparePracticeHosts, rangeDown, rangeTopology, rangeUp } from '../../src/main/range/index.js';
 import type { RangeStatus } from '../../src/main/range/types.js';

@@ -1,5 +1,5 @@
 /** Lets a test read a cluster's secrets while the product's operations change them in their store. */
-import { ClusterSecrets } from '../../src/main/cluster/index.js';
+import { ClusterSecrets } from '../../src/main/engine/index.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import type { SecretStore } from '../../src/main/store/secrets/types.js';
 import type { Topology } from '../../src/shared/topology/types.js';

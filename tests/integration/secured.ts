@@ -1,8 +1,8 @@
 /** What the tests of secured clusters share. */
 
-import type { ClusterSecrets } from '../../src/main/cluster/index.js';
 import { authorised } from '../../src/main/consul/authorised.js';
 import { consulApi } from '../../src/main/consul/client.js';
+import type { ClusterSecrets } from '../../src/main/engine/index.js';
 import type { HostConnection } from '../../src/main/host/types.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { changeCount } from '../../src/shared/plan/index.js';

@@ -4,21 +4,21 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
 import { inject } from 'vitest';
-import { Connections } from '../../src/main/cluster/access/connections.js';
+import { Connections } from '../../src/main/engine/access/connections.js';
 import {
   ClusterOperations,
   type ClusterSecrets,
   preflight,
   type UseCaseContext,
   withReadToken,
-} from '../../src/main/cluster/index.js';
-import type { Change } from '../../src/main/cluster/secrets/change.js';
+} from '../../src/main/engine/index.js';
+import type { Change } from '../../src/main/engine/secrets/change.js';
 import type {
   ApplyOptions,
   ApplySummary,
   ClusterStatus,
   ProgressEvent,
-} from '../../src/main/cluster/types.js';
+} from '../../src/main/engine/types.js';
 import { status } from '../../src/main/features/status/read.js';
 import { createConnector } from '../../src/main/host/index.js';
 import type { ConnectorPrompts, HostConnection, HostConnector } from '../../src/main/host/types.js';

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { clusterPrefix } from '../../src/main/cluster/secrets/index.js';
+import { clusterPrefix } from '../../src/main/engine/secrets/index.js';
 import { Vault } from '../../src/main/store/secrets/vault.js';
 import { createQuickVault } from '../quick-vault.js';
 import { GRANTS } from './application.js';

@@ -1,5 +1,5 @@
 /** Verifies that the cluster works for the application, and then that Raftyard reports the same. */
-import type { ClusterStatus } from '../../src/main/cluster/types.js';
+import type { ClusterStatus } from '../../src/main/engine/types.js';
 import { until } from '../until.js';
 import { Agent, BRIDGE_DNS } from './agent.js';
 import { type Application, ENV_FILE, SERVICE } from './application.js';

@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { clusterPrefix } from '../../src/main/cluster/secrets/index.js';
-import type { ApplySummary } from '../../src/main/cluster/types.js';
+import { clusterPrefix } from '../../src/main/engine/secrets/index.js';
+import type { ApplySummary } from '../../src/main/engine/types.js';
 import { Vault } from '../../src/main/store/secrets/vault.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import { readTopology, serialiseTopology } from '../../src/shared/topology/index.js';

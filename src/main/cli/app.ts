@@ -15,7 +15,7 @@ import { jsonParts, toJson } from '../../shared/json.js';
 import type { NewClusterQuestion } from '../../shared/live/identity.js';
 import { hostsIn, type Language, type Message, msg, plural, type Text } from '../../shared/text/index.js';
 import type { SshClientName, Topology } from '../../shared/topology/types.js';
-import type { ClusterOperations } from '../cluster/index.js';
+import type { ClusterOperations } from '../engine/index.js';
 import type { ConnectorPrompts, Consent, HostKeyQuestion } from '../host/types.js';
 import { fileError } from '../store/file-error.js';
 import { documentListener } from './document-listener.js';

@@ -4,7 +4,7 @@ import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import { readTopology } from '../../shared/topology/index.js';
 import type { Topology } from '../../shared/topology/types.js';
-import { withText } from '../cluster/topology-of.js';
+import { withText } from '../engine/state/topology-of.js';
 import { writeFileAtomic } from '../store/atomic.js';
 import { fileError } from '../store/file-error.js';
 import { readText } from '../store/input-file.js';

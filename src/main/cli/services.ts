@@ -1,5 +1,5 @@
 /** Use cases called by the command line; loaded on demand, so that `--help` stays fast. */
-import type { Caller, ClusterOperations } from '../cluster/index.js';
+import type { Caller, ClusterOperations } from '../engine/index.js';
 import type { rangeAvailability, rangeDown, rangeStatus, rangeTopology, rangeUp } from '../range/index.js';
 
 export interface RangeServices {
@@ -22,7 +22,7 @@ export interface Services {
 export const services: Services = {
   tidyCommand: [process.execPath, process.argv[1] ?? '', 'range', 'tidy'],
   cluster: async (caller) =>
-    new (await import('../cluster/operations/index.js')).ClusterOperations({
+    new (await import('../engine/runner/index.js')).ClusterOperations({
       ...caller,
       prepareHosts: async (topology, signal) =>
         (await import('../range/index.js')).preparePracticeHosts(topology, signal),

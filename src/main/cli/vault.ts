@@ -3,7 +3,7 @@ import { closeSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { RaftyardError } from '../../shared/errors.js';
 import { type Message, msg, type Text } from '../../shared/text/index.js';
-import type { SecretOptions } from '../cluster/types.js';
+import type { SecretOptions } from '../engine/types.js';
 import { fileError } from '../store/file-error.js';
 import { raftyardHome } from '../store/paths.js';
 import { NoPassphrase } from '../store/secrets/no-passphrase.js';

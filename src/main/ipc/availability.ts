@@ -9,7 +9,7 @@ import {
 import { RaftyardError } from '../../shared/errors.js';
 import type { Channel } from '../../shared/ipc/index.js';
 import type { Topology } from '../../shared/topology/types.js';
-import { topologyOf } from '../cluster/topology-of.js';
+import { topologyOf } from '../engine/state/topology-of.js';
 import type { SomeHandlers } from './gateway.js';
 
 type Area<C = Channel> = C extends `${infer Name}:${string}` ? Name : never;

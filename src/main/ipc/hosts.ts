@@ -5,7 +5,7 @@ import { msg } from '../../shared/text/index.js';
 import { sshSettings } from '../../shared/topology/index.js';
 import type { Host } from '../../shared/topology/types.js';
 import { isIpAddress } from '../../shared/values/index.js';
-import type { ClusterOperations } from '../cluster/index.js';
+import type { ClusterOperations } from '../engine/index.js';
 import { interfaceAddresses } from '../features/init/addresses.js';
 import { type HostConnection, withHost } from '../host/index.js';
 import { readSshConfig } from '../store/ssh-config/index.js';

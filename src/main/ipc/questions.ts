@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { Answer, Question } from '../../shared/ipc/index.js';
 import type { NewClusterQuestion } from '../../shared/live/identity.js';
 import type { Message, Text } from '../../shared/text/index.js';
-import type { SecretOptions } from '../cluster/types.js';
+import type { SecretOptions } from '../engine/types.js';
 import type { ConnectorPrompts, Consent, ConsentQuestion, SecretQuestion } from '../host/types.js';
 import type { Outbox, SomeHandlers } from './gateway.js';
 

@@ -9,7 +9,7 @@ import { cannotWrite } from '../store/file-error.js';
 import { readTopologyFile } from '../store/topology-file.js';
 
 /** Loaded on demand: the first screen does not need the secret stores. */
-const sharedFile = () => import('../cluster/secrets/shared-file.js');
+const sharedFile = () => import('../engine/secrets/shared-file.js');
 
 export class SecretsFileCopies {
   /** By the path of the new document. */

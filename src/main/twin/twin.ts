@@ -8,7 +8,7 @@ import { msg } from '../../shared/text/index.js';
 import { readTopology } from '../../shared/topology/index.js';
 import type { Topology } from '../../shared/topology/types.js';
 import { defined } from '../../shared/values/defined.js';
-import type { Caller, Change, ClusterOperations, ProgressEvent } from '../cluster/index.js';
+import type { Caller, Change, ClusterOperations, ProgressEvent } from '../engine/index.js';
 import { stopIfAborted } from '../lib/wait.js';
 import type {
   RangeProgress,

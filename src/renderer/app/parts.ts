@@ -16,7 +16,7 @@ const LOADERS: Readonly<Record<Part, () => Promise<ComponentType>>> = {
   services: async () => (await import('../features/services/index.js')).ServicesView,
   kv: async () => (await import('../features/kv/index.js')).KvView,
   access: async () => (await import('../features/applications/index.js')).AccessView,
-  backups: async () => (await import('../features/snapshots/index.js')).BackupsView,
+  backups: async () => (await import('../features/snapshot/index.js')).BackupsView,
   metrics: async () => (await import('../features/metrics/index.js')).MetricsView,
   logs: async () => (await import('../features/logs/index.js')).LogsView,
   history: async () => (await import('../features/history/index.js')).HistoryView,

@@ -1,5 +1,5 @@
 /** The part of the evidence that takes a visit to every host and agent, and that watches therefore renew less often. */
-import type { IgnoredChange } from '../plan/adoption/old-files.js';
+import type { IgnoredChange } from '../plan/adopted/old-files.js';
 import type { HostVitals } from '../plan/checks/vitals.js';
 import type { GoneServer } from '../plan/facts.js';
 import type { KeyringFacts } from '../plan/security/keyring-types.js';

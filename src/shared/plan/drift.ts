@@ -9,7 +9,7 @@ import { type Message, msg, suggest } from '../text/index.js';
 import { placedHosts } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import { addressOf, sameAddress } from '../values/index.js';
-import type { IgnoredChange } from './adoption/old-files.js';
+import type { IgnoredChange } from './adopted/old-files.js';
 import { NO_LEADER } from './cluster/leadership.js';
 import type { ContainerFacts, Facts } from './facts.js';
 import { ADOPTED_STAYS } from './host/issues.js';

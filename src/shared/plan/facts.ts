@@ -10,15 +10,15 @@ import type { OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
 import type { SecurePart } from '../topology/index.js';
 import type { AclFacts } from './acl-facts.js';
-import type { StoppedAgent } from './adoption/types.js';
+import type { StoppedAgent } from './adopted/types.js';
 import type { ApplicationFacts } from './capability-data/applications.js';
 import type { ContainerApiFacts } from './capability-data/container-api.js';
 import type { DnsFacts } from './capability-data/dns.js';
 import type { RegistrarFacts } from './capability-data/registrar.js';
-import type { InstallerFacts } from './docker-install/types.js';
 import type { FirewallKind, HostState, PastRun } from './host-state.js';
 import type { Lineage, RevisionMark } from './lineage/types.js';
 import type { ObstacleFacts } from './obstacle-facts.js';
+import type { InstallerFacts } from './operation-data/install-docker.js';
 import type { KeyringFacts } from './security/keyring-types.js';
 import type { WorkdirMove } from './workdir-facts.js';
 

@@ -1,4 +1,3 @@
-export { planDestroy } from './destroy.js';
 export { presenceOn } from './discovered.js';
 export { sharedMachines } from './document-issues.js';
 export { type Difference, type Drift, driftOf } from './drift.js';
@@ -7,7 +6,6 @@ export { SCRIPT_VALUES } from './host/earlier-script.js';
 export type { ArchiveKnown } from './host/image.js';
 export { uploadPath } from './host/steps.js';
 export { isStillValid } from './identity.js';
-export { planImages } from './images.js';
 export type { PlanOptions } from './options.js';
 export { needsName, outlineOf } from './outline.js';
 export {
@@ -21,7 +19,6 @@ export {
   planApply,
   withIssue,
 } from './plan.js';
-export { missingServers, planRecover, type RecoverOptions } from './recover.js';
 export { type RehearsalTopology, rehearsalTopology, unrehearsedSteps } from './rehearsal-topology.js';
 export type { LegacyTokens } from './security/legacy-tokens.js';
 export { NEW_HOLDER, type NewHolder, type PlanSecrets } from './security/secrets.js';

@@ -1,13 +1,13 @@
 /** The codes of plan issues. Scripts read them from `--json`: add codes, but never rename one. */
 
 import type { ErrorCode } from '../errors.js';
-import type { AdoptionIssueCode } from './adoption/types.js';
+import type { AdoptionIssueCode } from './adopted/types.js';
 import type { EffectIssueCode } from './applications/codes.js';
 import type { ApplicationIssueCode } from './capability-data/applications.js';
 import type { ContainerApiIssueCode } from './capability-data/container-api.js';
 import type { RegistrarIssueCode } from './capability-data/registrar.js';
-import type { DockerInstallIssueCode } from './docker-install/types.js';
-import type { RestartIssueCode } from './restart/types.js';
+import type { DockerInstallIssueCode } from './operation-data/install-docker.js';
+import type { RestartIssueCode } from './operation-data/restart.js';
 import type { CaIssueCode } from './security/ca-types.js';
 import type { KeyringIssueCode } from './security/keyring-types.js';
 

@@ -1,7 +1,7 @@
 /** Phases of the plan that brings the hosts to the state in the document. */
 
 import { type CapabilityName, hooks, type Parts } from '../capabilities/contract/index.js';
-import { checkAdoption } from './adoption/unfinished.js';
+import { checkAdoption } from './adopted/unfinished.js';
 import { settingsIssues } from './agent-config/changes.js';
 import { validateFirst } from './agent-config/validate.js';
 import type { PlanBuilder } from './builder.js';

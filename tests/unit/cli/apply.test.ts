@@ -5,7 +5,7 @@ import { createWriteStream, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { output } from '../../../src/main/cli/terminal.js';
-import type { ApplySummary, UseCaseContext } from '../../../src/main/cluster/types.js';
+import type { ApplySummary, UseCaseContext } from '../../../src/main/engine/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';

@@ -7,7 +7,7 @@ import { referenceOf } from '../../../scripts/lib/reference/availability.mjs';
 import { commandsOf } from '../../../scripts/lib/released.mjs';
 import { styleIn } from '../../../src/main/cli/print/style.js';
 import { buildProgram } from '../../../src/main/cli/program/index.js';
-import { topologyOf } from '../../../src/main/cluster/topology-of.js';
+import { topologyOf } from '../../../src/main/engine/state/topology-of.js';
 import { withAvailability } from '../../../src/main/ipc/availability.js';
 import { canRun, offersOf, operationOf, runnableHint, unmetNeed } from '../../../src/shared/availability.js';
 import { whyNotJoined } from '../../../src/shared/consul/log-causes.js';

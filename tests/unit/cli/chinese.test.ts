@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { languageOf } from '../../../src/main/cli/language.js';
 import type { Services } from '../../../src/main/cli/services.js';
-import type { ApplySummary, ClusterStatus } from '../../../src/main/cluster/types.js';
+import type { ApplySummary, ClusterStatus } from '../../../src/main/engine/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { problem } from '../../../src/shared/live/index.js';
 import { msg } from '../../../src/shared/text/index.js';

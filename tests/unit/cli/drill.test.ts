@@ -2,7 +2,7 @@
 import { createReadStream, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { ClusterSecrets } from '../../../src/main/cluster/index.js';
+import type { ClusterSecrets } from '../../../src/main/engine/index.js';
 import type { RangeStatus } from '../../../src/main/range/index.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import {

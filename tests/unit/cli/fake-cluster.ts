@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Services } from '../../../src/main/cli/services.js';
-import type { ApplySummary, UseCaseContext } from '../../../src/main/cluster/types.js';
+import type { ApplySummary, UseCaseContext } from '../../../src/main/engine/types.js';
 import type { HostLease } from '../../../src/main/host/types.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { ApplyProgress } from '../../../src/main/cli/print/progress.js';
 import { Screen } from '../../../src/main/cli/print/screen.js';
 import { styleIn } from '../../../src/main/cli/print/style.js';
-import { runSteps } from '../../../src/main/cluster/apply/scheduler.js';
+import { runSteps } from '../../../src/main/engine/apply/scheduler.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import { msg } from '../../../src/shared/text/index.js';

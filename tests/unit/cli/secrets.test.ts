@@ -5,7 +5,7 @@ import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Services } from '../../../src/main/cli/services.js';
-import type { ApplySummary, ClusterSecrets } from '../../../src/main/cluster/types.js';
+import type { ApplySummary, ClusterSecrets } from '../../../src/main/engine/types.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { GOSSIP_KEY, GOSSIP_KEY_NEXT } from '../../../src/shared/desired/index.js';

@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import type { ConsulApi } from '../../../src/main/consul/client.js';
 import {
   acceptedManagement,
   LEGACY_MODE,
   managementAccessor,
-} from '../../../src/main/cluster/acl/outdated.js';
-import type { ConsulApi } from '../../../src/main/consul/client.js';
+} from '../../../src/main/engine/acl/outdated.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 
 function failingOnce(reason: string): ConsulApi {

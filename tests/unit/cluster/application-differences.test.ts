@@ -1,12 +1,12 @@
 /** What counts as a regression of an agent's applications, and how long each difference may last. */
 import { describe, expect, it } from 'vitest';
-import { type Comparison, differencesOf } from '../../../src/main/cluster/apply/applications/differences.js';
-import { keptOf, reportOf } from '../../../src/main/cluster/apply/applications/kept.js';
-import type { AgentReport } from '../../../src/main/cluster/apply/applications/report.js';
-import { ApplicationRun } from '../../../src/main/cluster/apply/applications/run.js';
-import type { Stored } from '../../../src/main/cluster/apply/applications/stored.js';
 import type { AgentCheck } from '../../../src/main/consul/lookup.js';
 import { selfAnswer } from '../../../src/main/consul/self.js';
+import { type Comparison, differencesOf } from '../../../src/main/engine/apply/applications/differences.js';
+import { keptOf, reportOf } from '../../../src/main/engine/apply/applications/kept.js';
+import type { AgentReport } from '../../../src/main/engine/apply/applications/report.js';
+import { ApplicationRun } from '../../../src/main/engine/apply/applications/run.js';
+import type { Stored } from '../../../src/main/engine/apply/applications/stored.js';
 import type { PlanIssue } from '../../../src/shared/plan/types.js';
 import { complete, unavailable } from '../../../src/shared/reading.js';
 import { msg } from '../../../src/shared/text/index.js';

@@ -1,14 +1,14 @@
 /** Plan, the steps that a real apply runs, and plan again, on hosts whose agents answer as each version does. */
 
 import { describe, expect, it } from 'vitest';
-import { RevocationList } from '../../../src/main/cluster/acl/revoked.js';
-import { ApplicationRun } from '../../../src/main/cluster/apply/applications/run.js';
-import type { ApplyClock } from '../../../src/main/cluster/apply/context.js';
-import { executeStep } from '../../../src/main/cluster/apply/executor.js';
-import { runSteps } from '../../../src/main/cluster/apply/scheduler.js';
-import { type Change, makeSecretsFor, planChange } from '../../../src/main/cluster/secrets/change.js';
-import { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
-import { nodeLocations } from '../../../src/main/cluster/sessions/servers.js';
+import { RevocationList } from '../../../src/main/engine/acl/revoked.js';
+import { nodeLocations } from '../../../src/main/engine/agents/servers.js';
+import { ApplicationRun } from '../../../src/main/engine/apply/applications/run.js';
+import type { ApplyClock } from '../../../src/main/engine/apply/context.js';
+import { executeStep } from '../../../src/main/engine/apply/executor.js';
+import { runSteps } from '../../../src/main/engine/apply/scheduler.js';
+import { type Change, makeSecretsFor, planChange } from '../../../src/main/engine/secrets/change.js';
+import { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import type { SecretStore } from '../../../src/main/store/secrets/types.js';
 import { GOSSIP_KEY } from '../../../src/shared/desired/index.js';

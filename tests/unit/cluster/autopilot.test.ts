@@ -1,10 +1,10 @@
 /** Setting MinQuorum: with check-and-set, and without touching the rest. */
 import { describe, expect, it } from 'vitest';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { setAutopilot } from '../../../src/main/cluster/apply/steps/autopilot.js';
-import { agentFacts } from '../../../src/main/cluster/preflight/agent.js';
 import { withValues } from '../../../src/main/consul/autopilot.js';
 import { consulApi } from '../../../src/main/consul/client.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { setAutopilot } from '../../../src/main/engine/apply/steps/autopilot.js';
+import { agentFacts } from '../../../src/main/engine/preflight/agent.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../../../src/main/host/types.js';
 import { answer, connectionTo, VERSIONS } from '../consul-client/stand-in.js';
 

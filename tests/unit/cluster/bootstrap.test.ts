@@ -3,11 +3,11 @@
 import { randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { RevocationList } from '../../../src/main/cluster/acl/revoked.js';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { bootstrapAcl, removeTokens } from '../../../src/main/cluster/apply/steps/acl.js';
-import { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
-import { accessorOf } from '../../../src/main/cluster/secrets/tokens.js';
+import { RevocationList } from '../../../src/main/engine/acl/revoked.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { bootstrapAcl, removeTokens } from '../../../src/main/engine/apply/steps/acl.js';
+import { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
+import { accessorOf } from '../../../src/main/engine/secrets/tokens.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../../../src/main/host/types.js';
 import { sha256 } from '../../../src/main/lib/sha256.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';

@@ -4,13 +4,13 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, createServer, type TLSSocket } from 'node:tls';
 import { describe, expect, it } from 'vitest';
-import { makeCa, makeCertificate, readCa, readCaFiles } from '../../../src/main/cluster/secrets/ca.js';
 import {
   type CertificateOrder,
   expiryOf,
   type KeyPair,
   renewalReason,
 } from '../../../src/main/consul/certificates.js';
+import { makeCa, makeCertificate, readCa, readCaFiles } from '../../../src/main/engine/secrets/ca.js';
 import { temporaryFolder } from '../../temporary.js';
 
 const DAY = 86_400_000;

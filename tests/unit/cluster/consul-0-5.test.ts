@@ -1,13 +1,13 @@
 /** Consul 0.5.2 has no autopilot and no Raft API. */
 import { type PassThrough, Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { prepareToStop, waitForAgentHealthy } from '../../../src/main/cluster/apply/gate.js';
-import { waitForQuorum } from '../../../src/main/cluster/apply/steps/quorum.js';
-import { agentFacts } from '../../../src/main/cluster/preflight/agent.js';
-import { voterAddresses } from '../../../src/main/cluster/sessions/servers.js';
-import type { ClusterStatus, UseCaseContext } from '../../../src/main/cluster/types.js';
 import { type ConsulApi, consulApi, Unreadable } from '../../../src/main/consul/client.js';
+import { voterAddresses } from '../../../src/main/engine/agents/servers.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { prepareToStop, waitForAgentHealthy } from '../../../src/main/engine/apply/gate.js';
+import { waitForQuorum } from '../../../src/main/engine/apply/steps/quorum.js';
+import { agentFacts } from '../../../src/main/engine/preflight/agent.js';
+import type { ClusterStatus, UseCaseContext } from '../../../src/main/engine/types.js';
 import { status } from '../../../src/main/features/status/read.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../../../src/main/host/types.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';

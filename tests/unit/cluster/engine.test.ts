@@ -1,9 +1,9 @@
 /** Restarting an engine also restarts the host's agent, so it passes the same gate. */
 
 import { describe, expect, it } from 'vitest';
-import { ApplicationRun } from '../../../src/main/cluster/apply/applications/run.js';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { executeStep } from '../../../src/main/cluster/apply/executor.js';
+import { ApplicationRun } from '../../../src/main/engine/apply/applications/run.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { executeStep } from '../../../src/main/engine/apply/executor.js';
 import type { HttpRequest } from '../../../src/main/host/types.js';
 import { english, type Text } from '../../../src/shared/text/index.js';
 import { answer, jsonOf, NO_APPLICATIONS } from '../consul-client/stand-in.js';

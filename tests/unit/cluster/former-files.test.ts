@@ -1,8 +1,8 @@
 /** Files written for an agent's restart are restored on rollback. */
 import { describe, expect, it } from 'vitest';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { executeStep } from '../../../src/main/cluster/apply/executor.js';
-import { discardBackups, restoreBackups } from '../../../src/main/cluster/apply/steps/former-files.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { executeStep } from '../../../src/main/engine/apply/executor.js';
+import { discardBackups, restoreBackups } from '../../../src/main/engine/apply/steps/former-files.js';
 import type { Step } from '../../../src/shared/plan/types.js';
 
 /** A host with files, by their path. */

@@ -1,18 +1,18 @@
 /** Whether a server is safe to stop, and whether a restarted one is healthy again. */
 import { describe, expect, it } from 'vitest';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
 import {
   type Expected,
   prepareToStop,
   waitForAgentHealthy,
   waitForServersHealthy,
-} from '../../../src/main/cluster/apply/gate.js';
+} from '../../../src/main/engine/apply/gate.js';
 import {
   type ServerState,
   whyUnhealthy,
   whyUnsafeToLeave,
   whyUnsafeToStop,
-} from '../../../src/main/cluster/apply/server-states.js';
+} from '../../../src/main/engine/apply/server-states.js';
 import type { HttpRequest } from '../../../src/main/host/types.js';
 import { english, type Text } from '../../../src/shared/text/index.js';
 import { reaches } from '../../../src/shared/values/index.js';

@@ -1,8 +1,8 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { Journal } from '../../../src/main/cluster/apply/journal.js';
-import { amendState, readRuns } from '../../../src/main/cluster/state-file.js';
+import { Journal } from '../../../src/main/engine/state/journal.js';
+import { amendState, readRuns } from '../../../src/main/engine/state/state-file.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import type { PastRun } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';

@@ -13,14 +13,14 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { putBeside } from '../../../src/main/cluster/snapshots/host-folder.js';
+import { putBeside } from '../../../src/main/engine/snapshots/host-folder.js';
+import type { HostConnection, HostConnector } from '../../../src/main/host/types.js';
 import {
   deleteHostSnapshot,
   downloadSnapshot,
   findSnapshots,
   isOnHost,
-} from '../../../src/main/features/snapshots/on-hosts.js';
-import type { HostConnection, HostConnector } from '../../../src/main/host/types.js';
+} from '../../../src/main/operations/snapshot/on-hosts.js';
 import { kitOf, recordOf } from '../../../src/main/store/snapshots/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';

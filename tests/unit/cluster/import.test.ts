@@ -1,10 +1,10 @@
 /** Imports clusters started as in public reports: the agents' settings become the document, and the rest is listed in notes. */
 import { describe, expect, it } from 'vitest';
-import { applyUnderLock } from '../../../src/main/cluster/apply/under-lock.js';
-import { containerFacts } from '../../../src/main/cluster/preflight/docker.js';
-import { adoptionFacts } from '../../../src/main/cluster/preflight/run-options.js';
-import { parseState } from '../../../src/main/cluster/state-file.js';
 import { consulApi } from '../../../src/main/consul/client.js';
+import { containerFacts } from '../../../src/main/engine/preflight/docker.js';
+import { adoptionFacts } from '../../../src/main/engine/preflight/run-options.js';
+import { applyUnderLock } from '../../../src/main/engine/runner/under-lock.js';
+import { parseState } from '../../../src/main/engine/state/state-file.js';
 import { importCluster } from '../../../src/main/features/import/index.js';
 import { status } from '../../../src/main/features/status/read.js';
 import { withHost } from '../../../src/main/host/with-host.js';

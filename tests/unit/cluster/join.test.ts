@@ -1,7 +1,7 @@
 /** Joining agents when some are unreachable. */
 import { describe, expect, it, vi } from 'vitest';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { joinAgents } from '../../../src/main/cluster/apply/steps/join.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { joinAgents } from '../../../src/main/engine/apply/steps/join.js';
 import type { HttpRequest } from '../../../src/main/host/types.js';
 
 const ADDRESSES = ['192.0.2.2', '192.0.2.3'];

@@ -1,8 +1,8 @@
 /** The last phase of a gossip key rotation, with real servers' responses. */
 import { describe, expect, it, vi } from 'vitest';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { promoteSecret } from '../../../src/main/cluster/apply/steps/secrets.js';
-import { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { promoteSecret } from '../../../src/main/engine/apply/steps/secrets.js';
+import { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { GOSSIP_KEY, GOSSIP_KEY_NEXT } from '../../../src/shared/desired/index.js';

@@ -1,7 +1,7 @@
 /** An agent leaves permanently: never while quorum needs it, and never partially. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { executeStep } from '../../../src/main/cluster/apply/executor.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { executeStep } from '../../../src/main/engine/apply/executor.js';
 import type { HttpRequest } from '../../../src/main/host/types.js';
 import { english, type Text } from '../../../src/shared/text/index.js';
 import { StandInEngine } from './stand-in-engine.js';

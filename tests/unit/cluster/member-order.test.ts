@@ -1,7 +1,7 @@
 /** A plan is made twice before it runs, so its facts must not depend on the order of Consul's member list. */
 import { expect, it } from 'vitest';
-import { agentFacts } from '../../../src/main/cluster/preflight/agent.js';
 import { consulApi } from '../../../src/main/consul/client.js';
+import { agentFacts } from '../../../src/main/engine/preflight/agent.js';
 import { addressOf } from '../../../src/shared/values/index.js';
 import { connectionTo, VERSIONS } from '../consul-client/stand-in.js';
 

@@ -1,7 +1,7 @@
 /** Started agents must appear in a server's member list. */
 import { describe, expect, it } from 'vitest';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { waitForMembers } from '../../../src/main/cluster/apply/steps/members.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { waitForMembers } from '../../../src/main/engine/apply/steps/members.js';
 import { english, type Text } from '../../../src/shared/text/index.js';
 
 type Members = readonly (readonly [string, number])[];

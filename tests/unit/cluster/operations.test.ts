@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Caller, ClusterOperations } from '../../../src/main/cluster/index.js';
-import * as snapshots from '../../../src/main/features/snapshots/operations.js';
+import type { Caller, ClusterOperations } from '../../../src/main/engine/index.js';
+import * as snapshots from '../../../src/main/operations/snapshot/operations.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { GOSSIP_KEY } from '../../../src/shared/desired/index.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { replacedFiles, withUnwrittenFiles } from '../../../src/main/cluster/pending-files.js';
+import { replacedFiles, withUnwrittenFiles } from '../../../src/main/engine/state/pending-files.js';
 import type { HostState } from '../../../src/shared/plan/facts.js';
 
 const script = (sha256: string) => [{ path: '/opt/consul/consul-start.sh', sha256 }];

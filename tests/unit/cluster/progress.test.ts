@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { dropRepeatedProgress } from '../../../src/main/cluster/apply/index.js';
-import type { ProgressEvent } from '../../../src/main/cluster/types.js';
+import { dropRepeatedProgress } from '../../../src/main/engine/apply/index.js';
+import type { ProgressEvent } from '../../../src/main/engine/types.js';
 
 const running = (step: string, message?: string, progress?: number): ProgressEvent => ({
   type: 'step',

@@ -1,7 +1,7 @@
 /** Waiting for quorum among servers that know only themselves. */
 import { describe, expect, it } from 'vitest';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { waitForQuorum } from '../../../src/main/cluster/apply/steps/quorum.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { waitForQuorum } from '../../../src/main/engine/apply/steps/quorum.js';
 import type { HttpRequest } from '../../../src/main/host/types.js';
 
 /** Agents without a leader, each its own only member; the second one answers from `secondAfterMs` on. */

@@ -12,9 +12,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { stopServer, writePeers } from '../../../src/main/cluster/apply/steps/recovery.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
 import type { ExecOptions } from '../../../src/main/host/types.js';
+import { stopServer, writePeers } from '../../../src/main/operations/recover/steps.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { temporaryFolder } from '../../temporary.js';
 

@@ -1,7 +1,7 @@
 /** A run in which a host cannot be locked, although no other run holds its lock. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import * as executor from '../../../src/main/cluster/apply/executor.js';
-import { applyPlan } from '../../../src/main/cluster/apply/index.js';
+import * as executor from '../../../src/main/engine/apply/executor.js';
+import { applyPlan } from '../../../src/main/engine/apply/index.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { planApply } from '../../../src/shared/plan/index.js';

@@ -1,7 +1,7 @@
 /** The step that lets a server start which was off for too long. */
 import { describe, expect, it } from 'vitest';
-import type { Action, StepContext } from '../../../src/main/cluster/apply/context.js';
-import { allowRejoin } from '../../../src/main/cluster/apply/steps/rejoin.js';
+import type { Action, StepContext } from '../../../src/main/engine/apply/context.js';
+import { allowRejoin } from '../../../src/main/engine/apply/steps/rejoin.js';
 
 async function run(action: Omit<Action<'rejoin'>, 'kind' | 'name'>, code = 0, source = '/srv/data') {
   const did: string[] = [];

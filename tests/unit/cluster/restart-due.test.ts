@@ -1,8 +1,8 @@
 /** The pending-restart marker is written before the file that it refers to, and read by the next preflight. */
 import { describe, expect, it } from 'vitest';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { writeSecretFile } from '../../../src/main/cluster/apply/steps/secrets.js';
-import { parseRestartDue } from '../../../src/main/cluster/preflight/parse.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { writeSecretFile } from '../../../src/main/engine/apply/steps/secrets.js';
+import { parseRestartDue } from '../../../src/main/engine/preflight/parse.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 
 const SECRET = '/opt/consul/.secret/agent/secret.json';

@@ -1,10 +1,10 @@
 /** What a plan compares with and records after a rebuild, and while hosts are unreachable. */
 import { randomUUID } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { checkRevision } from '../../../src/main/cluster/lineage/check.js';
-import { LocalRecords } from '../../../src/main/cluster/lineage/local-records.js';
-import { recordIfMatching } from '../../../src/main/cluster/lineage/matching.js';
-import type { UseCaseContext } from '../../../src/main/cluster/types.js';
+import { checkRevision } from '../../../src/main/engine/lineage/check.js';
+import { LocalRecords } from '../../../src/main/engine/lineage/local-records.js';
+import { recordIfMatching } from '../../../src/main/engine/lineage/matching.js';
+import type { UseCaseContext } from '../../../src/main/engine/types.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import { serverAddresses } from '../../../src/shared/plan/lineage/find.js';

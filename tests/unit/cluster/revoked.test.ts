@@ -1,17 +1,17 @@
 /** Revoked tokens stay revoked: the list on the hosts, and what reads it. */
 import { describe, expect, it } from 'vitest';
-import { findRevived } from '../../../src/main/cluster/acl/revived.js';
-import { RevocationList, readRevoked } from '../../../src/main/cluster/acl/revoked.js';
-import { putToken } from '../../../src/main/cluster/acl/write.js';
-import { type OldServer, revokedTokenIssues } from '../../../src/main/cluster/adoption/revoked-tokens.js';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { revokeRevived } from '../../../src/main/cluster/apply/steps/revived.js';
-import { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
-import { accessorOf } from '../../../src/main/cluster/secrets/tokens.js';
-import { nodeLocations } from '../../../src/main/cluster/sessions/servers.js';
 import { consulApi } from '../../../src/main/consul/client.js';
+import { findRevived } from '../../../src/main/engine/acl/revived.js';
+import { RevocationList, readRevoked } from '../../../src/main/engine/acl/revoked.js';
+import { putToken } from '../../../src/main/engine/acl/write.js';
+import { nodeLocations } from '../../../src/main/engine/agents/servers.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { revokeRevived } from '../../../src/main/engine/apply/steps/revived.js';
+import { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
+import { accessorOf } from '../../../src/main/engine/secrets/tokens.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
 import { sha256 } from '../../../src/main/lib/sha256.js';
+import { type OldServer, revokedTokenIssues } from '../../../src/main/operations/adopt/revoked-tokens.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { MANAGEMENT_DESCRIPTION, REPLICATION_TOKEN } from '../../../src/shared/desired/index.js';
 import { RaftyardError } from '../../../src/shared/errors.js';

@@ -1,7 +1,7 @@
 /** The end of a run: its result, and its record on a host whose disk is slow. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
-import { applyPlan } from '../../../src/main/cluster/apply/index.js';
+import { applyPlan } from '../../../src/main/engine/apply/index.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { ADOPTED_STAYS } from '../../../src/shared/plan/host/issues.js';
 import { planApply } from '../../../src/shared/plan/index.js';

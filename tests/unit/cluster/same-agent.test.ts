@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { configurationOf } from '../../../src/main/cluster/discovery/agent-config.js';
-import { startDigest } from '../../../src/main/cluster/restart/progress.js';
-import { requireSameAgent } from '../../../src/main/cluster/restart/same-agent.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
-import type { Place } from '../../../src/shared/plan/restart/scope.js';
+import { startDigest } from '../../../src/main/operations/restart/progress.js';
+import { requireSameAgent } from '../../../src/main/operations/restart/same-agent.js';
+import { configurationOf } from '../../../src/main/probes/agent/agent-config.js';
+import type { Place } from '../../../src/shared/operations/restart/scope.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 

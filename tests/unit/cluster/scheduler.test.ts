@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runSteps } from '../../../src/main/cluster/apply/scheduler.js';
+import { runSteps } from '../../../src/main/engine/apply/scheduler.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import type { Step } from '../../../src/shared/plan/types.js';
 import { msg } from '../../../src/shared/text/index.js';

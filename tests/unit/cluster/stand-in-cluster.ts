@@ -4,8 +4,8 @@
  * (tests/fixtures/consul-answers).
  */
 
-import { agentFacts } from '../../../src/main/cluster/preflight/agent.js';
 import { consulApi } from '../../../src/main/consul/client.js';
+import { agentFacts } from '../../../src/main/engine/preflight/agent.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../../../src/main/host/types.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';

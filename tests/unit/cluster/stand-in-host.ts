@@ -1,7 +1,7 @@
 /** One host of a stand-in cluster: its files, its engine, and the agent that runs there. */
 import type Docker from 'dockerode';
-import { parseRestartDue } from '../../../src/main/cluster/preflight/parse.js';
-import { parseState } from '../../../src/main/cluster/state-file.js';
+import { parseRestartDue } from '../../../src/main/engine/preflight/parse.js';
+import { parseState } from '../../../src/main/engine/state/state-file.js';
 import type { ExecResult, HostConnection } from '../../../src/main/host/types.js';
 import type { DesiredNode } from '../../../src/shared/desired/index.js';
 import { statePath } from '../../../src/shared/desired/paths.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readRuns, readState, writeState } from '../../../src/main/cluster/state-file.js';
+import { readRuns, readState, writeState } from '../../../src/main/engine/state/state-file.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import type { PastRun } from '../../../src/shared/plan/facts.js';
 

@@ -2,8 +2,8 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, vi } from 'vitest';
-import { Journal } from '../../../src/main/cluster/index.js';
-import { parseStateFile } from '../../../src/main/cluster/state-file.js';
+import { Journal } from '../../../src/main/engine/index.js';
+import { parseStateFile } from '../../../src/main/engine/state/state-file.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { listSnapshots, readSnapshot, recordOf } from '../../../src/main/store/snapshots/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';

@@ -2,11 +2,11 @@
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { KeyringSecrets } from '../../../src/main/app/secrets.js';
-import { topologyOf } from '../../../src/main/cluster/topology-of.js';
-import type { Keys } from '../../../src/main/features/kv/changes.js';
-import { isUnfinished, unfinished } from '../../../src/main/features/kv/unfinished.js';
+import { topologyOf } from '../../../src/main/engine/state/topology-of.js';
 import { AddressConnector } from '../../../src/main/host/address/connector.js';
 import { Questions } from '../../../src/main/ipc/questions.js';
+import type { Keys } from '../../../src/main/operations/kv/changes.js';
+import { isUnfinished, unfinished } from '../../../src/main/operations/kv/unfinished.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import { expectWholeJournal, expectWholeSnapshot, storedBy } from './stored-by.js';

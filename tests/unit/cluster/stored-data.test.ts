@@ -2,7 +2,7 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { ClusterSecrets } from '../../../src/main/cluster/index.js';
+import { ClusterSecrets } from '../../../src/main/engine/index.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { settingsReader } from '../../../src/registrar/files.js';
 import { Mapper } from '../../../src/registrar/mapper.js';

@@ -1,6 +1,6 @@
 /** What release 1836d1a4 stored for an address that led to one cluster, and later to another that was accepted. No test opens a socket. */
 import { describe, expect, it } from 'vitest';
-import { topologyOf } from '../../../src/main/cluster/topology-of.js';
+import { topologyOf } from '../../../src/main/engine/state/topology-of.js';
 import { acceptedCluster, recordCluster } from '../../../src/main/store/cluster-identities.js';
 import { savedElsewhere } from '../../../src/main/store/snapshots/saved-elsewhere.js';
 import { expectWholeSnapshot, storedBy } from './stored-by.js';

@@ -1,11 +1,11 @@
 /** What release a6a413de stored for a team's cluster and two adopted ones: this version reads all of it. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { readRecord } from '../../../src/main/cluster/adoption/host-record.js';
-import { LocalRecords } from '../../../src/main/cluster/lineage/local-records.js';
-import { readRevision } from '../../../src/main/cluster/lineage/revision-file.js';
-import { SecretAccess } from '../../../src/main/cluster/secrets/access.js';
-import { hasUsedSharedFile } from '../../../src/main/cluster/secrets/shared-file.js';
+import { LocalRecords } from '../../../src/main/engine/lineage/local-records.js';
+import { readRevision } from '../../../src/main/engine/lineage/revision-file.js';
+import { SecretAccess } from '../../../src/main/engine/secrets/access.js';
+import { hasUsedSharedFile } from '../../../src/main/engine/secrets/shared-file.js';
+import { readRecord } from '../../../src/main/engine/state/adoption-record.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { changeCount, isStillValid, planApply } from '../../../src/shared/plan/index.js';
 import { recordedCluster } from '../plan/recorded.js';

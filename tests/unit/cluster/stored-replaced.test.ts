@@ -1,8 +1,8 @@
 /** What release 1836d1a4 stored for a cluster with DNS, the registrar and an application, after `rotate --all`: this version reads all of it. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { ClusterSecrets } from '../../../src/main/cluster/index.js';
-import { LocalRecords } from '../../../src/main/cluster/lineage/local-records.js';
+import { ClusterSecrets } from '../../../src/main/engine/index.js';
+import { LocalRecords } from '../../../src/main/engine/lineage/local-records.js';
 import { history } from '../../../src/main/features/history/read.js';
 import type { HostConnector } from '../../../src/main/host/types.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';

@@ -1,12 +1,12 @@
 /** Work that release 1836d1a4 left unfinished when it was killed: this version reads its records whole, and continues it. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { BaselineFile } from '../../../src/main/cluster/apply/applications/kept.js';
-import type { GateContext } from '../../../src/main/cluster/apply/context.js';
-import { ClusterSecrets } from '../../../src/main/cluster/index.js';
-import { wasRestarted } from '../../../src/main/cluster/restart/progress.js';
-import { planChange } from '../../../src/main/cluster/secrets/change.js';
+import { BaselineFile } from '../../../src/main/engine/apply/applications/kept.js';
+import type { GateContext } from '../../../src/main/engine/apply/context.js';
+import { ClusterSecrets } from '../../../src/main/engine/index.js';
+import { planChange } from '../../../src/main/engine/secrets/change.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
+import { wasRestarted } from '../../../src/main/operations/restart/progress.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { blockingIssues } from '../../../src/shared/plan/index.js';
 import { recordedCluster } from '../plan/recorded.js';

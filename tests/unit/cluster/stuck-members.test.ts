@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { rejoinStuckMembers } from '../../../src/main/cluster/apply/steps/stuck-members.js';
-import type { ServerView } from '../../../src/main/cluster/sessions/servers.js';
+import type { ServerView } from '../../../src/main/engine/agents/servers.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { rejoinStuckMembers } from '../../../src/main/engine/apply/steps/stuck-members.js';
 import type { HttpRequest } from '../../../src/main/host/types.js';
 
 const node = (n: number) => ({

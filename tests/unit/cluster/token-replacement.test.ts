@@ -1,8 +1,8 @@
 /** What a token that gets a new secret keeps of its predecessor. */
 import { describe, expect, it } from 'vitest';
-import { withoutDanglingLinks } from '../../../src/main/cluster/acl/additions.js';
-import { putPolicies, putToken } from '../../../src/main/cluster/acl/write.js';
 import { consulApi } from '../../../src/main/consul/client.js';
+import { withoutDanglingLinks } from '../../../src/main/engine/acl/additions.js';
+import { putPolicies, putToken } from '../../../src/main/engine/acl/write.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
 import { applicationToken } from '../../../src/shared/capabilities/applications/desired/acl.js';
 import { previousToken } from '../../../src/shared/capabilities/applications/plan/rotation.js';

@@ -1,8 +1,8 @@
 /** Runs the script that reads systemd's lists against a `systemctl` that prints prepared properties. */
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { dependentsOf, listedUnits, readUnit } from '../../../src/main/cluster/restart/unit.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
+import { dependentsOf, listedUnits, readUnit } from '../../../src/main/operations/restart/unit.js';
 import { commandLine, quote } from '../../../src/shared/shell/quote.js';
 
 const RUNNING = 'LoadState=loaded\nActiveState=active';

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { unsupportedTokens } from '../../../src/main/cluster/acl/legacy.js';
-import { findUpgradePath } from '../../../src/main/features/upgrade/operations.js';
-import { upgradeTasks } from '../../../src/main/features/upgrade/run.js';
+import { unsupportedTokens } from '../../../src/main/engine/acl/legacy.js';
+import { findUpgradePath } from '../../../src/main/operations/upgrade/operations.js';
+import { upgradeTasks } from '../../../src/main/operations/upgrade/run.js';
 import { planApply, planUpgradePath } from '../../../src/shared/plan/index.js';
 import { legacyBlocker } from '../../../src/shared/plan/security/legacy-tokens.js';
 import type { Topology } from '../../../src/shared/topology/types.js';

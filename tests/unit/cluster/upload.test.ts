@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { upload } from '../../../src/main/cluster/apply/steps/upload.js';
+import { upload } from '../../../src/main/engine/apply/steps/upload.js';
 import type { ExecOptions, ExecResult, HostConnection } from '../../../src/main/host/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { temporaryFolder } from '../../temporary.js';

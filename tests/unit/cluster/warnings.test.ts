@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { readHostHealth } from '../../../src/main/cluster/observe/host-health.js';
+import { readHostHealth } from '../../../src/main/engine/observe/host-health.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import type { HostHealth } from '../../../src/shared/live/survey.js';
 import { complete, gapOf } from '../../../src/shared/reading.js';

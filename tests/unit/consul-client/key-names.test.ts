@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { consulApi } from '../../../src/main/consul/client.js';
-import { refuseOddName } from '../../../src/main/features/kv/plan.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../../../src/main/host/types.js';
+import { refuseOddName } from '../../../src/main/operations/kv/plan.js';
 import { isRejectedName } from '../../../src/shared/live/key-paths.js';
 
 const KEYS = ['/root', ' first', 'a/last ', 'a/../up', 'a/..%2Fup'];

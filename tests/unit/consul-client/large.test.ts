@@ -2,9 +2,9 @@
 import { createServer, type ServerResponse } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openCluster } from '../../../src/main/cluster/access/index.js';
-import { Observer } from '../../../src/main/cluster/observe/observer.js';
 import { consulApi } from '../../../src/main/consul/client.js';
+import { openCluster } from '../../../src/main/engine/access/index.js';
+import { Observer } from '../../../src/main/engine/observe/observer.js';
 import { follow } from '../../../src/main/features/watch/blocking.js';
 import { readFrom } from '../../../src/main/features/watch/reader.js';
 import { ChannelAgent, readBody, sendHttp, TooLarge } from '../../../src/main/host/ssh/agent.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { readServices } from '../../../src/main/cluster/sessions/answers.js';
 import { checksAnswer } from '../../../src/main/consul/schemas.js';
 import { newTrialId } from '../../../src/main/consul/trial.js';
+import { readServices } from '../../../src/main/engine/agents/answers.js';
 
 it('leaves the instance of an access check out of the live state', async () => {
   const ids = [newTrialId(), 'raftyard-check-orders'];

@@ -129,7 +129,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
   };
 /**
  * They change something, or answer with a stream of bytes. Sessions, single policies, permissions and Connect roots have no recording:
- * tests/e2e/production-cluster.test.ts, tests/integration/lifecycle.test.ts and address.test.ts read real ones.
+ * tests/e2e/status/production-cluster.test.ts, tests/integration/lifecycle/lifecycle.test.ts and address.test.ts read real ones.
  */
 const OTHERS =
   'aclGrant aclPolicy connectRoots permissions allows ownToken monitor ' +

@@ -7,11 +7,12 @@ import {
 } from '../../../src/shared/capabilities/container-api/desired/guard.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { ContainerApiFacts } from '../../../src/shared/plan/capability-data/container-api.js';
 import { discoveredSettings } from '../../../src/shared/plan/discovered.js';
 import { driftOf } from '../../../src/shared/plan/drift.js';
 import type { FirewallFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { changeCount, planApply, planDestroy, rehearsalTopology } from '../../../src/shared/plan/index.js';
+import { changeCount, planApply, rehearsalTopology } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { appliedFacts, bareFacts, threeServers } from '../plan/fixture.js';

@@ -4,8 +4,9 @@ import { entrypointPaths } from '../../../src/shared/desired/entrypoint.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { exportTopology } from '../../../src/shared/export/index.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { changeCount, planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import { recordedCluster } from '../plan/recorded.js';
 import { at } from './parse.js';
 

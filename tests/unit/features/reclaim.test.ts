@@ -2,10 +2,10 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
-import { chooseSecrets } from '../../../src/main/features/secrets/reclaim/choose.js';
-import type { HostSecrets } from '../../../src/main/features/secrets/reclaim/read.js';
+import { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
+import { chooseSecrets } from '../../../src/main/operations/secrets/reclaim/choose.js';
+import type { HostSecrets } from '../../../src/main/operations/secrets/reclaim/read.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import {

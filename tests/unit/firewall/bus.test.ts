@@ -4,7 +4,7 @@ import { chmodSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { PREFLIGHT_SCRIPT } from '../../../src/main/cluster/preflight/script.js';
+import { PREFLIGHT_SCRIPT } from '../../../src/main/engine/preflight/script.js';
 import { busPairs, busSetting, busStrings } from '../../../src/main/host/firewall/bus-answer.js';
 import { FIREWALL_SCRIPT, parseFirewall } from '../../../src/main/host/firewall/read.js';
 import {

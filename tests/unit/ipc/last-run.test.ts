@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { Journal } from '../../../src/main/cluster/apply/journal.js';
+import { Journal } from '../../../src/main/engine/state/journal.js';
 import { lastRunOf } from '../../../src/main/features/watch/last-run.js';
 import { journalDirectory } from '../../../src/main/store/paths.js';
 import type { RecordedRun } from '../../../src/shared/run/history.js';

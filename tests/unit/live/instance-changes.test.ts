@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readServices } from '../../../src/main/cluster/sessions/answers.js';
+import { readServices } from '../../../src/main/engine/agents/answers.js';
 import {
   type InstanceAction,
   type InstanceFacts,

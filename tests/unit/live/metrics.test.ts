@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { openCluster } from '../../../src/main/cluster/access/index.js';
-import { Observer } from '../../../src/main/cluster/observe/observer.js';
 import { chartMetrics } from '../../../src/main/consul/metrics.js';
+import { openCluster } from '../../../src/main/engine/access/index.js';
+import { Observer } from '../../../src/main/engine/observe/observer.js';
 import { metricsPoller, sampledNodes } from '../../../src/main/features/watch/metrics.js';
 import { columnsOf, type LiveEvent, type Sample, withSamples } from '../../../src/shared/live/index.js';
 import { complete } from '../../../src/shared/reading.js';

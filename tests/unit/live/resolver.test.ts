@@ -5,7 +5,7 @@ import { streamDecode, streamEncode } from 'dns-packet';
 import Docker from 'dockerode';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { resolverProblems } from '../../../src/main/capabilities/dns/health.js';
-import type { NodeLocation } from '../../../src/main/cluster/sessions/servers.js';
+import type { NodeLocation } from '../../../src/main/engine/agents/servers.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { RESOLVER_LABEL } from '../../../src/shared/capabilities/dns/desired/resolver.js';
 import { RaftyardError } from '../../../src/shared/errors.js';

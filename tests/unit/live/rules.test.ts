@@ -1,6 +1,6 @@
 /** Rules that have no test file of their own, and how gaps in the evidence are reported. */
 import { describe, expect, it } from 'vitest';
-import { isSampled } from '../../../src/main/cluster/observe/agents.js';
+import { isSampled } from '../../../src/main/engine/observe/agents.js';
 import { type Evidence, updateServer } from '../../../src/shared/live/evidence.js';
 import {
   type LiveProblemCode,

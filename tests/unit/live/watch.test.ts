@@ -1,13 +1,9 @@
 /** The watch's decisions: what to query next, which server to read, and when to give up. */
 
 import { describe, expect, it } from 'vitest';
-import {
-  containerOf,
-  containerReader,
-  containerState,
-} from '../../../src/main/cluster/observe/containers.js';
-import { HostLink } from '../../../src/main/cluster/observe/link.js';
 import type { Indexed, Wait } from '../../../src/main/consul/client.js';
+import { containerOf, containerReader, containerState } from '../../../src/main/engine/observe/containers.js';
+import { HostLink } from '../../../src/main/engine/observe/link.js';
 import { follow, nextIndex } from '../../../src/main/features/watch/blocking.js';
 import { chooseReader, leaderPollMs } from '../../../src/main/features/watch/datacenter.js';
 import { backoffMs, jitter, Poller } from '../../../src/main/features/watch/poller.js';

@@ -2,17 +2,17 @@
 
 import { createPrivateKey } from 'node:crypto';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { oldRootEnds, whyKept, withNewKey } from '../../../src/main/cluster/apply/steps/connect-ca.js';
-import { makeCa } from '../../../src/main/cluster/secrets/ca.js';
-import { type Change, makeSecretsFor, planChange } from '../../../src/main/cluster/secrets/change.js';
-import { newExposure } from '../../../src/main/cluster/secrets/exposure.js';
-import { changesTo, clusterPrefix, contentsOf } from '../../../src/main/cluster/secrets/history.js';
-import { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
-import { exportRecord, kitState } from '../../../src/main/cluster/secrets/kits.js';
-import { merged, restored } from '../../../src/main/cluster/secrets/merge.js';
-import { beginReplacement } from '../../../src/main/cluster/secrets/replacement.js';
-import { certificatesIn, isTrusted } from '../../../src/main/cluster/secrets/supplied.js';
-import { chooseSecrets } from '../../../src/main/features/secrets/reclaim/choose.js';
+import { oldRootEnds, whyKept, withNewKey } from '../../../src/main/engine/apply/steps/connect-ca.js';
+import { makeCa } from '../../../src/main/engine/secrets/ca.js';
+import { type Change, makeSecretsFor, planChange } from '../../../src/main/engine/secrets/change.js';
+import { newExposure } from '../../../src/main/engine/secrets/exposure.js';
+import { changesTo, clusterPrefix, contentsOf } from '../../../src/main/engine/secrets/history.js';
+import { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
+import { exportRecord, kitState } from '../../../src/main/engine/secrets/kits.js';
+import { merged, restored } from '../../../src/main/engine/secrets/merge.js';
+import { certificatesIn, isTrusted } from '../../../src/main/engine/secrets/supplied.js';
+import { beginReplacement } from '../../../src/main/operations/rotate/replacement.js';
+import { chooseSecrets } from '../../../src/main/operations/secrets/reclaim/choose.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { desiredNodes, templateOf } from '../../../src/shared/desired/index.js';
 import { suppliedCertificate } from '../../../src/shared/desired/kept-security.js';

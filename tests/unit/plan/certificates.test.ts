@@ -7,10 +7,11 @@ import {
   templateOf,
 } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import { failedCheckPath } from '../../../src/shared/plan/cluster/check-markers.js';
 import { driftOf } from '../../../src/shared/plan/drift.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { changeCount, type PlanSecrets, planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { changeCount, type PlanSecrets, planApply } from '../../../src/shared/plan/index.js';
 import { certificateValidity } from '../../../src/shared/plan/security/certificate-dates.js';
 import type { Step } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { DnsFacts } from '../../../src/shared/plan/capability-data/dns.js';
 import { checkHosts } from '../../../src/shared/plan/checks/index.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { changeCount, outlineOf, planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { changeCount, outlineOf, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { renderMessages } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';

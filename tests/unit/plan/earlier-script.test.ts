@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { PREFLIGHT_SCRIPT } from '../../../src/main/cluster/preflight/script.js';
+import { PREFLIGHT_SCRIPT } from '../../../src/main/engine/preflight/script.js';
 import { sections } from '../../../src/main/host/firewall/sections.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import { aclIssues } from '../../../src/shared/plan/applications/acl-issues.js';
 import { interruptionsOf } from '../../../src/shared/plan/applications/interruptions.js';
 import { lockIssues, singleInstanceIssues } from '../../../src/shared/plan/applications/restart-issues.js';
 import { tightenedNodes } from '../../../src/shared/plan/applications/tightening.js';
-import { planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { planApply } from '../../../src/shared/plan/index.js';
 import { complete, unavailable } from '../../../src/shared/reading.js';
 import { causeOf, english, groupSimilar } from '../../../src/shared/text/index.js';
 import { NOT_SECURED, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';

@@ -1,12 +1,12 @@
 /** The plan that replaces all secrets. */
 import { describe, expect, it } from 'vitest';
 import type { App } from '../../../src/main/cli/app.js';
-import type { Change } from '../../../src/main/cluster/index.js';
+import type { Change } from '../../../src/main/engine/index.js';
 import {
   namedTokens,
   type RotateAllOptions,
   rotateAll,
-} from '../../../src/main/features/secrets/cli/rotate-all.js';
+} from '../../../src/main/operations/rotate/cli/rotate-all.js';
 import {
   applicationPolicy,
   applicationToken,

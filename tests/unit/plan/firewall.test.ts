@@ -1,7 +1,8 @@
 /** How plans give rules to a firewalld that was asked over D-Bus. */
 import { describe, expect, it } from 'vitest';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { Facts, FirewallFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { changeCount, planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { opening, ruleTarget } from '../../../src/shared/shell/firewall.js';
 import { BUS_RULES } from '../../../src/shared/shell/firewalld-bus.js';

@@ -2,7 +2,8 @@
 import { expect, it } from 'vitest';
 import { planLines } from '../../../src/main/cli/print/plan.js';
 import { styleIn } from '../../../src/main/cli/print/style.js';
-import { groupsOf, outlineOf, planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
+import { groupsOf, outlineOf, planApply } from '../../../src/shared/plan/index.js';
 import { requestOf } from '../../../src/shared/plan/request/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';

@@ -1,7 +1,8 @@
 /** Nodes that leave a running cluster, move to another host, or change their role. */
 import { describe, expect, it } from 'vitest';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { Facts, HostFacts } from '../../../src/shared/plan/facts.js';
-import { changeCount, type PlanOptions, planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { changeCount, type PlanOptions, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';

@@ -3,8 +3,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { knownClusters } from '../../../src/main/cluster/lineage/known.js';
-import { LocalRecords } from '../../../src/main/cluster/lineage/local-records.js';
+import { knownClusters } from '../../../src/main/engine/lineage/known.js';
+import { LocalRecords } from '../../../src/main/engine/lineage/local-records.js';
 import type { Facts, HostFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { blockingIssues, type PlanOptions, planApply } from '../../../src/shared/plan/index.js';
 import type { Lineage } from '../../../src/shared/plan/lineage/types.js';

@@ -1,8 +1,9 @@
 /** Plans that move an agent's data or a host's working directory. */
 import { describe, expect, it } from 'vitest';
-import { duringMove, mountedWorkdirs } from '../../../src/main/cluster/preflight/previous-workdir.js';
+import { duringMove, mountedWorkdirs } from '../../../src/main/engine/preflight/previous-workdir.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { HostState, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { changeCount, planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { threeServers } from './fixture.js';

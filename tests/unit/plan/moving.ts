@@ -1,5 +1,5 @@
 /** Facts of a deployed cluster, as preflight reports them for a changed document. */
-import { duringMove } from '../../../src/main/cluster/preflight/previous-workdir.js';
+import { duringMove } from '../../../src/main/engine/preflight/previous-workdir.js';
 import { desiredNodes, renderSecrets } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { DnsFacts } from '../../../src/shared/plan/capability-data/dns.js';

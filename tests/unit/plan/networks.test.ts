@@ -1,13 +1,8 @@
 /** Firewalls that allow networks, and the way to and from rules for each host. */
 import { describe, expect, it } from 'vitest';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { Facts, FirewallFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import {
-  blockingIssues,
-  changeCount,
-  driftOf,
-  planApply,
-  planDestroy,
-} from '../../../src/shared/plan/index.js';
+import { blockingIssues, changeCount, driftOf, planApply } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { firewallRules, sourceOfRule } from '../../../src/shared/shell/firewall.js';

@@ -2,14 +2,9 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { ContainerFacts, Facts } from '../../../src/shared/plan/facts.js';
-import {
-  changeCount,
-  isConverged,
-  nothingPlanned,
-  planApply,
-  planDestroy,
-} from '../../../src/shared/plan/index.js';
+import { changeCount, isConverged, nothingPlanned, planApply } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Plan, StepKind } from '../../../src/shared/plan/types.js';
 import { renderMessages } from '../../../src/shared/text/index.js';

@@ -1,7 +1,9 @@
 /** Recovery after a permanent loss of quorum: required confirmations, refusals, and the order of steps. */
 import { describe, expect, it } from 'vitest';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
+import { missingServers, planRecover } from '../../../src/shared/operations/recover/plan.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { missingServers, planApply, planDestroy, planRecover } from '../../../src/shared/plan/index.js';
+import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { newTopology } from '../../../src/shared/topology/index.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseState } from '../../../src/main/cluster/state-file.js';
+import { parseState } from '../../../src/main/engine/state/state-file.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply, rehearsalTopology, unrehearsedSteps } from '../../../src/shared/plan/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';

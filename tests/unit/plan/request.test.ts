@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
-import { planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { planApply } from '../../../src/shared/plan/index.js';
 import { requestOf } from '../../../src/shared/plan/request/index.js';
 import { issuesToShow } from '../../../src/shared/plan/request/notes.js';
 import type { PlannedNode, PlanRequest } from '../../../src/shared/plan/request/types.js';

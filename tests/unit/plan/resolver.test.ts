@@ -5,10 +5,11 @@ import {
   withLocalAgent,
 } from '../../../src/shared/capabilities/dns/desired/resolver.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { DnsFacts, ResolverFacts } from '../../../src/shared/plan/capability-data/dns.js';
 import { discoveredSettings } from '../../../src/shared/plan/discovered.js';
 import type { ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { changeCount, isConverged, planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { changeCount, isConverged, planApply } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { withoutEngineDns } from '../../../src/shared/shell/engine-file.js';

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { RaftyardError } from '../../../src/shared/errors.js';
-import { duringAdoption } from '../../../src/shared/plan/adoption/unfinished.js';
+import type { RestartFacts } from '../../../src/shared/operations/restart/facts.js';
+import { planRestart } from '../../../src/shared/operations/restart/plan.js';
+import { restartLocks } from '../../../src/shared/operations/restart/scope.js';
+import { duringAdoption } from '../../../src/shared/plan/adopted/unfinished.js';
 import type { ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { blockingIssues, isOmission } from '../../../src/shared/plan/index.js';
-import type { RestartFacts } from '../../../src/shared/plan/restart/facts.js';
-import { planRestart } from '../../../src/shared/plan/restart/plan.js';
-import { restartLocks } from '../../../src/shared/plan/restart/scope.js';
-import type { RestartRequest } from '../../../src/shared/plan/restart/types.js';
+import type { RestartRequest } from '../../../src/shared/plan/operation-data/restart.js';
 import { actionsOf, english, msg } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';
 import { bareFacts } from './fixture.js';

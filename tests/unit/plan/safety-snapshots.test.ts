@@ -1,14 +1,9 @@
 /** A plan that deletes a server's data begins with a snapshot, or says first that none can be saved. */
 import { describe, expect, it } from 'vitest';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
+import { planRecover } from '../../../src/shared/operations/recover/plan.js';
 import type { AgentFacts, Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import {
-  blockingIssues,
-  driftOf,
-  outlineOf,
-  planApply,
-  planDestroy,
-  planRecover,
-} from '../../../src/shared/plan/index.js';
+import { blockingIssues, driftOf, outlineOf, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { withSavedSnapshots } from '../../../src/shared/run/snapshots.js';
 import { english, renderMessages } from '../../../src/shared/text/index.js';

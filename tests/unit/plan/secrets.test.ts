@@ -3,8 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import { desiredNodes, renderSecrets, templateOf, withNextKey } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { changeCount, type PlanSecrets, planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { changeCount, type PlanSecrets, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { bareFacts } from './fixture.js';

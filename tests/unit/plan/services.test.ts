@@ -13,8 +13,9 @@ import {
   templateOf,
 } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { changeCount, planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step, StepKind } from '../../../src/shared/plan/types.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Service, ServiceCheck, Topology } from '../../../src/shared/topology/types.js';

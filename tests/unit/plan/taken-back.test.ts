@@ -1,7 +1,8 @@
 /** Plans for a cluster that the document does not describe: an interrupted move that is taken back, a second set of servers, an old document. */
 import { describe, expect, it } from 'vitest';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { outlineOf, planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { outlineOf, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { planImages } from '../../../src/shared/operations/copy-images/plan.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
-import { planImages, planUpgradePath, type UpgradePath } from '../../../src/shared/plan/index.js';
+import { planUpgradePath, type UpgradePath } from '../../../src/shared/plan/index.js';
 import { imageAt } from '../../../src/shared/plan/upgrade.js';
 import { renderMessages } from '../../../src/shared/text/index.js';
 import { bareFacts, threeServers } from './fixture.js';

@@ -13,12 +13,15 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { CREATE_DIRECTORIES } from '../../../src/main/cluster/apply/steps/files.js';
-import { CHANGEABLE } from '../../../src/main/cluster/preflight/changeable.js';
+import { CREATE_DIRECTORIES } from '../../../src/main/engine/apply/steps/files.js';
+import { CHANGEABLE } from '../../../src/main/engine/preflight/changeable.js';
 import { WRITE_FILE } from '../../../src/main/host/ssh/connection.js';
+import { planImages } from '../../../src/shared/operations/copy-images/plan.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
+import { planRecover } from '../../../src/shared/operations/recover/plan.js';
 import { checkHosts } from '../../../src/shared/plan/checks/index.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
-import { planApply, planDestroy, planImages, planRecover } from '../../../src/shared/plan/index.js';
+import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { appliedFacts, bareFacts, threeServers } from '../plan/fixture.js';
 import { afterLoss } from '../plan/outage.js';

@@ -1,8 +1,8 @@
 /** What an engine says of an image, with an engine that is made up. */
 import type Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
-import { dockerFacts, Engine } from '../../../src/main/cluster/preflight/docker.js';
-import type { Registry } from '../../../src/main/cluster/secrets/registry-login.js';
+import { dockerFacts, Engine } from '../../../src/main/engine/preflight/docker.js';
+import type { Registry } from '../../../src/main/engine/secrets/registry-login.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { threeServers } from '../plan/fixture.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readAcrossElection } from '../../../src/main/cluster/preflight/datacenters.js';
+import { readAcrossElection } from '../../../src/main/engine/preflight/datacenters.js';
 import { bareFacts, threeServers } from '../plan/fixture.js';
 
 const topology = threeServers();

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { pack } from 'tar-stream';
 import { describe, expect, it } from 'vitest';
-import { lastSeen, withLastSeen } from '../../../src/main/cluster/preflight/last-seen.js';
+import { lastSeen, withLastSeen } from '../../../src/main/engine/preflight/last-seen.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import type { ContainerFacts } from '../../../src/shared/plan/facts.js';
 

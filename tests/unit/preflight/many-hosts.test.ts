@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { preflight } from '../../../src/main/cluster/preflight/index.js';
-import { topologyOf } from '../../../src/main/cluster/topology-of.js';
+import { preflight } from '../../../src/main/engine/preflight/index.js';
+import { topologyOf } from '../../../src/main/engine/state/topology-of.js';
 import { documentOf } from '../../bench/lib/documents.mjs';
 
 /** Runs preflight on 150 hosts, none of which responds. */

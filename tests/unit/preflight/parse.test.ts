@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { looksLikeConsul } from '../../../src/main/cluster/preflight/docker.js';
-import * as parse from '../../../src/main/cluster/preflight/parse.js';
-import { parseState } from '../../../src/main/cluster/state-file.js';
+import { looksLikeConsul } from '../../../src/main/engine/preflight/docker.js';
+import * as parse from '../../../src/main/engine/preflight/parse.js';
+import { parseState } from '../../../src/main/engine/state/state-file.js';
 import { sections } from '../../../src/main/host/firewall/sections.js';
 
 describe('host output', () => {

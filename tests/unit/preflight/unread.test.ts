@@ -1,6 +1,6 @@
 /** What preflight makes of an agent whose reads fail. */
 import { expect, it } from 'vitest';
-import { readAgent } from '../../../src/main/cluster/preflight/agent.js';
+import { readAgent } from '../../../src/main/engine/preflight/agent.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
 import { answer } from '../consul-client/stand-in.js';
 

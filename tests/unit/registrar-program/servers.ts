@@ -1,4 +1,4 @@
-/** A small engine and agent for the registrar to talk to. tests/integration/registrar-program.test.ts uses the real ones. */
+/** A small engine and agent for the registrar to talk to. tests/integration/applications/registrar-program.test.ts uses the real ones. */
 import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { memberList } from '../../../src/renderer/features/hosts/member-list.js';
 import { checkGroups, issueGroups } from '../../../src/renderer/features/plan/issue-groups.js';
 import { parseHostList } from '../../../src/shared/features/inventory/index.js';
-import { lossIssue } from '../../../src/shared/plan/adoption/losses.js';
+import { lossIssue } from '../../../src/shared/operations/adopt/losses.js';
 import { ADOPT_CONTAINER } from '../../../src/shared/plan/host/issues.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import { requestOf } from '../../../src/shared/plan/request/index.js';

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { summaryLines } from '../../../src/main/cli/print/progress.js';
 import { styleIn } from '../../../src/main/cli/print/style.js';
-import { runSteps } from '../../../src/main/cluster/apply/scheduler.js';
+import { runSteps } from '../../../src/main/engine/apply/scheduler.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { Step } from '../../../src/shared/plan/types.js';

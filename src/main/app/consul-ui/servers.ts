@@ -4,8 +4,8 @@ import type { IncomingMessage } from 'node:http';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
-import { routesOf } from '../../cluster/access/index.js';
 import { apiEndpoint } from '../../consul/client.js';
+import { routesOf } from '../../engine/access/index.js';
 import type { HostConnection, HostConnector, HostLease } from '../../host/types.js';
 import type { Upstream } from './request.js';
 

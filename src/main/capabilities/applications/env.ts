@@ -12,9 +12,9 @@ import { msg } from '../../../shared/text/index.js';
 import type { Application } from '../../../shared/topology/applications.js';
 import { applicationNamed } from '../../../shared/topology/applications.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../cluster/operations/index.js';
-import type { KeptSecrets } from '../../cluster/secrets/change.js';
-import { nodeLocations } from '../../cluster/sessions/servers.js';
+import { nodeLocations } from '../../engine/agents/servers.js';
+import type { ClusterOperations } from '../../engine/runner/index.js';
+import type { KeptSecrets } from '../../engine/secrets/change.js';
 
 export interface ApplicationOptions {
   /** A host with a node; default: those of the application, else that of the first node. */

@@ -6,10 +6,10 @@ import { type LiveProblem, problem } from '../../../shared/live/index.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { ClusterAccess } from '../../cluster/access/index.js';
-import { runUnprompted } from '../../cluster/observe/unprompted.js';
-import { defaultBridge } from '../../cluster/preflight/bridge.js';
-import type { NodeLocation } from '../../cluster/sessions/servers.js';
+import type { ClusterAccess } from '../../engine/access/index.js';
+import type { NodeLocation } from '../../engine/agents/servers.js';
+import { runUnprompted } from '../../engine/observe/unprompted.js';
+import { defaultBridge } from '../../engine/preflight/bridge.js';
 import { sections } from '../../host/firewall/sections.js';
 import type { HostConnection } from '../../host/types.js';
 

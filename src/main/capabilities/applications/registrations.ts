@@ -16,10 +16,10 @@ import type { Registration, Registrations } from '../../../shared/plan/capabilit
 import type { Facts } from '../../../shared/plan/facts.js';
 import { hostOf } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { roleOfToken } from '../../cluster/acl/overlapping.js';
-import { readStoredWithTokens } from '../../cluster/apply/applications/stored.js';
-import { type NodeLocation, nodeLocations } from '../../cluster/sessions/servers.js';
 import type { AclTokenAnswer } from '../../consul/acl.js';
+import { roleOfToken } from '../../engine/acl/overlapping.js';
+import { type NodeLocation, nodeLocations } from '../../engine/agents/servers.js';
+import { readStoredWithTokens } from '../../engine/apply/applications/stored.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import type { KnownTokens } from '../contract.js';

@@ -7,16 +7,16 @@ import {
   applicationToken,
 } from '../../../shared/capabilities/applications/desired/acl.js';
 import { MANAGEMENT_TOKEN, parent } from '../../../shared/desired/index.js';
-import { nameByDescription, readOverlappingTokens } from '../../cluster/acl/overlapping.js';
-import type { Action, StepContext } from '../../cluster/apply/context.js';
-import { retryUntilReady, revocationsOf } from '../../cluster/apply/context.js';
-import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { createDirectories, runAsRoot } from '../../cluster/apply/steps/files.js';
-import { secretsOf } from '../../cluster/apply/steps/secrets.js';
-import { accessorOf } from '../../cluster/secrets/tokens.js';
-import type { NodeLocation } from '../../cluster/sessions/servers.js';
-import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { ConsulApi } from '../../consul/client.js';
+import { nameByDescription, readOverlappingTokens } from '../../engine/acl/overlapping.js';
+import type { NodeLocation } from '../../engine/agents/servers.js';
+import { verifiedAgent } from '../../engine/agents/verified-agent.js';
+import type { Action, StepContext } from '../../engine/apply/context.js';
+import { retryUntilReady, revocationsOf } from '../../engine/apply/context.js';
+import type { StepResult } from '../../engine/apply/scheduler.js';
+import { createDirectories, runAsRoot } from '../../engine/apply/steps/files.js';
+import { secretsOf } from '../../engine/apply/steps/secrets.js';
+import { accessorOf } from '../../engine/secrets/tokens.js';
 
 /** Writes an env file. Only root can read it until it has its group. @throws RaftyardError io, command-failed, secrets-needed */
 export async function writeEnvFile(

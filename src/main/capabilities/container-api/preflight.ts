@@ -14,7 +14,7 @@ import {
   defaultBridge,
   isTrusted,
   withAddress,
-} from '../../cluster/preflight/bridge.js';
+} from '../../engine/preflight/bridge.js';
 import { sections } from '../../host/firewall/sections.js';
 import type { CapabilityFacts, InspectedHost } from '../contract.js';
 

@@ -6,9 +6,9 @@ import type { CheckAction, GuardAction } from '../../../shared/plan/capability-d
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { endpoint } from '../../../shared/values/index.js';
-import { pollInStep, type StepContext } from '../../cluster/apply/context.js';
-import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { runAsRoot } from '../../cluster/apply/steps/files.js';
+import { pollInStep, type StepContext } from '../../engine/apply/context.js';
+import type { StepResult } from '../../engine/apply/scheduler.js';
+import { runAsRoot } from '../../engine/apply/steps/files.js';
 
 const ANSWER_MS = 30_000;
 const PAUSE_MS = 250;

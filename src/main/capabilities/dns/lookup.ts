@@ -3,8 +3,8 @@ import { digCommand, type LookupNote, type LookupResult } from '../../../shared/
 import type { Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
 import { familyOf, isIpAddress } from '../../../shared/values/index.js';
-import type { ClusterAccess } from '../../cluster/access/index.js';
 import { gapFrom } from '../../consul/reading.js';
+import type { ClusterAccess } from '../../engine/access/index.js';
 import { withHost } from '../../host/with-host.js';
 import type { LookupFindings } from '../contract.js';
 import { readResolver } from './health.js';

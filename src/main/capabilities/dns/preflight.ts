@@ -20,8 +20,8 @@ import {
   defaultBridge,
   isTrusted,
   withAddress,
-} from '../../cluster/preflight/bridge.js';
-import type { Engine } from '../../cluster/preflight/docker.js';
+} from '../../engine/preflight/bridge.js';
+import type { Engine } from '../../engine/preflight/docker.js';
 import type { Sections } from '../../host/firewall/sections.js';
 import { sections } from '../../host/firewall/sections.js';
 import { sha256 } from '../../lib/sha256.js';

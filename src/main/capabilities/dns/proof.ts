@@ -3,9 +3,9 @@
 import { LOOKUP_SCRIPT, NO_TOOL } from '../../../shared/capabilities/dns/desired/lookup-script.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
-import type { Action, StepContext } from '../../cluster/apply/context.js';
-import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { runOneOff } from '../../cluster/apply/steps/one-off.js';
+import type { Action, StepContext } from '../../engine/apply/context.js';
+import type { StepResult } from '../../engine/apply/scheduler.js';
+import { runOneOff } from '../../engine/apply/steps/one-off.js';
 import { dockerError } from '../../host/docker/errors.js';
 
 /** Runs the agent's image on Docker's default bridge, and resolves a name there. @throws RaftyardError command-failed, docker-failed */

@@ -5,8 +5,8 @@ import { RESOLVER_LABEL } from '../../../shared/capabilities/dns/desired/resolve
 import { namesBridge } from '../../../shared/capabilities/dns/plan/resolver-need.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import type { DnsFacts, ResolverFacts } from '../../../shared/plan/capability-data/dns.js';
-import { companionFacts, companionImageFacts } from '../../cluster/preflight/companion.js';
-import type { Engine } from '../../cluster/preflight/docker.js';
+import { companionFacts, companionImageFacts } from '../../engine/preflight/companion.js';
+import type { Engine } from '../../engine/preflight/docker.js';
 import { nameOf } from '../../host/docker/name.js';
 import type { InspectedHost } from '../contract.js';
 

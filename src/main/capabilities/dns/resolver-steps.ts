@@ -10,12 +10,12 @@ import {
 } from '../../../shared/capabilities/dns/desired/resolver.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
-import type { Action, GateContext, StepContext } from '../../cluster/apply/context.js';
-import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { ensureStopped } from '../../cluster/apply/steps/containers.js';
-import { companionOptions } from '../../cluster/apply/steps/create-options.js';
-import { runAsRoot } from '../../cluster/apply/steps/files.js';
-import { logOf } from '../../cluster/sessions/last-log-lines.js';
+import { logOf } from '../../engine/agents/last-log-lines.js';
+import type { Action, GateContext, StepContext } from '../../engine/apply/context.js';
+import type { StepResult } from '../../engine/apply/scheduler.js';
+import { ensureStopped } from '../../engine/apply/steps/containers.js';
+import { companionOptions } from '../../engine/apply/steps/create-options.js';
+import { runAsRoot } from '../../engine/apply/steps/files.js';
 import { dockerError, orNull } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 import { pollUntil } from '../../lib/wait.js';

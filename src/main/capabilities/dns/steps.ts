@@ -13,12 +13,12 @@ import {
   withoutEngineDns,
 } from '../../../shared/shell/engine-file.js';
 import { msg, type Text } from '../../../shared/text/index.js';
-import { type Action, pollInStep, type StepContext, stopIfCancelled } from '../../cluster/apply/context.js';
-import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { restartWithAgent } from '../../cluster/apply/steps/engine.js';
-import { createDirectories, runAsRoot } from '../../cluster/apply/steps/files.js';
-import { restartWithoutLeaving } from '../../cluster/apply/steps/halt.js';
 import { askDns } from '../../consul/dns.js';
+import { type Action, pollInStep, type StepContext, stopIfCancelled } from '../../engine/apply/context.js';
+import type { StepResult } from '../../engine/apply/scheduler.js';
+import { restartWithAgent } from '../../engine/apply/steps/engine.js';
+import { createDirectories, runAsRoot } from '../../engine/apply/steps/files.js';
+import { restartWithoutLeaving } from '../../engine/apply/steps/halt.js';
 import { restartEngine, runningContainers } from '../../host/docker/restart.js';
 import type { HostConnection } from '../../host/types.js';
 import { sha256 } from '../../lib/sha256.js';

@@ -17,8 +17,8 @@ import {
 import { type LiveProblem, problem } from '../../../shared/live/index.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { fileIn } from '../../cluster/preflight/file-in.js';
-import type { NodeLocation } from '../../cluster/sessions/servers.js';
+import type { NodeLocation } from '../../engine/agents/servers.js';
+import { fileIn } from '../../engine/preflight/file-in.js';
 import { orNull } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 

@@ -2,7 +2,7 @@
 import { containerNotes } from '../../../shared/capabilities/registrar/live/lookup.js';
 import type { LookupResult } from '../../../shared/live/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
-import type { ClusterAccess } from '../../cluster/access/index.js';
+import type { ClusterAccess } from '../../engine/access/index.js';
 import type { LookupFindings } from '../contract.js';
 import { readHosts } from './containers.js';
 

@@ -5,8 +5,8 @@ import { registrarName } from '../../../shared/capabilities/registrar/desired/pa
 import { sha256Hex } from '../../../shared/digest.js';
 import type { RegistrarFacts } from '../../../shared/plan/capability-data/registrar.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { companionFacts, companionImageFacts } from '../../cluster/preflight/companion.js';
-import type { Engine } from '../../cluster/preflight/docker.js';
+import { companionFacts, companionImageFacts } from '../../engine/preflight/companion.js';
+import type { Engine } from '../../engine/preflight/docker.js';
 import { readRegistrarProgram } from '../../store/registrar-program.js';
 
 async function containerOf(engine: Engine, clusterId: string): Promise<RegistrarFacts> {

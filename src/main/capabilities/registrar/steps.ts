@@ -9,19 +9,19 @@ import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { sha256Hex } from '../../../shared/digest.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { english, msg } from '../../../shared/text/index.js';
+import { type ConsulApi, consulApi } from '../../consul/client.js';
+import type { NodeInstance } from '../../consul/instances.js';
 import {
   type Action,
   agentWith,
   pollInStep,
   retryUntilReady,
   type StepContext,
-} from '../../cluster/apply/context.js';
-import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { assertRunning, ensureStopped, inspectOrNull } from '../../cluster/apply/steps/containers.js';
-import { companionOptions } from '../../cluster/apply/steps/create-options.js';
-import { runAsRoot } from '../../cluster/apply/steps/files.js';
-import { type ConsulApi, consulApi } from '../../consul/client.js';
-import type { NodeInstance } from '../../consul/instances.js';
+} from '../../engine/apply/context.js';
+import type { StepResult } from '../../engine/apply/scheduler.js';
+import { assertRunning, ensureStopped, inspectOrNull } from '../../engine/apply/steps/containers.js';
+import { companionOptions } from '../../engine/apply/steps/create-options.js';
+import { runAsRoot } from '../../engine/apply/steps/files.js';
 import { dockerError, orNull } from '../../host/docker/errors.js';
 import { jsonAs } from '../../lib/json.js';
 import { readRegistrarProgram } from '../../store/registrar-program.js';

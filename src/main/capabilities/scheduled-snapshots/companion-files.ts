@@ -2,10 +2,10 @@
 import { dailyKept } from '../../../shared/desired/index.js';
 import { allNodes, serialiseTopology } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { ClusterSecrets } from '../../cluster/secrets/index.js';
-import { agentsOf } from '../../cluster/sessions/answers.js';
-import { agentApi } from '../../cluster/sessions/servers.js';
-import { putBeside } from '../../cluster/snapshots/host-folder.js';
+import { agentsOf } from '../../engine/agents/answers.js';
+import { agentApi } from '../../engine/agents/servers.js';
+import type { ClusterSecrets } from '../../engine/secrets/index.js';
+import { putBeside } from '../../engine/snapshots/host-folder.js';
 import type { ConnectionOf } from '../../host/with-host.js';
 
 /**

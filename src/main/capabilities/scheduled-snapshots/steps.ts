@@ -1,9 +1,9 @@
 /** The step that starts or removes a host's snapshot timer. */
 
 import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS } from '../../../shared/desired/snapshot-folder.js';
-import type { Action, StepContext } from '../../cluster/apply/context.js';
-import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { runAsRoot } from '../../cluster/apply/steps/files.js';
+import type { Action, StepContext } from '../../engine/apply/context.js';
+import type { StepResult } from '../../engine/apply/scheduler.js';
+import { runAsRoot } from '../../engine/apply/steps/files.js';
 
 /** Removes the timer's snapshots and their companion files; the directory stays if it has other files. */
 const REMOVE_ARCHIVES = `cd -- "$1" 2>/dev/null || exit 0

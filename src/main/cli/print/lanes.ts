@@ -1,6 +1,6 @@
 /** The live lines of a run on a terminal: one for each host. */
 import { clean } from '../../../shared/clean.js';
-import type { ProgressEvent } from '../../cluster/types.js';
+import type { ProgressEvent } from '../../engine/types.js';
 import type { Output } from '../io.js';
 import { type Colour, cut, pad, type Style, width } from './style.js';
 

@@ -12,7 +12,7 @@ import { applicationWarnings, verifiedLine } from '../../../shared/run/applicati
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
 import { tallyText } from '../../../shared/run/tally.js';
 import { changesIn, durationText, msg, nameList, type Text } from '../../../shared/text/index.js';
-import type { ApplySummary, ProgressEvent, StepState } from '../../cluster/types.js';
+import type { ApplySummary, ProgressEvent, StepState } from '../../engine/types.js';
 import type { App } from '../app.js';
 import { type Lane, laneLines, type StepEvent } from './lanes.js';
 import { isDisruptive, phasesOf } from './phases.js';

@@ -8,11 +8,11 @@ import { baseUrl, type Connection, isOnThisComputer } from '../../../shared/topo
 import { readTopology, setField } from '../../../shared/topology/index.js';
 import { addressDocument } from '../../../shared/topology/serialise.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { type AddressDocument, acceptCluster, findCluster, idsOf } from '../../cluster/access/identity.js';
-import { type AccessContext, openCluster } from '../../cluster/access/index.js';
-import type { ClusterOperations } from '../../cluster/index.js';
-import { topologyOf } from '../../cluster/topology-of.js';
 import type { ConsulApi } from '../../consul/client.js';
+import { type AddressDocument, acceptCluster, findCluster, idsOf } from '../../engine/access/identity.js';
+import { type AccessContext, openCluster } from '../../engine/access/index.js';
+import type { ClusterOperations } from '../../engine/index.js';
+import { topologyOf } from '../../engine/state/topology-of.js';
 import { notAllowed } from '../../host/address/connector.js';
 import type { ConnectorPrompts } from '../../host/types.js';
 import { status as readStatus } from '../status/read.js';

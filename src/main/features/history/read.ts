@@ -3,9 +3,9 @@
 import { statePath } from '../../../shared/desired/paths.js';
 import { type History, mergedRuns } from '../../../shared/run/history.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { Journal } from '../../cluster/apply/journal.js';
-import { readRuns } from '../../cluster/state-file.js';
-import type { UseCaseContext } from '../../cluster/types.js';
+import { Journal } from '../../engine/state/journal.js';
+import { readRuns } from '../../engine/state/state-file.js';
+import type { UseCaseContext } from '../../engine/types.js';
 import { withHost } from '../../host/with-host.js';
 
 /** Returns the runs that changed a cluster, from any computer. @throws RaftyardError cancelled */

@@ -5,10 +5,10 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { runReference, withoutDigest } from '../../../shared/values/index.js';
-import { type Registry, registryFor } from '../../cluster/secrets/registry-login.js';
-import { queryAnyHost } from '../../cluster/sessions/any-host.js';
-import { joinReasons } from '../../cluster/sessions/servers.js';
-import type { UseCaseContext } from '../../cluster/types.js';
+import { queryAnyHost } from '../../engine/agents/any-host.js';
+import { joinReasons } from '../../engine/agents/servers.js';
+import { type Registry, registryFor } from '../../engine/secrets/registry-login.js';
+import type { UseCaseContext } from '../../engine/types.js';
 import { manifestDigests } from '../../host/index.js';
 import type { HostConnection } from '../../host/types.js';
 

@@ -3,7 +3,7 @@ import { imageFamily } from '../../../shared/consul/index.js';
 import { statePath } from '../../../shared/desired/paths.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { RPC_PORT, sameAddress } from '../../../shared/values/index.js';
-import { directoryOf } from '../../cluster/adoption/host-record.js';
+import { directoryOf } from '../../engine/state/adoption-record.js';
 import type { HostConnection } from '../../host/types.js';
 import { answers, type Described } from './describe.js';
 

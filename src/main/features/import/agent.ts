@@ -3,13 +3,13 @@ import type { AutopilotValues } from '../../../shared/consul/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { endpoint, isLoopback, RPC_PORT, sameAddress } from '../../../shared/values/index.js';
-import type { RunningAgent } from '../../cluster/discovery/discovery.js';
 import { consulApi, type Member, type Self, type Setup } from '../../consul/client.js';
 import { gapFrom, isDenied } from '../../consul/reading.js';
 import { Absent } from '../../consul/refusals.js';
 import { viaAgent } from '../../host/ssh/unmanaged.js';
 import type { HostConnection } from '../../host/types.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import type { RunningAgent } from '../../probes/agent/discovery.js';
 import { listening } from './listening.js';
 import { type Route, routesTo, unmanagedOf } from './routes.js';
 

@@ -2,9 +2,9 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { idsOf, knownIds, serversAmong } from '../../cluster/access/identity.js';
-import { openCluster } from '../../cluster/access/index.js';
-import type { ClusterOperations } from '../../cluster/index.js';
+import { idsOf, knownIds, serversAmong } from '../../engine/access/identity.js';
+import { openCluster } from '../../engine/access/index.js';
+import type { ClusterOperations } from '../../engine/index.js';
 import { recordCluster, shareServer } from '../../store/cluster-identities.js';
 import { answers, type Described } from './describe.js';
 import type { AddressToken } from './token.js';

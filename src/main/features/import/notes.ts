@@ -2,8 +2,8 @@
 import { groupBy } from '../../../shared/group-by.js';
 import { mergeTexts, msg, type NamedText, patternOf, type Text } from '../../../shared/text/index.js';
 import { RPC_PORT } from '../../../shared/values/index.js';
-import type { AgentContainer } from '../../cluster/discovery/containers.js';
-import type { RunningAgent } from '../../cluster/discovery/discovery.js';
+import type { AgentContainer } from '../../probes/agent/containers.js';
+import type { RunningAgent } from '../../probes/agent/discovery.js';
 import type { AgentAnswers } from './agent.js';
 import { clusterSettings } from './cluster-settings.js';
 import { answers, type Described } from './describe.js';

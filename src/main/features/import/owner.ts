@@ -1,9 +1,9 @@
 /** Decides whether a discovered agent may receive tokens: any user of a host can run a program as `consul agent`. */
 import { msg, type Text } from '../../../shared/text/index.js';
-import type { RunningAgent } from '../../cluster/discovery/discovery.js';
-import type { AgentProcess } from '../../cluster/discovery/processes.js';
 import { isUserCgroup } from '../../host/cgroups.js';
 import type { HostConnection } from '../../host/types.js';
+import type { RunningAgent } from '../../probes/agent/discovery.js';
+import type { AgentProcess } from '../../probes/agent/processes.js';
 
 /** Returns an agent's process, unless root, the login user or the account `consul` runs it, or root started it with systemd or Docker. */
 export function otherUsersProcess(

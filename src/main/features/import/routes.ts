@@ -4,9 +4,9 @@ import { API_PORT } from '../../../shared/consul/index.js';
 import { text, writtenAt } from '../../../shared/topology/lenient.js';
 import type { UnmanagedAgent } from '../../../shared/topology/unmanaged.js';
 import { isIpAddress, isLoopback, isPort, isUnspecified } from '../../../shared/values/index.js';
-import type { AgentContainer } from '../../cluster/discovery/containers.js';
-import type { RunningAgent } from '../../cluster/discovery/discovery.js';
 import type { Listening } from '../../host/sockets.js';
+import type { AgentContainer } from '../../probes/agent/containers.js';
+import type { RunningAgent } from '../../probes/agent/discovery.js';
 
 export interface Route extends Listening, Pick<UnmanagedAgent, 'inside' | 'https' | 'certFile' | 'keyFile'> {}
 

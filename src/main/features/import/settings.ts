@@ -7,7 +7,7 @@ import {
 } from '../../../shared/topology/agent-config/import.js';
 import { parseImage } from '../../../shared/values/index.js';
 import { DEFAULT_IMAGE } from '../../../shared/versions/index.js';
-import type { RunningAgent } from '../../cluster/discovery/discovery.js';
+import type { RunningAgent } from '../../probes/agent/discovery.js';
 import { type ImportedServices, importServices } from './services.js';
 
 /** Sources in Raftyard's own containers whose settings are derived from other document keys. */

@@ -1,8 +1,8 @@
 /** Chooses the ACL token of an import. The one that was typed for the cluster's address goes only to that cluster's members. */
 import { msg, type Text } from '../../../shared/text/index.js';
-import { withToken } from '../../cluster/adoption/route.js';
-import type { RunningAgent } from '../../cluster/discovery/discovery.js';
 import type { HostConnection } from '../../host/types.js';
+import { withToken } from '../../operations/adopt/route.js';
+import type { RunningAgent } from '../../probes/agent/discovery.js';
 import { answers, type Found } from './describe.js';
 import { settingOf } from './routes.js';
 

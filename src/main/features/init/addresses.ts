@@ -3,8 +3,8 @@ import PQueue from 'p-queue';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
 import type { InterfaceAddress } from '../../../shared/features/inventory/advertise.js';
 import type { Host } from '../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../cluster/index.js';
-import { parseAddresses } from '../../cluster/preflight/parse.js';
+import type { ClusterOperations } from '../../engine/index.js';
+import { parseAddresses } from '../../engine/preflight/parse.js';
 import { sections } from '../../host/firewall/sections.js';
 import { type HostConnection, withHost } from '../../host/index.js';
 

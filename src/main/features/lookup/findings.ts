@@ -2,8 +2,8 @@
 import { offersOf } from '../../../shared/availability.js';
 import { hooks } from '../../../shared/capabilities/contract/index.js';
 import type { LookupResult } from '../../../shared/live/index.js';
-import type { ClusterAccess } from '../../cluster/access/index.js';
-import { MAIN_PARTS } from '../../cluster/capabilities.js';
+import type { ClusterAccess } from '../../engine/access/index.js';
+import { MAIN_PARTS } from '../../engine/capabilities.js';
 import { stopIfAborted } from '../../lib/wait.js';
 
 /**

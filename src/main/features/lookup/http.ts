@@ -13,10 +13,6 @@ import {
 import { gapOf, type Reading, unavailable, visibleIn } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
 import { isLoopback } from '../../../shared/values/index.js';
-import { readListed } from '../../cluster/access/filtering.js';
-import type { Agent, ClusterAccess } from '../../cluster/access/index.js';
-import { otherDatacenter } from '../../cluster/access/ssh.js';
-import { toCheck } from '../../cluster/sessions/answers.js';
 import type { ConsulApi } from '../../consul/client.js';
 import {
   type HealthEntry,
@@ -26,6 +22,10 @@ import {
   serviceHealthPath,
 } from '../../consul/lookup.js';
 import { attempt, gapFrom } from '../../consul/reading.js';
+import { readListed } from '../../engine/access/filtering.js';
+import type { Agent, ClusterAccess } from '../../engine/access/index.js';
+import { otherDatacenter } from '../../engine/access/ssh.js';
+import { toCheck } from '../../engine/agents/answers.js';
 
 const registered = ({ service: _service, checks, ...instance }: HealthEntry): RegisteredInstance => {
   const all = checks.map(toCheck);

@@ -2,9 +2,9 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import type { LogLine } from '../../../shared/ipc/types.js';
 import { DENIED } from '../../../shared/live/access.js';
-import { selfIfAllowed, unavailableError } from '../../cluster/access/connected-agent.js';
 import { consulApi } from '../../consul/client.js';
 import { isDenied } from '../../consul/reading.js';
+import { selfIfAllowed, unavailableError } from '../../engine/access/connected-agent.js';
 import { chunksOf } from '../../host/docker/stream.js';
 import { answerLost } from '../../host/ssh/agent.js';
 import type { HostConnection } from '../../host/types.js';

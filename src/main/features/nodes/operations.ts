@@ -2,9 +2,9 @@
 
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { type ClusterOperations, withReadToken } from '../../cluster/index.js';
-import { OperationRecord } from '../../cluster/operations/recorded.js';
-import { requireManaged } from '../../cluster/restart/own-container.js';
+import { requireManaged } from '../../engine/agents/own-container.js';
+import { type ClusterOperations, withReadToken } from '../../engine/index.js';
+import { OperationRecord } from '../../engine/runner/recorded.js';
 import {
   type ContainerOperation,
   containerOperation,

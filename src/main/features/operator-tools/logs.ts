@@ -6,8 +6,8 @@ import type { LogLine } from '../../../shared/ipc/types.js';
 import { msg } from '../../../shared/text/index.js';
 import { locateNode } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { openCluster } from '../../cluster/access/index.js';
-import type { ClusterOperations } from '../../cluster/operations/index.js';
+import { openCluster } from '../../engine/access/index.js';
+import type { ClusterOperations } from '../../engine/runner/index.js';
 import { agentLogs } from '../nodes/logs.js';
 
 export interface NodeLogLine extends LogLine {

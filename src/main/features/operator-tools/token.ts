@@ -12,15 +12,15 @@ import {
 } from '../../../shared/features/operator-tools/token.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { selfIfAllowed } from '../../cluster/access/connected-agent.js';
-import { openCluster } from '../../cluster/access/index.js';
-import { queryWithManagementToken, requireManagementToken } from '../../cluster/access/management.js';
-import type { ClusterOperations } from '../../cluster/operations/index.js';
-import { OperationRecord } from '../../cluster/operations/recorded.js';
-import type { ClusterSecrets } from '../../cluster/secrets/index.js';
-import type { UseCaseContext } from '../../cluster/types.js';
 import type { ConsulApi } from '../../consul/client.js';
 import { isDenied } from '../../consul/reading.js';
+import { selfIfAllowed } from '../../engine/access/connected-agent.js';
+import { openCluster } from '../../engine/access/index.js';
+import { queryWithManagementToken, requireManagementToken } from '../../engine/access/management.js';
+import type { ClusterOperations } from '../../engine/runner/index.js';
+import { OperationRecord } from '../../engine/runner/recorded.js';
+import type { ClusterSecrets } from '../../engine/secrets/index.js';
+import type { UseCaseContext } from '../../engine/types.js';
 
 /** Consul's built-in policy that allows everything. */
 export const GLOBAL_MANAGEMENT = 'global-management';

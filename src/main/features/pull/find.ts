@@ -6,8 +6,8 @@ import { RaftyardError } from '../../../shared/errors.js';
 import type { Revision } from '../../../shared/plan/lineage/types.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import { workingDirectory } from '../../../shared/topology/fields.js';
-import { readRevision } from '../../cluster/lineage/revision-file.js';
-import { parseStateFile } from '../../cluster/state-file.js';
+import { readRevision } from '../../engine/lineage/revision-file.js';
+import { parseStateFile } from '../../engine/state/state-file.js';
 import type { HostConnection } from '../../host/types.js';
 
 const DEFAULT_WORKDIR = '/opt/consul';

@@ -13,11 +13,11 @@ import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import { NOT_SECURED, newTopology } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { upgradeProblem } from '../../../shared/versions/index.js';
-import { datacenterOf } from '../../cluster/index.js';
+import { datacenterOf } from '../../engine/index.js';
+import * as snapshots from '../../operations/snapshot/operations.js';
 import { readSnapshot, recordDrill, recordOf } from '../../store/snapshots/index.js';
 import { TWINS } from '../../twin/leftovers.js';
 import { type Twin, type TwinRequest, type TwinServices, withTwin } from '../../twin/twin.js';
-import * as snapshots from '../snapshots/operations.js';
 
 export interface DrillRequest extends Pick<TwinRequest, 'consul' | 'consulImages' | 'signal' | 'onProgress'> {
   readonly cluster: Topology;

@@ -26,11 +26,11 @@ import {
   Journal,
   type PlannedChange,
   type ProgressEvent,
-} from '../../cluster/index.js';
+} from '../../engine/index.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import * as snapshots from '../../operations/snapshot/operations.js';
 import { TWINS } from '../../twin/leftovers.js';
 import { type Twin, type TwinRequest, type TwinServices, withTwin } from '../../twin/twin.js';
-import * as snapshots from '../snapshots/operations.js';
 import { leftOut } from './drill.js';
 import { underTraffic } from './traffic.js';
 

@@ -2,7 +2,7 @@
 
 import type { AutopilotValues } from '../../../shared/consul/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { AskOptions, ClusterOperations, ClusterStatus } from '../../cluster/index.js';
+import type { AskOptions, ClusterOperations, ClusterStatus } from '../../engine/index.js';
 import { status } from './read.js';
 
 /** Returns the cluster's status as reported by Consul. @throws RaftyardError cancelled, secrets-needed */

@@ -3,10 +3,10 @@ import type { DatacenterReading } from '../../../shared/ipc/types.js';
 import { servicesOf } from '../../../shared/live/datacenter.js';
 import { gapOf, visibleIn } from '../../../shared/reading.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { readListed } from '../../cluster/access/filtering.js';
-import { openCluster } from '../../cluster/access/index.js';
-import { otherDatacenter, pathTo } from '../../cluster/access/ssh.js';
-import { readServices, toCheck } from '../../cluster/sessions/answers.js';
+import { readListed } from '../../engine/access/filtering.js';
+import { openCluster } from '../../engine/access/index.js';
+import { otherDatacenter, pathTo } from '../../engine/access/ssh.js';
+import { readServices, toCheck } from '../../engine/agents/answers.js';
 import type { HostContext } from '../../host/with-host.js';
 
 /**

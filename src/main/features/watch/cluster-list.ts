@@ -124,7 +124,7 @@ export class ClusterList {
       const text = await readTopologyFile(entry.path);
       if (text === entry.text) return;
       // Loaded while the page starts, not before the window opens.
-      const topology = (await import('../../cluster/topology-of.js')).topologyOf(text);
+      const topology = (await import('../../engine/state/topology-of.js')).topologyOf(text);
       this.#stop(entry);
       Object.assign(entry, { text, topology, error: null });
     } catch (error) {

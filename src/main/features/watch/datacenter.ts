@@ -4,8 +4,8 @@ import { answers, failureOf, lastKnown, PENDING, type ServerView } from '../../.
 import { leaderIn } from '../../../shared/live/merge.js';
 import { visibleIn } from '../../../shared/reading.js';
 import { addressOf, canonicalAddress } from '../../../shared/values/index.js';
-import { readAutopilot, readPermissions, selectReader } from '../../cluster/observe/datacenter.js';
-import type { Observer, Source } from '../../cluster/observe/observer.js';
+import { readAutopilot, readPermissions, selectReader } from '../../engine/observe/datacenter.js';
+import type { Observer, Source } from '../../engine/observe/observer.js';
 import { Poller } from './poller.js';
 import { readFrom } from './reader.js';
 import { BACKOFF, paceOf, ServerWatch } from './server.js';

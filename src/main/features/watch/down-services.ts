@@ -4,8 +4,8 @@ import { servicesOf } from '../../../shared/live/datacenter.js';
 import type { DatacenterEvidence } from '../../../shared/live/evidence.js';
 import { type DownService, downServices, type LiveState } from '../../../shared/live/index.js';
 import { checksOf } from '../../../shared/live/sight.js';
-import type { ClusterAccess } from '../../cluster/access/index.js';
-import { readServices } from '../../cluster/sessions/answers.js';
+import type { ClusterAccess } from '../../engine/access/index.js';
+import { readServices } from '../../engine/agents/answers.js';
 
 /** A notification has room for only a few. */
 const MAX_READS = 20;

@@ -7,10 +7,10 @@ import {
   readFederation,
   readInstances,
   responding,
-} from '../../cluster/observe/datacenter.js';
-import { FORWARDED_AT_ONCE } from '../../cluster/observe/index.js';
-import type { Observer, Source } from '../../cluster/observe/observer.js';
-import { newRound } from '../../cluster/observe/round.js';
+} from '../../engine/observe/datacenter.js';
+import { FORWARDED_AT_ONCE } from '../../engine/observe/index.js';
+import type { Observer, Source } from '../../engine/observe/observer.js';
+import { newRound } from '../../engine/observe/round.js';
 import { Poller } from './poller.js';
 
 const POLL_MS = { links: 5000, forwarded: 10_000, alone: 30_000 };

@@ -2,7 +2,7 @@
 import type { KnownCluster } from '../../../shared/live/index.js';
 import type { Operation } from '../../../shared/plan/operation.js';
 import { operationOf } from '../../../shared/run/history.js';
-import { Journal } from '../../cluster/apply/journal.js';
+import { Journal } from '../../engine/state/journal.js';
 import { journalDirectory } from '../../store/paths.js';
 
 /** Operations that create or remove agents. */

@@ -4,10 +4,10 @@ import { PENDING } from '../../../shared/live/evidence.js';
 import { type NodeMetrics, SAMPLE_MS, SAMPLED_CLIENTS } from '../../../shared/live/index.js';
 import { visibleIn } from '../../../shared/reading.js';
 import type { Node, Topology } from '../../../shared/topology/types.js';
-import { containersOn } from '../../cluster/observe/containers.js';
-import type { Observer, Source } from '../../cluster/observe/observer.js';
 import type { ConsulApi } from '../../consul/client.js';
 import { chartMetrics } from '../../consul/metrics.js';
+import { containersOn } from '../../engine/observe/containers.js';
+import type { Observer, Source } from '../../engine/observe/observer.js';
 import { Poller } from './poller.js';
 
 const TIMEOUT_MS = 4000;

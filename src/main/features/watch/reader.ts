@@ -2,12 +2,12 @@
 
 import { RaftyardError } from '../../../shared/errors.js';
 import { mapReading, type Reading, unavailable, visibleIn } from '../../../shared/reading.js';
-import { readInstances } from '../../cluster/observe/datacenter.js';
-import { listOf, type Observer, type Source } from '../../cluster/observe/observer.js';
-import { UNSUPPORTED } from '../../cluster/observe/servers.js';
-import { toCheck } from '../../cluster/sessions/answers.js';
 import type { ConsulApi, Indexed, Wait } from '../../consul/client.js';
 import { gapFrom } from '../../consul/reading.js';
+import { toCheck } from '../../engine/agents/answers.js';
+import { readInstances } from '../../engine/observe/datacenter.js';
+import { listOf, type Observer, type Source } from '../../engine/observe/observer.js';
+import { UNSUPPORTED } from '../../engine/observe/servers.js';
 import { letOthersRun } from '../../lib/wait.js';
 import { follow } from './blocking.js';
 

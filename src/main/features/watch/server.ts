@@ -1,8 +1,8 @@
 /** Polls one server for data that cannot block: its leader often, members and Raft configuration only if selected. */
 import { answers, lastKnown, PENDING } from '../../../shared/live/evidence.js';
 import type { Reading } from '../../../shared/reading.js';
-import type { Observer, Source } from '../../cluster/observe/observer.js';
-import { askLeader, noteLeader, noteSelf, readMembership } from '../../cluster/observe/servers.js';
+import type { Observer, Source } from '../../engine/observe/observer.js';
+import { askLeader, noteLeader, noteSelf, readMembership } from '../../engine/observe/servers.js';
 import { backoffMs, Poller } from './poller.js';
 
 /** Only failures faster than this are retried immediately, because they may be transient. */

@@ -5,9 +5,9 @@ import { problemSteps } from '../../../shared/live/rules/index.js';
 import { datacentersOf } from '../../../shared/live/state.js';
 import type { LiveState } from '../../../shared/live/types.js';
 import type { Steps } from '../../../shared/steps.js';
-import { readSurvey } from '../../cluster/observe/index.js';
-import type { Observer } from '../../cluster/observe/observer.js';
-import { newRound } from '../../cluster/observe/round.js';
+import { readSurvey } from '../../engine/observe/index.js';
+import type { Observer } from '../../engine/observe/observer.js';
+import { newRound } from '../../engine/observe/round.js';
 import { inSteps } from '../../lib/wait.js';
 import { Poller } from './poller.js';
 

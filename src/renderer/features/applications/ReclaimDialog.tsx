@@ -1,7 +1,7 @@
 /** Takes the cluster's secrets from its hosts, after a review. */
 import { Button, Checkbox, Loader } from '@mantine/core';
 import { useEffect, useState } from 'react';
-import { type ReclaimReview, reviewLines } from '../../../shared/features/secrets/reclaim.js';
+import { type ReclaimReview, reviewLines } from '../../../shared/operations/secrets/reclaim.js';
 import { actionsOf, english, msg, secretsIn } from '../../../shared/text/index.js';
 import { HINT_BUTTONS } from '../../commands/hint-actions.js';
 import { useSay } from '../../i18n/index.js';

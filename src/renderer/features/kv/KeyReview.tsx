@@ -2,8 +2,8 @@
 import { Button } from '@mantine/core';
 import { type ReactNode, useMemo, useState } from 'react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
-import { brokenValue } from '../../../shared/features/kv/formats.js';
 import { textOfValue } from '../../../shared/live/index.js';
+import { brokenValue } from '../../../shared/operations/kv/formats.js';
 import { english, msg, nameList } from '../../../shared/text/index.js';
 import { notify } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';

@@ -9,7 +9,7 @@ import { search, searchKeymap } from '@codemirror/search';
 import { Annotation, Compartment, EditorState, Transaction } from '@codemirror/state';
 import { drawSelection, EditorView, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view';
 import { useEffect, useEffectEvent, useLayoutEffect, useRef } from 'react';
-import type { ValueFormat, ValueProblem } from '../../../shared/features/kv/formats.js';
+import type { ValueFormat, ValueProblem } from '../../../shared/operations/kv/formats.js';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { changeBetween, markAt, toEditor } from '../../ui/editor/editor-text.js';

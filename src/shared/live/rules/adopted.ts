@@ -1,5 +1,5 @@
 /** Rules on an unfinished adoption, and on files that other programs still write after one. */
-import { FINISH_ADOPTION, unfinishedAdoption } from '../../plan/adoption/unfinished.js';
+import { FINISH_ADOPTION, unfinishedAdoption } from '../../plan/adopted/unfinished.js';
 import { visibleIn } from '../../reading.js';
 import { msg } from '../../text/index.js';
 import { problem } from '../problems.js';

@@ -1,7 +1,7 @@
 /** Rules on hosts: their logins, containers, disks, clocks and ports. */
 import { API_PORT } from '../../consul/ports.js';
 import { groupBy } from '../../group-by.js';
-import { adoptionAdvice } from '../../plan/adoption/unfinished.js';
+import { adoptionAdvice } from '../../plan/adopted/unfinished.js';
 import { clockOf, diskOf } from '../../plan/checks/vitals.js';
 import { visibleIn } from '../../reading.js';
 import { type Message, msg, sizeText, suggest } from '../../text/index.js';

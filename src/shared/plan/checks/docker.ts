@@ -3,7 +3,7 @@ import { imageFamily } from '../../consul/index.js';
 import { desiredImage } from '../../desired/index.js';
 import { msg, suggest } from '../../text/index.js';
 import { registryOf } from '../../values/index.js';
-import { dockerHint } from '../docker-install/offer.js';
+import { dockerHint } from '../host/docker-offer.js';
 import { hasImage } from '../host/image.js';
 import { snapProblem } from '../host/snap.js';
 import { addProblem, type Subject } from './types.js';

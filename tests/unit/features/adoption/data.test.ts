@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { COPY_DATA } from '../../../../src/main/cluster/adoption/data.js';
+import { COPY_DATA } from '../../../../src/main/operations/adopt/handover/data.js';
 import { temporaryFolder } from '../../../temporary.js';
 
 describe.runIf(process.platform === 'linux')('copying an agent’s data', () => {

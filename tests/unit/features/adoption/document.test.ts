@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { topologyOf } from '../../../../src/main/cluster/topology-of.js';
 import { apiEndpoint } from '../../../../src/main/consul/client.js';
-import { publishedListeners } from '../../../../src/main/features/adoption/runtime.js';
+import { topologyOf } from '../../../../src/main/engine/state/topology-of.js';
+import { publishedListeners } from '../../../../src/main/operations/adopt/runtime.js';
 import { desiredNodes } from '../../../../src/shared/desired/index.js';
-import { importedDocument } from '../../../../src/shared/plan/adoption/document.js';
-import type { OldAgent } from '../../../../src/shared/plan/adoption/types.js';
+import { importedDocument } from '../../../../src/shared/operations/adopt/document.js';
+import type { OldAgent } from '../../../../src/shared/plan/adopted/types.js';
 import { edit } from '../../../../src/shared/topology/document.js';
 import { hostOf, readTopology, setField } from '../../../../src/shared/topology/index.js';
 import { IMPORTED, managed, recordsOf } from './fixture.js';

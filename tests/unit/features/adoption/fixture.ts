@@ -1,6 +1,6 @@
-import { topologyOf } from '../../../../src/main/cluster/topology-of.js';
-import { managedDocument } from '../../../../src/shared/plan/adoption/document.js';
-import type { AdoptionRecord, OldAgent } from '../../../../src/shared/plan/adoption/types.js';
+import { topologyOf } from '../../../../src/main/engine/state/topology-of.js';
+import { managedDocument } from '../../../../src/shared/operations/adopt/document.js';
+import type { AdoptionRecord, OldAgent } from '../../../../src/shared/plan/adopted/types.js';
 import { serialiseTopology, setField } from '../../../../src/shared/topology/index.js';
 import { threeServers } from '../../plan/fixture.js';
 

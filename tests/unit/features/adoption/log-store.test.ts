@@ -1,10 +1,10 @@
 /** A server keeps the store of its Raft log: by its files during an adoption, and by its container afterwards. */
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { logStoreOf, refuseSplitData } from '../../../../src/main/cluster/adoption/log-store.js';
-import { lossEvidence } from '../../../../src/main/cluster/apply/raft-log.js';
-import { topologyOf } from '../../../../src/main/cluster/topology-of.js';
+import { lossEvidence } from '../../../../src/main/engine/apply/raft-log.js';
+import { topologyOf } from '../../../../src/main/engine/state/topology-of.js';
 import type { HostConnection } from '../../../../src/main/host/types.js';
+import { logStoreOf, refuseSplitData } from '../../../../src/main/operations/adopt/handover/log-store.js';
 import { desiredNodes } from '../../../../src/shared/desired/index.js';
 import { WAL_OPTION } from '../../../../src/shared/desired/log-store.js';
 import type { DesiredNode } from '../../../../src/shared/desired/types.js';

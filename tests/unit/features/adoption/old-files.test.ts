@@ -4,7 +4,7 @@ import {
   entriesInDocument,
   entriesInFile,
   ignoredChanges,
-} from '../../../../src/shared/plan/adoption/old-files.js';
+} from '../../../../src/shared/plan/adopted/old-files.js';
 import { renderMessages } from '../../../../src/shared/text/index.js';
 import { allNodes, type Node } from '../../../../src/shared/topology/index.js';
 import { topologyOf } from '../agent-config/support.js';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { topologyOf } from '../../../../src/main/cluster/topology-of.js';
+import { topologyOf } from '../../../../src/main/engine/state/topology-of.js';
+import { planAdoption } from '../../../../src/shared/operations/adopt/plan.js';
+import { planUndo } from '../../../../src/shared/operations/adopt/undo.js';
 import type { TokenFacts } from '../../../../src/shared/plan/acl-facts.js';
-import { planAdoption } from '../../../../src/shared/plan/adoption/plan.js';
-import type { AdoptionStage } from '../../../../src/shared/plan/adoption/types.js';
-import { planUndo } from '../../../../src/shared/plan/adoption/undo.js';
+import type { AdoptionStage } from '../../../../src/shared/plan/adopted/types.js';
 import type { AgentFacts, Facts, ReachableFacts } from '../../../../src/shared/plan/facts.js';
 import { blockingIssues, changeCount, planApply } from '../../../../src/shared/plan/index.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';

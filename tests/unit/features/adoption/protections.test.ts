@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { protectionsIn, weakened } from '../../../../src/shared/plan/adoption/protections.js';
+import { protectionsIn, weakened } from '../../../../src/shared/operations/adopt/protections.js';
 import type { ConsulConfig } from '../../../../src/shared/topology/agent-config/values.js';
 
 const NOW = {

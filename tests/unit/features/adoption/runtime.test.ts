@@ -3,13 +3,13 @@ import { describe, expect, it } from 'vitest';
 import {
   createOptions,
   withoutRefusedLimit,
-} from '../../../../src/main/cluster/apply/steps/create-options.js';
+} from '../../../../src/main/engine/apply/steps/create-options.js';
+import { engineLimits, openFilesFor } from '../../../../src/main/host/docker/open-files.js';
 import {
   carryOpenFiles,
   carryVariables,
-} from '../../../../src/main/features/adoption/surroundings/process.js';
-import { trustOfContainer } from '../../../../src/main/features/adoption/surroundings/trust.js';
-import { engineLimits, openFilesFor } from '../../../../src/main/host/docker/open-files.js';
+} from '../../../../src/main/operations/adopt/surroundings/process.js';
+import { trustOfContainer } from '../../../../src/main/operations/adopt/surroundings/trust.js';
 import { desiredNodes } from '../../../../src/shared/desired/index.js';
 import { changeCount, planApply } from '../../../../src/shared/plan/index.js';
 import { renderMessages } from '../../../../src/shared/text/index.js';

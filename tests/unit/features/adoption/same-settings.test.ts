@@ -1,12 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { unannounced } from '../../../../src/main/cluster/adoption/differences.js';
-import { effectiveSettings, leavesOf } from '../../../../src/main/cluster/adoption/effective-settings.js';
-import { setsField } from '../../../../src/main/cluster/adoption/setting-fields.js';
-import { topologyOf } from '../../../../src/main/cluster/topology-of.js';
 import { debugConfigAnswer } from '../../../../src/main/consul/self.js';
-import { announceManaged } from '../../../../src/main/features/adoption/managed-settings.js';
+import { topologyOf } from '../../../../src/main/engine/state/topology-of.js';
+import { unannounced } from '../../../../src/main/operations/adopt/handover/differences.js';
+import {
+  effectiveSettings,
+  leavesOf,
+} from '../../../../src/main/operations/adopt/handover/effective-settings.js';
+import { setsField } from '../../../../src/main/operations/adopt/handover/setting-fields.js';
+import { announceManaged } from '../../../../src/main/operations/adopt/managed-settings.js';
 import { type DesiredNode, desiredNodes } from '../../../../src/shared/desired/index.js';
-import type { OldAgent } from '../../../../src/shared/plan/adoption/types.js';
+import type { OldAgent } from '../../../../src/shared/plan/adopted/types.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { jsonOf, VERSIONS } from '../../consul-client/stand-in.js';
 import { managed, recordsOf } from './fixture.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { unitCommand } from '../../../../src/main/cluster/discovery/unit-command.js';
 import type { HostConnection } from '../../../../src/main/host/types.js';
+import { unitCommand } from '../../../../src/main/probes/agent/unit-command.js';
 
 /** @param later the outputs of the scripts after the first */
 function commandOf(service: string, ...later: string[]) {

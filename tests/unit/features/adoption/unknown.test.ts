@@ -1,9 +1,9 @@
 /** What an adoption concludes from a read that fails. */
 import { expect, it } from 'vitest';
-import { isOutOfQuorum } from '../../../../src/main/cluster/adoption/handover.js';
-import type { RunningAgent } from '../../../../src/main/cluster/discovery/discovery.js';
-import { isOldAgent, isStillThere, originOf } from '../../../../src/main/features/adoption/origin.js';
 import type { HostConnection } from '../../../../src/main/host/types.js';
+import { isOutOfQuorum } from '../../../../src/main/operations/adopt/handover/handover.js';
+import { isOldAgent, isStillThere, originOf } from '../../../../src/main/operations/adopt/origin.js';
+import type { RunningAgent } from '../../../../src/main/probes/agent/discovery.js';
 import { RaftyardError } from '../../../../src/shared/errors.js';
 import { msg } from '../../../../src/shared/text/index.js';
 

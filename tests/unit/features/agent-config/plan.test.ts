@@ -1,15 +1,16 @@
 /** Plans of `config` and `logLimit`: validation first, then a reload or a rolling restart. */
 import { describe, expect, it } from 'vitest';
-import { createOptions } from '../../../../src/main/cluster/apply/steps/create-options.js';
 import { refusalOf } from '../../../../src/main/consul/refusals.js';
+import { createOptions } from '../../../../src/main/engine/apply/steps/create-options.js';
 import { logStateOf } from '../../../../src/shared/desired/agent-config/log.js';
 import { reloadDuePath, settingsPath } from '../../../../src/shared/desired/agent-config/settings.js';
 import { desiredNodes } from '../../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../../src/shared/digest.js';
 import { consulDocument } from '../../../../src/shared/export/config/document.js';
 import { exportInput } from '../../../../src/shared/export/input.js';
+import { planDestroy } from '../../../../src/shared/operations/destroy/plan.js';
 import type { ContainerFacts, Facts, FileFacts, ReachableFacts } from '../../../../src/shared/plan/facts.js';
-import { changeCount, planApply, planDestroy } from '../../../../src/shared/plan/index.js';
+import { changeCount, planApply } from '../../../../src/shared/plan/index.js';
 import { rehearsalTopology } from '../../../../src/shared/plan/rehearsal-topology.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';
 import { english, renderMessages } from '../../../../src/shared/text/index.js';

@@ -1,8 +1,8 @@
 /** The expected values are those that Consul 1.8.7 and 1.16.3 report. */
 import { expect, it } from 'vitest';
-import { configurationOf } from '../../../../src/main/cluster/discovery/agent-config.js';
-import { translatedKeys } from '../../../../src/main/features/adoption/security/older-keys.js';
-import { Configuration } from '../../../../src/main/features/adoption/security/source.js';
+import { translatedKeys } from '../../../../src/main/operations/adopt/security/older-keys.js';
+import { Configuration } from '../../../../src/main/operations/adopt/security/source.js';
+import { configurationOf } from '../../../../src/main/probes/agent/agent-config.js';
 
 const read = (format: string, ...texts: string[]) =>
   configurationOf(

@@ -6,6 +6,7 @@ import { presetApplication } from '../../../../src/shared/capabilities/applicati
 import { previousToken } from '../../../../src/shared/capabilities/applications/plan/rotation.js';
 import { aclObjects, desiredNodes, renderSecrets, templateOf } from '../../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../../src/shared/digest.js';
+import { planDestroy } from '../../../../src/shared/operations/destroy/plan.js';
 import type {
   ApplicationFacts,
   EnvFileFacts,
@@ -13,7 +14,7 @@ import type {
   Registrations,
 } from '../../../../src/shared/plan/capability-data/applications.js';
 import type { Facts, ReachableFacts, TokenFacts } from '../../../../src/shared/plan/facts.js';
-import { type PlanSecrets, planApply, planDestroy } from '../../../../src/shared/plan/index.js';
+import { type PlanSecrets, planApply } from '../../../../src/shared/plan/index.js';
 import { requestOf } from '../../../../src/shared/plan/request/index.js';
 import { changesHost } from '../../../../src/shared/plan/step-kinds.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';

@@ -1,9 +1,9 @@
 /** An application's two tokens in Consul. */
 import { describe, expect, it } from 'vitest';
-import { listTokens } from '../../../../src/main/cluster/acl/inventory.js';
-import { putPolicies, putToken, skippingAbsentTokens } from '../../../../src/main/cluster/acl/write.js';
-import { ClusterSecrets } from '../../../../src/main/cluster/secrets/index.js';
 import { consulApi } from '../../../../src/main/consul/client.js';
+import { listTokens } from '../../../../src/main/engine/acl/inventory.js';
+import { putPolicies, putToken, skippingAbsentTokens } from '../../../../src/main/engine/acl/write.js';
+import { ClusterSecrets } from '../../../../src/main/engine/secrets/index.js';
 import type { HostConnection, HttpRequest } from '../../../../src/main/host/types.js';
 import { memoryStore } from '../../../../src/main/store/secrets/memory.js';
 import {

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { installDocker } from '../../../../src/main/cluster/apply/steps/install-docker.js';
 import type { HostConnection } from '../../../../src/main/host/types.js';
+import { installDocker } from '../../../../src/main/operations/install-docker/step.js';
 import { toEnvelope } from '../../../../src/shared/errors.js';
 import { english } from '../../../../src/shared/text/index.js';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fatesOf, relocationOf, reversed } from '../../../../src/main/features/kv/drafts.js';
+import { fatesOf, relocationOf, reversed } from '../../../../src/main/operations/kv/drafts.js';
 import type { KeyChange } from '../../../../src/shared/live/index.js';
 
 const change = (key: string, before: string | null, after: string | null): KeyChange => ({

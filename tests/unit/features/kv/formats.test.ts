@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { brokenValue, formatOf, valueProblem } from '../../../../src/shared/features/kv/formats.js';
-import { indentedJson } from '../../../../src/shared/features/kv/json-text.js';
+import { brokenValue, formatOf, valueProblem } from '../../../../src/shared/operations/kv/formats.js';
+import { indentedJson } from '../../../../src/shared/operations/kv/json-text.js';
 import { english } from '../../../../src/shared/text/index.js';
 
 it.each([

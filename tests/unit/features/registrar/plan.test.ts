@@ -5,6 +5,7 @@ import { REGISTRAR_IMAGE } from '../../../../src/shared/capabilities/registrar/d
 import { registrarPaths } from '../../../../src/shared/capabilities/registrar/desired/paths.js';
 import { CLUSTER_LABEL } from '../../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../../src/shared/digest.js';
+import { planDestroy } from '../../../../src/shared/operations/destroy/plan.js';
 import type { RegistrarFacts } from '../../../../src/shared/plan/capability-data/registrar.js';
 import type { Facts } from '../../../../src/shared/plan/facts.js';
 import {
@@ -13,7 +14,6 @@ import {
   driftOf,
   needsName,
   planApply,
-  planDestroy,
 } from '../../../../src/shared/plan/index.js';
 import { changesHost } from '../../../../src/shared/plan/step-kinds.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';

@@ -1,12 +1,12 @@
 /** The window's upgrade, with the real handlers and operations of the main process on a stand-in cluster. */
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { deployHandlers } from '../../../../src/main/features/deploy/ipc/index.js';
-import { snapshotHandlers } from '../../../../src/main/features/snapshots/ipc/index.js';
-import { upgradeHandlers } from '../../../../src/main/features/upgrade/ipc/index.js';
 import type { Dialogs } from '../../../../src/main/ipc/dialogs.js';
 import { HeldPlans } from '../../../../src/main/ipc/held-plans.js';
 import { Tasks } from '../../../../src/main/ipc/tasks.js';
+import { deployHandlers } from '../../../../src/main/operations/apply/ipc/index.js';
+import { snapshotHandlers } from '../../../../src/main/operations/snapshot/ipc/index.js';
+import { upgradeHandlers } from '../../../../src/main/operations/upgrade/ipc/index.js';
 import {
   continueUpgrade,
   showUpgrade,

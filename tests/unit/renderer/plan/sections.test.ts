@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { groupsOf, planApply, planDestroy } from '../../../../src/shared/plan/index.js';
+import { planDestroy } from '../../../../src/shared/operations/destroy/plan.js';
+import { groupsOf, planApply } from '../../../../src/shared/plan/index.js';
 import { sectionsOf } from '../../../../src/shared/plan/sections.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';
 import { newTopology } from '../../../../src/shared/topology/index.js';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
-import { SecretAccess } from '../../../../src/main/cluster/secrets/access.js';
-import { topologyOf } from '../../../../src/main/cluster/topology-of.js';
+import { SecretAccess } from '../../../../src/main/engine/secrets/access.js';
+import { topologyOf } from '../../../../src/main/engine/state/topology-of.js';
 import { KeyringStore } from '../../../../src/main/store/secrets/keyring.js';
 import { CA_CERTIFICATE } from '../../../../src/shared/desired/index.js';
 import { temporaryFolder } from '../../../temporary.js';

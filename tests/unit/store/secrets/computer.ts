@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { vi } from 'vitest';
-import { SecretAccess, type SecretOptions } from '../../../../src/main/cluster/secrets/access.js';
-import type { ClusterSecrets } from '../../../../src/main/cluster/secrets/index.js';
-import { accessorOf } from '../../../../src/main/cluster/secrets/tokens.js';
-import { topologyOf } from '../../../../src/main/cluster/topology-of.js';
+import { SecretAccess, type SecretOptions } from '../../../../src/main/engine/secrets/access.js';
+import type { ClusterSecrets } from '../../../../src/main/engine/secrets/index.js';
+import { accessorOf } from '../../../../src/main/engine/secrets/tokens.js';
+import { topologyOf } from '../../../../src/main/engine/state/topology-of.js';
 import { memoryStore } from '../../../../src/main/store/secrets/memory.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../../temporary.js';

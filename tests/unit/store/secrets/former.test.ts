@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { acceptedToken } from '../../../../src/main/cluster/secrets/accepted.js';
-import { type Contents, withChanges } from '../../../../src/main/cluster/secrets/history.js';
-import type { ClusterSecrets } from '../../../../src/main/cluster/secrets/index.js';
-import { merged } from '../../../../src/main/cluster/secrets/merge.js';
+import { acceptedToken } from '../../../../src/main/engine/secrets/accepted.js';
+import { type Contents, withChanges } from '../../../../src/main/engine/secrets/history.js';
+import type { ClusterSecrets } from '../../../../src/main/engine/secrets/index.js';
+import { merged } from '../../../../src/main/engine/secrets/merge.js';
 import { GOSSIP_KEY, MANAGEMENT_TOKEN, READ_TOKEN } from '../../../../src/shared/desired/index.js';
 import { computer, lineage, rotate } from './computer.js';
 

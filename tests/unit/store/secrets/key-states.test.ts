@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { makeCa } from '../../../../src/main/cluster/secrets/ca.js';
-import { withChanges } from '../../../../src/main/cluster/secrets/history.js';
-import { keyStates } from '../../../../src/main/cluster/secrets/key-states.js';
+import { makeCa } from '../../../../src/main/engine/secrets/ca.js';
+import { withChanges } from '../../../../src/main/engine/secrets/history.js';
+import { keyStates } from '../../../../src/main/engine/secrets/key-states.js';
 import {
   CA_CERTIFICATE,
   GOSSIP_KEY,

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { SecretAccess } from '../../../../src/main/cluster/secrets/access.js';
+import { SecretAccess } from '../../../../src/main/engine/secrets/access.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { computer, lineage, rotate, topology } from './computer.js';
 

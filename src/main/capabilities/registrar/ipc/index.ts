@@ -1,6 +1,6 @@
 /** Request handlers for the containers of a cluster's hosts. */
-import type { ClusterOperations } from '../../../cluster/index.js';
-import { topologyOf } from '../../../cluster/topology-of.js';
+import type { ClusterOperations } from '../../../engine/index.js';
+import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import { removeInstance } from '../deregister.js';

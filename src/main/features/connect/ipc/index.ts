@@ -1,7 +1,7 @@
 /** Request handlers for connecting to a cluster by address. */
 import { connectionFrom } from '../../../../shared/features/connect/settings.js';
-import type { ClusterOperations } from '../../../cluster/index.js';
-import { topologyOf } from '../../../cluster/topology-of.js';
+import type { ClusterOperations } from '../../../engine/index.js';
+import { topologyOf } from '../../../engine/state/topology-of.js';
 import { promptsFor } from '../../../ipc/entered.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Questions } from '../../../ipc/questions.js';

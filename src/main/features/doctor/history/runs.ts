@@ -5,9 +5,9 @@ import { type HistoryEvidence, MAX_EVENTS } from '../../../../shared/doctor/hist
 import { DIRECT_ACCESS } from '../../../../shared/plan/operation.js';
 import { visibleIn } from '../../../../shared/reading.js';
 import { mergedRuns, operationOf } from '../../../../shared/run/history.js';
-import { Journal } from '../../../cluster/apply/journal.js';
-import { readRuns } from '../../../cluster/state-file.js';
 import { attempt } from '../../../consul/reading.js';
+import { Journal } from '../../../engine/state/journal.js';
+import { readRuns } from '../../../engine/state/state-file.js';
 import { journalDirectory } from '../../../store/paths.js';
 import type { FoundAgent } from '../inspect/machine.js';
 import type { Round } from '../round.js';

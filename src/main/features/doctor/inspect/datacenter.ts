@@ -1,9 +1,9 @@
 /** Reads the instances and locks of a datacenter that rules may need. */
 import { SERF } from '../../../../shared/live/index.js';
 import type { InspectedDatacenter } from '../../../../shared/live/inspection.js';
-import { readServices } from '../../../cluster/sessions/answers.js';
 import type { ConsulApi } from '../../../consul/client.js';
 import { attempt } from '../../../consul/reading.js';
+import { readServices } from '../../../engine/agents/answers.js';
 
 const MAX_SERVICES = 50;
 

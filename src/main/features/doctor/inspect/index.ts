@@ -6,9 +6,9 @@ import { complete, mapReading, type Reading, unavailable, visibleIn } from '../.
 import { msg } from '../../../../shared/text/index.js';
 import { text } from '../../../../shared/topology/lenient.js';
 import { defined } from '../../../../shared/values/defined.js';
-import type { NodeLocation } from '../../../cluster/sessions/servers.js';
 import { consulApi } from '../../../consul/client.js';
 import { attempt } from '../../../consul/reading.js';
+import type { NodeLocation } from '../../../engine/agents/servers.js';
 import type { HostConnection } from '../../../host/types.js';
 import { settingOf, unmanagedOf } from '../../import/routes.js';
 import { type ApiOf, askAgent, readAccess, readMoves } from './api.js';

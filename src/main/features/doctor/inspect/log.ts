@@ -7,10 +7,10 @@ import { complete, type Gap, type Reading, unavailable } from '../../../../share
 import { msg } from '../../../../shared/text/index.js';
 import type { UnmanagedAgent } from '../../../../shared/topology/unmanaged.js';
 import { defined } from '../../../../shared/values/defined.js';
-import type { AgentContainer } from '../../../cluster/discovery/containers.js';
 import { attempt } from '../../../consul/reading.js';
 import type { HostConnection } from '../../../host/types.js';
 import { stopIfAborted } from '../../../lib/wait.js';
+import type { AgentContainer } from '../../../probes/agent/containers.js';
 import { unmanagedOf } from '../../import/routes.js';
 import { HostLog } from '../../nodes/host-log.js';
 import { LogSplitter } from '../../nodes/log-lines.js';

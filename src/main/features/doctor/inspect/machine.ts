@@ -7,21 +7,21 @@ import { visibleIn } from '../../../../shared/reading.js';
 import { SEARCH_PATH } from '../../../../shared/shell/quote.js';
 import { msg } from '../../../../shared/text/index.js';
 import { isIpAddress, isLoopback } from '../../../../shared/values/index.js';
-import { discoverAgents, type RunningAgent } from '../../../cluster/discovery/discovery.js';
+import { attempt } from '../../../consul/reading.js';
+import type { NodeLocation } from '../../../engine/agents/servers.js';
+import { clockOffset, parseAddresses, parseListeners } from '../../../engine/preflight/parse.js';
+import { CLOCK_SCRIPT, LISTENERS_SCRIPT } from '../../../engine/preflight/script.js';
+import { LINES_FUNCTION, sections } from '../../../host/firewall/sections.js';
+import type { HostConnection } from '../../../host/types.js';
+import { inTime } from '../../../lib/wait.js';
+import { discoverAgents, type RunningAgent } from '../../../probes/agent/discovery.js';
 import {
   agentOfUnit,
   agentUnits,
   stoppedContainers,
   UNITS_SCRIPT,
   type UnitState,
-} from '../../../cluster/discovery/stopped.js';
-import { clockOffset, parseAddresses, parseListeners } from '../../../cluster/preflight/parse.js';
-import { CLOCK_SCRIPT, LISTENERS_SCRIPT } from '../../../cluster/preflight/script.js';
-import type { NodeLocation } from '../../../cluster/sessions/servers.js';
-import { attempt } from '../../../consul/reading.js';
-import { LINES_FUNCTION, sections } from '../../../host/firewall/sections.js';
-import type { HostConnection } from '../../../host/types.js';
-import { inTime } from '../../../lib/wait.js';
+} from '../../../probes/agent/stopped.js';
 
 const SCRIPT = `${CLOCK_SCRIPT}${SEARCH_PATH}
 ${LINES_FUNCTION}read -r uptime _ </proc/uptime; echo "uptime=$uptime"

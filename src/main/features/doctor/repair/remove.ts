@@ -7,11 +7,11 @@ import { msg } from '../../../../shared/text/index.js';
 import { canonicalAddress, endpoint, RPC_PORT } from '../../../../shared/values/index.js';
 import { refuseDeclared, refuseProvided } from '../../../capabilities/registrar/deregister.js';
 import { withdraw } from '../../../capabilities/registrar/withdraw.js';
-import { atAgent, type ManagementAccess, openManagement } from '../../../cluster/access/management.js';
-import type { ClusterOperations } from '../../../cluster/index.js';
-import { OperationRecord } from '../../../cluster/operations/recorded.js';
-import { toMember } from '../../../cluster/sessions/answers.js';
 import type { ConsulApi } from '../../../consul/client.js';
+import { atAgent, type ManagementAccess, openManagement } from '../../../engine/access/management.js';
+import { toMember } from '../../../engine/agents/answers.js';
+import type { ClusterOperations } from '../../../engine/index.js';
+import { OperationRecord } from '../../../engine/runner/recorded.js';
 import type { DoctorTarget, Examination } from '../examine.js';
 
 type Removal = Extract<

@@ -1,6 +1,6 @@
 /** Saves a snapshot of each side of a split cluster. */
 import type { Topology } from '../../../../shared/topology/types.js';
-import { saveSnapshot } from '../../../cluster/snapshots/save.js';
+import { saveSnapshot } from '../../../engine/snapshots/save.js';
 import type { Examination } from '../examine.js';
 
 /** Any other server could answer for another side. */

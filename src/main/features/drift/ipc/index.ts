@@ -1,7 +1,7 @@
 /** Request handlers for configuration drift. */
 
 import type { Topology } from '../../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../../cluster/index.js';
+import type { ClusterOperations } from '../../../engine/index.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import { findDrift } from '../operations.js';
 

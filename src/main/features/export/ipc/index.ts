@@ -1,7 +1,7 @@
 /** Request handlers for exports: always to a new folder or file, never over existing ones. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { topologyOf } from '../../../cluster/topology-of.js';
+import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import { writeFileAtomic } from '../../../store/atomic.js';

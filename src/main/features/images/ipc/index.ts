@@ -1,7 +1,7 @@
 /** Request handlers for images. */
 
-import type { ClusterOperations } from '../../../cluster/index.js';
-import { topologyOf } from '../../../cluster/topology-of.js';
+import type { ClusterOperations } from '../../../engine/index.js';
+import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { HeldPlans } from '../../../ipc/held-plans.js';

@@ -1,7 +1,7 @@
 /** Request handlers for name lookups. */
 
 import type { Topology } from '../../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../../cluster/index.js';
+import type { ClusterOperations } from '../../../engine/index.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import { containersOn, lookUpFrom } from '../path/trace.js';

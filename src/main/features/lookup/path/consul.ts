@@ -16,9 +16,9 @@ import { isResolvableLabel } from '../../../../shared/live/lookup-name.js';
 import { complete, visibleIn } from '../../../../shared/reading.js';
 import { text } from '../../../../shared/topology/lenient.js';
 import { suggest } from '../../../../shared/topology/text.js';
-import type { RunningAgent } from '../../../cluster/discovery/discovery.js';
 import type { ConsulApi } from '../../../consul/client.js';
 import { attempt } from '../../../consul/reading.js';
+import type { RunningAgent } from '../../../probes/agent/discovery.js';
 import { settingOf } from '../../import/routes.js';
 import { instancesOf } from '../http.js';
 

@@ -4,14 +4,14 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import type { Plan } from '../../../../shared/plan/types.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../../cluster/index.js';
-import { requireManaged } from '../../../cluster/restart/own-container.js';
-import { topologyOf } from '../../../cluster/topology-of.js';
+import { requireManaged } from '../../../engine/agents/own-container.js';
+import type { ClusterOperations } from '../../../engine/index.js';
+import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import { mayUpgrade, restartNode } from '../../../operations/restart/one-agent.js';
 import { SAFE_TO_STOP_MS } from '../operation.js';
 import { operateAgent, transferLeader } from '../operations.js';
-import { mayUpgrade, restartNode } from '../restart.js';
 import { awaitAgentOn, startDocker } from '../start-docker.js';
 
 async function refuseUpgrade(plan: Plan): Promise<void> {

@@ -4,7 +4,7 @@ import { offersOf, withRunnableHints } from '../../../../shared/availability.js'
 import { toEnvelope } from '../../../../shared/errors.js';
 import type { LogLine } from '../../../../shared/ipc/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../../cluster/index.js';
+import type { ClusterOperations } from '../../../engine/index.js';
 import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
 import { agentLogs } from '../logs.js';
 

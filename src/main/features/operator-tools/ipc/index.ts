@@ -1,6 +1,6 @@
 /** Request handlers for temporary tokens. */
-import type { ClusterOperations } from '../../../cluster/index.js';
-import { topologyOf } from '../../../cluster/topology-of.js';
+import type { ClusterOperations } from '../../../engine/index.js';
+import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import { issueManagementToken } from '../token.js';

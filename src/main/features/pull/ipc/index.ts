@@ -2,8 +2,8 @@
 import { RaftyardError } from '../../../../shared/errors.js';
 import { recoverDocument } from '../../../../shared/features/pull/index.js';
 import type { Revision } from '../../../../shared/plan/lineage/types.js';
-import type { ClusterOperations } from '../../../cluster/index.js';
-import { topologyOf } from '../../../cluster/topology-of.js';
+import type { ClusterOperations } from '../../../engine/index.js';
+import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import { hostOfInput } from '../../../ipc/hosts.js';
 import type { Tasks } from '../../../ipc/tasks.js';

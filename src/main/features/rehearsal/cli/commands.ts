@@ -14,10 +14,10 @@ import { EXIT } from '../../../cli/exit.js';
 import { noteOf } from '../../../cli/print/progress.js';
 import { table } from '../../../cli/print/style.js';
 import type { VaultOptions } from '../../../cli/vault.js';
+import * as snapshots from '../../../operations/snapshot/operations.js';
 import { readSnapshots } from '../../../store/snapshots/index.js';
 import { removeLeftovers } from '../../../twin/leftovers.js';
 import { agreeToHosts } from '../../range/cli/commands.js';
-import * as snapshots from '../../snapshots/operations.js';
 import { drill } from '../drill.js';
 import { rehearse } from '../rehearse.js';
 

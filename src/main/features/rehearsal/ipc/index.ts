@@ -1,6 +1,6 @@
 /** Request handlers for rehearsals. */
 
-import type { ClusterOperations } from '../../../cluster/index.js';
+import type { ClusterOperations } from '../../../engine/index.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { HeldPlans } from '../../../ipc/held-plans.js';
 import type { Tasks } from '../../../ipc/tasks.js';

@@ -4,7 +4,7 @@ import { doctorAdvice } from '../../../cli/doctor-advice.js';
 import { loadTopology } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
 import type { VaultOptions } from '../../../cli/vault.js';
-import { kitLines, readKit } from '../../secrets/cli/kit-status.js';
+import { kitLines, readKit } from '../../../operations/secrets/cli/kit-status.js';
 import { readStatus } from '../operations.js';
 import { statusLines } from './print.js';
 import { adviser } from './remedies.js';

@@ -5,7 +5,7 @@ import { notCheckedHints, notCheckedText } from '../../../../shared/live/remedie
 import { causeOf, dateText, groupSimilar, msg, type Text } from '../../../../shared/text/index.js';
 import { similarLines } from '../../../cli/print/findings.js';
 import { type Style, table } from '../../../cli/print/style.js';
-import type { ClusterStatus, NodeStatus } from '../../../cluster/types.js';
+import type { ClusterStatus, NodeStatus } from '../../../engine/types.js';
 import { adviceLines } from './remedies.js';
 
 const GOOD = new Set<NodeStatus['status']>(['alive']);

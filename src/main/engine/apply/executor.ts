@@ -1,0 +1,161 @@
+/** Maps each kind of step to the function that runs it: check, change, verify. */
+
+import type { StepKind } from '../../../shared/plan/types.js';
+import { msg } from '../../../shared/text/index.js';
+import { dockerError, dockerStatus } from '../../host/docker/errors.js';
+import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '../../host/firewall/index.js';
+import { adoptAgent, returnAgent } from '../../operations/adopt/handover/steps.js';
+import { installDocker } from '../../operations/install-docker/step.js';
+import { checkIndex, stopServer, writePeers } from '../../operations/recover/steps.js';
+import { removeMarks } from '../../operations/restart/progress.js';
+import { restartAgent } from '../../operations/restart/step.js';
+import { checkExposure } from '../../operations/rotate/check-step.js';
+import { CAPABILITY_HANDLERS } from '../capabilities.js';
+import { backUpData } from '../snapshots/data-backup.js';
+import { saveRunSnapshot } from '../snapshots/steps.js';
+import { checkBaseline, recordBaseline } from './applications/baseline-steps.js';
+import { NotChanged } from './applications/turns.js';
+import type { Handler, StepContext, StepHandlers } from './context.js';
+import { recordFailure } from './failed-checks.js';
+import type { FileBatches } from './file-batches.js';
+import { waitUntilSafeToStop } from './gate.js';
+import type { StepResult } from './scheduler.js';
+import { bootstrapAcl, giveAgentToken, makeTokens, removeTokens } from './steps/acl.js';
+import { setAutopilot } from './steps/autopilot.js';
+import { checkCa, promoteCa } from './steps/ca.js';
+import { rotateConnectCa } from './steps/connect-ca.js';
+import { removeContainer, runContainer, startContainer } from './steps/containers.js';
+import { restoreChains } from './steps/engine.js';
+import { federate } from './steps/federation.js';
+import { removeFile, writeDirectory, writeFileStep, writeRecord } from './steps/files.js';
+import { backUpFile, restoreBackups } from './steps/former-files.js';
+import { loadImage, pullImage } from './steps/images.js';
+import { joinAgents } from './steps/join.js';
+import { resetKeyring } from './steps/keyring-reset.js';
+import { makeLeave } from './steps/leave.js';
+import { waitForMembers } from './steps/members.js';
+import { checkNetwork } from './steps/network-check.js';
+import { waitForQuorum } from './steps/quorum.js';
+import { registerNodes } from './steps/register.js';
+import { allowRejoin } from './steps/rejoin.js';
+import { replaceContainer } from './steps/replace.js';
+import { restartContainer } from './steps/restart.js';
+import { revokeRevived } from './steps/revived.js';
+import {
+  changeKeyring,
+  promoteSecret,
+  reloadAgent,
+  repairKeyring,
+  writeSecretFile,
+} from './steps/secrets.js';
+import { waitForServices } from './steps/services.js';
+import { copyData, renameServer } from './steps/sole-server.js';
+import { validateConfig } from './steps/validate-config.js';
+import { copyWorkdir, removeWorkdir } from './steps/workdir.js';
+
+const HANDLERS: StepHandlers = {
+  ...CAPABILITY_HANDLERS,
+  record: writeRecord,
+  directory: writeDirectory,
+  file: writeFileStep,
+  'file-remove': removeFile,
+  'workdir-copy': copyWorkdir,
+  'workdir-remove': removeWorkdir,
+  'firewall-open': async (action, { connection, cutOff }) => {
+    await openFirewall(connection, action.firewall, action.rules, action, { signal: cutOff });
+    return 'done';
+  },
+  'firewall-close': async (action, { connection, cutOff }) => {
+    await closeFirewall(connection, action.firewall, action.rules, action, { signal: cutOff });
+    return 'done';
+  },
+  'firewall-disable': async (action, { connection, cutOff }) => {
+    await disableFirewall(connection, action.firewall, { signal: cutOff });
+    return 'done';
+  },
+  'firewall-enable': async (action, { connection, cutOff }) => {
+    await enableFirewall(connection, action.firewall, action, { signal: cutOff });
+    return 'done';
+  },
+  'docker-install': installDocker,
+  'docker-chains': (_action, context) => restoreChains(context),
+  'image-pull': pullImage,
+  'image-load': loadImage,
+  'volume-create': async (action, { connection }) => {
+    const docker = await connection.docker();
+    await docker.createVolume({ Name: action.name, Labels: { ...action.labels } });
+    return 'done';
+  },
+  'volume-remove': async (action, { connection }) => {
+    const docker = await connection.docker();
+    try {
+      await docker.getVolume(action.name).remove();
+      return 'done';
+    } catch (error) {
+      if (dockerStatus(error) === 404) return 'skipped';
+      throw dockerError(connection.host.name, msg`cannot remove the volume ${action.name}`, error);
+    }
+  },
+  'secret-file': writeSecretFile,
+  'config-validate': validateConfig,
+  'agent-reload': reloadAgent,
+  services: waitForServices,
+  'baseline-record': recordBaseline,
+  'baseline-check': checkBaseline,
+  'acl-bootstrap': bootstrapAcl,
+  'acl-tokens': makeTokens,
+  'acl-token-remove': removeTokens,
+  'acl-revoke-again': revokeRevived,
+  'exposure-check': checkExposure,
+  leave: makeLeave,
+  'server-rename': renameServer,
+  'data-copy': copyData,
+  'agent-token': giveAgentToken,
+  'node-register': registerNodes,
+  autopilot: setAutopilot,
+  rejoin: allowRejoin,
+  keyring: changeKeyring,
+  'keyring-repair': repairKeyring,
+  'keyring-reset': resetKeyring,
+  'secret-promote': promoteSecret,
+  'ca-check': checkCa,
+  'ca-promote': promoteCa,
+  'connect-ca': rotateConnectCa,
+  'container-restart': restartContainer,
+  'container-run': runContainer,
+  'container-start': startContainer,
+  'container-stop': stopServer,
+  'raft-peers': writePeers,
+  'raft-index': checkIndex,
+  'container-replace': replaceContainer,
+  'container-remove': removeContainer,
+  // The record step has already written the adoption; the container itself is not changed.
+  adopt: async () => 'done',
+  'agent-restart': restartAgent,
+  'restart-marks-remove': removeMarks,
+  'agent-adopt': adoptAgent,
+  'agent-return': returnAgent,
+  join: joinAgents,
+  quorum: waitForQuorum,
+  members: waitForMembers,
+  federation: federate,
+  'network-check': checkNetwork,
+  snapshot: saveRunSnapshot,
+  'data-backup': backUpData,
+};
+
+/** Runs one step on its host. @throws RaftyardError with the host's name */
+export async function executeStep(context: StepContext, batches?: FileBatches): Promise<StepResult> {
+  const batched = await batches?.run(context);
+  if (batched !== undefined) return batched;
+  const { action, node, turn } = context.step;
+  // Do not write files that the container reads at its next start until it can be stopped safely.
+  if (turn === 'begins' && node !== undefined) await waitUntilSafeToStop(context, node);
+  await backUpFile(context);
+  const handler = HANDLERS[action.kind] as Handler<StepKind>;
+  return await handler(action, context).catch(async (error: unknown) => {
+    // Otherwise the agent would get the change at its next start.
+    if (error instanceof NotChanged) await restoreBackups(context).catch(() => undefined);
+    return await recordFailure(context, error);
+  });
+}

@@ -1,0 +1,111 @@
+/** Reads the state of the agents' containers. */
+import type Docker from 'dockerode';
+import type { LogCause } from '../../../shared/consul/index.js';
+import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import type { ObservedContainer } from '../../../shared/live/evidence.js';
+import type { ContainerState } from '../../../shared/live/index.js';
+import { msg } from '../../../shared/text/index.js';
+import type { Host, Node, Topology } from '../../../shared/topology/types.js';
+import type { HostConnection } from '../../host/types.js';
+import { whyExited } from '../agents/last-log-lines.js';
+import type { Observer } from './observer.js';
+
+const TIMEOUT_MS = 10_000;
+
+export const isInDocker = ({ unmanaged }: Host): boolean => (unmanaged?.form ?? 'container') === 'container';
+
+/** Returns all containers of a host. @throws Docker's errors, and those of the connection */
+export async function containersOn(connection: HostConnection): Promise<readonly Docker.ContainerInfo[]> {
+  const docker = await connection.docker();
+  // Its channel does not detect a partitioned host.
+  const abortSignal = AbortSignal.timeout(TIMEOUT_MS);
+  return await docker.listContainers({ all: true, abortSignal }).catch((error: unknown) => {
+    throw abortSignal.aborted
+      ? new RaftyardError('timeout', msg`Docker did not respond within ${TIMEOUT_MS / 1000} s`)
+      : error;
+  });
+}
+
+/** Returns the running containers of a cluster's servers. */
+export const runningServers = (
+  clusterId: string,
+  listed: readonly Docker.ContainerInfo[],
+): Docker.ContainerInfo[] =>
+  listed.filter(
+    ({ Labels, State, Command }) =>
+      State === 'running' && Labels?.[CLUSTER_LABEL] === clusterId && / -server(=true)?( |$)/.test(Command),
+  );
+
+/** Converts Docker's state; `created`, `removing` and `dead` become `exited`. */
+export function containerState(docker: string): ContainerState {
+  return docker === 'running' || docker === 'restarting' || docker === 'paused' ? docker : 'exited';
+}
+
+/** Returns the node's container: by its name in the document, else by our labels. */
+export function containerOf(
+  listed: readonly Docker.ContainerInfo[],
+  cluster: string,
+  node: Pick<Node, 'name' | 'container'>,
+): Docker.ContainerInfo | undefined {
+  const named = listed.find((entry) => entry.Names.includes(`/${node.container}`));
+  return (
+    named ??
+    listed.find(
+      (entry) => entry.Labels?.[CLUSTER_LABEL] === cluster && entry.Labels[NODE_LABEL] === node.name,
+    )
+  );
+}
+
+/** Returns whether no volume of a host can have the data of a deleted container. */
+async function lacksVolume(docker: Docker, { id, data }: Pick<Topology, 'id' | 'data'>): Promise<boolean> {
+  const anonymous = data === 'anonymous';
+  // Not by the node's name, which may have changed since the volume was created. An anonymous volume has no labels, so any unused one may be it.
+  const filters = anonymous ? { dangling: ['true'] } : { label: [`${CLUSTER_LABEL}=${id}`, NODE_LABEL] };
+  const { Volumes } = await docker.listVolumes({ filters, abortSignal: AbortSignal.timeout(TIMEOUT_MS) });
+  return !(Volumes ?? []).some(({ Name }) => !anonymous || /^[\da-f]{64}$/.test(Name));
+}
+
+/** Returns a reader for the container of a node. It reads the log once after each exit. */
+export function containerReader(
+  { id, data }: Topology,
+  node: Pick<Node, 'name' | 'container' | 'role'>,
+  list = containersOn,
+) {
+  let explained: { readonly key: string; readonly cause: LogCause | undefined } | undefined;
+  return async (connection: HostConnection): Promise<ObservedContainer> => {
+    const found = containerOf(await list(connection), id, { ...node, ...connection.host.unmanaged });
+    // Another tool may have recreated it under another name.
+    if (found === undefined && connection.host.unmanaged !== undefined) return {};
+    const docker = await connection.docker();
+    if (found === undefined)
+      return {
+        state: 'missing',
+        noVolume: node.role === 'server' && (await lacksVolume(docker, { id, data })),
+      };
+    const [state, key] = [containerState(found.State), `${found.Id} ${found.State}`];
+    if (explained?.key !== key) {
+      const hasExited = state === 'exited' || state === 'restarting';
+      explained = {
+        key,
+        cause: hasExited ? (await whyExited(docker.getContainer(found.Id), node.name)).cause : undefined,
+      };
+    }
+    return { state, cause: explained.cause };
+  };
+}
+
+/** Returns, for each node in Docker, a function that records the state of its container. */
+export const containerReaders = (observer: Observer, list = containersOn) =>
+  new Map(
+    observer.access.routes.flatMap(({ node, via }) => {
+      if (node === null || !isInDocker(via)) return [];
+      const read = containerReader(observer.access.topology, node, list);
+      const record = async (signal: AbortSignal) => {
+        const container = await observer.on(via.name, signal, read);
+        observer.setHost(via.name, { container });
+        return container;
+      };
+      return [[node.name, record] as const];
+    }),
+  );

@@ -1,0 +1,306 @@
+/** Reads what can be seen only on a host: its health, certificate files, keyrings, logs and former servers. */
+
+import { hooks } from '../../../shared/capabilities/contract/index.js';
+import {
+  CLUSTER_LABEL,
+  dailyKept,
+  NODE_LABEL,
+  secretDirectory,
+  tlsPaths,
+} from '../../../shared/desired/index.js';
+import { AGENT_DOWN, answers, failureOf } from '../../../shared/live/evidence.js';
+import { leaderIn } from '../../../shared/live/merge.js';
+import type { HostSurvey, Survey } from '../../../shared/live/survey.js';
+import { oncePer } from '../../../shared/memo.js';
+import {
+  complete,
+  mapReading,
+  partial,
+  type Reading,
+  unavailable,
+  visibleIn,
+} from '../../../shared/reading.js';
+import { msg } from '../../../shared/text/index.js';
+import { allNodes } from '../../../shared/topology/index.js';
+import type { Host, Node } from '../../../shared/topology/types.js';
+import { sameAddress } from '../../../shared/values/index.js';
+import { expiryOf } from '../../consul/certificates.js';
+import type { HostConnection } from '../../host/types.js';
+import { causesOf } from '../agents/last-log-lines.js';
+import { prepareAgent, prepareTokenChecks } from '../agents/prepare.js';
+import type { NodeLocation } from '../agents/servers.js';
+import { MAIN_PARTS } from '../capabilities.js';
+import type { MarkedHost } from '../lineage/matching.js';
+import { readIgnoredChanges } from '../old-files/changes.js';
+import { ignoresKeyringFiles, readKeyring } from '../preflight/keyring.js';
+import { type FileReader, hostPath, throughDocker, throughMounts } from '../preflight/mounted-files.js';
+import { nodeIdIn } from '../preflight/raft-data.js';
+import { containerOf, isInDocker, runningServers } from './containers.js';
+import { readHostHealth } from './host-health.js';
+import type { Source } from './observer.js';
+import { readRenewed } from './renewed.js';
+import { recordRevision } from './revision.js';
+import { aliveIn, type Round } from './round.js';
+import { readServerSets } from './server-sets.js';
+import { readRejectedTokens, readRevivedTokens, TOKENS_AT_ONCE } from './tokens.js';
+import { runUnprompted } from './unprompted.js';
+
+/** The most concurrent requests of a status to a server. */
+const REQUESTS = 8;
+
+/** Never prints a private key, which may be in the same file. */
+const PRINT_CERTIFICATES = `if [ -f "$1" ] && [ -r "$1" ]; then sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' <"$1"; else echo file=unreadable; fi`;
+
+/** A host with its agent. */
+interface Visit extends Round {
+  readonly host: Host;
+  readonly node: Node;
+  readonly place: NodeLocation;
+  readonly source: Source;
+  files(connection: HostConnection): FileReader;
+}
+
+async function readCertificates(visit: Visit): Promise<HostSurvey['certificates']> {
+  const { observer, signal, host, node, source } = visit;
+  const { secure, workdir } = observer.access.topology;
+  // Raftyard's own files are known even while the agent is down. A client with auto-encrypt has no certificate among them.
+  const isOwn = secure.tls && host.unmanaged === undefined;
+  const paths = isOwn
+    ? complete(tlsPaths(secretDirectory(workdir)))
+    : mapReading(await visit.selfOf(source), (self) => self.paths);
+  if (paths.state !== 'complete') return unavailable(paths.gap);
+  if (paths.value.ca === '' && paths.value.certificate === '') return undefined;
+  const unread: string[] = [];
+  const ends = await observer.on(host.name, signal, async (connection) => {
+    const endsIn = async (path: string): Promise<string[]> => {
+      if (path === '') return [];
+      const text = isInDocker(host)
+        ? await visit.files(connection)(host.unmanaged?.container ?? node.container, path)
+        : path.startsWith('/') && (await runUnprompted(connection, PRINT_CERTIFICATES, [path]));
+      const found = String(text)
+        .split(/(?=-----BEGIN CERTIFICATE)/)
+        .flatMap((one) => expiryOf(one) ?? []);
+      if (found.length === 0 && !(isOwn && node.role === 'client' && text === null)) unread.push(path);
+      return found;
+    };
+    const [cas, chain, served] = await Promise.all([
+      endsIn(paths.value.ca),
+      endsIn(paths.value.certificate),
+      node.role === 'server' ? source.link.certificate(connection) : null,
+    ]);
+    // A bundle may keep a former CA.
+    return { ca: cas.sort().at(-1), stored: chain[0], served: expiryOf(String(served)) };
+  });
+  return ends.state === 'complete' && unread.length > 0
+    ? partial(ends.value, { cause: 'failed', reason: msg`cannot read ${unread.sort()}` })
+    : ends;
+}
+
+/** Compares a server's keyring with its own configuration file, which takes no secret store. */
+async function readOwnKeyring({
+  observer,
+  signal,
+  host,
+  node,
+  files,
+}: Visit): Promise<HostSurvey['keyring']> {
+  const { workdir, image, secure, agentOptions } = observer.access.topology;
+  if (
+    !secure.gossip ||
+    node.role !== 'server' ||
+    host.unmanaged !== undefined ||
+    ignoresKeyringFiles([...agentOptions, ...(node.agentOptions ?? [])])
+  )
+    return undefined;
+  const read = await observer.on(host.name, signal, (connection) =>
+    readKeyring(connection, workdir, { id: node.container, image, server: true }, files(connection)),
+  );
+  const keyring = visibleIn(read);
+  return keyring
+    ? complete(keyring)
+    : unavailable(failureOf(read) ?? { cause: 'failed', reason: msg`the keyring file cannot be read` });
+}
+
+/** Returns the host's path of an imported agent's data; undefined if that is among Docker's own data. */
+async function dataDirOf({
+  observer,
+  signal,
+  host,
+  node,
+  source,
+  selfOf,
+  containers,
+}: Visit): Promise<Reading<string | undefined>> {
+  const ownPath = async () => mapReading(await selfOf(source), ({ paths }) => paths.data);
+  if (!isInDocker(host)) return await ownPath();
+  const listed = await observer.on(host.name, signal, containers);
+  if (listed.state !== 'complete') return unavailable(listed.gap);
+  const { id } = observer.access.topology;
+  const found = containerOf(listed.value, id, { ...node, ...host.unmanaged });
+  if (found === undefined || found.Labels?.[CLUSTER_LABEL] === id) return complete(undefined);
+  return mapReading(await ownPath(), (path) => hostPath([found], found.Id, path));
+}
+
+async function readFormerServers(
+  { observer, signal, ready, containers }: Round,
+  host: Host,
+  own: Node | undefined,
+): Promise<HostSurvey['formerServers']> {
+  if (host.unmanaged !== undefined) return undefined;
+  const found = await observer.on(host.name, signal, async (connection) => {
+    const former = runningServers(observer.access.topology.id, await containers(connection))
+      .filter(
+        ({ Labels, Names }) =>
+          own === undefined || (Labels[NODE_LABEL] !== own.name && !Names.includes(`/${own.container}`)),
+      )
+      .map(async ({ Id, Image, Labels }) => ({
+        node: Labels[NODE_LABEL] ?? '',
+        id: await nodeIdIn(await connection.docker(), { id: Id, image: Image }),
+      }));
+    return await Promise.all(former);
+  });
+  // A jump host need not have Docker.
+  if (failureOf(found)?.code === 'docker-not-installed') return undefined;
+  await ready;
+  const isMember = (node: string): boolean =>
+    observer.evidence.datacenters.some((seen) =>
+      sameAddress(aliveIn(seen)?.get(node)?.address ?? '', host.advertise),
+    );
+  return mapReading(found, (all) => all.map((one) => ({ ...one, member: isMember(one.node) })));
+}
+
+/** Reads what depends on the state of a host's agent. */
+async function readWithAgent({
+  observer,
+  signal,
+  ready,
+  host,
+  place,
+  source,
+}: Visit): Promise<Pick<HostSurvey, 'capabilities' | 'cause'>> {
+  await ready;
+  const { topology } = observer.access;
+  const isAlive = aliveIn(observer.datacenter(place.datacenter))?.has(place.name);
+  const view = place.role === 'server' && isInDocker(host) ? observer.view(source) : undefined;
+  const [causes, ...capabilities] = await Promise.all([
+    view && leaderIn(view) === ''
+      ? observer.on(host.name, signal, (connection) =>
+          causesOf([{ node: place, answers: answers(view) }], async () => connection),
+        )
+      : undefined,
+    ...hooks(MAIN_PARTS, 'health')
+      .filter(({ isEnabled, standalone }) => !standalone && isEnabled(topology))
+      .map(({ problems }) =>
+        isAlive
+          ? observer.on(host.name, signal, (connection) =>
+              problems(topology, place, connection, observer.access),
+            )
+          : AGENT_DOWN,
+      ),
+  ]);
+  return { capabilities, cause: causes && visibleIn(causes)?.[0] };
+}
+
+/** Runs the health checks that do not depend on the agent. */
+function readStandalone({ observer, signal, host, place }: Visit): Promise<HostSurvey['capabilities']> {
+  const { topology } = observer.access;
+  return Promise.all(
+    hooks(MAIN_PARTS, 'health')
+      .filter(({ isEnabled, standalone }) => standalone && isEnabled(topology))
+      .map(({ problems }) =>
+        observer.on(host.name, signal, (connection) =>
+          problems(topology, place, connection, observer.access),
+        ),
+      ),
+  );
+}
+
+async function readOldFiles({ observer, signal, host, node }: Visit): Promise<HostSurvey['oldFiles']> {
+  if (host.unmanaged !== undefined) return undefined;
+  const read = await observer.on(host.name, signal, (connection) =>
+    readIgnoredChanges(connection, observer.access.topology, node),
+  );
+  return read.state === 'complete' ? read.value : unavailable(read.gap);
+}
+
+/** @param marked receives the host's record of the cluster */
+async function surveyHost(
+  round: Round,
+  host: Host,
+  visit: Visit | undefined,
+  marked: MarkedHost[],
+): Promise<HostSurvey> {
+  const { observer, signal, ready } = round;
+  const { topology, secrets } = observer.access;
+  const savesDaily = visit !== undefined && dailyKept(topology, visit.node) !== undefined;
+  const tls = host.unmanaged === undefined && topology.secure.tls ? host.runtime?.tls : undefined;
+  const [health, certificates, renewed, keyring, formerServers, withAgent, standalone = []] =
+    await Promise.all([
+      observer.on(host.name, signal, async (connection, own) =>
+        readHostHealth(connection, topology, {
+          savesDaily,
+          dataDir: visit && (await dataDirOf(visit)),
+          signal: own,
+          onIdentity: (identity) => marked.push({ host: host.name, ...identity }),
+        }),
+      ),
+      tls ? undefined : visit && readCertificates(visit),
+      visit &&
+        tls &&
+        observer.on(host.name, signal, (connection, own) => readRenewed(connection, visit.node, tls, own)),
+      visit && readOwnKeyring(visit),
+      readFormerServers(round, host, visit?.node),
+      visit && readWithAgent(visit),
+      visit && readStandalone(visit),
+      // Later requests then take one round trip.
+      ready !== undefined &&
+        visit?.node.role === 'server' &&
+        observer.on(host.name, signal, async (connection) => {
+          prepareAgent(connection, REQUESTS);
+          if (topology.secure.tls) prepareTokenChecks(connection, topology, await secrets(), TOKENS_AT_ONCE);
+        }),
+    ]);
+  return {
+    host: host.name,
+    savesDaily,
+    health,
+    certificates,
+    renewed,
+    oldFiles: visit && visibleIn(health)?.adopted && (await readOldFiles(visit)),
+    keyring,
+    formerServers,
+    capabilities: [],
+    ...withAgent,
+    ...(standalone.length > 0 && { standalone }),
+  };
+}
+
+export async function surveyHosts(
+  round: Round,
+): Promise<Pick<Survey, 'hosts' | 'rejectedTokens' | 'revivedTokens' | 'serverSets'>> {
+  const { observer, containers } = round;
+  const { topology, routes } = observer.access;
+  // A status does not ask for sudo to read them.
+  const files = oncePer((connection: HostConnection) =>
+    connection.user === 'root'
+      ? throughMounts(connection, () => containers(connection))
+      : throughDocker(connection),
+  );
+  const sources = new Map(
+    topology.datacenters.flatMap(({ name }) => observer.sources(name)).map((source) => [source.node, source]),
+  );
+  const visits = new Map(
+    allNodes(topology).map(({ host, node }, index) => {
+      const [source, place] = [sources.get(node.name), routes[index]?.node];
+      return [host.name, source && place ? { ...round, host, node, place, source, files } : undefined];
+    }),
+  );
+  const marked: MarkedHost[] = [];
+  const [hosts, rejectedTokens, revivedTokens] = await Promise.all([
+    Promise.all(topology.hosts.map((host) => surveyHost(round, host, visits.get(host.name), marked))),
+    readRejectedTokens(round),
+    readRevivedTokens(round),
+  ]);
+  const [serverSets] = await Promise.all([readServerSets(round, hosts), recordRevision(round, marked)]);
+  return { hosts, rejectedTokens, revivedTokens, serverSets };
+}

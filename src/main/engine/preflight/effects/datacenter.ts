@@ -1,0 +1,190 @@
+/** Reads the services and sessions that depend on some agents of a datacenter, from one of its servers. */
+import { groupBy } from '../../../../shared/group-by.js';
+import { SERF } from '../../../../shared/live/index.js';
+import type { Interrupted } from '../../../../shared/plan/applications/interruptions.js';
+import type {
+  SessionAtRestart,
+  SingleInstance,
+} from '../../../../shared/plan/applications/restart-issues.js';
+import { findAgentContainer } from '../../../../shared/plan/host/containers.js';
+import { mapReading, partial, type Reading, unavailable, visibleIn } from '../../../../shared/reading.js';
+import { msg } from '../../../../shared/text/index.js';
+import { hostOf } from '../../../../shared/topology/index.js';
+import type { Topology } from '../../../../shared/topology/types.js';
+import { type ConsulApi, consulApi, type HealthCheck } from '../../../consul/client.js';
+import { attempt, gapFrom } from '../../../consul/reading.js';
+import { withHost } from '../../../host/with-host.js';
+import { forEachAtOnce } from '../../../lib/concurrent.js';
+import { type ListingAgent, readListed } from '../../access/filtering.js';
+import { readSessions } from '../../agents/locks.js';
+import { nodeLocations } from '../../agents/servers.js';
+import { retryingRateLimits } from '../reads.js';
+import type { Planning } from './types.js';
+
+const AT_ONCE = 4;
+const MAX_AGENTS = 2;
+/** Up to this many services, reading each one costs less than reading all checks. */
+const FEW_SERVICES = 20;
+const MAX_SERVICES = 300;
+/** Tags by which applications find the one instance that takes writes, as in `primary.db.service.consul`. */
+const ROLE_TAGS = ['active', 'leader', 'master', 'primary'];
+
+/** DNS also returns instances with warnings. */
+const isHealthy = (checks: readonly HealthCheck[]): boolean =>
+  checks.every(({ status }) => status !== 'critical');
+
+/** Returns the nodes whose interruption leaves a service without a healthy instance. A run never restarts all of several together. */
+function exposedNodes(healthy: readonly string[], interrupted: Interrupted): string[] {
+  const nodes = [...new Set(healthy)];
+  const staying = nodes.filter((node) => interrupted.get(node) !== 'leaves');
+  if (staying.length === 0) return nodes;
+  return staying.length === 1 ? staying.filter((node) => interrupted.has(node)) : [];
+}
+
+/** Drops the services whose checks already show enough healthy instances. */
+async function doubtful(
+  api: ConsulApi,
+  names: readonly string[],
+  interrupted: Interrupted,
+): Promise<readonly string[]> {
+  if (names.length <= FEW_SERVICES) return names;
+  const checks = groupBy((await api.checks()).value, ({ node, serviceId }) => `${node}/${serviceId}`);
+  const healthy = [...checks.values()].flatMap((own) =>
+    isHealthy(own) && isHealthy(checks.get(`${own[0].node}/`) ?? []) ? own[0] : [],
+  );
+  const byService = groupBy(healthy, ({ service }) => service);
+  return names.filter((name) => {
+    const nodes = byService.get(name)?.map(({ node }) => node) ?? [];
+    return nodes.length === 0 || exposedNodes(nodes, interrupted).length > 0;
+  });
+}
+
+/** @throws RaftyardError cancelled */
+export async function readSingleInstances(
+  topology: Topology,
+  agent: ListingAgent,
+  interrupted: Interrupted,
+): Promise<Reading<SingleInstance[]>> {
+  let total = 0;
+  const reading = await readListed(
+    { topology },
+    agent,
+    { of: 'services', datacenter: agent.datacenter },
+    async (api) => {
+      const catalog = (await api.catalogServices()).value;
+      const all = Object.keys(catalog).filter((name) => name !== 'consul');
+      const withRoles = all.filter((name) => catalog[name]?.some((tag) => ROLE_TAGS.includes(tag)));
+      const names = [...new Set([...withRoles, ...(await doubtful(api, all, interrupted))])];
+      total = names.length;
+      const found: SingleInstance[] = [];
+      await forEachAtOnce(names.slice(0, MAX_SERVICES), AT_ONCE, async (service) => {
+        const instances = await api.serviceHealth(service, { stale: true });
+        const exposed = (tag?: string): SingleInstance[] => {
+          const nodes = instances.flatMap(({ node, checks, tags }) =>
+            isHealthy(checks) && (tag === undefined || tags.includes(tag)) ? node : [],
+          );
+          return exposedNodes(nodes, interrupted).map((node) => ({
+            service: tag === undefined ? service : `${tag}.${service}`,
+            node,
+          }));
+        };
+        const whole = exposed();
+        found.push(...(whole.length > 0 ? whole : ROLE_TAGS.flatMap(exposed)));
+      });
+      return found.sort((a, b) => a.service.localeCompare(b.service, 'en'));
+    },
+  ).catch((error: unknown) => unavailable(gapFrom(error)));
+  return reading.state === 'complete' && total > MAX_SERVICES
+    ? partial(reading.value, {
+        cause: 'sampled',
+        reason: msg`only ${MAX_SERVICES} of ${total} services were read`,
+      })
+    : reading;
+}
+
+async function readSessionsAtRestart(
+  topology: Topology,
+  agent: ListingAgent,
+  nodes: ReadonlySet<string>,
+): Promise<Reading<SessionAtRestart[]>> {
+  const sessions = await readSessions(topology, agent, { datacenter: agent.datacenter, nodes });
+  const withChecks = (visibleIn(sessions) ?? []).filter(({ checks }) => checks.some((id) => id !== SERF));
+  const restored = new Map<string, readonly string[]>();
+  const types = await attempt(
+    forEachAtOnce(new Set(withChecks.map(({ node }) => node)), AT_ONCE, async (node) => {
+      const checks = await agent.apiWith({}).nodeChecks(node);
+      restored.set(
+        node,
+        checks.flatMap(({ check, type }) => (type === 'ttl' ? check : [])),
+      );
+    }),
+  );
+  const reading = mapReading(sessions, (all) =>
+    all.map((one) => ({
+      ...one,
+      resetChecks: one.checks.filter((id) => id !== SERF && !restored.get(one.node)?.includes(id)),
+    })),
+  );
+  return reading.state === 'complete' && types.state !== 'complete'
+    ? partial(reading.value, types.gap)
+    : reading;
+}
+
+/** Returns the agents to query, best first. The document may have none of the running servers, and the facts have no unmanaged agents. */
+function agentsOf({ topology, facts }: Planning, datacenter: string) {
+  const placed = new Map(nodeLocations(topology).map((place) => [place.host, place]));
+  return Object.values(facts)
+    .flatMap((found) => {
+      if (!found.reachable) return [];
+      const { host, agent, containers } = found;
+      const place = placed.get(host);
+      if ((agent ?? place)?.datacenter !== datacenter) return [];
+      const rank = (agent?.leader ? 0 : 2) + ((agent?.server ?? place?.role === 'server') ? 0 : 1);
+      return { host, rank, container: findAgentContainer(containers)?.name ?? place?.container };
+    })
+    .sort((a, b) => a.rank - b.rank);
+}
+
+interface Dependents {
+  readonly singles: Reading<SingleInstance[]>;
+  readonly sessions: Reading<SessionAtRestart[]>;
+}
+
+/** @param others further nodes whose sessions are wanted @throws RaftyardError cancelled */
+export async function readDatacenter(
+  planning: Planning,
+  datacenter: string,
+  interrupted: Interrupted,
+  others: readonly string[],
+): Promise<Dependents> {
+  const { topology, context } = planning;
+  const none = unavailable({ cause: 'failed', reason: msg`none of its agents is reachable` });
+  let found: Dependents = { singles: none, sessions: none };
+  const orRead = async <T>(known: Reading<T>, read: () => Promise<Reading<T>>) =>
+    known.state === 'unavailable' ? await read() : known;
+  for (const { host, container } of agentsOf(planning, datacenter).slice(0, MAX_AGENTS)) {
+    const through =
+      <T>(read: (agent: ListingAgent) => Promise<Reading<T>>) =>
+      () =>
+        withHost(hostOf(topology, host), context, (connection) =>
+          read({
+            datacenter,
+            apiWith: (options) =>
+              retryingRateLimits(consulApi(connection, { container, signal: context.signal, ...options })),
+          }),
+        ).catch((error: unknown) => unavailable(gapFrom(error)));
+    const nodes = new Set([...interrupted.keys(), ...others]);
+    const [singles, sessions] = await Promise.all([
+      orRead(
+        found.singles,
+        through((agent) => readSingleInstances(topology, agent, interrupted)),
+      ),
+      orRead(
+        found.sessions,
+        through((agent) => readSessionsAtRestart(topology, agent, nodes)),
+      ),
+    ]);
+    found = { singles, sessions };
+  }
+  return found;
+}

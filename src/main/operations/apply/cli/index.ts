@@ -1,0 +1,103 @@
+/** Defines `raftyard plan`, `raftyard apply`, `raftyard destroy`, `raftyard min-quorum`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
+import {
+  type Act,
+  ADOPT,
+  ARCHIVE,
+  BREAK_LOCK,
+  CONTINUE_PAST,
+  DRY_RUN,
+  EXPOSE,
+  JSON_LINES,
+  JSON_OPTION,
+  KEEP_DATA,
+  lazily,
+  NO_SNAPSHOT,
+  VERBOSE,
+  vaultOptions,
+  WITHOUT_LEADER,
+  YES,
+} from '../../../cli/program/options.js';
+
+const LIMIT = ['--limit <host...>', msg`Check and change only the servers and these hosts`.template] as const;
+
+const OVERWRITE = [
+  '--overwrite',
+  msg`Go on although this undoes changes that were applied from another computer; --yes does not cover this`
+    .template,
+] as const;
+const START_EMPTY = [
+  '--start-empty <datacenter>',
+  msg`Start this datacenter without data although its former servers cannot be checked; repeatable`.template,
+  (name: string, names: readonly string[] = []): string[] => [...names, name],
+] as const;
+
+/** Adds `plan`, `apply`, `destroy` to the program. */
+export function addDeployCommands(program: Command, act: Act): void {
+  vaultOptions(program.command('plan'))
+    .description(msg`Check the hosts and show what apply would change`.template)
+    .addArgument(documentArgument())
+    .option('--out <plan>', msg`Save the plan to a file for raftyard apply PLAN`.template)
+    .option('--host <name>', msg`Show only the steps for this host`.template)
+    .option('--detailed-exitcode', msg`Exit with code 2 if there are changes`.template)
+    .option(...LIMIT)
+    .option(...ADOPT)
+    .option(...KEEP_DATA)
+    .option(...WITHOUT_LEADER)
+    .option(...OVERWRITE)
+    .option(...START_EMPTY)
+    .option(...NO_SNAPSHOT)
+    .option(...ARCHIVE)
+    .option(...VERBOSE)
+    .option(...JSON_OPTION)
+    .action(lazily(act, async () => (await import('./plan.js')).plan));
+  vaultOptions(program.command('apply'))
+    .description(msg`Apply the document to the hosts`.template)
+    .addArgument(documentArgument('[file]', msg`Topology document, or a plan saved by raftyard plan --out`))
+    .option(...DRY_RUN)
+    .option(...YES)
+    .option(...LIMIT)
+    .option(...ADOPT)
+    .option(...KEEP_DATA)
+    .option(...WITHOUT_LEADER)
+    .option(...OVERWRITE)
+    .option(...START_EMPTY)
+    .option(...NO_SNAPSHOT)
+    .option(...EXPOSE)
+    .option('--install-docker', msg`Install Docker on hosts that have none, then plan again`.template)
+    .option(...ARCHIVE)
+    .option(...CONTINUE_PAST)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option(...JSON_LINES)
+    .action(lazily(act, async () => (await import('./apply.js')).apply));
+  vaultOptions(program.command('destroy'))
+    .description(msg`Remove everything that Raftyard created on the hosts`.template)
+    .addArgument(documentArgument('<file>'))
+    .option('--keep-data', msg`Keep the data volumes`.template)
+    .option(...OVERWRITE)
+    .option(...NO_SNAPSHOT)
+    .option(...DRY_RUN)
+    .option(...YES)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option(...JSON_LINES)
+    .action(lazily(act, async () => (await import('../../destroy/cli/destroy.js')).destroy));
+}
+
+/** Adds `min-quorum` to the program. */
+export function addMinQuorumCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('min-quorum'))
+    .description(
+      msg`Set autopilot’s MinQuorum to the number of servers and keep it updated on every apply`.template,
+    )
+    .addArgument(documentArgument())
+    .option(...DRY_RUN)
+    .option(...YES)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option(...JSON_LINES)
+    .action(lazily(act, async () => (await import('./min-quorum.js')).minQuorum));
+}

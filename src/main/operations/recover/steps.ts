@@ -1,0 +1,170 @@
+/** Steps that give the remaining servers of a datacenter a new list of voters. */
+import { RaftyardError } from '../../../shared/errors.js';
+import { msg, suggest } from '../../../shared/text/index.js';
+import { agentApi } from '../../engine/agents/servers.js';
+import { type Action, pollInStep, type StepContext, stopIfCancelled } from '../../engine/apply/context.js';
+import type { StepResult } from '../../engine/apply/scheduler.js';
+import { ensureStopped } from '../../engine/apply/steps/containers.js';
+import { directoryOf } from '../../engine/apply/steps/rejoin.js';
+import { dockerError } from '../../host/docker/errors.js';
+import type { ExecOptions } from '../../host/types.js';
+
+/** Copying a large Raft log takes time. */
+const COPY_MS = 30 * 60_000;
+/** The leader applies its log after its election. */
+const INDEX = { everyMs: 250, withinMs: 30_000 };
+
+/**
+ * Changes into `raft` in the data directory, the first argument. Consul's user owns both and could place a symbolic link there, which root
+ * must not follow; once entered, the working directory cannot be redirected. Consul ignores and deletes the peer list unless `peers.info`
+ * exists, which it writes at a server's first start.
+ */
+const ENTER_RAFT = `set -eu
+cd -P -- "$1"
+data=$(pwd -P)
+enter() {
+  cd -P -- "$data/$1"
+  [ "$(pwd -P)" = "$data/$1" ] || { echo "$data/$1 is a symbolic link" >&2; exit 1; }
+}
+enter raft
+[ -e peers.info ] || { echo 'there is no raft/peers.info: this server has never run' >&2; exit 1; }
+`;
+
+/**
+ * Arguments: data directory, name of the copy. The copy gets its name only when it is complete; until then it is in a root-only directory.
+ */
+const COPY_RAFT = `${ENTER_RAFT}
+[ ! -e "$data/$2" ] || exit 0
+part=$(mktemp -d -- "$data/$2.XXXXXX")
+enter "\${part##*/}"
+[ -O . ] || { echo "$part was replaced" >&2; exit 1; }
+trap 'rm -rf raft; cd /; rmdir -- "$part"' EXIT
+cp -a ../raft raft &
+copying=$!
+# If the run is canceled or disconnected, the output is closed, which ends the copy.
+trap '' PIPE
+while kill -0 "$copying" 2>/dev/null; do
+  echo copying 2>/dev/null || { kill "$copying" || :; wait "$copying" || :; exit 1; }
+  sleep 1
+done
+wait "$copying"
+[ ! -L raft ] || { echo "$data/raft is a symbolic link" >&2; exit 1; }
+# Old versions of busybox have no -T, without which mv goes into a directory.
+mv -T -- raft "$data/$2" 2>/dev/null || { [ ! -e "$data/$2" ] && mv -- raft "$data/$2"; } || exit 1
+`;
+
+/**
+ * Arguments: data directory, `peers.json`. Consul only reads and deletes the file, so it can stay owned by root. With -C, the shell does
+ * not write through a link.
+ */
+const WRITE_PEERS = `${ENTER_RAFT}
+rm -f -- peers.json
+umask 022
+set -C
+printf '%s\\n' "$2" > peers.json || { rm -f -- peers.json; exit 1; }
+`;
+
+/** Stops a server that has no leader. @throws RaftyardError conflict if it has one again; docker-failed */
+export async function stopServer(
+  { name, id }: Action<'container-stop'>,
+  context: StepContext,
+): Promise<StepResult> {
+  const { connection } = context;
+  try {
+    const container = (await connection.docker()).getContainer(id);
+    if (!(await container.inspect()).State.Running) return 'skipped';
+    // The lost servers may have returned since the plan was made.
+    const leader = await agentApi(connection, name)
+      .leader()
+      .catch(() => '');
+    if (leader !== '')
+      throw new RaftyardError('conflict', msg`${name} has a leader again, at ${leader}`, {
+        host: connection.host.name,
+        hint: msg`Its data was not changed. Plan again.`,
+      });
+    await ensureStopped(container);
+    return 'done';
+  } catch (error) {
+    throw dockerError(connection.host.name, msg`cannot stop ${name}`, error);
+  }
+}
+
+/** Refuses to touch the data of a running server. @throws RaftyardError conflict */
+async function refuseRunning(
+  { name, container }: Action<'raft-peers'>,
+  { connection }: StepContext,
+): Promise<void> {
+  const { State } = await (await connection.docker()).getContainer(container).inspect();
+  if (State.Running)
+    throw new RaftyardError('conflict', msg`${name} was started by someone else in the meantime`, {
+      host: connection.host.name,
+      hint: msg`Its data was not changed. Plan again.`,
+    });
+}
+
+/**
+ * Backs up the Raft data of a stopped server, and writes its new peer list. Only the backup can be cancelled. Source:
+ * https://developer.hashicorp.com/consul/docs/manage/disaster-recovery#manual-recovery-using-peers-json
+ * @throws RaftyardError conflict if the server runs; cancelled, docker-failed, command-failed
+ */
+export async function writePeers(action: Action<'raft-peers'>, context: StepContext): Promise<StepResult> {
+  const { name, container, mountedAt, list, copy } = action;
+  const { connection, signal, cutOff } = context;
+  await refuseRunning(action, context);
+  const directory = await directoryOf(connection, name, { container, mountedAt });
+  const run = async (
+    script: string,
+    args: readonly string[],
+    options: Omit<ExecOptions, 'stdin'>,
+  ): Promise<void> => {
+    const { code, stderr } = await connection.script(script, [directory, ...args], {
+      ...options,
+      root: true,
+    });
+    if (code !== 0)
+      throw new RaftyardError(
+        'command-failed',
+        msg`cannot prepare the data of ${name}: ${stderr.trim().slice(0, 200)}`,
+        {
+          host: connection.host.name,
+          hint: msg`Its Raft data is unchanged. Apply the document to start the servers again as they were${suggest('apply')}.`,
+        },
+      );
+  };
+  await run(COPY_RAFT, [copy], { signal, timeoutMs: COPY_MS });
+  // Check again: the server may have started during a long copy.
+  await refuseRunning(action, context);
+  stopIfCancelled(context);
+  await run(WRITE_PEERS, [list], { signal: cutOff });
+  return 'done';
+}
+
+/** Waits until the leader's Raft log reaches the index that was seen before the recovery. @throws RaftyardError consul-api */
+export async function checkIndex(
+  { datacenter, index }: Action<'raft-index'>,
+  context: StepContext,
+): Promise<StepResult> {
+  const servers = [...context.nodes.values()].filter(
+    (node) => node.datacenter === datacenter && node.role === 'server',
+  );
+  const leader = servers.find(({ name }) => name === context.apply.quorum.get(datacenter)?.leader);
+  const last = await pollInStep(
+    context,
+    INDEX,
+    async () => {
+      if (leader === undefined) return 0;
+      const api = agentApi(await context.connectionOf(leader.host), leader.container);
+      return (await api.self()).raft?.lastIndex ?? 0;
+    },
+    (found) => found >= index,
+  );
+  if (last >= index) return 'done';
+  throw new RaftyardError(
+    'consul-api',
+    msg`the leader of ${datacenter} has a Raft log up to index ${last}, but one server was at ${index} before`,
+    {
+      host: context.connection.host.name,
+      hint: msg`The copies of the Raft data are kept next to the raft directory in each server’s data directory.`,
+    },
+  );
+}

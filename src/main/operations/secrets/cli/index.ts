@@ -1,0 +1,141 @@
+/** Commands for the keys of clusters. */
+import type { Argument, Command } from 'commander';
+import { type Message, msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
+import {
+  type Act,
+  BREAK_LOCK,
+  CONTINUE_PAST,
+  DRY_RUN,
+  FORCE,
+  JSON_LINES,
+  JSON_OPTION,
+  kitOptions,
+  lazily,
+  VERBOSE,
+  vaultOptions,
+  YES,
+} from '../../../cli/program/options.js';
+
+type Change = typeof import('../../rotate/cli/rotate.js').rotate;
+
+export function addSecretCommands(program: Command, act: Act): void {
+  const change = (
+    name: string,
+    document: Argument,
+    description: Message,
+    load: () => Promise<Change>,
+  ): Command =>
+    vaultOptions(program.command(name))
+      .description(description.template)
+      .addArgument(document)
+      .option(...DRY_RUN)
+      .option(...YES)
+      .option(...CONTINUE_PAST)
+      .option(...BREAK_LOCK)
+      .option(...VERBOSE)
+      .option(...JSON_LINES)
+      .action(lazily(act, load));
+  change(
+    'rotate',
+    documentArgument(),
+    msg`Rotate the gossip key without restarting agents, or replace the CA or all secrets`,
+    async () => (await import('../../rotate/cli/rotate.js')).rotate,
+  )
+    .option('--ca', msg`Replace the CA and all certificates instead, with a rolling restart`.template)
+    .option(
+      '--all',
+      msg`Replace the passphrase, all tokens, the gossip key and the CA, after a leak`.template,
+    )
+    .option(
+      '--revoke <token>',
+      msg`With --all, also revoke tokens that Raftyard did not create: an accessor ID, privileged or all (repeatable)`
+        .template,
+      (token: string, earlier: readonly string[] = []): string[] => [...earlier, token],
+    )
+    .option(
+      '--new-passphrase-file <file>',
+      msg`With --all, a file containing the new passphrase; must be readable only by you`.template,
+    );
+  change(
+    'acl-reset',
+    documentArgument('<file>'),
+    msg`Create new tokens if the management token is lost`,
+    async () => (await import('../../acl-reset/cli/acl-reset.js')).resetAcl,
+  );
+  const secrets = program
+    .command('secrets')
+    .description(msg`Manage the cluster secrets that Raftyard created`.template);
+  kitOptions(vaultOptions(secrets.command('kit')))
+    .description(msg`Export a cluster’s secrets to a recovery kit`.template)
+    .addArgument(documentArgument())
+    .requiredOption('--out <kit>', msg`Output file`.template)
+    .option(...JSON_OPTION)
+    .action(lazily(act, async () => (await import('./commands.js')).exportKit));
+  kitOptions(vaultOptions(secrets.command('restore')))
+    .description(msg`Import secrets from a recovery kit into the vault`.template)
+    .argument('<kit>', msg`Recovery kit`.template)
+    .option('--force', msg`Replace this cluster’s secrets in the vault`.template)
+    .option(
+      '--into <file>',
+      msg`Topology document whose secrets file gets the secrets, if it has one`.template,
+    )
+    .option(...JSON_OPTION)
+    .action(lazily(act, async () => (await import('./commands.js')).restoreKit));
+  vaultOptions(secrets.command('share'))
+    .description(msg`Keep a cluster’s secrets in an encrypted file beside its document, for a team`.template)
+    .addArgument(documentArgument())
+    .option(
+      '--new-passphrase-file <file>',
+      msg`File containing the passphrase of the new secrets file; must be readable only by you`.template,
+    )
+    .option(...JSON_OPTION)
+    .action(lazily(act, async () => (await import('./sharing.js')).share));
+  kitOptions(vaultOptions(secrets.command('merge')))
+    .description(msg`Merge diverged versions of a secrets file, such as after a git conflict`.template)
+    .addArgument(documentArgument())
+    .argument('[other]', msg`Another version of the secrets file, or a recovery kit`.template)
+    .option(...JSON_OPTION)
+    .action(lazily(act, async () => (await import('./sharing.js')).merge));
+  vaultOptions(secrets.command('reclaim'))
+    .description(msg`Take a cluster’s secrets from its hosts, if yours are outdated or lost`.template)
+    .addArgument(documentArgument())
+    .option('--confirm <name>', msg`Confirm in advance with the cluster’s name`.template)
+    .option(...DRY_RUN)
+    .option(...JSON_OPTION)
+    .action(lazily(act, async () => (await import('./reclaim.js')).reclaim));
+  vaultOptions(secrets.command('prometheus'))
+    .description(msg`Create a metrics token and write it to a directory with the CA certificate`.template)
+    .addArgument(documentArgument())
+    .requiredOption('--out <folder>', msg`Output directory`.template)
+    .option('--renew', msg`Revoke the current token and overwrite its file`.template)
+    .option(...FORCE)
+    .option(...JSON_OPTION)
+    .action(lazily(act, async () => (await import('./commands.js')).writeScrapeCredentials));
+  vaultOptions(secrets.command('ca'))
+    .description(
+      msg`Use your own CA for the cluster’s certificates; the next apply replaces an existing one`.template,
+    )
+    .addArgument(documentArgument())
+    .requiredOption('--cert <pem>', msg`CA certificate`.template)
+    .requiredOption('--key <pem>', msg`CA private key, without a passphrase`.template)
+    .option(...JSON_OPTION)
+    .action(lazily(act, async () => (await import('./certificates.js')).importOwnCa));
+  vaultOptions(secrets.command('supply'))
+    .description(msg`Import a node’s certificate, if Raftyard does not have the CA’s key`.template)
+    .addArgument(documentArgument())
+    .argument('<node>', msg`Node name`.template)
+    .requiredOption('--cert <pem>', msg`Certificate, followed by any intermediates`.template)
+    .requiredOption('--key <pem>', msg`Private key, without a passphrase`.template)
+    .option(...JSON_OPTION)
+    .action(lazily(act, async () => (await import('./certificates.js')).supplyCertificate));
+  vaultOptions(secrets.command('certificates'))
+    .description(
+      msg`Write each host’s certificates to a directory, for exported scripts and playbooks`.template,
+    )
+    .addArgument(documentArgument())
+    .requiredOption('--out <folder>', msg`Output directory`.template)
+    .option(...FORCE)
+    .option(...JSON_OPTION)
+    .action(lazily(act, async () => (await import('./certificates.js')).writeCertificates));
+}

@@ -1,0 +1,134 @@
+/** From a secured document to an application with a token, and a container that registers itself. */
+import { beforeEach, expect } from 'vitest';
+import { FULLY_SECURED, removeHost, setField } from '../../../src/shared/topology/index.js';
+import { afterEarlierTests, more } from '../../integration/steps.js';
+import { CONSUL, rangeDocument, rootScript } from '../../integration/support.js';
+import { appOnRange } from '../fixture.js';
+
+/** Returns the range's document with one secured server and a registrar. */
+function change(text: string): string {
+  const oneServer = removeHost(removeHost(text, 2), 1);
+  return setField(setField(oneServer, ['secure'], { ...FULLY_SECURED }), ['registerContainers'], true);
+}
+
+const it = appOnRange(() => ({ change }));
+beforeEach(afterEarlierTests);
+
+const onHost = async (script: string): Promise<string> =>
+  await rootScript(await rangeDocument(), 'docker01', script);
+const ENV_FILE = `${(await rangeDocument()).workdir}/applications/shop.env`;
+const tokenOnHost = (): Promise<string> => onHost(`sed -n 's/^CONSUL_HTTP_TOKEN=//p' ${ENV_FILE}`);
+const consul = (token: string, command: string): Promise<string> =>
+  onHost(`docker exec -e CONSUL_HTTP_TOKEN=${token} consul01 consul ${command} 2>&1 || true`);
+
+it('plans an application, and asks before the registrar gets the socket', async ({ page, main, plan }) => {
+  await main.show('Access');
+  await page.getByTestId('connect-application').click();
+  await page.getByTestId('application-name').fill('shop');
+  await page.getByRole('checkbox', { name: 'docker01' }).check();
+  await page.getByTestId('plan-application').click();
+  await plan.applyButton.waitFor({ timeout: 60_000 });
+  await plan.issue('registrar-socket').waitFor();
+  expect(await plan.applyButton.isDisabled()).toBe(true);
+});
+
+it('applies the plan', async ({ page, plan, questions }) => {
+  await plan.confirmAll();
+  await plan.applyButton.click();
+  await questions.passphrase('a vault for the tests', { isNew: true });
+  expect(await plan.ended(), (await page.getByTestId('cause').allTextContents()).join()).toBe('done');
+});
+
+it('verifies the application’s access from a container', async ({ page, main }) => {
+  await main.show('Access');
+  await page.getByTestId('check-access').click();
+  await expect
+    .poll(() => page.getByRole('region', { name: 'Grants' }).textContent(), { timeout: 60_000 })
+    .toMatch(/Every check passed|Some checks failed/);
+  const results = page.getByTestId('access-docker01');
+  expect(await results.locator('[data-ok="false"]').allTextContents()).toEqual([]);
+  expect(await results.locator('[data-kind="service"], [data-kind="write"]').count()).toBe(2);
+});
+
+it('shows the token only on request', async ({ page }) => {
+  const token = await tokenOnHost();
+  await page.getByTestId('show-env').click();
+  await page.getByTestId('env').getByText('CONSUL_HTTP_TOKEN=•').waitFor();
+  expect(await page.content()).not.toContain(token);
+  await page.getByTestId('reveal-token').click();
+  await page.getByTestId('env').getByText(`CONSUL_HTTP_TOKEN=${token}`).waitFor();
+});
+
+it('creates a management token after confirmation', async ({ app, page }) => {
+  await page.getByTestId('management-token').click();
+  await page.getByTestId('create-token').click();
+  await page.getByTestId('copy-token').click();
+  await page.getByText('Copied the token').waitFor();
+  const token = await app.electron.evaluate(({ clipboard }) => clipboard.readText());
+  expect(await page.content()).not.toContain(token);
+  expect(await consul(token, 'acl token read -self')).toMatch(/Expiration Time[\s\S]*global-management/);
+  await page.keyboard.press('Escape');
+});
+
+it('lists each container with its service, or the reason it has none', async ({ page, main, services }) => {
+  const run = `docker run -d --stop-signal SIGKILL --entrypoint sleep`;
+  await onHost(
+    `${run} --name web -p 8080:80 -l SERVICE_NAME=web ${CONSUL} 600
+     ${run} --name bad -p 8081:80 -l SERVICE_NAME=bad -l SERVICE_CHECK_SCRIPT=true ${CONSUL} 600`,
+  );
+  await main.show('Topology');
+  await page.getByTestId('node-service-names-node1').getByText('web').waitFor();
+  await main.show('Services');
+  await services.tab('Containers');
+  await page
+    .getByTestId('container-web')
+    .getByText(/:8080$/)
+    .waitFor();
+  expect(await page.getByTestId('container-bad').getAttribute('data-refused')).toBe('true');
+  await page.getByTestId('container-web').getByText('No check', { exact: true }).waitFor();
+  await page.getByTestId('container-web').getByTestId('show-labels').click();
+  expect(await page.getByTestId('labels-run').textContent()).toBe('-l SERVICE_CHECK_HTTP=/');
+  await page.keyboard.press('Escape');
+  await main.show('Overview');
+  await page.getByTestId('overview-services').getByText('1 instance · No check').waitFor();
+  await main.show('Services');
+  await services.tab('Catalog');
+  await page.getByTestId('service-web').getByText('No check', { exact: true }).waitFor();
+  expect(await services.review('web', 'deregister')).toContain('The registrar would register it again');
+  await page.keyboard.press('Escape');
+  await services.tab('Containers');
+});
+
+it.runIf(more.MORE)(
+  'reports a stopped registrar, and removes the instance that it left',
+  async ({ page, main, services, plan }) => {
+    await onHost('docker stop $(docker ps -qf label=raftyard.registrar); docker rm -f web');
+    await page.getByTestId('refresh-containers').click();
+    await page.getByText('Registrar stopped').waitFor();
+    await page.getByTestId('stale-web').getByRole('button').click();
+    await page.getByTestId('remove-instance').click();
+    await page.getByTestId('stale-web').waitFor({ state: 'detached' });
+    await services.tab('Catalog');
+    await page.getByTestId('service-web').waitFor({ state: 'detached' });
+    await main.show('Topology');
+    await page.getByTestId('problem-registrar-down').getByTestId('hint-apply').click({ timeout: 90_000 });
+    await page.getByTestId('looking').waitFor({ state: 'detached', timeout: 60_000 });
+    expect(await plan.apply()).toBe('done');
+  },
+);
+
+it.runIf(more.MORE)('keeps the old token until the overlap is ended', async ({ page, main, plan }) => {
+  const old = await tokenOnHost();
+  const step = async (button: string): Promise<void> => {
+    await main.show('Access');
+    await page.getByTestId(button).click();
+    await page.getByTestId('looking').waitFor({ state: 'detached', timeout: 60_000 });
+    expect(await plan.apply()).toBe('done');
+  };
+  await step('rotate-token');
+  expect(await tokenOnHost()).not.toBe(old);
+  expect(await consul(old, 'kv put shop/a 1')).toContain('Success');
+  await step('end-overlap');
+  expect(await consul(old, 'kv put shop/a 2')).toContain('403');
+  expect(await consul(await tokenOnHost(), 'kv put shop/a 3')).toContain('Success');
+});

@@ -1,0 +1,35 @@
+/** A running cluster gets service discovery from the window. */
+import { expect } from 'vitest';
+import { more } from '../../integration/steps.js';
+import { rangeDocument } from '../../integration/support.js';
+import { tryExampleService } from '../../story/example-service.js';
+import { appOnRange } from '../fixture.js';
+
+const it = appOnRange();
+
+more.describe('a cluster without service discovery', () => {
+  it('gets it with one action and one plan', { timeout: 900_000 }, async ({
+    page,
+    main,
+    overview,
+    plan,
+    services,
+  }) => {
+    await plan.make();
+    expect(await plan.apply()).toBe('done');
+    await main.healthy();
+    const action = page.getByRole('button', { name: 'Set up service discovery…' });
+    await main.show('Services');
+    await services.tab('Containers');
+    await page.getByTestId('containers').locator(action).waitFor();
+    await main.show('Overview');
+    await overview.button('Set up service discovery…').click();
+    await plan.issue('registrar-socket').waitFor({ timeout: 180_000 });
+    expect(await plan.apply()).toBe('done');
+
+    await main.show('Overview');
+    await page.getByTestId('next-command').first().waitFor({ timeout: 60_000 });
+    expect(await action.count()).toBe(0);
+    await tryExampleService(await rangeDocument());
+  });
+});

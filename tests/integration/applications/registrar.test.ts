@@ -1,0 +1,403 @@
+/** Containers register themselves on a secured cluster, judged by DNS. */
+
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { removeInstance } from '../../../src/main/capabilities/registrar/deregister.js';
+import { listContainers } from '../../../src/main/capabilities/registrar/list.js';
+import { askDns } from '../../../src/main/consul/dns.js';
+import { ClusterOperations, type ClusterSecrets } from '../../../src/main/engine/index.js';
+import { findDrift } from '../../../src/main/features/drift/operations.js';
+import * as snapshots from '../../../src/main/operations/snapshot/operations.js';
+import { preparePracticeHosts } from '../../../src/main/range/index.js';
+import { memoryStore } from '../../../src/main/store/secrets/memory.js';
+import { Vault } from '../../../src/main/store/secrets/vault.js';
+import { registrarToken } from '../../../src/shared/capabilities/registrar/desired/acl.js';
+import { registrarName } from '../../../src/shared/capabilities/registrar/desired/paths.js';
+import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
+import { renderMessages } from '../../../src/shared/text/index.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { temporaryFolder } from '../../temporary.js';
+import { remoteEngines } from '../compose.js';
+import { Computer } from '../computer.js';
+import { redeploy, underRequests } from '../redeploy.js';
+import { secretsIn } from '../secrets.js';
+import { ALL, changesLeft, kinds } from '../secured.js';
+import { afterEarlierTests, more } from '../steps.js';
+import {
+  applyTo,
+  bareHosts,
+  CONSUL,
+  destroyAll,
+  onHost,
+  range,
+  rangeDocument,
+  reboot,
+  rootScript,
+  SHORT_TIMERS,
+  statusOf,
+  until,
+} from '../support.js';
+
+const folder = temporaryFolder('raftyard-registrar-');
+const store = memoryStore();
+const engines = remoteEngines();
+const { signal } = new AbortController();
+const cluster = new ClusterOperations({
+  prompts: { hostKey: async () => false, consent: async () => 'given', secret: async () => null },
+  secrets: { keyring: store, vault: '', passphrase: async () => null },
+});
+
+/** BusyBox's web server; `init` makes it stop on SIGTERM. */
+const COMPOSE = `version: "2.4"
+services:
+  web:
+    image: ${CONSUL}
+    entrypoint: [httpd, -f, -p, "80", -h, /etc]
+    init: true
+    network_mode: bridge
+    ports: ["80"]
+    labels:
+      SERVICE_NAME: web
+`;
+
+/** A server that answers with its version. It needs a second to start, and closes its port as soon as it is stopped. */
+const cart = (version: string): string => `version: "2.4"
+services:
+  cart:
+    image: ${CONSUL}
+    entrypoint: [sh, -c, "sleep 1; echo ${version} > /tmp/index.html; exec httpd -f -p 80 -h /tmp"]
+    init: true
+    network_mode: bridge
+    ports: ["8087:80"]
+    labels:
+      SERVICE_NAME: cart
+      SERVICE_CHECK_HTTP: /
+`;
+
+let three: Topology;
+let topology: Topology;
+let secrets: ClusterSecrets;
+
+const addressOf = (host: string): string => range.hosts.find(({ name }) => name === host)?.address ?? '';
+const on = (host: string, script: string): Promise<string> => rootScript(three, host, script);
+
+/** One server and one client, on these hosts. */
+function placed(server: string, client?: string): Topology['datacenters'] {
+  const node = (host: string, role: 'server' | 'client') => ({
+    ...{ name: `node${host.at(-1)}`, host, role, bootstrap: role === 'server' },
+    ...{ container: `consul0${host.at(-1)}`, agentOptions: [] },
+  });
+  return [
+    {
+      name: 'dc1',
+      nodes: [node(server, 'server'), ...(client === undefined ? [] : [node(client, 'client')])],
+    },
+  ];
+}
+
+async function apply(asked?: 'reset-acl') {
+  await preparePracticeHosts(topology);
+  secrets = await secretsIn(topology, store);
+  const { plan, summary } = await applyTo(topology, { secrets, ...(asked && { asked }) });
+  expect(summary.failed).toEqual([]);
+  return plan;
+}
+
+/** Returns the instances that the DNS of a host's agent has for a service, as `address:port`. */
+async function resolved(service: string, host = 'docker01'): Promise<string[]> {
+  const { status, answers, additional } = await onHost(three, host, (connection) =>
+    askDns(connection, { address: '127.0.0.1', port: 8600 }, `${service}.service.consul`, 'SRV'),
+  );
+  expect(['NOERROR', 'NXDOMAIN']).toContain(status);
+  return answers
+    .map(({ data }) => {
+      const [, , port, target] = data.split(' ');
+      return `${additional.find(({ name, type }) => type === 'A' && `${name}.` === target)?.data}:${port}`;
+    })
+    .sort();
+}
+
+/** Returns where the running web containers of these hosts are published. */
+async function published(...hosts: string[]): Promise<string[]> {
+  const ports =
+    'for id in $(docker ps -q -f label=SERVICE_NAME=web); do docker port $id 80 | head -n 1; done';
+  const found = hosts.map(async (host) =>
+    (await on(host, ports)).split('\n').map((line) => line.replace('0.0.0.0', addressOf(host))),
+  );
+  return (await Promise.all(found)).flat().sort();
+}
+
+async function resolvesTo(service: string, expected: readonly string[], host?: string): Promise<void> {
+  await until(`${service} resolves to ${expected.join(', ')}`, 90_000, async () => {
+    expect(await resolved(service, host)).toEqual(expected);
+    return true;
+  });
+}
+
+const run = (host: string, name: string, options: string): Promise<string> =>
+  on(host, `docker run -d --init --name ${name} ${options} --entrypoint httpd ${CONSUL} -f -p 80`);
+
+const curl = (host: string, token: string, args: string): Promise<string> =>
+  on(host, `curl -s -H 'X-Consul-Token: ${token}' ${args.replace('/v1', '127.0.0.1:8500/v1')}`);
+
+const remains = (host: string): Promise<string> =>
+  on(
+    host,
+    'docker ps -aq -f label=raftyard.registrar; ls -d /opt/consul/.raftyard/registrar 2>/dev/null || true',
+  );
+
+beforeAll(async () => {
+  three = await rangeDocument({ ...ALL, ...SHORT_TIMERS, registerContainers: {} });
+  topology = { ...three, datacenters: placed('docker01', 'docker02') };
+  mkdirSync(join(folder, 'shop'));
+  writeFileSync(join(folder, 'shop', 'docker-compose.yml'), COMPOSE);
+  await bareHosts(three);
+}, 240_000);
+afterAll(async () => {
+  await engines.close();
+  await cluster.connections.close();
+  await bareHosts(three);
+}, 120_000);
+beforeEach(afterEarlierTests);
+
+describe('containers that Compose scales on two hosts', () => {
+  it('resolve by DNS, and a second plan is empty', async () => {
+    const plan = await apply();
+    expect(plan.issues).toContainEqual(
+      expect.objectContaining({ code: 'registrar-socket', severity: 'confirm' }),
+    );
+    expect(JSON.stringify(plan)).not.toContain(secrets.value(registrarToken('node2')));
+    await Promise.all(
+      ['docker01', 'docker02'].map((host) =>
+        engines.compose(host, join(folder, 'shop'), 'up', '-d', '--scale', 'web=2'),
+      ),
+    );
+    const all = await published('docker01', 'docker02');
+    expect(all).toHaveLength(4);
+    await resolvesTo('web', all);
+    await on('docker01', `curl -sf http://${all.at(-1)}/passwd`);
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  }, 300_000);
+
+  it('are deregistered when stopped, and the listing says why', async () => {
+    await on('docker02', 'docker stop $(docker ps -q -f label=SERVICE_NAME=web | head -n 1)');
+    const left = await published('docker01', 'docker02');
+    expect(left).toHaveLength(3);
+    await resolvesTo('web', left);
+    const { hosts } = renderMessages(await listContainers(cluster, topology, { signal, node: 'node2' }));
+    expect(hosts).toMatchObject([{ node: 'node2', registrar: 'running', stale: [] }]);
+    expect(hosts[0]?.containers.filter(({ name }) => name.startsWith('shop'))).toEqual(
+      expect.arrayContaining([
+        expect.objectContaining({
+          services: [expect.objectContaining({ name: 'web', status: 'passing', checkCount: 0 })],
+        }),
+        expect.objectContaining({ state: 'exited', services: [], reason: 'It is not running.' }),
+      ]),
+    );
+  }, 120_000);
+});
+
+describe('a container with an hourly check', () => {
+  it('enters DNS as soon as it is ready, and stays there when the check gets its own interval', async () => {
+    const labels = '-l SERVICE_NAME=slow -l SERVICE_CHECK_HTTP=/tmp/ready -l SERVICE_CHECK_INTERVAL=1h';
+    await run('docker02', 'slow', `-p 8084:80 -w / ${labels}`);
+    const atAgent = () => curl('docker02', secrets.value(MANAGEMENT_TOKEN), '/v1/agent/checks');
+    await expect.poll(atAgent, { timeout: 30_000 }).toContain('404 Not Found');
+    expect(await resolved('slow')).toEqual([]);
+    await on('docker02', 'docker exec slow touch /tmp/ready');
+    const instances = [`${addressOf('docker02')}:8084`];
+    await resolvesTo('slow', instances);
+    // Consul 1.8 shows a check's interval only in its data directory, in nanoseconds. Its .tmp files can vanish at any time.
+    const stored = () => on('docker02', 'cat /var/lib/docker/volumes/raftyard-*/_data/checks/*[!p]');
+    for (let isHourly = false; !isHourly; ) {
+      isHourly = (await stored()).includes('"Interval":3600000000000');
+      expect(await resolved('slow')).toEqual(instances);
+    }
+    await on('docker02', 'docker rm -f slow');
+  }, 120_000);
+});
+
+describe('the command line', () => {
+  const computer = new Computer();
+  const hosts = { node1: 'docker01', node2: 'docker02' };
+  const lookup = (...args: string[]) => computer.unlocked('lookup', computer.file, ...args);
+
+  beforeAll(async () => {
+    computer.write(topology);
+    const vault = await Vault.open(
+      join(computer.home, 'vault.json'),
+      readFileSync(computer.passphrase, 'utf8'),
+    );
+    await vault.write(Object.fromEntries(store.kept));
+  });
+
+  it('names the containers that a lookup misses, and the keys that turn on DNS for containers', async () => {
+    await Promise.all([
+      run('docker02', 'ports', '-p 8085:80 -p 8086:81 -l SERVICE_NAME=multi'),
+      run('docker01', 'closed', '-l SERVICE_NAME=multi'),
+    ]);
+    await resolvesTo('multi-81', [`${addressOf('docker02')}:8086`]);
+    const { code, text } = await lookup('multi');
+    expect(text).toContain(
+      'the container ports on docker02 is registered as multi-80, multi-81. It has several',
+    );
+    expect(text).toContain('the container closed on docker01 is not registered. It publishes no ports.');
+    expect(text).toContain('DNS for containers is off. Set dns: { containers: true');
+    expect(code).toBe(1);
+    expect((await lookup('multi-81', '--min-healthy', '1')).text).toMatch(
+      /:8086 No check .*even if it is not ready/,
+    );
+    await Promise.all([on('docker02', 'docker rm -f ports'), on('docker01', 'docker rm -f closed')]);
+  }, 120_000);
+
+  it('redeploys host by host with the guide’s script, and loses no request', async () => {
+    const project = join(computer.folder, 'cart');
+    const compose = (...argv: string[]) =>
+      Promise.all(Object.values(hosts).map((host) => engines.compose(host, project, ...argv)));
+    mkdirSync(project);
+    writeFileSync(join(project, 'docker-compose.yml'), cart('old'));
+    await compose('up', '-d');
+    expect((await lookup('cart', '--min-healthy', '2')).code).toBe(0);
+    writeFileSync(join(project, 'docker-compose.yml'), cart('new'));
+    const outcomes = await underRequests(three, 'cart.service.consul', 8087, () =>
+      redeploy(computer, engines, 'cart', hosts),
+    );
+    expect(new Set(outcomes)).toEqual(new Set(['old', 'new']));
+    expect(outcomes.length).toBeGreaterThan(50);
+    expect(outcomes.at(-1)).toBe('new');
+    expect(await curl('docker01', secrets.value(MANAGEMENT_TOKEN), '/v1/acl/tokens')).not.toContain(
+      'maintenance of',
+    );
+    await Promise.all(
+      Object.values(hosts).map((host) => on(host, 'docker rm -f $(docker ps -q -f label=SERVICE_NAME=cart)')),
+    );
+  }, 300_000);
+});
+
+describe('a registrar', () => {
+  it('is reported in status and drift while stopped, and its stale instance can be removed', async () => {
+    await run('docker02', 'api', '-p 8081:80 -l SERVICE_NAME=api');
+    await resolvesTo('api', [`${addressOf('docker02')}:8081`]);
+    const request = { node: 'node2', id: 'node2:api:80' };
+    await expect(removeInstance(cluster, topology, request, signal)).rejects.toThrow(
+      'the running container api',
+    );
+    await on('docker02', `docker stop ${registrarName(topology.id)}; docker rm -f api`);
+    expect((await statusOf(topology, secrets)).problems).toEqual([
+      'the registrar of node2 is not running: container changes no longer reach the catalog',
+    ]);
+    expect(renderMessages(await findDrift(cluster, topology, { signal })).groups).toMatchObject([
+      {
+        cause: 'registrar',
+        differences: [{ host: 'docker02', what: 'node2: the registrar is not running' }],
+      },
+    ]);
+    expect(renderMessages(await listContainers(cluster, topology, { signal })).hosts[1]).toMatchObject({
+      registrar: 'stopped',
+      stale: [{ id: request.id, reason: 'Its container no longer exists.' }],
+    });
+    expect(await removeInstance(cluster, topology, request, signal)).toEqual({ removed: true });
+    await resolvesTo('api', []);
+    await apply();
+    expect((await statusOf(topology, secrets)).problems).toEqual([]);
+  }, 300_000);
+
+  it('loses the instances and permission of a service name that is no longer allowed', async () => {
+    await run('docker02', 'api', '-p 8081:80 -l SERVICE_NAME=api');
+    await resolvesTo('api', [`${addressOf('docker02')}:8081`]);
+    topology = { ...topology, registerContainers: { services: ['web', 'late'] } };
+    await apply();
+    expect(await resolved('api')).toEqual([]);
+    expect(await resolved('web')).toEqual(await published('docker01', 'docker02'));
+    // At the server: a client caches the previous policy for half a minute.
+    for (const name of ['api', 'consul'])
+      expect(
+        await curl(
+          'docker01',
+          secrets.value(registrarToken('node1')),
+          `-X PUT -d '{"Name":"${name}"}' /v1/agent/service/register`,
+        ),
+      ).toContain('Permission denied');
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  }, 300_000);
+
+  it('works with its new token after acl-reset', async () => {
+    const before = secrets.value(registrarToken('node2'));
+    await apply('reset-acl');
+    expect(await curl('docker01', before, '/v1/acl/token/self')).toContain('not found');
+    await on('docker02', 'docker start $(docker ps -aq -f label=SERVICE_NAME=web -f status=exited)');
+    await on('docker01', 'docker stop $(docker ps -q -f label=SERVICE_NAME=web | head -n 1)');
+    await resolvesTo('web', await published('docker01', 'docker02'));
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  }, 300_000);
+
+  more.it(
+    'corrects stale container registrations from a restored snapshot',
+    async () => {
+      await run('docker02', 'early', '-p 8082:80 -l SERVICE_NAME=late');
+      await resolvesTo('late', [`${addressOf('docker02')}:8082`]);
+      const path = join(folder, 'one.snap');
+      await snapshots.save(cluster, topology, { out: path }, signal);
+      await on('docker02', 'docker rm -f early');
+      await run('docker02', 'late', '-p 8083:80 -l SERVICE_NAME=late');
+      await resolvesTo('late', [`${addressOf('docker02')}:8083`]);
+      const planned = await snapshots.planRestore(cluster, topology, path, undefined, signal);
+      await snapshots.restore(cluster, topology, planned, {
+        signal,
+        onPart: () => undefined,
+        before: join(folder, 'two.snap'),
+      });
+      await resolvesTo('late', [`${addressOf('docker02')}:8083`]);
+      expect(await changesLeft(topology, secrets)).toBe(0);
+    },
+    300_000,
+  );
+
+  more.it(
+    'starts again after a reboot',
+    async () => {
+      await on('docker02', 'docker update --restart always $(docker ps -q -f label=SERVICE_NAME=web)');
+      await reboot('docker02');
+      await until('the host is back', 120_000, async () => (await published('docker02')).length === 2);
+      await resolvesTo('late', []);
+      await resolvesTo('web', await published('docker01', 'docker02'));
+    },
+    400_000,
+  );
+
+  it('moves with a migration of the only server', async () => {
+    topology = { ...topology, datacenters: placed('docker03', 'docker02') };
+    await apply();
+    expect(await remains('docker01')).toBe('');
+    await run('docker03', 'web', '-p 8080:80 -l SERVICE_NAME=web');
+    await resolvesTo('web', await published('docker02', 'docker03'), 'docker03');
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  }, 400_000);
+
+  it('is removed with its services and its token when it is turned off', async () => {
+    const token = secrets.value(registrarToken('node2'));
+    const { registerContainers: _, ...off } = topology;
+    topology = off;
+    expect(kinds((await apply()).steps, 'registrar-remove')).toHaveLength(2);
+    expect(await resolved('web', 'docker03')).toEqual([]);
+    expect(await curl('docker02', secrets.value(MANAGEMENT_TOKEN), '/v1/agent/services')).toBe('{}');
+    expect(await curl('docker03', token, '/v1/acl/token/self')).toContain('not found');
+    expect([await remains('docker02'), await remains('docker03')]).toEqual(['', '']);
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  }, 300_000);
+
+  it('leaves no service in the data that a destroy without the vault keeps', async () => {
+    const off = topology;
+    topology = { ...off, registerContainers: {} };
+    await apply();
+    await resolvesTo('web', await published('docker02', 'docker03'), 'docker03');
+    expect((await destroyAll(topology, true)).failed).toEqual([]);
+    for (const host of ['docker02', 'docker03']) {
+      expect(await on(host, 'docker ps -aq -f label=raftyard.registrar; ls -A /opt')).not.toMatch(
+        /consul|\w{12}/,
+      );
+      expect(await on(host, 'find /var/lib/docker/volumes/raftyard-*/_data -path "*/services/*"')).toBe('');
+    }
+  }, 400_000);
+});

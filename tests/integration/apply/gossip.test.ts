@@ -1,0 +1,228 @@
+/** Gossip encryption: from the start, enabled on a running cluster, key rotation, and where the key must not appear. */
+
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { consulApi } from '../../../src/main/consul/client.js';
+import type { ClusterSecrets } from '../../../src/main/engine/index.js';
+import { memoryStore } from '../../../src/main/store/secrets/memory.js';
+import { GOSSIP_KEY } from '../../../src/shared/desired/index.js';
+import { changeCount } from '../../../src/shared/plan/index.js';
+import type { Step } from '../../../src/shared/plan/types.js';
+import { english } from '../../../src/shared/text/index.js';
+import { NOT_SECURED } from '../../../src/shared/topology/index.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { secretsIn } from '../secrets.js';
+import { secretsFor } from '../secured.js';
+import { afterEarlierSteps } from '../steps.js';
+import {
+  applyTo,
+  bareHosts,
+  destroyAll,
+  onHost,
+  planFor,
+  rangeDocument,
+  rootScript,
+  serverAndClient,
+  statusOf,
+  traces,
+  until,
+} from '../support.js';
+import { lostOf, ONE_ELECTION_MS, writingWhile } from '../writing.js';
+
+const SECURE = { secure: { ...NOT_SECURED, gossip: true } };
+
+/** What each agent says of its own gossip, in document order. */
+async function gossip(topology: Topology): Promise<unknown[]> {
+  return await Promise.all(
+    topology.hosts.map(({ name }) =>
+      onHost(topology, name, async (connection) => (await consulApi(connection).self()).gossip),
+    ),
+  );
+}
+
+const ENCRYPTED = { encrypted: true, verifyOutgoing: true, verifyIncoming: true };
+const everywhere = <T>(topology: Topology, value: T): T[] => topology.hosts.map(() => value);
+
+/** The keys that each host's agent has, in document order. */
+async function keys(topology: Topology): Promise<string[][]> {
+  return await Promise.all(
+    topology.hosts.map(({ name }) =>
+      onHost(topology, name, async (connection) => [
+        ...new Set((await consulApi(connection).keyring()).flatMap((pool) => Object.keys(pool.keys))),
+      ]),
+    ),
+  );
+}
+
+const changesLeft = async (topology: Topology, secrets: ClusterSecrets): Promise<number> =>
+  changeCount(await planFor(topology, { secrets: secrets.forPlan() }));
+
+const kinds = (steps: readonly Step[], kind: Step['action']['kind']): Step[] =>
+  steps.filter((step) => step.action.kind === kind);
+
+let topology: Topology;
+/** Every agent answers and is healthy. */
+const settled = (): Promise<void> =>
+  until('all is well', 60_000, async () => (await statusOf(topology)).problems.length === 0);
+
+beforeAll(async () => {
+  topology = await rangeDocument(SECURE);
+  await bareHosts(topology);
+}, 240_000);
+afterAll(async () => {
+  await bareHosts(topology);
+}, 120_000);
+
+describe('a cluster with encrypted gossip from the start', () => {
+  it('starts encrypted, never exposes its key, and is destroyed cleanly', async () => {
+    const topology = serverAndClient(await rangeDocument(SECURE));
+    const before = await traces(topology, topology.hosts[0]?.name ?? '');
+    const secrets = await secretsFor(topology);
+    const key = secrets.value(GOSSIP_KEY);
+    const { plan, summary, events } = await applyTo(topology, { secrets });
+    expect(summary.failed).toEqual([]);
+    expect(summary.result).toBe('done');
+    expect(kinds(plan.steps, 'network-check')).toHaveLength(2);
+    expect(await gossip(topology)).toEqual(everywhere(topology, ENCRYPTED));
+    expect((await statusOf(topology)).problems).toEqual([]);
+    expect(await changesLeft(topology, secrets)).toBe(0);
+
+    // On this computer, the key is neither in the output nor in any file.
+    expect(JSON.stringify([plan, summary, events])).not.toContain(key);
+    // On the hosts: in its own file and in Consul's data, and nowhere else.
+    for (const { name } of topology.hosts) {
+      const places = await rootScript(
+        topology,
+        name,
+        // The pattern comes from a file, so that no grep of ours has the key among its own arguments.
+        `pattern=/dev/shm/pattern; trap 'rm -f $pattern' EXIT
+         sed -n 's/.*"encrypt": "\\([^"]*\\)".*/\\1/p' /opt/consul/.secret/agent/secret.json > $pattern
+         [ -s $pattern ] || exit 7
+         count() { grep -cF -f $pattern || true; }
+         docker inspect $(docker ps -q) | count
+         cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' '\\n' | count
+         journalctl --no-pager 2>/dev/null | count
+         docker logs "$(docker ps -q)" 2>&1 | count
+         grep -rlF -f $pattern /opt /etc /run /tmp /root /home /var/log 2>/dev/null | sort`,
+      );
+      expect(places.split('\n')).toEqual(['0', '0', '0', '0', '/opt/consul/.secret/agent/secret.json']);
+      // Somebody else on the host cannot read it.
+      const other = await rootScript(
+        topology,
+        name,
+        'su -s /bin/sh nobody -c "cat /opt/consul/.secret/agent/secret.json" 2>&1 || true',
+      );
+      expect(other).toContain('Permission denied');
+    }
+
+    const gone = await destroyAll(topology);
+    expect(gone.result).toBe('done');
+    expect(await traces(topology, topology.hosts[0]?.name ?? '')).toBe(before);
+  });
+});
+
+describe('a cluster with unencrypted gossip', () => {
+  beforeEach(afterEarlierSteps);
+  let secrets: ClusterSecrets;
+  beforeAll(async () => {
+    const { summary } = await applyTo(await rangeDocument());
+    expect(summary.result).toBe('done');
+    secrets = await secretsFor(topology);
+  }, 120_000);
+
+  it('refuses encryption without a store for the key, or while an agent is down', async () => {
+    const homeless = await planFor(topology);
+    expect(homeless.issues.filter((issue) => issue.severity === 'blocker')).toMatchObject([
+      { code: 'secrets-needed' },
+    ]);
+    const away = topology.hosts[2]?.name ?? '';
+    await rootScript(topology, away, 'docker stop -t 10 consul03');
+    const lonely = await planFor(topology, { secrets: secrets.forPlan() });
+    expect(lonely.issues.filter((issue) => issue.severity === 'blocker')).toMatchObject([
+      { code: 'everyone-needed', host: away },
+    ]);
+    await rootScript(topology, away, 'docker start consul03');
+    await expect
+      .poll(() => statusOf(topology).then(({ problems }) => problems), { timeout: 60_000 })
+      .toEqual([]);
+  });
+
+  it('is encrypted in three rounds with concurrent writes, even if a run is interrupted', async () => {
+    const stop = new AbortController();
+    let cut = '';
+    const written = await writingWhile(topology, async () => {
+      const first = await applyTo(topology, {
+        secrets,
+        signal: stop.signal,
+        onStep: (event) => {
+          // In the second round, when one agent is ahead of the others.
+          if (event.type !== 'step' || event.state !== 'done' || !english(event.title).includes('(round 2'))
+            return;
+          cut = english(event.title);
+          stop.abort();
+        },
+      });
+      expect(first.summary.result).toBe('cancelled');
+      expect(cut).toContain('round 2 of 3');
+      await settled();
+      const rest = await planFor(topology, { secrets: secrets.forPlan() });
+      // Agents already in the second round restart once more, the others twice.
+      expect(kinds(rest.steps, 'container-restart')).toHaveLength(2 + 3);
+      expect(kinds(rest.steps, 'container-replace')).toHaveLength(0);
+      const second = await applyTo(topology, { secrets });
+      expect(second.summary.failed).toEqual([]);
+      expect(second.summary.result).toBe('done');
+    });
+    expect(await gossip(topology)).toEqual(everywhere(topology, ENCRYPTED));
+    expect(await changesLeft(topology, secrets)).toBe(0);
+    expect(written.longestGapMs).toBeLessThan(ONE_ELECTION_MS);
+    expect(written.acknowledged.length).toBeGreaterThan(20);
+    expect(await lostOf(topology, written)).toEqual([]);
+  }, 400_000);
+
+  it('rotates its key without a restart, and resumes an interrupted rotation', async () => {
+    const old = secrets.value(GOSSIP_KEY);
+    expect(await keys(topology)).toEqual(everywhere(topology, [old]));
+    await secrets.makeNextKey();
+    const stop = new AbortController();
+    const first = await applyTo(topology, {
+      secrets,
+      signal: stop.signal,
+      onStep: (event) => {
+        if (event.type === 'step' && event.state === 'done' && event.step.includes('keyring')) stop.abort();
+      },
+    });
+    expect(first.summary.result).toBe('cancelled');
+    expect((await keys(topology)).map((each) => each.length)).toEqual(everywhere(topology, 2));
+    // A plain apply detects the pending key.
+    const second = await applyTo(topology, { secrets });
+    expect(second.summary.failed).toEqual([]);
+    expect(second.summary.result).toBe('done');
+    const now = secrets.value(GOSSIP_KEY);
+    expect(now).not.toBe(old);
+    expect(await keys(topology)).toEqual(everywhere(topology, [now]));
+    for (const { plan } of [first, second])
+      expect(kinds(plan.steps, 'container-restart').concat(kinds(plan.steps, 'container-replace'))).toEqual(
+        [],
+      );
+    expect(JSON.stringify([first, second])).not.toContain(old);
+    expect(JSON.stringify([first, second])).not.toContain(now);
+    expect(await changesLeft(topology, secrets)).toBe(0);
+    expect((await statusOf(topology)).problems).toEqual([]);
+  }, 120_000);
+
+  it('blocks the plan if the local key differs or is missing, or if encryption is turned off', async () => {
+    const other = await planFor(topology, { secrets: (await secretsFor(topology)).forPlan() });
+    expect(other.issues.filter((issue) => issue.severity === 'blocker').map(({ code }) => code)).toEqual(
+      everywhere(topology, 'other-key'),
+    );
+    const empty = await secretsIn(topology, memoryStore());
+    const lost = await planFor(topology, { secrets: empty.forPlan() });
+    expect(lost.issues.filter((issue) => issue.severity === 'blocker').map(({ code }) => code)).toEqual(
+      everywhere(topology, 'secrets-missing'),
+    );
+    const off = await planFor(await rangeDocument());
+    expect(off.issues.filter((issue) => issue.severity === 'blocker').map(({ code }) => code)).toEqual(
+      everywhere(topology, 'gossip-off'),
+    );
+  });
+});

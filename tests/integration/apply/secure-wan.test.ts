@@ -1,0 +1,148 @@
+/** Two fully secured datacenters: adding the second to a running cluster, and deploying both at once. */
+
+import { randomUUID } from 'node:crypto';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { putToken } from '../../../src/main/engine/acl/write.js';
+import type { ClusterSecrets } from '../../../src/main/engine/index.js';
+import { setMaintenance } from '../../../src/main/operations/maintenance/mode.js';
+import { memoryStore } from '../../../src/main/store/secrets/memory.js';
+import { MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { withFirewalld } from '../../shortcuts.js';
+import { putKey } from '../keys.js';
+import { ALL, asking, changesLeft, kinds, secretsFor, withEast } from '../secured.js';
+import { afterEarlierSteps, more } from '../steps.js';
+import {
+  applyTo,
+  bareHosts,
+  destroyAll,
+  rangeDocument,
+  rootScript,
+  sharedContext,
+  statusOf,
+  traces,
+  until,
+} from '../support.js';
+
+withFirewalld();
+
+let both: Topology;
+let before: string;
+beforeAll(async () => {
+  both = withEast(await rangeDocument(ALL));
+  await bareHosts(both);
+  before = await traces(both, 'docker03');
+}, 240_000);
+afterAll(async () => {
+  await bareHosts(both);
+}, 120_000);
+
+/** Asks the east through the first datacenter's agent: forwarded over WAN, encrypted, with a token that both know. */
+async function forwarded(secrets: ClusterSecrets): Promise<string> {
+  const kv = (command: string): Promise<string> =>
+    rootScript(
+      both,
+      'docker01',
+      `docker exec -e CONSUL_HTTP_TOKEN='${secrets.token(WRITE_TOKEN)}' consul01 consul kv ${command}`,
+    );
+  await kv('put -datacenter=east raftyard/there yes');
+  return await kv('get -datacenter=east raftyard/there');
+}
+
+/** Asserts that both datacenters are healthy, and deny requests without a token. */
+async function secured(secrets: ClusterSecrets): Promise<void> {
+  expect((await statusOf(both, secrets)).problems).toEqual([]);
+  expect(await changesLeft(both, secrets)).toBe(0);
+  for (const host of ['docker01', 'docker03']) {
+    await expect(asking(both, host, null, (api) => api.self())).rejects.toThrow(/403/);
+    await expect(
+      asking(both, host, secrets.token(READ_TOKEN), (_api, connection) => putKey(connection, 'a', 'b')),
+    ).rejects.toThrow(/403/);
+    const self = await asking(both, host, secrets.token(READ_TOKEN), (api) => api.self());
+    expect(self.acl).toMatchObject({ enabled: true, deny: true });
+    expect(self.tls).toMatchObject({ verifyIncoming: true, verifyServerHostname: true });
+  }
+  expect(await forwarded(secrets)).toBe('yes');
+}
+
+describe('two fully secured datacenters', () => {
+  beforeEach(afterEarlierSteps);
+  const store = memoryStore();
+
+  it('adds the second while the first is running, with its own certificates and the first one’s tokens', async () => {
+    const one: Topology = {
+      ...both,
+      hosts: both.hosts.slice(0, 2),
+      datacenters: both.datacenters.slice(0, 1),
+    };
+    const first = await secretsFor(one, store);
+    const raised = await applyTo(one, { secrets: first });
+    expect(raised.summary.failed).toEqual([]);
+    const management = first.token(MANAGEMENT_TOKEN);
+
+    const secrets = await secretsFor(both, store);
+    const { summary, plan } = await applyTo(both, { secrets });
+    expect(summary.failed).toEqual([]);
+    expect(summary.result).toBe('done');
+    // The management token is kept, and no server is re-created.
+    expect(secrets.token(MANAGEMENT_TOKEN)).toBe(management);
+    expect(kinds(plan.steps, 'container-replace').map(({ node }) => node)).toEqual([]);
+    await secured(secrets);
+  }, 300_000);
+
+  it('toggles maintenance for a service in the second datacenter, and keeps no token for it', async () => {
+    const secrets = await secretsFor(both, store);
+    const register = `consul services register -name web`;
+    await rootScript(
+      both,
+      'docker03',
+      `docker exec -e CONSUL_HTTP_TOKEN='${secrets.token(WRITE_TOKEN)}' consul03 ${register}`,
+    );
+    const tokens = async (): Promise<number> =>
+      (await asking(both, 'docker01', secrets.token(MANAGEMENT_TOKEN), (api) => api.aclTokens())).length;
+    const count = await tokens();
+    for (const on of [true, false]) {
+      const request = { node: 'node3', service: 'web', on, reason: '' };
+      const done = await setMaintenance(both, request, sharedContext(both), secrets);
+      expect(done).toMatchObject({ changed: true, told: true });
+    }
+    expect(await tokens()).toBe(count);
+  });
+
+  more.it(
+    'resets the tokens in both, also if the second has missed a deletion and no longer replicates',
+    async () => {
+      const secrets = await secretsFor(both, store);
+      const worksInEast = (token: string | null): Promise<boolean> =>
+        asking(both, 'docker03', token, async (api) => (await api.aclSelf()) !== null);
+      const [old, missed] = [secrets.token(WRITE_TOKEN), randomUUID()];
+      await rootScript(both, 'docker03', 'docker pause consul03');
+      await asking(both, 'docker01', secrets.token(MANAGEMENT_TOKEN), async (api) => {
+        // The first write ends the request for changes that the second datacenter has left open.
+        await api.aclPutToken({ accessor: randomUUID(), description: 'unused', policies: [] }, false);
+        await putToken(api, both.id, { name: WRITE_TOKEN, secret: missed, description: '', policies: [] });
+      }).finally(() => rootScript(both, 'docker03', 'docker unpause consul03'));
+      await until('replication fails', 60_000, async () =>
+        (await rootScript(both, 'docker03', 'docker logs consul03 2>&1')).includes(
+          'SecretID field is immutable',
+        ),
+      );
+      expect([await worksInEast(old), await worksInEast(missed)]).toEqual([true, false]);
+
+      const { summary } = await applyTo(both, { secrets, asked: 'reset-acl' });
+      expect(summary).toMatchObject({ result: 'done', failed: [] });
+      expect(await worksInEast(old)).toBe(false);
+      await secured(secrets);
+    },
+    400_000,
+  );
+
+  it('destroys both cleanly, and deploys both in one apply', async () => {
+    expect((await destroyAll(both)).result).toBe('done');
+    expect(await traces(both, 'docker03')).toBe(before);
+    const secrets = await secretsFor(both, store);
+    const { summary } = await applyTo(both, { secrets });
+    expect(summary.failed).toEqual([]);
+    await secured(secrets);
+  }, 300_000);
+});

@@ -1,0 +1,219 @@
+/** `raftyard consul`, `token`, `logs` and `restart` on real hosts. */
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { isTemporary } from '../../../src/shared/features/operator-tools/token.js';
+import { NOT_SECURED } from '../../../src/shared/topology/index.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { ClusterLife, run } from '../../story/cluster-life.js';
+import { ALL, withEast } from '../secured.js';
+import { afterEarlierSteps, more } from '../steps.js';
+import { bareHosts, raftyard, rangeDocument, rootScript, until } from '../support.js';
+
+let life: ClusterLife;
+
+const start = (...args: string[]): ChildProcessWithoutNullStreams =>
+  spawn(process.execPath, ['bin/raftyard.js', '--lang', 'en', ...args]);
+const consulArgs = (options: readonly string[], args: readonly string[]): string[] => [
+  ...['consul', life.file, ...life.unlock, ...options, '--', ...args],
+];
+const read = (...args: string[]) => raftyard(...consulArgs([], args));
+const write = (...args: string[]) => run(0, ...consulArgs(['--write'], args));
+const onFirst = (script: string): Promise<string> => rootScript(life.plain, 'docker01', script);
+const newToken = async (): Promise<string> => {
+  const { code, stdout, stderr } = await raftyard(
+    'token',
+    life.file,
+    '--ttl',
+    '30m',
+    '--yes',
+    ...life.unlock,
+  );
+  expect(code, stderr).toBe(0);
+  return stdout.trim();
+};
+const api = (token: string, path: string): Promise<string> =>
+  onFirst(`curl -s -H 'X-Consul-Token: ${token}' 127.0.0.1:8500/v1/${path}`);
+
+/** Deploys a cluster for the tests of a `describe`. */
+function deployCluster(document: () => Promise<Topology>): void {
+  beforeAll(async () => {
+    life = new ClusterLife(await document());
+    await bareHosts(life.plain);
+    await life.apply();
+  }, 600_000);
+  beforeEach(afterEarlierSteps);
+  afterAll(() => bareHosts(life.plain), 120_000);
+}
+
+/** The range's document with its first server alone. */
+async function single(change: Partial<Topology>): Promise<Topology> {
+  const all = await rangeDocument(change);
+  const datacenters = all.datacenters.map(({ name, nodes }) => ({ name, nodes: nodes.slice(0, 1) }));
+  return { ...all, hosts: all.hosts.slice(0, 1), datacenters };
+}
+
+describe('one secured server', { timeout: 300_000 }, () => {
+  deployCluster(() => single(ALL));
+
+  it('passes bytes and exit codes through, and leaves no token and no argument behind', async () => {
+    const value = randomBytes(300_000);
+    const put = start(...consulArgs(['--write'], ['kv', 'put', 'private-name', '-']));
+    put.stdin.end(value);
+    const [errors, [code]] = await Promise.all([buffer(put.stderr), once(put, 'close')]);
+    expect(code, String(errors)).toBe(0);
+    const [exported] = JSON.parse((await read('kv', 'export', 'private-name')).stdout);
+    expect(exported.value).toBe(value.toString('base64'));
+    expect(await read('kv', 'get', 'absent')).toMatchObject({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining('No key exists'),
+    });
+    const token = await newToken();
+    const temporary = (JSON.parse(await api(token, 'acl/tokens')) as { Description: string }[]).filter(
+      ({ Description }) => isTemporary({ description: Description }),
+    );
+    expect(temporary).toEqual([expect.objectContaining({ ExpirationTime: expect.any(String) })]);
+    const history = await run(0, 'history', life.file);
+    expect(history).toContain('Run consul kv put on node1');
+    expect(history).toContain('Create the management token');
+    for (const secret of ['private-name', token]) expect(history).not.toContain(secret);
+    await life.nothingLeft();
+  });
+
+  const local = (name: string, content: string | Buffer): string => {
+    writeFileSync(join(life.folder, name), content);
+    return join(life.folder, name);
+  };
+  const inTmp = (): Promise<string> => onFirst('docker exec $(docker ps -q) ls -A /tmp');
+
+  it('reads a local file, and leaves no copy in the container', async () => {
+    const value = randomBytes(300_000);
+    await write('kv', 'put', 'from-file', `@${local('my app.yml', value)}`);
+    expect((await read('kv', 'get', '-base64', 'from-file')).stdout.trim()).toBe(value.toString('base64'));
+    expect(await inTmp()).not.toContain('raftyard');
+  });
+
+  more.it('reads local configuration entries, rules, services and snapshots', async () => {
+    await write('config', 'write', local('web.hcl', 'Kind = "service-defaults"\nName = "web"'));
+    expect((await read('config', 'list', '-kind', 'service-defaults')).stdout).toContain('web');
+    const rules = local('rules.hcl', 'operator = "read"');
+    expect(await write('acl', 'policy', 'create', '-name', 'own', '-rules', `@${rules}`)).toContain(
+      'operator',
+    );
+    const service = local('api.json', '{"service": {"name": "api"}}');
+    expect(await write('services', 'register', service)).toContain('Registered service: api');
+    await write('services', 'deregister', service);
+    const snapshot = join(life.folder, 'inspected.snap');
+    await run(0, 'snapshot', 'save', life.file, '--out', snapshot, ...life.unlock);
+    expect((await read('snapshot', 'inspect', snapshot)).stdout).toMatch(/Index\s+\d+/);
+    expect((await read('validate', rules)).code).toBe(1);
+    expect(await write('connect', 'ca', 'get-config')).toContain('Provider');
+    expect(await inTmp()).not.toContain('raftyard');
+  });
+
+  more.it.each(['SIGINT', 'SIGKILL'] as const)(
+    'exposes no token on the host, and terminates consul on %s',
+    async (signal) => {
+      const running = (): Promise<string> => onFirst('pgrep -fc "^consul monitor" || true');
+      const monitor = start(...consulArgs([], ['monitor', '-log-level=debug']));
+      try {
+        await until('consul monitor', 60_000, async () => (await running()).trim() === '1');
+        const visible = await onFirst(`ps -eww -o args
+for id in $(docker inspect -f '{{range .ExecIDs}}{{.}} {{end}}' $(docker ps -q)); do
+  curl -s --unix-socket /var/run/docker.sock http://docker/exec/$id/json
+done`);
+        expect(visible).toContain('"entrypoint":"sh"');
+        expect(visible).not.toContain((await life.kept())['acl-read']);
+      } finally {
+        monitor.kill(signal);
+      }
+      await until('the end of consul monitor', 30_000, async () => (await running()).trim() === '0');
+    },
+  );
+
+  it('revokes temporary tokens at an ACL reset, and a restore does not bring them back', async () => {
+    const token = await newToken();
+    const snapshot = join(life.folder, 'with-token.snap');
+    await run(0, 'snapshot', 'save', life.file, '--out', snapshot, ...life.unlock);
+    expect(await api(token, 'acl/token/self')).toContain('global-management');
+    await run(0, 'acl-reset', life.file, '--yes', ...life.unlock);
+    expect(await api(token, 'acl/token/self')).toContain('ACL not found');
+    await run(0, 'snapshot', 'restore', life.file, snapshot, '--replace', life.plain.name, ...life.unlock);
+    expect(await api(token, 'acl/token/self')).toContain('ACL not found');
+  });
+});
+
+more.describe('one server without ACLs', { timeout: 300_000 }, () => {
+  deployCluster(() => single({ secure: NOT_SECURED }));
+
+  it('writes only with --write', async () => {
+    expect((await read('kv', 'put', 'a', 'b')).code).toBe(64);
+    expect((await read('kv', 'get', 'a')).code).toBe(1);
+    await write('kv', 'put', 'a', 'b');
+    expect((await read('kv', 'get', 'a')).stdout).toBe('b\n');
+  });
+});
+
+more.describe('two secured datacenters', { timeout: 300_000 }, () => {
+  deployCluster(async () => withEast(await rangeDocument(ALL)));
+
+  it('writes to the second datacenter without management rights', async () => {
+    const east = ['--write', '--datacenter', 'east'];
+    await run(0, ...consulArgs(east, ['kv', 'put', 'where', 'east']));
+    expect((await read('kv', 'get', '-datacenter=east', 'where')).stdout).toBe('east\n');
+    expect(await run(1, ...consulArgs(east, ['acl', 'token', 'list']))).toContain('Permission denied');
+  });
+});
+
+more.describe('three secured servers', { timeout: 600_000 }, () => {
+  deployCluster(() => rangeDocument(ALL));
+  const startedAt = (): Promise<string> => onFirst('docker inspect -f {{.State.StartedAt}} $(docker ps -q)');
+  const stop = (host: string): Promise<string> => rootScript(life.plain, host, 'docker kill $(docker ps -q)');
+
+  it('follows a log across a restart', async () => {
+    const logs = start('logs', life.file, 'node1', '-f', '--tail', '1');
+    let printed = '';
+    logs.stdout.on('data', (chunk) => {
+      printed += chunk;
+    });
+    try {
+      await until('the last line of the log', 60_000, async () => printed !== '');
+      await run(0, 'restart', life.file, 'node1', ...life.unlock);
+      await until('the start in the log', 60_000, async () => printed.includes('Consul agent running'));
+    } finally {
+      logs.kill();
+    }
+    const all = await run(0, 'logs', life.file, '--tail', '2');
+    expect(
+      all
+        .match(/^node\d(?= \| )/gm)
+        ?.sort()
+        .join(' '),
+    ).toBe('node1 node1 node2 node2 node3 node3');
+  });
+
+  it('delays a restart until the quorum allows it', async () => {
+    await write('kv', 'put', 'before', 'outage');
+    await write('operator', 'autopilot', 'set-config', '-cleanup-dead-servers=false');
+    const before = await startedAt();
+    await stop('docker03');
+    const restart = start('restart', life.file, 'node1', ...life.unlock);
+    const ended = once(restart, 'close');
+    expect(String((await once(restart.stderr, 'data'))[0])).toContain('waiting:');
+    expect(await startedAt()).toBe(before);
+    await rootScript(life.plain, 'docker03', 'docker start $(docker ps -aq)');
+    expect((await ended)[0]).toBe(0);
+    expect(await startedAt()).not.toBe(before);
+  });
+
+  it('reads without a leader, on the server that is left', async () => {
+    await Promise.all([stop('docker01'), stop('docker02')]);
+    expect(await read('kv', 'get', '-stale', 'before')).toMatchObject({ code: 0, stdout: 'outage\n' });
+    expect((await read('operator', 'raft', 'list-peers', '-stale')).stdout).toContain('node3');
+  });
+});

@@ -1,0 +1,201 @@
+/** A user who needs a sudo password gets the same cluster, and the password is sent only to sudo. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import type { Change } from '../../../src/main/engine/secrets/change.js';
+import type { ApplySummary, ProgressEvent } from '../../../src/main/engine/types.js';
+import { rangeTopology } from '../../../src/main/range/index.js';
+import { journalDirectory } from '../../../src/main/store/paths.js';
+import type { Facts } from '../../../src/shared/plan/facts.js';
+import { changeCount } from '../../../src/shared/plan/index.js';
+import type { Plan } from '../../../src/shared/plan/types.js';
+import { readTopology } from '../../../src/shared/topology/index.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { withFirewalld } from '../../shortcuts.js';
+import { afterEarlierSteps } from '../steps.js';
+import {
+  applyTo,
+  bareHosts,
+  firstNodes,
+  operationsOn,
+  passwordOfPw,
+  range,
+  rangeDocument,
+  rootScript,
+  statusOf,
+  traces,
+  withoutSharedConnections,
+} from '../support.js';
+
+withFirewalld();
+
+withoutSharedConnections();
+
+const WRONG = 'wrong-sudo-password-4711';
+const VARIABLE = 'RAFTYARD_TEST_WRONG_SUDO';
+
+/** The range's document for the user who has to give a password, for SSH as for sudo. */
+async function documentOfPw(): Promise<Topology> {
+  const { topology, findings } = readTopology(await rangeTopology(range.name, { user: 'pw' }));
+  if (topology === undefined) throw new Error(JSON.stringify(findings));
+  return firstNodes(topology, 2);
+}
+
+/** The same with a sudo password that is not right, on all hosts or on one of them. */
+function wrongOn(topology: Topology, ...names: string[]): Topology {
+  return {
+    ...topology,
+    hosts: topology.hosts.map((host) =>
+      names.includes(host.name) ? { ...host, ssh: { ...host.ssh, sudoPassword: `env:${VARIABLE}` } } : host,
+    ),
+  };
+}
+
+interface Run {
+  readonly facts: Facts;
+  readonly plan: Plan;
+  readonly summary: ApplySummary | undefined;
+  readonly events: readonly ProgressEvent[];
+  readonly error: unknown;
+  /** Everything that the run wrote on this computer. */
+  readonly journal: string;
+}
+
+function journalOf({ id }: Topology): string {
+  return readdirSync(journalDirectory(), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name))
+    .filter((path) => path.includes(id))
+    .map((path) => readFileSync(path, 'utf8'))
+    .join('\n');
+}
+
+const APPLY: Change = { kind: 'apply', options: {} };
+
+/** Plans a change, applies it with the logins of `later`, and collects its output and files. */
+async function runOf(topology: Topology, change = APPLY, later = topology): Promise<Run> {
+  const events: ProgressEvent[] = [];
+  const { signal } = new AbortController();
+  const planned = await operationsOn(topology).plan(topology, change, { signal });
+  const { facts, plan } = planned;
+  const onEvent = (event: ProgressEvent): void => void events.push(event);
+  return await operationsOn(later)
+    .apply({ ...planned, topology: later }, { signal, onEvent })
+    .then(
+      (summary) => ({ facts, plan, events, summary, error: undefined, journal: journalOf(topology) }),
+      (error: unknown) => ({ facts, plan, events, summary: undefined, error, journal: '' }),
+    );
+}
+
+/** Returns everything of a run that is visible to the user, in files or in logs. */
+function visibleOutput(run: Run): string {
+  const { error } = run;
+  const failure =
+    error instanceof Error ? `${error.stack} ${JSON.stringify(error)} ${String(error.cause)}` : '';
+  return JSON.stringify([run.facts, run.plan, run.summary, run.events]) + failure + run.journal;
+}
+
+let asRoot: Topology;
+let topology: Topology;
+
+/** Allows only this command without a password: sudo would not consume the password line, and the engine would receive it as a request. */
+const DOCKER_IS_FREE = '/etc/sudoers.d/zz-raftyard-test';
+
+beforeAll(async () => {
+  process.env[VARIABLE] = WRONG;
+  asRoot = firstNodes(await rangeDocument(), 2);
+  topology = await documentOfPw();
+  await bareHosts(asRoot);
+  for (const { name } of asRoot.hosts)
+    await rootScript(
+      asRoot,
+      name,
+      `echo "pw ALL=(root) NOPASSWD: $(command -v docker)" > ${DOCKER_IS_FREE}; chmod 440 ${DOCKER_IS_FREE}; visudo -cq`,
+    );
+});
+afterAll(async () => {
+  delete process.env[VARIABLE];
+  for (const { name } of asRoot.hosts) await rootScript(asRoot, name, `rm -f ${DOCKER_IS_FREE}`);
+  await bareHosts(asRoot);
+});
+
+describe('a wrong sudo password', () => {
+  it('stops the plan, names the hosts, and changes nothing', async () => {
+    const before = await traces(asRoot, 'docker02');
+    const run = await runOf(wrongOn(topology, 'docker02'));
+    const blockers = run.plan.issues.filter((issue) => issue.severity === 'blocker');
+    expect(new Set(blockers.map((issue) => issue.host))).toEqual(new Set(['docker02']));
+    expect(blockers.map((issue) => issue.code)).toContain('no-root');
+    expect(run.error).toMatchObject({ code: 'blocked', host: 'docker02' });
+    expect(run.events).toEqual([]);
+    expect(visibleOutput(run)).not.toContain(WRONG);
+    expect(await traces(asRoot, 'docker02')).toBe(before);
+  });
+
+  it('that changed after planning outdates the plan, and changes nothing', async () => {
+    const run = await runOf(topology, APPLY, wrongOn(topology, 'docker02'));
+    expect(run.plan.issues.filter((issue) => issue.severity === 'blocker')).toEqual([]);
+    expect(run.error).toMatchObject({ code: 'plan-outdated' });
+    expect(visibleOutput(run)).not.toContain(WRONG);
+    expect(
+      await rootScript(asRoot, 'docker01', 'docker ps -aq; ls -A /opt; ls /run | grep raftyard || true'),
+    ).not.toMatch(/consul|raftyard/);
+  });
+});
+
+describe('the right sudo password', () => {
+  beforeEach(afterEarlierSteps);
+  let before: string[];
+
+  beforeAll(async () => {
+    before = await Promise.all(topology.hosts.map((host) => traces(asRoot, host.name)));
+  });
+
+  it('deploys the cluster on bare hosts, and is never disclosed', async () => {
+    const run = await runOf(topology);
+    expect(run.summary?.failed).toEqual([]);
+    expect(run.summary?.result).toBe('done');
+    for (const facts of Object.values(run.facts)) expect(facts).toMatchObject({ root: 'sudo-password' });
+    expect(run.journal).toContain(run.plan.id);
+    expect(visibleOutput(run)).not.toContain(passwordOfPw());
+    expect((await statusOf(topology)).problems).toEqual([]);
+    expect(await rootScript(asRoot, 'docker01', 'stat -c %U:%a /opt/consul/consul-start.sh')).toBe(
+      'root:755',
+    );
+  });
+
+  it('is in no file, no container and no log of the hosts', async () => {
+    const found = await Promise.all(
+      topology.hosts.map(({ name }) =>
+        rootScript(
+          asRoot,
+          name,
+          // From a file of patterns, so that the search does not find itself among the processes.
+          `set -e; patterns=$(mktemp -p /dev/shm); trap 'rm -f "$patterns"' EXIT
+           printf '%s\\n' '${passwordOfPw()}' '${WRONG}' > "$patterns"
+           { grep -rlFf "$patterns" /opt /run/raftyard* /tmp /var/log /home /root 2>/dev/null || true
+             docker inspect $(docker ps -aq) | grep -cFf "$patterns" || true
+             journalctl --no-pager -q | grep -cFf "$patterns" || true
+             cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' ' | grep -cFf "$patterns" || true
+             journalctl --no-pager -q | grep -qE 'sudo.* pw :.*COMMAND=' && echo 'sudo was logged'; }`,
+        ),
+      ),
+    );
+    expect(found).toEqual(topology.hosts.map(() => '0\n0\n0\nsudo was logged'));
+  });
+
+  it('changes nothing the second time', async () => {
+    const { plan, summary } = await applyTo(topology);
+    expect(changeCount(plan)).toBe(0);
+    expect([summary.result, summary.changed]).toEqual(['done', 0]);
+  });
+
+  it('destroys the cluster and restores the hosts to their original state', async () => {
+    const run = await runOf(topology, { kind: 'destroy', keepData: false });
+    expect(run.summary?.failed).toEqual([]);
+    expect(run.summary?.result).toBe('done');
+    expect(visibleOutput(run)).not.toContain(passwordOfPw());
+    const after = await Promise.all(topology.hosts.map((host) => traces(asRoot, host.name)));
+    expect(after).toEqual(before);
+  });
+});

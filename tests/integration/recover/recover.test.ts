@@ -1,0 +1,252 @@
+/** A datacenter that has permanently lost most servers recovers with the remaining ones, and rejects the lost ones when they return. */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import Docker from 'dockerode';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { preflight } from '../../../src/main/engine/index.js';
+import { type RangeStatus, rangeDown, rangeTopology, rangeUp } from '../../../src/main/range/index.js';
+import { snapshotFolder } from '../../../src/main/store/snapshots/index.js';
+import { imageFamily } from '../../../src/shared/consul/index.js';
+import { readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { has } from '../../../src/shared/versions/index.js';
+import { ClusterLife, run } from '../../story/cluster-life.js';
+import { temporaryFolder } from '../../temporary.js';
+import { givenConsul } from '../given.js';
+import { ALL } from '../secured.js';
+import { afterEarlierSteps, more } from '../steps.js';
+import {
+  applyTo,
+  bareHosts,
+  CONSUL,
+  changesLeft,
+  firstNodes,
+  outer,
+  planFor,
+  raftyard,
+  range,
+  rangeDocument,
+  rootScript,
+  SHORT_TIMERS,
+  serverAndClient,
+  sharedContext,
+  statusOf,
+  until,
+} from '../support.js';
+
+const LOST = ['docker02', 'docker03'];
+const LOSE_DISK = 'docker rm -fv $(docker ps -aq); docker volume rm $(docker volume ls -q)';
+const machineOf = (name: string) =>
+  outer.getContainer(range.hosts.find((host) => host.name === name)?.container ?? '');
+
+/** Kills a recovery once the remaining servers are stopped, while it rewrites their list of peers. */
+async function killRecovery(...args: string[]): Promise<void> {
+  const child = spawn(process.execPath, ['bin/raftyard.js', 'recover', '--yes', '--json', ...args], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
+  let text = '';
+  child.stdout.on('data', (chunk: Buffer) => {
+    text += chunk.toString();
+    if (text.includes('/raft-peers/')) child.kill('SIGKILL');
+  });
+  await once(child, 'close');
+  expect(child.signalCode, text).toBe('SIGKILL');
+}
+
+describe('three servers, of which two are gone', () => {
+  beforeEach(afterEarlierSteps);
+  const file = join(temporaryFolder('raftyard-recover-'), 'shop.raftyard');
+  let topology: Topology;
+  /** Hosts with old data of a server that was given up. */
+  const returned = async (): Promise<string[]> =>
+    (await planFor(topology)).issues.flatMap(({ code, host = '' }) => (code === 'returned' ? [host] : []));
+  const kept = (): Promise<string> =>
+    rootScript(topology, 'docker01', 'docker exec consul01 consul kv get kept');
+
+  beforeAll(async () => {
+    topology = await rangeDocument({ image: CONSUL });
+    writeFileSync(file, serialiseTopology(topology));
+    await bareHosts(topology);
+    expect((await applyTo(topology)).summary.result).toBe('done');
+    await rootScript(topology, 'docker01', 'docker exec consul01 consul kv put kept yes');
+  });
+  afterAll(async () => {
+    rmSync(snapshotFolder(topology.id), { recursive: true, force: true });
+    await Promise.all(
+      LOST.map((name) =>
+        machineOf(name)
+          .start()
+          .catch(() => undefined),
+      ),
+    );
+    await until('the hosts are back', 60_000, async () => {
+      await bareHosts(topology);
+      return true;
+    });
+  });
+
+  it('recover with the remaining server, which keeps its data and a backup copy', async () => {
+    await Promise.all(LOST.map((name) => machineOf(name).kill()));
+    await until('the quorum is lost', 30_000, async () =>
+      (await statusOf(topology)).problems.some((problem) => problem.includes('Missing: node2, node3')),
+    );
+    const { code, stdout, stderr } = await raftyard('recover', file, '--yes', '--gone', 'node2', 'node3');
+    expect({ code, stdout, stderr }).toMatchObject({ code: 0 });
+    expect(stdout).toMatch(/node1 has the longest Raft log \(last index \d+\)/);
+    expect(existsSync(/A snapshot of dc1 is saved in (.+?\.snap)\./.exec(stdout)?.[1] ?? ''), stdout).toBe(
+      true,
+    );
+    expect(await kept()).toBe('yes');
+    const copy = /consul01:(\S+raft-before-\S+)/.exec(stderr)?.[1] ?? '';
+    const log = has(imageFamily(CONSUL).version, 'data', 'raft/wal') ? 'wal' : 'raft.db';
+    expect(await rootScript(topology, 'docker01', `docker exec consul01 ls ${copy}`)).toContain(log);
+    await rootScript(topology, 'docker01', 'docker exec consul01 consul kv put after yes');
+  });
+
+  it('reject the lost servers when they return together', async () => {
+    await Promise.all(LOST.map((name) => machineOf(name).start()));
+    await until('they are back', 60_000, async () => (await returned()).length === 2);
+    expect(await returned()).toEqual(LOST);
+    await until('the status names them', 30_000, async () => {
+      const { problems } = await statusOf(topology);
+      return ['node2', 'node3'].every((name) =>
+        problems.some((one) => one.startsWith(`${name} was declared permanently lost`)),
+      );
+    });
+  });
+
+  more.it('readmit the lost servers once they are wiped', async () => {
+    const wiped = await raftyard('recover', file, '--yes');
+    expect(wiped.code, wiped.stderr).toBe(0);
+    expect(await returned()).toEqual([]);
+    expect((await applyTo(topology)).summary).toMatchObject({ result: 'done', failed: [] });
+    expect((await statusOf(topology)).problems).toEqual([]);
+    expect(await kept()).toBe('yes');
+    expect(await rootScript(topology, 'docker03', 'docker exec consul03 consul kv get after')).toBe('yes');
+    expect(await changesLeft(topology)).toBe(0);
+  });
+
+  more.it('recover without extra confirmation when two have lost their disks', async () => {
+    await Promise.all(LOST.map((name) => rootScript(topology, name, LOSE_DISK)));
+    await until('the quorum is lost', 60_000, async () =>
+      (await statusOf(topology)).problems.some((problem) => problem.includes('has lost quorum')),
+    );
+    const recovered = await raftyard('recover', file, '--yes');
+    expect(recovered.code, recovered.stderr).toBe(0);
+    expect((await applyTo(topology)).summary).toMatchObject({ result: 'done', failed: [] });
+    expect((await statusOf(topology)).problems).toEqual([]);
+    expect(await kept()).toBe('yes');
+  });
+});
+
+it('finishes a recovery that was killed while the only remaining server was stopped', async () => {
+  const { plain, file } = new ClusterLife(firstNodes(await rangeDocument(), 2));
+  const onSurvivor = (script: string) => rootScript(plain, 'docker01', script);
+  await bareHosts(plain);
+  expect((await applyTo(plain)).summary.result).toBe('done');
+  await onSurvivor('docker exec consul01 consul kv put kept yes');
+  await rootScript(plain, 'docker02', LOSE_DISK);
+  await until('the quorum is lost', 60_000, async () =>
+    (await statusOf(plain)).problems.some((problem) => problem.includes('has lost quorum')),
+  );
+  await killRecovery(file);
+  expect(await onSurvivor('docker ps -q')).toBe('');
+  await run(0, 'recover', file, '--yes');
+  expect(await onSurvivor('docker exec consul01 consul kv get kept')).toBe('yes');
+  await onSurvivor('docker exec consul01 consul kv put after yes');
+});
+
+it('proves from its files that a stopped server which waited for the others has no data', async () => {
+  const topology = firstNodes(await rangeDocument({ image: CONSUL }), 1);
+  await bareHosts(topology);
+  await rootScript(
+    topology,
+    'docker01',
+    `docker run -d --name consul01 --net host --label raftyard.cluster=${topology.id} ${CONSUL} \\
+      agent -server -bootstrap-expect 3 -bind 127.0.0.1 -hcl disable_update_check=true`,
+  );
+  await until('the agent runs', 60_000, async () =>
+    (await rootScript(topology, 'docker01', 'docker logs consul01')).includes('agent running'),
+  );
+  await rootScript(topology, 'docker01', 'docker kill consul01');
+  const facts = await preflight(topology, sharedContext(topology));
+  expect(facts['docker01']).toMatchObject({ containers: [{ hasRaftData: false }] });
+});
+
+it('recovers with a stopped server that joined later, and so has all data but never voted', async () => {
+  const two = { ...firstNodes(await rangeDocument(), 2), ...SHORT_TIMERS };
+  const { plain, file } = new ClusterLife(two);
+  const onSurvivor = (script: string) => rootScript(plain, 'docker02', script);
+  await bareHosts(plain);
+  expect((await applyTo(firstNodes(plain, 1))).summary.result).toBe('done');
+  await rootScript(plain, 'docker01', 'docker exec consul01 consul kv put kept yes');
+  expect((await applyTo(plain)).summary.result).toBe('done');
+  await onSurvivor('docker kill consul02');
+  await rootScript(plain, 'docker01', LOSE_DISK);
+
+  const asClient = await planFor(serverAndClient(plain));
+  expect(asClient.issues.map(({ code }) => code)).toContain('old-servers-unavailable');
+  await run(0, 'recover', file, '--yes', '--no-snapshot', '--gone', 'node1');
+  expect(await onSurvivor('docker exec consul02 consul kv get kept')).toBe('yes');
+});
+
+more.it(
+  'a secured cluster recovers with one of three servers, and grows back',
+  async () => {
+    const life = new ClusterLife(await rangeDocument(ALL));
+    await bareHosts(life.plain);
+    await life.apply();
+    await life.putValue();
+    await life.valueKept();
+    await Promise.all(LOST.map((name) => rootScript(life.plain, name, LOSE_DISK)));
+    await until('the quorum is lost', 60_000, async () =>
+      /lost quorum|no leader/.test((await raftyard('status', life.file, ...life.unlock)).stdout),
+    );
+    await run(0, 'recover', life.file, '--yes', '--no-snapshot', ...life.unlock);
+    await life.apply();
+    await life.valueKept();
+    await life.nothingLeft();
+  },
+  400_000,
+);
+
+more.describe('five servers, of which three are gone', () => {
+  beforeEach(afterEarlierSteps);
+  const name = `${range.name}-five`;
+  const file = join(temporaryFolder('raftyard-recover-'), 'five.raftyard');
+  let own: RangeStatus;
+  let five: Topology;
+  const gone = ['--no-snapshot', '--gone', 'node3', 'node4', 'node5'];
+
+  beforeAll(async () => {
+    own = await rangeUp({ name, hosts: 5, consul: givenConsul() });
+    const text = rangeTopology(name, { servers: 5 });
+    writeFileSync(file, text);
+    const { topology } = readTopology(text);
+    if (topology === undefined) throw new Error('the range has no valid topology');
+    five = topology;
+    expect((await applyTo(five)).summary).toMatchObject({ result: 'done', failed: [] });
+    await rootScript(five, 'docker01', 'docker exec consul01 consul kv put kept yes');
+  });
+  afterAll(async () => {
+    await rangeDown(name);
+  });
+
+  it('recover with two, even though the first recovery was killed midway', async () => {
+    const docker = new Docker({ socketPath: own.engine.socket });
+    await Promise.all(own.hosts.slice(2).map(({ container }) => docker.getContainer(container).kill()));
+    await until('the quorum is lost', 60_000, async () =>
+      (await statusOf(five)).problems.some((problem) => problem.includes('Missing: node3, node4, node5')),
+    );
+    await killRecovery(file, ...gone);
+    const again = await raftyard('recover', file, '--yes', ...gone);
+    expect(again.code, again.stderr).toBe(0);
+    expect(await rootScript(five, 'docker02', 'docker exec consul02 consul kv get kept')).toBe('yes');
+    expect(
+      await rootScript(five, 'docker01', 'docker exec consul01 consul operator raft list-peers'),
+    ).toMatch(/^Node.*\n(node[12] .* true .*\n?){2}$/);
+  });
+});

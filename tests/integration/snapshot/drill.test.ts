@@ -1,0 +1,168 @@
+/** A drill restores a snapshot of a secured cluster, on practice hosts whose network is isolated in both directions. */
+
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { ClusterOperations } from '../../../src/main/engine/index.js';
+import { saveSnapshot } from '../../../src/main/engine/snapshots/save.js';
+import { drill } from '../../../src/main/features/rehearsal/drill.js';
+import * as ranges from '../../../src/main/range/index.js';
+import { recordOf } from '../../../src/main/store/snapshots/index.js';
+import { type TwinServices, withTwin } from '../../../src/main/twin/twin.js';
+import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
+import type { Node, Topology } from '../../../src/shared/topology/types.js';
+import { ClusterLife, run } from '../../story/cluster-life.js';
+import { temporaryFolder } from '../../temporary.js';
+import { givenConsul } from '../given.js';
+import { putKey } from '../keys.js';
+import { ALL, asking, secretsFor } from '../secured.js';
+import { more } from '../steps.js';
+import {
+  applyTo,
+  bareHosts,
+  firstNodes,
+  range,
+  rangeDocument,
+  rootScript,
+  sharedContext,
+} from '../support.js';
+
+const services: TwinServices = {
+  cluster: async (caller) => new ClusterOperations(caller),
+  range: async () => ranges,
+};
+const quiet = { signal: new AbortController().signal, onProgress: () => undefined };
+const consul = givenConsul();
+const given = consul.length === 0 ? {} : { consul };
+const NAME = `${range.name}-twin`;
+
+/** Whether a practice host opens a connection to sshd at an address. */
+const REACHES = 'timeout 3 bash -c ": </dev/tcp/$0/22" 2>/dev/null && echo yes || echo no';
+const inTwin = (host: string, ...argv: readonly string[]): string =>
+  execFileSync(
+    'docker',
+    ['-H', `unix://${range.engine.socket}`, 'exec', `raftyard-${NAME}-${host}`, ...argv],
+    {
+      encoding: 'utf8',
+    },
+  ).trim();
+
+describe('a twin', () => {
+  it('is isolated from the network in both directions, and is removed completely', async () => {
+    const cluster = firstNodes(await rangeDocument(), 2);
+    const [outside = ''] = range.hosts.map(({ address }) => address);
+    const request = {
+      ...quiet,
+      ...given,
+      name: NAME,
+      id: cluster.id.replace(/^./, '0'),
+      cluster,
+      datacenter: 'dc1',
+    };
+    const failing = withTwin(request, services, async ({ topology }) => {
+      const [first, second] = topology.hosts;
+      expect(inTwin('docker01', 'bash', '-c', REACHES, second?.advertise ?? '')).toBe('yes');
+      expect(inTwin('docker01', 'bash', '-c', REACHES, outside)).toBe('no');
+      expect(inTwin('docker01', 'ip', 'route', 'show', 'default')).toBe('');
+      const enters = REACHES.replace('$0', first?.advertise ?? '');
+      expect(await rootScript(cluster, 'docker01', enters)).toBe('no');
+      expect(await rootScript(cluster, 'docker01', REACHES.replace('$0', outside))).toBe('yes');
+      throw new Error('seen');
+    });
+    await expect(failing).rejects.toThrow('seen');
+    expect(await ranges.rangeStatus(NAME)).toBeNull();
+  }, 240_000);
+});
+
+describe('a snapshot of a secured cluster', () => {
+  it('is restored with its services in a drill, despite leftovers from a killed drill', async () => {
+    const three = await rangeDocument(ALL);
+    const servers = more.MORE ? 3 : 1;
+    const topology = {
+      ...three,
+      hosts: three.hosts.slice(0, servers),
+      datacenters: three.datacenters.map(({ name, nodes }) => ({ name, nodes: nodes.slice(0, servers) })),
+    };
+    await bareHosts(topology);
+    const secrets = await secretsFor(topology);
+    expect((await applyTo(topology, { secrets })).summary.failed).toEqual([]);
+    await asking(topology, 'docker01', secrets.token(MANAGEMENT_TOKEN), (_api, connection) =>
+      putKey(connection, 'color', 'blue'),
+    );
+    const asManager = `docker exec -e CONSUL_HTTP_TOKEN=${secrets.token(MANAGEMENT_TOKEN)} consul01 consul`;
+    await rootScript(topology, 'docker01', `${asManager} services register -name web`);
+    const out = join(temporaryFolder('raftyard-drill-'), 'shop.snap');
+    const { path: archive } = await saveSnapshot(topology, { out }, sharedContext(topology), secrets);
+    await ranges.rangeUp({ name: 'restore-drill', hosts: 1, isolated: true });
+    const report = await drill({ ...quiet, ...given, cluster: topology, archive }, services);
+    expect(report.returned.filter(({ good }) => !good)).toEqual([]);
+    expect(report).toMatchObject({ good: true, servers, services: ['consul', 'web'] });
+    expect(recordOf(archive)?.drill).toMatchObject({ good: true });
+    expect(await ranges.rangeStatus('restore-drill')).toBeNull();
+  }, 400_000);
+});
+
+more.it(
+  'a change of a secured cluster is rehearsed with its data, and the cluster stays as it is',
+  async () => {
+    const life = new ClusterLife(await rangeDocument(ALL));
+    await bareHosts(life.plain);
+    await life.apply();
+    await run(0, 'snapshot', 'save', life.file, ...life.unlock);
+    const containers = await life.containers();
+    life.write({ raftMultiplier: life.plain.raftMultiplier + 1 });
+    const report = await run(
+      0,
+      'rehearse',
+      life.file,
+      '--yes',
+      ...life.unlock,
+      ...consul.flatMap((file) => ['--consul', file]),
+    );
+    expect(report).toMatch(/lost: 0 of \d{2,}.*were cut once.*newer than the snapshot/s);
+    expect(report).not.toMatch(/these (plan )?steps/);
+    expect(await life.containers()).toEqual(containers);
+    expect(await ranges.rangeStatus('rehearsal')).toBeNull();
+    expect(await run(0, 'history', life.file)).toContain('The rehearsal succeeded');
+  },
+  600_000,
+);
+
+more.describe('a rehearsal of two datacenters', () => {
+  let life: ClusterLife;
+  const rehearsed = (code: number): Promise<string> =>
+    run(code, 'rehearse', life.file, '--yes', ...consul.flatMap((file) => ['--consul', file]));
+  /** dc1 has a server and a client, dc2 a server. */
+  const federation = (
+    { datacenters }: Topology,
+    client: Partial<Node> | null = {},
+  ): Pick<Topology, 'datacenters'> => {
+    const [near, other, far] = datacenters.flatMap(({ nodes }) => nodes) as [Node, Node, Node];
+    return {
+      datacenters: [
+        { name: 'dc1', nodes: client === null ? [near] : [near, { ...other, role: 'client', ...client }] },
+        { name: 'dc2', nodes: [{ ...far, bootstrap: true }] },
+      ],
+    };
+  };
+
+  beforeAll(async () => {
+    life = new ClusterLife(await rangeDocument());
+    await bareHosts(life.plain);
+    life.write(federation(life.plain));
+    await life.apply();
+  });
+
+  it('lets a client leave, and names the datacenter that it leaves out', async () => {
+    life.write(federation(life.plain, null));
+    expect(await rehearsed(0)).toMatch(/rehearsal succeeded.*lost: 0 of.*the other datacenters: dc2/s);
+  }, 400_000);
+
+  it('fails with an option that Consul rejects, which never reaches the real client', async () => {
+    const containers = await life.containers();
+    life.write(federation(life.plain, { agentOptions: ['-log-level=loud'] }));
+    expect(await rehearsed(1)).toMatch(/rehearsal failed.*log level/is);
+    expect(await life.containers()).toEqual(containers);
+    expect(await ranges.rangeStatus('rehearsal')).toBeNull();
+  }, 400_000);
+});
