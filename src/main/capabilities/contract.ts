@@ -14,7 +14,7 @@ import type { NodeLocation } from '../engine/agents/servers.js';
 import type { AroundRestart, StepHandlers } from '../engine/apply/context.js';
 import type { Engine } from '../engine/preflight/docker.js';
 import type { ClusterSecrets } from '../engine/secrets/index.js';
-import type { Sections } from '../host/firewall/sections.js';
+import type { Sections } from '../host/script-sections.js';
 import type { HostConnection } from '../host/types.js';
 import type { ConnectionOf, HostContext } from '../host/with-host.js';
 

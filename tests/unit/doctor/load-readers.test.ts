@@ -6,7 +6,7 @@ import { httpRequest } from '../../../src/main/features/doctor/load/requests.js'
 import { identifier, socketsIn, socketsOfAgent } from '../../../src/main/features/doctor/load/sockets.js';
 import { LISTENING, Tally } from '../../../src/main/features/doctor/load/stream.js';
 import { usageIn } from '../../../src/main/features/doctor/load/usage.js';
-import { sections } from '../../../src/main/host/firewall/sections.js';
+import { sections } from '../../../src/main/host/script-sections.js';
 import { perSecond } from '../../../src/shared/doctor/load/signs.js';
 
 const ID = '3f9a11c2-7b1e-4c55-9d02-5e6f7a8b9c0d';

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { PREFLIGHT_SCRIPT } from '../../../src/main/engine/preflight/script.js';
-import { sections } from '../../../src/main/host/firewall/sections.js';
+import { sections } from '../../../src/main/host/script-sections.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';

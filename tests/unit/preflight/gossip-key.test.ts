@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseFiles } from '../../../src/main/engine/preflight/parse.js';
 import { PREFLIGHT_SCRIPT } from '../../../src/main/engine/preflight/script.js';
-import { sections } from '../../../src/main/host/firewall/sections.js';
+import { sections } from '../../../src/main/host/script-sections.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { temporaryFolder } from '../../temporary.js';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseListeners } from '../../../src/main/engine/preflight/parse.js';
 import { LISTENERS_SCRIPT } from '../../../src/main/engine/preflight/script.js';
-import { LINES_FUNCTION, sections } from '../../../src/main/host/firewall/sections.js';
+import { LINES_FUNCTION, sections } from '../../../src/main/host/script-sections.js';
 import type { ListenerFacts } from '../../../src/shared/plan/facts.js';
 import { temporaryFolder } from '../../temporary.js';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { looksLikeConsul } from '../../../src/main/engine/preflight/docker.js';
 import * as parse from '../../../src/main/engine/preflight/parse.js';
 import { parseState } from '../../../src/main/engine/state/state-file.js';
-import { sections } from '../../../src/main/host/firewall/sections.js';
+import { sections } from '../../../src/main/host/script-sections.js';
 
 describe('host output', () => {
   it('is split into sections, and one section cannot spoof another', () => {

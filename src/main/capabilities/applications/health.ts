@@ -10,7 +10,7 @@ import type { ClusterAccess } from '../../engine/access/index.js';
 import type { NodeLocation } from '../../engine/agents/servers.js';
 import { runUnprompted } from '../../engine/observe/unprompted.js';
 import { defaultBridge } from '../../engine/preflight/bridge.js';
-import { sections } from '../../host/firewall/sections.js';
+import { sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
 
 const TIMEOUT_MS = 10_000;

@@ -6,7 +6,7 @@ import type { ApplicationFacts, EnvFileFacts } from '../../../shared/plan/capabi
 import type { ReachableFacts } from '../../../shared/plan/facts.js';
 import { isApplicationName } from '../../../shared/topology/applications.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { type Sections, sections } from '../../host/firewall/sections.js';
+import { type Sections, sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
 import type { CapabilityFacts } from '../contract.js';
 

@@ -15,7 +15,7 @@ import {
   isTrusted,
   withAddress,
 } from '../../engine/preflight/bridge.js';
-import { sections } from '../../host/firewall/sections.js';
+import { sections } from '../../host/script-sections.js';
 import type { CapabilityFacts, InspectedHost } from '../contract.js';
 
 /**

@@ -22,8 +22,8 @@ import {
   withAddress,
 } from '../../engine/preflight/bridge.js';
 import type { Engine } from '../../engine/preflight/docker.js';
-import type { Sections } from '../../host/firewall/sections.js';
-import { sections } from '../../host/firewall/sections.js';
+import type { Sections } from '../../host/script-sections.js';
+import { sections } from '../../host/script-sections.js';
 import { sha256 } from '../../lib/sha256.js';
 import type { CapabilityFacts, InspectedHost } from '../contract.js';
 import { resolverImageFacts, resolversOn, usersOf } from './resolver-facts.js';

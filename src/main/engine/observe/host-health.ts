@@ -20,7 +20,7 @@ import { msg } from '../../../shared/text/index.js';
 import { portOf } from '../../../shared/topology/listen.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { addressOf, isLoopback, isUnspecified, sameAddress } from '../../../shared/values/index.js';
-import { type Sections, sections } from '../../host/firewall/sections.js';
+import { type Sections, sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
 import { clockOffset, parseDisk, parseListeners } from '../preflight/parse.js';
 import { HOST_HEALTH_SCRIPT } from '../preflight/script.js';

@@ -9,7 +9,7 @@ import { expiryOf, isDue } from '../../consul/certificates.js';
 import { runInContainer } from '../../consul/exec-http.js';
 import { presentedCertificate } from '../../consul/security.js';
 import { dockerError } from '../../host/docker/errors.js';
-import { sections } from '../../host/firewall/sections.js';
+import { sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
 import { certificatesIn } from '../secrets/supplied.js';
 

@@ -11,7 +11,7 @@ import { complete, type Reading, unavailable } from '../../../shared/reading.js'
 import { msg } from '../../../shared/text/index.js';
 import type { Node, Topology } from '../../../shared/topology/types.js';
 import { orNull } from '../../host/docker/errors.js';
-import { type Sections, sections } from '../../host/firewall/sections.js';
+import { type Sections, sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
 import { unitCommand } from '../../probes/agent/unit-command.js';
 import { runUnprompted } from '../observe/unprompted.js';

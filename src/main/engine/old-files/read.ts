@@ -2,7 +2,7 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Entries, entriesInFile, type OldFiles } from '../../../shared/plan/adopted/old-files.js';
 import { msg } from '../../../shared/text/index.js';
-import { sections } from '../../host/firewall/sections.js';
+import { sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
 
 type Places = Pick<OldFiles, 'config' | 'certificates'>;

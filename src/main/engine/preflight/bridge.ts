@@ -5,7 +5,7 @@ import type { Bridge } from '../../../shared/desired/discovered.js';
 import { DEFAULT_BRIDGE } from '../../../shared/desired/discovered.js';
 import type { ReachableFacts } from '../../../shared/plan/facts.js';
 import { busSetting } from '../../host/firewall/bus-answer.js';
-import type { Sections } from '../../host/firewall/sections.js';
+import type { Sections } from '../../host/script-sections.js';
 
 /** POSIX sh functions that print the firewalld zone of the bridge $1 for {@link isTrusted}. They need `have` and {@link BUS_FUNCTIONS}. */
 export const BRIDGE_ZONE_FUNCTIONS = `bridge_over_bus() {

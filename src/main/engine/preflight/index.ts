@@ -25,7 +25,7 @@ import { defined } from '../../../shared/values/defined.js';
 import { canonicalAddress, isIpAddress } from '../../../shared/values/index.js';
 import type { InspectedHost } from '../../capabilities/contract.js';
 import { parseFirewall } from '../../host/firewall/index.js';
-import { sections } from '../../host/firewall/sections.js';
+import { sections } from '../../host/script-sections.js';
 import type { ExecResult, HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { pollUntil, stopIfAborted } from '../../lib/wait.js';

@@ -1,7 +1,7 @@
 /** The part of preflight that examines a host without Docker. */
 import { cleanField } from '../../../shared/clean.js';
 import type { InstallerFacts } from '../../../shared/plan/operation-data/install-docker.js';
-import type { Sections } from '../../host/firewall/sections.js';
+import type { Sections } from '../../host/script-sections.js';
 
 /**
  * Prints the first sign of a container engine: Docker, also stopped or without its program, or a running containerd, which Docker's

@@ -1,7 +1,7 @@
 /** The part of preflight that finds what would keep Raftyard from writing its files. It writes nothing itself. */
 import { cleanField } from '../../../shared/clean.js';
 import type { Obstacle, ObstacleFacts } from '../../../shared/plan/obstacle-facts.js';
-import type { Sections } from '../../host/firewall/sections.js';
+import type { Sections } from '../../host/script-sections.js';
 
 /** Programs that write and verify files. Without `sed` or `cat`, preflight itself cannot run. */
 const PROGRAMS = 'base64 chmod head mkdir mktemp mv rm rmdir sha256sum stat tr wc';

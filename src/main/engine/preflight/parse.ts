@@ -11,7 +11,7 @@ import type {
 } from '../../../shared/plan/facts.js';
 import { SECURE_PARTS } from '../../../shared/topology/index.js';
 import { canonicalAddress, isLinkLocal, isLoopback, isPrivateAddress } from '../../../shared/values/index.js';
-import type { Sections } from '../../host/firewall/sections.js';
+import type { Sections } from '../../host/script-sections.js';
 import { jsonAs } from '../../lib/json.js';
 
 type Addresses = ReachableFacts['addresses'];

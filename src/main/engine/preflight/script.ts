@@ -8,7 +8,7 @@ import { hooks } from '../../../shared/capabilities/contract/index.js';
 import { SCRIPT_VALUES } from '../../../shared/plan/index.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { FIREWALL_SCRIPT, UNIT_FUNCTIONS } from '../../host/firewall/read.js';
-import { LINES_FUNCTION } from '../../host/firewall/sections.js';
+import { LINES_FUNCTION } from '../../host/script-sections.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import { CHANGEABLE } from './changeable.js';
 import { FILES_FUNCTION } from './file-digests.js';

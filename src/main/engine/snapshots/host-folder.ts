@@ -6,7 +6,7 @@ import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { MAX_SNAPSHOT_BYTES } from '../../consul/snapshot.js';
-import { sections } from '../../host/firewall/sections.js';
+import { sections } from '../../host/script-sections.js';
 import type { ExecOptions, HostConnection } from '../../host/types.js';
 import { type ClusterRecord, parseClusterRecord } from '../../store/snapshots/index.js';
 import { CHANGEABLE } from '../preflight/changeable.js';

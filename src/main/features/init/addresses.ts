@@ -5,8 +5,8 @@ import type { InterfaceAddress } from '../../../shared/features/inventory/advert
 import type { Host } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../engine/index.js';
 import { parseAddresses } from '../../engine/preflight/parse.js';
-import { sections } from '../../host/firewall/sections.js';
 import { type HostConnection, withHost } from '../../host/index.js';
+import { sections } from '../../host/script-sections.js';
 
 const HOSTS_AT_ONCE = 16;
 const SCRIPT = `PATH=$PATH:/usr/sbin:/sbin

@@ -1,7 +1,7 @@
 /** The limit of open files that an engine gives containers. From Docker 29 on it is 1,024, which Consul raises only if built with Go 1.19 or later. */
 import { writtenAt } from '../../../shared/topology/lenient.js';
 import { MAX_OPEN_FILES } from '../../../shared/topology/runtime.js';
-import { sections } from '../firewall/sections.js';
+import { sections } from '../script-sections.js';
 import type { HostConnection } from '../types.js';
 
 /** As in HashiCorp's systemd unit. */

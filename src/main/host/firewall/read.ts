@@ -4,8 +4,8 @@ import { canonicalUfwRule } from '../../../shared/shell/firewall.js';
 import { BUS_FUNCTIONS } from '../../../shared/shell/firewalld-bus.js';
 import { type KeptIn, keptRules } from '../../../shared/shell/packet-filter.js';
 import { defined } from '../../../shared/values/defined.js';
+import { LINES_FUNCTION, sections } from '../script-sections.js';
 import { busPairs, busStrings } from './bus-answer.js';
-import { LINES_FUNCTION, sections } from './sections.js';
 
 /**
  * POSIX sh function. `unit_enabled NAME`: prints whether a service starts at boot, as `systemctl is-enabled` does; nothing without systemd.

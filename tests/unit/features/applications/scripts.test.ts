@@ -13,8 +13,8 @@ import {
   ENV_FILES_SCRIPT,
 } from '../../../../src/main/capabilities/applications/preflight.js';
 import { REQUEST_SCRIPT } from '../../../../src/main/capabilities/applications/probe.js';
-import { sections } from '../../../../src/main/host/firewall/sections.js';
 import { parseHttp } from '../../../../src/main/host/parse-http.js';
+import { sections } from '../../../../src/main/host/script-sections.js';
 import type { HostConnection } from '../../../../src/main/host/types.js';
 import { envMarker } from '../../../../src/shared/capabilities/applications/desired/env.js';
 import { temporaryFolder } from '../../../temporary.js';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { installerFacts } from '../../../../src/main/engine/preflight/installer.js';
-import { sections } from '../../../../src/main/host/firewall/sections.js';
+import { sections } from '../../../../src/main/host/script-sections.js';
 import { planDestroy } from '../../../../src/shared/operations/destroy/plan.js';
 import type { DockerSource } from '../../../../src/shared/operations/install-docker/commands.js';
 import { DEB_KEY, RPM_KEY } from '../../../../src/shared/operations/install-docker/keys.js';

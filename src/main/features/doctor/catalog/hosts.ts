@@ -25,7 +25,7 @@ import { isIpAddress } from '../../../../shared/values/index.js';
 import { attempt } from '../../../consul/reading.js';
 import { hostPathIn } from '../../../engine/preflight/mounted-files.js';
 import { readBridges } from '../../../host/docker/bridges.js';
-import { type Sections, sections } from '../../../host/firewall/sections.js';
+import { type Sections, sections } from '../../../host/script-sections.js';
 import { imageFolder } from '../../../probes/agent/agent-config.js';
 import type { FoundAgent, Machine } from '../inspect/machine.js';
 import type { ReachedAgent, Round } from '../round.js';

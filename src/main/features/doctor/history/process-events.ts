@@ -5,7 +5,7 @@ import type { ProcessEvent } from '../../../../shared/doctor/history/evidence.js
 import type { LogEntry } from '../../../../shared/live/inspection.js';
 import { defined } from '../../../../shared/values/defined.js';
 import { chunksOf, LineSplitter } from '../../../host/docker/stream.js';
-import { sections } from '../../../host/firewall/sections.js';
+import { sections } from '../../../host/script-sections.js';
 import { jsonAs } from '../../../lib/json.js';
 import type { AgentContainer } from '../../../probes/agent/containers.js';
 import { appendLine } from '../inspect/log.js';

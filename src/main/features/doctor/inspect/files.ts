@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { API_PORT } from '../../../../shared/consul/index.js';
 import type { AgentData, AgentRuntime, AgentSettings } from '../../../../shared/live/inspection.js';
 import { hostPathIn } from '../../../engine/preflight/mounted-files.js';
-import { sections } from '../../../host/firewall/sections.js';
+import { sections } from '../../../host/script-sections.js';
 import { jsonAs } from '../../../lib/json.js';
 import { imageFolder } from '../../../probes/agent/agent-config.js';
 import { settingOf } from '../../import/routes.js';

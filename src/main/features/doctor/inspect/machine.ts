@@ -11,7 +11,7 @@ import { attempt } from '../../../consul/reading.js';
 import type { NodeLocation } from '../../../engine/agents/servers.js';
 import { clockOffset, parseAddresses, parseListeners } from '../../../engine/preflight/parse.js';
 import { CLOCK_SCRIPT, LISTENERS_SCRIPT } from '../../../engine/preflight/script.js';
-import { LINES_FUNCTION, sections } from '../../../host/firewall/sections.js';
+import { LINES_FUNCTION, sections } from '../../../host/script-sections.js';
 import type { HostConnection } from '../../../host/types.js';
 import { inTime } from '../../../lib/wait.js';
 import { discoverAgents, type RunningAgent } from '../../../probes/agent/discovery.js';

@@ -5,7 +5,7 @@ import { visibleIn } from '../../../../shared/reading.js';
 import { SEARCH_PATH } from '../../../../shared/shell/quote.js';
 import { endpoint, isLoopback, sameAddress } from '../../../../shared/values/index.js';
 import { attempt } from '../../../consul/reading.js';
-import { type Sections, sections } from '../../../host/firewall/sections.js';
+import { type Sections, sections } from '../../../host/script-sections.js';
 import { inTime } from '../../../lib/wait.js';
 import type { Machine } from '../inspect/machine.js';
 

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { Usage } from '../../../../shared/doctor/load/evidence.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
-import { type Sections, sections } from '../../../host/firewall/sections.js';
+import { type Sections, sections } from '../../../host/script-sections.js';
 import { settingOf } from '../../import/routes.js';
 import type { FoundAgent, Machine } from '../inspect/machine.js';
 

@@ -19,7 +19,7 @@ import { attempt } from '../../../consul/reading.js';
 import { parseAddresses, parseListeners } from '../../../engine/preflight/parse.js';
 import { LISTENERS_SCRIPT } from '../../../engine/preflight/script.js';
 import { nameOf } from '../../../host/docker/name.js';
-import { LINES_FUNCTION, type Sections, sections } from '../../../host/firewall/sections.js';
+import { LINES_FUNCTION, type Sections, sections } from '../../../host/script-sections.js';
 import type { HostConnection } from '../../../host/types.js';
 import { forEachAtOnce } from '../../../lib/concurrent.js';
 import { inTime } from '../../../lib/wait.js';

@@ -3,7 +3,7 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import type { Loss } from '../../../../shared/operations/adopt/losses.js';
 import { msg } from '../../../../shared/text/index.js';
 import { type HostRuntime, isValidRuntime } from '../../../../shared/topology/runtime.js';
-import { sections } from '../../../host/firewall/sections.js';
+import { sections } from '../../../host/script-sections.js';
 import type { HostConnection } from '../../../host/types.js';
 
 /** One thing that an agent takes from its host. */
