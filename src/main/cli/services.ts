@@ -22,7 +22,7 @@ export interface Services {
 export const services: Services = {
   tidyCommand: [process.execPath, process.argv[1] ?? '', 'range', 'tidy'],
   cluster: async (caller) =>
-    new (await import('../engine/runner/index.js')).ClusterOperations({
+    new (await import('../operations/cluster.js')).ClusterOperations({
       ...caller,
       prepareHosts: async (topology, signal) =>
         (await import('../range/index.js')).preparePracticeHosts(topology, signal),

@@ -1,7 +1,7 @@
 /** Commands for the keys of the open cluster: its CA, recovery kits, and credentials for other tools. Each opens a file dialog. */
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
+import { mergeNotes } from '../../shared/features/secrets/merge.js';
 import { clusterPresence, suggestedBy } from '../../shared/live/index.js';
-import { mergeNotes } from '../../shared/operations/secrets/merge.js';
 import { dateText, filesIn, msg, plural } from '../../shared/text/index.js';
 import { languageNow, sayNow } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';

@@ -1,7 +1,7 @@
 /** Channels for recovery kits, the CA, and credentials for other tools. */
 import { z } from 'zod';
+import type { MergeOutcome } from '../features/secrets/merge.js';
 import type { KitState } from '../live/index.js';
-import type { MergeOutcome } from '../operations/secrets/merge.js';
 import type { ReclaimReview } from '../operations/secrets/reclaim.js';
 import type { ReplacementReview } from '../plan/security/exposed-access.js';
 import type { Message } from '../text/index.js';

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { readSessions } from '../../../src/main/engine/agents/locks.js';
+import { readSessions } from '../../../src/main/engine/access/sessions.js';
 import { readSingleInstances } from '../../../src/main/engine/preflight/effects/datacenter.js';
 import { cli, type Listening, listen, opened, relay } from '../../by-address.js';
 import { type PlainConsul, plainConsul } from '../../plain-consul.js';

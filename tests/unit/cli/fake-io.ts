@@ -6,7 +6,7 @@ import type { RangeServices, Services } from '../../../src/main/cli/services.js'
 import * as apply from '../../../src/main/engine/apply/index.js';
 import { ClusterOperations } from '../../../src/main/engine/index.js';
 import * as preflight from '../../../src/main/engine/preflight/index.js';
-import * as underLock from '../../../src/main/engine/runner/under-lock.js';
+import * as underLock from '../../../src/main/engine/runner/planned.js';
 import * as save from '../../../src/main/engine/snapshots/save.js';
 import * as history from '../../../src/main/features/history/read.js';
 import * as fetching from '../../../src/main/features/images/fetch.js';

@@ -6,7 +6,7 @@ import { type Comparison, differencesOf } from '../../../src/main/engine/apply/a
 import { keptOf, reportOf } from '../../../src/main/engine/apply/applications/kept.js';
 import type { AgentReport } from '../../../src/main/engine/apply/applications/report.js';
 import { ApplicationRun } from '../../../src/main/engine/apply/applications/run.js';
-import type { Stored } from '../../../src/main/engine/apply/applications/stored.js';
+import type { Stored } from '../../../src/main/probes/stored-definitions.js';
 import type { PlanIssue } from '../../../src/shared/plan/types.js';
 import { complete, unavailable } from '../../../src/shared/reading.js';
 import { msg } from '../../../src/shared/text/index.js';

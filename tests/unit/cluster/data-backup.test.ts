@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { verifyArchive } from '../../../src/main/engine/snapshots/data-backup.js';
+import { verifyArchive } from '../../../src/main/engine/apply/steps/data-backup.js';
 import { temporaryFolder } from '../../temporary.js';
 
 it('accepts a copy of a data directory only if it is complete and has the listed content', async () => {

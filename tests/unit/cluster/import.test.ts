@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { consulApi } from '../../../src/main/consul/client.js';
 import { containerFacts } from '../../../src/main/engine/preflight/docker.js';
 import { adoptionFacts } from '../../../src/main/engine/preflight/run-options.js';
-import { applyUnderLock } from '../../../src/main/engine/runner/under-lock.js';
+import { applyUnderLock } from '../../../src/main/engine/runner/planned.js';
 import { parseState } from '../../../src/main/engine/state/state-file.js';
 import { importCluster } from '../../../src/main/features/import/index.js';
 import { status } from '../../../src/main/features/status/read.js';

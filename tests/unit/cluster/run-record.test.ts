@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { nodeLocations } from '../../../src/main/engine/agents/servers.js';
 import { leadersAfter } from '../../../src/main/engine/apply/leaders.js';
-import { operationOfPlan, RunRecord } from '../../../src/main/engine/runner/run-record.js';
+import { operationOfPlan, RunRecord } from '../../../src/main/engine/runner/record.js';
 import { Journal } from '../../../src/main/engine/state/journal.js';
 import { parseRuns } from '../../../src/main/engine/state/recorded-runs.js';
 import type { UseCaseContext } from '../../../src/main/engine/types.js';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { HostLock } from '../../../src/main/engine/runner/host-lock.js';
-import { applyUnderLock } from '../../../src/main/engine/runner/under-lock.js';
+import { applyUnderLock } from '../../../src/main/engine/runner/planned.js';
 import type { UseCaseContext } from '../../../src/main/engine/types.js';
 import type { ExecResult, HostConnection, HostConnector } from '../../../src/main/host/types.js';
 import { thisProcess } from '../../../src/main/store/process-identity.js';

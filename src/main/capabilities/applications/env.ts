@@ -13,8 +13,8 @@ import type { Application } from '../../../shared/topology/applications.js';
 import { applicationNamed } from '../../../shared/topology/applications.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { nodeLocations } from '../../engine/agents/servers.js';
-import type { ClusterOperations } from '../../engine/runner/index.js';
 import type { KeptSecrets } from '../../engine/secrets/change.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 
 export interface ApplicationOptions {
   /** A host with a node; default: those of the application, else that of the first node. */

@@ -19,9 +19,9 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { AclTokenAnswer } from '../../consul/acl.js';
 import { roleOfToken } from '../../engine/acl/overlapping.js';
 import { type NodeLocation, nodeLocations } from '../../engine/agents/servers.js';
-import { readStoredWithTokens } from '../../engine/apply/applications/stored.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import { readStoredWithTokens } from '../../probes/stored-definitions.js';
 import type { KnownTokens } from '../contract.js';
 
 const AT_ONCE = 16;

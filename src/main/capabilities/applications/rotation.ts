@@ -1,7 +1,7 @@
 /** Finds unfinished token rotations. A rotation is planned and applied like any other change. */
 import { previousToken } from '../../../shared/capabilities/applications/plan/rotation.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../engine/runner/index.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 
 /** Returns the applications whose previous token is still in the secret store; none if the store is locked. */
 export async function applicationsInOverlap(

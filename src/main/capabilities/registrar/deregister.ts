@@ -8,9 +8,9 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { requireManagementToken } from '../../engine/access/management.js';
 import { queryAgent } from '../../engine/access/ssh.js';
 import { verifiedAgent } from '../../engine/agents/verified-agent.js';
-import type { ClusterOperations } from '../../engine/runner/index.js';
 import { OperationRecord } from '../../engine/runner/recorded.js';
 import type { HostConnection } from '../../host/types.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 import { mappedContainers } from './containers.js';
 import { withdraw } from './withdraw.js';
 

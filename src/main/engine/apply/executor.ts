@@ -11,8 +11,6 @@ import { removeMarks } from '../../operations/restart/progress.js';
 import { restartAgent } from '../../operations/restart/step.js';
 import { checkExposure } from '../../operations/rotate/check-step.js';
 import { CAPABILITY_HANDLERS } from '../capabilities.js';
-import { backUpData } from '../snapshots/data-backup.js';
-import { saveRunSnapshot } from '../snapshots/steps.js';
 import { checkBaseline, recordBaseline } from './applications/baseline-steps.js';
 import { NotChanged } from './applications/turns.js';
 import type { Handler, StepContext, StepHandlers } from './context.js';
@@ -25,6 +23,7 @@ import { setAutopilot } from './steps/autopilot.js';
 import { checkCa, promoteCa } from './steps/ca.js';
 import { rotateConnectCa } from './steps/connect-ca.js';
 import { removeContainer, runContainer, startContainer } from './steps/containers.js';
+import { backUpData } from './steps/data-backup.js';
 import { restoreChains } from './steps/engine.js';
 import { federate } from './steps/federation.js';
 import { removeFile, writeDirectory, writeFileStep, writeRecord } from './steps/files.js';
@@ -49,6 +48,7 @@ import {
   writeSecretFile,
 } from './steps/secrets.js';
 import { waitForServices } from './steps/services.js';
+import { saveRunSnapshot } from './steps/snapshot.js';
 import { copyData, renameServer } from './steps/sole-server.js';
 import { validateConfig } from './steps/validate-config.js';
 import { copyWorkdir, removeWorkdir } from './steps/workdir.js';

@@ -14,9 +14,9 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
 import type { FoundFile } from '../../capabilities/contract.js';
 import type { HostConnection } from '../../host/types.js';
+import { CHANGEABLE } from '../../probes/changeable-path.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import { parseState } from '../state/state-file.js';
-import { CHANGEABLE } from './changeable.js';
 import { MAX_STATE_BYTES } from './script.js';
 
 /** A host cannot make preflight read more directories than this. */

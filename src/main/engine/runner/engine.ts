@@ -4,5 +4,5 @@ export { needsName } from '../../../shared/plan/index.js';
 export { routedConnector } from '../../operations/adopt/route.js';
 export { applyPlan } from '../apply/index.js';
 export { effectsOf, operationOfChange } from './naming.js';
+export { applyUnderLock } from './planned.js';
 export { Planner } from './planner.js';
-export { applyUnderLock } from './under-lock.js';

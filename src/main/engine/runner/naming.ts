@@ -4,7 +4,7 @@ import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import { doneTitles } from '../../../shared/run/history.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { type Change, replacesAll, undoesAdoption } from '../secrets/change.js';
-import { operationOfPlan } from './run-record.js';
+import { operationOfPlan } from './record.js';
 import type { PlannedChange } from './types.js';
 
 /** The requested operation for each kind of change. */

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import type { SecretValues } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import type { MergeOutcome } from '../../../shared/operations/secrets/merge.js';
+import type { MergeOutcome } from '../../../shared/features/secrets/merge.js';
 import { msg } from '../../../shared/text/index.js';
 import { sha256 } from '../../lib/sha256.js';
 import { versionsIn } from '../../store/secrets/conflict-markers.js';

@@ -8,8 +8,8 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { MAX_SNAPSHOT_BYTES } from '../../consul/snapshot.js';
 import { sections } from '../../host/script-sections.js';
 import type { ExecOptions, HostConnection } from '../../host/types.js';
+import { CHANGEABLE } from '../../probes/changeable-path.js';
 import { type ClusterRecord, parseClusterRecord } from '../../store/snapshots/index.js';
-import { CHANGEABLE } from '../preflight/changeable.js';
 
 const { record: RECORD, kit: KIT, versions: VERSIONS } = BESIDE_SNAPSHOTS;
 

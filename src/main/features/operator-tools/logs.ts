@@ -7,7 +7,7 @@ import { msg } from '../../../shared/text/index.js';
 import { locateNode } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { openCluster } from '../../engine/access/index.js';
-import type { ClusterOperations } from '../../engine/runner/index.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 import { agentLogs } from '../nodes/logs.js';
 
 export interface NodeLogLine extends LogLine {

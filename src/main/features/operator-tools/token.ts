@@ -17,10 +17,10 @@ import { isDenied } from '../../consul/reading.js';
 import { selfIfAllowed } from '../../engine/access/connected-agent.js';
 import { openCluster } from '../../engine/access/index.js';
 import { queryWithManagementToken, requireManagementToken } from '../../engine/access/management.js';
-import type { ClusterOperations } from '../../engine/runner/index.js';
 import { OperationRecord } from '../../engine/runner/recorded.js';
 import type { ClusterSecrets } from '../../engine/secrets/index.js';
 import type { UseCaseContext } from '../../engine/types.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 
 /** Consul's built-in policy that allows everything. */
 export const GLOBAL_MANAGEMENT = 'global-management';

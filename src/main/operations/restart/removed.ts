@@ -6,8 +6,8 @@ import {
   isMapping,
 } from '../../../shared/topology/agent-config/values.js';
 import type { ConsulApi } from '../../consul/client.js';
-import { readStored } from '../../engine/apply/applications/stored.js';
 import type { HostConnection } from '../../host/types.js';
+import { readStored } from '../../probes/stored-definitions.js';
 
 /** Consul accepts `check_id`, `CheckID` and the like. */
 const valuesAt = (block: ConsulConfig, ...keys: readonly string[]): ConfigValue[] =>

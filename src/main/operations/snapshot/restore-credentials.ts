@@ -10,9 +10,9 @@ import { unlessConnectIsOff } from '../../consul/connect-ca.js';
 import { attempt } from '../../consul/reading.js';
 import type { ManagementAccess } from '../../engine/access/management.js';
 import { ANONYMOUS } from '../../engine/acl/inventory.js';
-import { revokedByRestore, tokensToPreserve } from '../../engine/acl/restore.js';
 import { isRevoked } from '../../engine/acl/revoked.js';
 import { mayHaveForeignTokens, readRevocations } from './restore-repair.js';
+import { revokedByRestore, tokensToPreserve } from './restore-tokens.js';
 
 type Target = Pick<PlannedRestore, 'datacenter' | 'record' | 'content' | 'mayLoseToken'>;
 type OldTokens = Readonly<Record<'replaced' | 'revoked' | 'others', readonly ArchivedToken[]>>;

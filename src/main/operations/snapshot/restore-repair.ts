@@ -17,7 +17,6 @@ import type { ConsulApi, OtherDatacenter } from '../../consul/client.js';
 import { unlessConnectIsOff } from '../../consul/connect-ca.js';
 import { attempt } from '../../consul/reading.js';
 import type { ManagementAccess } from '../../engine/access/management.js';
-import { type PreservedAcls, restoreTokens, tokensToPreserve } from '../../engine/acl/restore.js';
 import {
   OWN_TOKEN_REVOKED,
   type RevivedToken,
@@ -35,6 +34,7 @@ import type { ClusterSecrets } from '../../engine/secrets/index.js';
 import type { HostConnection } from '../../host/types.js';
 import { type ConnectionOf, withHosts } from '../../host/with-host.js';
 import { reconnectAgents, removeFormerNodes } from './restore-agents.js';
+import { type PreservedAcls, restoreTokens, tokensToPreserve } from './restore-tokens.js';
 
 /**
  * Refuses to send the archive, which contains all keys and tokens, to a host that is trusted only by the document.

@@ -16,7 +16,7 @@ import { readListed } from '../../engine/access/filtering.js';
 import { type ManagementAccess, type Manager, openManagement } from '../../engine/access/management.js';
 import { compareOrigin } from '../../engine/access/snapshot-origin.js';
 import { errorText } from '../../engine/agents/servers.js';
-import { HostLocks } from '../../engine/runner/run-locks.js';
+import { HostLocks } from '../../engine/runner/locks.js';
 import type { ClusterSecrets } from '../../engine/secrets/index.js';
 import { describeDatacenter } from '../../engine/snapshots/describe.js';
 import { saveSnapshot } from '../../engine/snapshots/save.js';

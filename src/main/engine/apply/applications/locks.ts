@@ -1,7 +1,7 @@
 import { lockText } from '../../../../shared/plan/applications/sessions.js';
 import { gapOf, visibleIn } from '../../../../shared/reading.js';
 import { msg } from '../../../../shared/text/index.js';
-import { sessionsOn } from '../../agents/locks.js';
+import { sessionsOn } from '../../access/sessions.js';
 import type { GateContext } from '../context.js';
 import type { Finding } from './regression.js';
 

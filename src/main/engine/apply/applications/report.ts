@@ -5,8 +5,8 @@ import type { NodeInstance } from '../../../consul/instances.js';
 import type { AgentCheck } from '../../../consul/lookup.js';
 import { attempt } from '../../../consul/reading.js';
 import { isTrialId } from '../../../consul/trial.js';
+import { readStored, type Stored } from '../../../probes/stored-definitions.js';
 import type { AgentSite } from './site.js';
-import { readStored, type Stored } from './stored.js';
 
 export interface AgentReport {
   readonly self: Self;

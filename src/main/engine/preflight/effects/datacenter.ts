@@ -16,7 +16,7 @@ import { attempt, gapFrom } from '../../../consul/reading.js';
 import { withHost } from '../../../host/with-host.js';
 import { forEachAtOnce } from '../../../lib/concurrent.js';
 import { type ListingAgent, readListed } from '../../access/filtering.js';
-import { readSessions } from '../../agents/locks.js';
+import { readSessions } from '../../access/sessions.js';
 import { nodeLocations } from '../../agents/servers.js';
 import { retryingRateLimits } from '../reads.js';
 import type { Planning } from './types.js';

@@ -22,7 +22,7 @@ import { gapFrom } from '../../../consul/reading.js';
 import { withHost } from '../../../host/with-host.js';
 import { allInOrder, forEachAtOnce } from '../../../lib/concurrent.js';
 import { configOfProcess } from '../../../probes/agent/agent-config.js';
-import { readStoredWithTokens } from '../../apply/applications/stored.js';
+import { readStoredWithTokens } from '../../../probes/stored-definitions.js';
 import { rejectFiltered, retryingRateLimits } from '../reads.js';
 import { type RulesOf, tokenRules } from './token-rules.js';
 import type { Planning } from './types.js';

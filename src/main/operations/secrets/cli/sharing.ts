@@ -1,5 +1,5 @@
 /** Commands for the secrets file beside a document. */
-import { mergeNotes } from '../../../../shared/operations/secrets/merge.js';
+import { mergeNotes } from '../../../../shared/features/secrets/merge.js';
 import { msg, secretsIn } from '../../../../shared/text/index.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';

@@ -7,8 +7,8 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { consulApi } from '../../consul/client.js';
 import { attempt, gapFrom } from '../../consul/reading.js';
 import type { HostConnection } from '../../host/types.js';
-import { type ListingAgent, readListed } from '../access/filtering.js';
-import type { NodeLocation } from './servers.js';
+import type { NodeLocation } from '../agents/servers.js';
+import { type ListingAgent, readListed } from './filtering.js';
 
 interface Wanted {
   readonly datacenter: string;

@@ -1,18 +1,14 @@
 /** Inspects hosts, and plans and applies changes. The operations of each feature build on this class. */
 
-import { RaftyardError } from '../../../shared/errors.js';
-import { restartLocks } from '../../../shared/operations/restart/scope.js';
-import type { Plan } from '../../../shared/plan/types.js';
-import { type Message, msg } from '../../../shared/text/index.js';
-import type { Topology } from '../../../shared/topology/types.js';
-import { labelKind } from '../../../shared/values/index.js';
-import { Connections } from '../access/connections.js';
-import { type ClusterAccess, openCluster } from '../access/index.js';
-import { SecretAccess } from '../secrets/access.js';
-import type { Change, KeptSecrets } from '../secrets/change.js';
-import { withReadToken } from '../secrets/tokens.js';
-import { Journal } from '../state/journal.js';
-import type { ApplyOptions, ApplySummary, Interrupted, UseCaseContext } from '../types.js';
+import { RaftyardError } from '../../shared/errors.js';
+import { restartLocks } from '../../shared/operations/restart/scope.js';
+import type { Plan } from '../../shared/plan/types.js';
+import { type Message, msg } from '../../shared/text/index.js';
+import type { Topology } from '../../shared/topology/types.js';
+import { labelKind } from '../../shared/values/index.js';
+import { Connections } from '../engine/access/connections.js';
+import { type ClusterAccess, openCluster } from '../engine/access/index.js';
+import type { LockedRun } from '../engine/runner/planned.js';
 import type {
   AskOptions,
   Caller,
@@ -20,10 +16,14 @@ import type {
   PlannedChange,
   PreflightResult,
   RunOptions,
-} from './types.js';
-import type { LockedRun } from './under-lock.js';
+} from '../engine/runner/types.js';
+import { SecretAccess } from '../engine/secrets/access.js';
+import type { Change, KeptSecrets } from '../engine/secrets/change.js';
+import { withReadToken } from '../engine/secrets/tokens.js';
+import { Journal } from '../engine/state/journal.js';
+import type { ApplyOptions, ApplySummary, Interrupted, UseCaseContext } from '../engine/types.js';
 
-const engine = () => import('./engine.js');
+const engine = () => import('../engine/runner/engine.js');
 
 /** Operations on clusters for one caller; they share its connections and secret store. */
 export class ClusterOperations {

@@ -17,16 +17,28 @@ import { OUTDATED_STORE } from '../../../shared/plan/security/token-state.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
-import { retryUntilReady } from '../apply/context.js';
-import { type AgentAccess, allowBootstrap } from '../apply/steps/acl.js';
-import type { ClusterSecrets } from '../secrets/index.js';
-import { isDerivedAccessor } from '../secrets/tokens.js';
-import { withoutDanglingLinks, withPermissionsOf } from './additions.js';
-import { earlierManagement, type ListedToken, listTokens, readInventory, tokenNamer } from './inventory.js';
-import { acceptedManagement } from './outdated.js';
-import { type RevivedToken, revokeAgain } from './revived.js';
-import { isRevoked, type RevokedTokens } from './revoked.js';
-import { allowAnonymousDns, putPolicies, putToken, scrapeToken, type WantedToken } from './write.js';
+import { withoutDanglingLinks, withPermissionsOf } from '../../engine/acl/additions.js';
+import {
+  earlierManagement,
+  type ListedToken,
+  listTokens,
+  readInventory,
+  tokenNamer,
+} from '../../engine/acl/inventory.js';
+import { acceptedManagement } from '../../engine/acl/outdated.js';
+import { type RevivedToken, revokeAgain } from '../../engine/acl/revived.js';
+import { isRevoked, type RevokedTokens } from '../../engine/acl/revoked.js';
+import {
+  allowAnonymousDns,
+  putPolicies,
+  putToken,
+  scrapeToken,
+  type WantedToken,
+} from '../../engine/acl/write.js';
+import { retryUntilReady } from '../../engine/apply/context.js';
+import { type AgentAccess, allowBootstrap } from '../../engine/apply/steps/acl.js';
+import type { ClusterSecrets } from '../../engine/secrets/index.js';
+import { isDerivedAccessor } from '../../engine/secrets/tokens.js';
 
 /** The tokens and policies that must exist after a restore. */
 export interface PreservedAcls {

@@ -6,15 +6,15 @@ import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { extract } from 'tar-stream';
-import { RaftyardError } from '../../../shared/errors.js';
-import { commandLine } from '../../../shared/shell/quote.js';
-import { msg, suggest } from '../../../shared/text/index.js';
-import { writeFileAtomic, writeStreamAtomic } from '../../store/atomic.js';
-import { PRIVATE, snapshotFolder } from '../../store/snapshots/index.js';
-import { errorText } from '../agents/servers.js';
-import { type Action, type StepContext, stopIfCancelled } from '../apply/context.js';
-import type { StepResult } from '../apply/scheduler.js';
-import { directoryOf } from '../apply/steps/rejoin.js';
+import { RaftyardError } from '../../../../shared/errors.js';
+import { commandLine } from '../../../../shared/shell/quote.js';
+import { msg, suggest } from '../../../../shared/text/index.js';
+import { writeFileAtomic, writeStreamAtomic } from '../../../store/atomic.js';
+import { PRIVATE, snapshotFolder } from '../../../store/snapshots/index.js';
+import { errorText } from '../../agents/servers.js';
+import { type Action, type StepContext, stopIfCancelled } from '../context.js';
+import type { StepResult } from '../scheduler.js';
+import { directoryOf } from './rejoin.js';
 
 type Backup = Action<'data-backup'>;
 

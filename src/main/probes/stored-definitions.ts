@@ -1,12 +1,12 @@
 /** Reads from an agent's data directory what its API does not report: how something was registered, and the heartbeats of TTL checks. */
 
-import { imageFamily } from '../../../../shared/consul/index.js';
-import { RaftyardError } from '../../../../shared/errors.js';
-import type { ContainerFacts } from '../../../../shared/plan/facts.js';
-import { msg } from '../../../../shared/text/index.js';
-import type { Self } from '../../../consul/client.js';
-import { runInContainer } from '../../../consul/exec-http.js';
-import type { HostConnection } from '../../../host/types.js';
+import { imageFamily } from '../../shared/consul/index.js';
+import { RaftyardError } from '../../shared/errors.js';
+import type { ContainerFacts } from '../../shared/plan/facts.js';
+import { msg } from '../../shared/text/index.js';
+import type { Self } from '../consul/client.js';
+import { runInContainer } from '../consul/exec-http.js';
+import type { HostConnection } from '../host/types.js';
 
 /** A service or check that was registered through the API. */
 interface Registration {

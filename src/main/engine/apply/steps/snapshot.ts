@@ -1,16 +1,16 @@
 /** The step that saves a snapshot of Consul's state before an upgrade or a deletion. */
 import { basename, dirname, join } from 'node:path';
-import { RaftyardError } from '../../../shared/errors.js';
-import type { RunningServer, SnapshotSource } from '../../../shared/plan/snapshot-source.js';
-import { operationOf } from '../../../shared/run/history.js';
-import type { SnapshotReason } from '../../../shared/snapshots/label.js';
-import { english, type Message, msg, suggest } from '../../../shared/text/index.js';
-import type { Topology } from '../../../shared/topology/types.js';
-import { newSnapshotPath } from '../../store/snapshots/index.js';
-import { errorText } from '../agents/servers.js';
-import { type Action, type StepContext, stopIfCancelled } from '../apply/context.js';
-import type { StepResult } from '../apply/scheduler.js';
-import { saveSnapshot } from './save.js';
+import { RaftyardError } from '../../../../shared/errors.js';
+import type { RunningServer, SnapshotSource } from '../../../../shared/plan/snapshot-source.js';
+import { operationOf } from '../../../../shared/run/history.js';
+import type { SnapshotReason } from '../../../../shared/snapshots/label.js';
+import { english, type Message, msg, suggest } from '../../../../shared/text/index.js';
+import type { Topology } from '../../../../shared/topology/types.js';
+import { newSnapshotPath } from '../../../store/snapshots/index.js';
+import { errorText } from '../../agents/servers.js';
+import { saveSnapshot } from '../../snapshots/save.js';
+import { type Action, type StepContext, stopIfCancelled } from '../context.js';
+import type { StepResult } from '../scheduler.js';
 
 /** Returns a document in which the source's servers are the only nodes, so that no other agent is queried. */
 function onlySource(topology: Topology, { server, through }: SnapshotSource): Topology {

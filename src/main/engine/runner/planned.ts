@@ -10,7 +10,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { applyPlan, lockedHosts } from '../apply/index.js';
 import type { Baseline } from '../lineage/check.js';
 import type { ApplyOptions, ApplySummary, UseCaseContext } from '../types.js';
-import { HostLocks } from './run-locks.js';
+import { HostLocks } from './locks.js';
 
 export interface LockedRun extends ApplyOptions {
   /** Runs preflight with the given context, and plans. */
