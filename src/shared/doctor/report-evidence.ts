@@ -1,11 +1,11 @@
 /** The schema of a report's evidence. The compiler checks it against the types. */
 import { z } from 'zod';
 import { ALL_PERMISSIONS } from '../live/access.js';
+import { type Differences, flag, list, name, names, number, reading, time } from '../live/fields.js';
 import { catalogEvidence } from './catalog/evidence.js';
 import { historyEvidence } from './history/evidence.js';
 import { loadEvidence } from './load/evidence.js';
 import { pathsEvidence } from './paths/evidence.js';
-import { type Differences, flag, list, name, names, number, reading, time } from './report-fields.js';
 import { inspection } from './report-inspection.js';
 import {
   checks,

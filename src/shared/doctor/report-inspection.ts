@@ -1,6 +1,6 @@
 /** The schema of the readings that only `doctor` takes. A field that is added after a release must be optional. */
 import { z } from 'zod';
-import { flag, line, list, name, names, number, reading, text, time } from './report-fields.js';
+import { flag, line, list, name, names, number, reading, text, time } from '../live/fields.js';
 import { instances, MAX_NODES, members } from './report-observations.js';
 
 const runtime = z.object({

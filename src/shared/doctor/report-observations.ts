@@ -1,6 +1,6 @@
 /** The schema of what Consul's API reports. */
 import { z } from 'zod';
-import { date, flag, list, name, names, number, text } from './report-fields.js';
+import { date, flag, list, name, names, number, text } from '../live/fields.js';
 
 export const MAX_NODES = 10_000;
 export const MAX_SERVERS = 100;

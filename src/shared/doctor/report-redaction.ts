@@ -3,9 +3,9 @@
  * words that rules need remain.
  */
 import { clean } from '../clean.js';
+import { MAX_TEXT } from '../live/fields.js';
 import { HIDDEN, hideSecrets } from '../redact.js';
 import { copyOf, isMessage } from '../text/message.js';
-import { MAX_TEXT } from './report-fields.js';
 
 /** The fields with such texts. */
 const FOREIGN = new Set([

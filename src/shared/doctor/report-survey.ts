@@ -1,21 +1,9 @@
 /** The schema of what `status` reads on each host and agent. */
 import { z } from 'zod';
+import { date, flag, gap, line, list, name, names, number, reading, sentence, time } from '../live/fields.js';
 import { REMEDIES } from '../live/remedies.js';
 import type { LiveProblemCode } from '../live/types.js';
 import { msg } from '../text/index.js';
-import {
-  date,
-  flag,
-  gap,
-  line,
-  list,
-  name,
-  names,
-  number,
-  reading,
-  sentence,
-  time,
-} from './report-fields.js';
 import { checkStatus, MAX_NODES, MAX_SERVERS } from './report-observations.js';
 
 export const cause = z.object({ message: sentence });

@@ -1,10 +1,10 @@
 /** The report of `doctor`: a file with the findings and their evidence, which holds no secret and no KV value. */
 import { z } from 'zod';
 import { RaftyardError } from '../errors.js';
+import { list, name } from '../live/fields.js';
 import { type Message, msg, renderMessages, type Text } from '../text/index.js';
 import { evaluate } from './index.js';
 import { evidenceSchema } from './report-evidence.js';
-import { list, name } from './report-fields.js';
 import { redacted } from './report-redaction.js';
 import type { InspectedEvidence, MutedRisk } from './types.js';
 

@@ -2,12 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { consulApi } from '../../../src/main/consul/client.js';
 import { containerFacts } from '../../../src/main/engine/preflight/docker.js';
-import { adoptionFacts } from '../../../src/main/engine/preflight/run-options.js';
 import { applyUnderLock } from '../../../src/main/engine/runner/planned.js';
 import { parseState } from '../../../src/main/engine/state/state-file.js';
 import { importCluster } from '../../../src/main/features/import/index.js';
 import { status } from '../../../src/main/features/status/read.js';
 import { withHost } from '../../../src/main/host/with-host.js';
+import { adoptionFacts } from '../../../src/main/probes/container/run-options.js';
 import type { HostState, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { blockingIssues, changeCount, planApply } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';

@@ -1,7 +1,7 @@
 /** The settings that `doctor` compares, from the recorded answers of every version. */
 import { expect, it } from 'vitest';
 import { consulApi } from '../../../src/main/consul/client.js';
-import { settingsOf } from '../../../src/main/features/doctor/inspect/settings.js';
+import { settingsOf } from '../../../src/main/probes/agent/settings.js';
 import { connectionTo, FORMS, VERSIONS } from '../consul-client/stand-in.js';
 
 it.for(VERSIONS.flatMap((version) => FORMS.map((form) => [version, form] as const)))(

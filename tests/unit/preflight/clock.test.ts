@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { ClockWatch } from '../../../src/main/engine/preflight/clock.js';
+import { ClockWatch } from '../../../src/main/probes/clock.js';
 
 const START = 1_700_000_000_000;
 const line = (ms: number): string => `clock=${ms}000000\n`;

@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/main/engine/preflight/docker.js';
-import { eachContainer } from '../../../src/main/engine/preflight/each-container.js';
 import { agentContainers } from '../../../src/main/probes/agent/containers.js';
+import { eachContainer } from '../../../src/main/probes/container/each-container.js';
 
 /** An engine that lists any number of containers, and counts concurrent inspections. */
 function engine(count: number) {

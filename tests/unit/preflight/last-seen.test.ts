@@ -3,8 +3,8 @@ import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { pack } from 'tar-stream';
 import { describe, expect, it } from 'vitest';
-import { lastSeen, withLastSeen } from '../../../src/main/engine/preflight/last-seen.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
+import { lastSeen, withLastSeen } from '../../../src/main/probes/data-directory/last-seen.js';
 import type { ContainerFacts } from '../../../src/shared/plan/facts.js';
 
 const NOW = Date.UTC(2026, 10, 30);

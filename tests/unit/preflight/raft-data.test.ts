@@ -8,8 +8,8 @@ import type Docker from 'dockerode';
 import { extract, pack } from 'tar-stream';
 import { describe, expect, it } from 'vitest';
 import { agentOn } from '../../../src/main/engine/preflight/agent.js';
-import { withRaftData } from '../../../src/main/engine/preflight/raft-data.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
+import { withRaftData } from '../../../src/main/probes/data-directory/raft-data.js';
 import type { ContainerFacts } from '../../../src/shared/plan/facts.js';
 import { answer } from '../consul-client/stand-in.js';
 

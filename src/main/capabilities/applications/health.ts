@@ -8,10 +8,10 @@ import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterAccess } from '../../engine/access/index.js';
 import type { NodeLocation } from '../../engine/agents/servers.js';
-import { runUnprompted } from '../../engine/observe/unprompted.js';
 import { defaultBridge } from '../../engine/preflight/bridge.js';
 import { sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
+import { runUnprompted } from '../../probes/unprompted.js';
 
 const TIMEOUT_MS = 10_000;
 

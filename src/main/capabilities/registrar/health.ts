@@ -18,9 +18,9 @@ import { type LiveProblem, problem } from '../../../shared/live/index.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { NodeLocation } from '../../engine/agents/servers.js';
-import { fileIn } from '../../engine/preflight/file-in.js';
 import { orNull } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
+import { fileIn } from '../../probes/container/file-in.js';
 
 const TIMEOUT_MS = 10_000;
 const STATUS_BYTES = 1024 * 1024;

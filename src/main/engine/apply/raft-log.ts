@@ -5,7 +5,7 @@ import { commandReadsWal, SELECT_WAL } from '../../../shared/desired/log-store.j
 import type { DesiredContainer } from '../../../shared/desired/types.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
-import { walIn } from '../preflight/last-seen.js';
+import { walIn } from '../../probes/data-directory/last-seen.js';
 import type { GateContext } from './context.js';
 
 /** Longer than in preflight: here a timeout fails the step. */

@@ -26,24 +26,29 @@ import type { Host, Node } from '../../../shared/topology/types.js';
 import { sameAddress } from '../../../shared/values/index.js';
 import { expiryOf } from '../../consul/certificates.js';
 import type { HostConnection } from '../../host/types.js';
+import { readRenewed } from '../../probes/certificates/renewed.js';
+import {
+  type FileReader,
+  hostPath,
+  throughDocker,
+  throughMounts,
+} from '../../probes/container/mounted-files.js';
+import { ignoresKeyringFiles, readKeyring } from '../../probes/data-directory/keyring.js';
+import { nodeIdIn } from '../../probes/data-directory/raft-data.js';
+import { runUnprompted } from '../../probes/unprompted.js';
 import { causesOf } from '../agents/last-log-lines.js';
 import { prepareAgent, prepareTokenChecks } from '../agents/prepare.js';
 import type { NodeLocation } from '../agents/servers.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import type { MarkedHost } from '../lineage/matching.js';
-import { readIgnoredChanges } from '../old-files/changes.js';
-import { ignoresKeyringFiles, readKeyring } from '../preflight/keyring.js';
-import { type FileReader, hostPath, throughDocker, throughMounts } from '../preflight/mounted-files.js';
-import { nodeIdIn } from '../preflight/raft-data.js';
 import { containerOf, isInDocker, runningServers } from './containers.js';
 import { readHostHealth } from './host-health.js';
 import type { Source } from './observer.js';
-import { readRenewed } from './renewed.js';
+import { readIgnoredChanges } from './old-files.js';
 import { recordRevision } from './revision.js';
 import { aliveIn, type Round } from './round.js';
 import { readServerSets } from './server-sets.js';
 import { readRejectedTokens, readRevivedTokens, TOKENS_AT_ONCE } from './tokens.js';
-import { runUnprompted } from './unprompted.js';
 
 /** The most concurrent requests of a status to a server. */
 const REQUESTS = 8;

@@ -3,13 +3,13 @@ import { oncePer } from '../../../shared/memo.js';
 import { revisionPath } from '../../../shared/plan/lineage/paths.js';
 import { visibleIn } from '../../../shared/reading.js';
 import { jsonAs } from '../../lib/json.js';
+import { runUnprompted } from '../../probes/unprompted.js';
 import { journalDirectory } from '../../store/paths.js';
 import { LocalRecords } from '../lineage/local-records.js';
 import { type MarkedHost, recordIfMatching } from '../lineage/matching.js';
 import { revisionSchema } from '../state/lineage-formats.js';
 import type { Observer } from './observer.js';
 import type { Round } from './round.js';
-import { runUnprompted } from './unprompted.js';
 
 const PRINT = 'if [ -r "$1" ]; then cat "$1"; else echo file=unreadable; fi';
 

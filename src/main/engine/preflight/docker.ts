@@ -20,10 +20,10 @@ import { nameOf } from '../../host/docker/name.js';
 import { manifestDigests } from '../../host/index.js';
 import type { HostConnection } from '../../host/types.js';
 import { inTime } from '../../lib/wait.js';
+import { eachContainer } from '../../probes/container/each-container.js';
+import type { EngineDefaults } from '../../probes/container/host-options.js';
+import { adoptionFacts, imageOfContainer } from '../../probes/container/run-options.js';
 import { type Registry, wantsLogin } from '../secrets/registry-login.js';
-import { eachContainer } from './each-container.js';
-import type { EngineDefaults } from './host-options.js';
-import { adoptionFacts, imageOfContainer } from './run-options.js';
 
 /** A registry that does not answer must not delay preflight. */
 const REGISTRY_TIMEOUT_MS = 5_000;

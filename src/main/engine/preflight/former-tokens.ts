@@ -7,9 +7,9 @@ import { hostOf } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import { secretSettingsIn } from '../../probes/container/json-files.js';
+import { throughDocker } from '../../probes/container/mounted-files.js';
 import type { ClusterSecrets } from '../secrets/index.js';
-import { secretSettingsIn } from './agent-files.js';
-import { throughDocker } from './mounted-files.js';
 
 const withToken = z.object({ acl: z.object({ tokens: z.object({ agent: z.string() }) }) });
 

@@ -9,7 +9,7 @@ import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { gapFrom } from '../../consul/reading.js';
 import type { AskOptions, ClusterOperations } from '../../engine/index.js';
-import { readIgnoredChanges } from '../../engine/old-files/changes.js';
+import { readIgnoredChanges } from '../../engine/observe/old-files.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 
 async function readOldFiles(topology: Topology, facts: Facts, context: HostContext) {

@@ -10,7 +10,7 @@ import { viaAgent } from '../../host/ssh/unmanaged.js';
 import type { HostConnection } from '../../host/types.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import type { RunningAgent } from '../../probes/agent/discovery.js';
-import { listening } from './listening.js';
+import { listening } from '../../probes/agent/listening.js';
 import { type Route, routesTo, unmanagedOf } from './routes.js';
 
 export interface AgentAnswers {

@@ -10,8 +10,8 @@ import {
   isUnspecified,
   sameAddress,
 } from '../../../shared/values/index.js';
-import { dataLocation } from '../../engine/preflight/run-options.js';
 import type { RunningAgent } from '../../probes/agent/discovery.js';
+import { dataLocation } from '../../probes/container/run-options.js';
 import { type AgentAnswers, canBeAsked, type NoAnswer } from './agent.js';
 import { type Route, settingOf, unmanagedOf } from './routes.js';
 import type { ImportedConfig } from './settings.js';

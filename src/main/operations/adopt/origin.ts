@@ -7,10 +7,10 @@ import { retiredName } from '../../../shared/operations/adopt/steps.js';
 import type { OldAgent, Origin } from '../../../shared/plan/adopted/types.js';
 import { msg } from '../../../shared/text/index.js';
 import { inspectOrNull } from '../../engine/apply/steps/containers.js';
-import { imageOfContainer, unsupportedOptions } from '../../engine/preflight/run-options.js';
 import type { HostConnection } from '../../host/types.js';
 import { type AgentContainer, supervisorOf } from '../../probes/agent/containers.js';
 import type { RunningAgent } from '../../probes/agent/discovery.js';
+import { imageOfContainer, unsupportedOptions } from '../../probes/container/run-options.js';
 import { readUnit } from '../restart/unit.js';
 import { impossible, Refusal } from './handover/refusal.js';
 

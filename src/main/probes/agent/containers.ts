@@ -3,11 +3,11 @@
 import type Docker from 'dockerode';
 import { type AgentOption, consulCommand, versionOfImage } from '../../../shared/consul/index.js';
 import { looksLikeConsul } from '../../engine/preflight/docker.js';
-import { eachContainer } from '../../engine/preflight/each-container.js';
-import { agentOptionsOf } from '../../engine/preflight/run-options.js';
 import { dockerStatus } from '../../host/docker/errors.js';
 import { nameOf } from '../../host/docker/name.js';
 import type { HostConnection } from '../../host/types.js';
+import { eachContainer } from '../container/each-container.js';
+import { agentOptionsOf } from '../container/run-options.js';
 import type { AgentProcess } from './processes.js';
 
 export interface AgentContainer {

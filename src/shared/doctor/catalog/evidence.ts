@@ -1,6 +1,6 @@
 /** The evidence about the catalog and the agents’ own services. */
 import { z } from 'zod';
-import { flag, line, list, name, names, number, reading, time } from '../report-fields.js';
+import { flag, line, list, name, names, number, reading, time } from '../../live/fields.js';
 import { MAX_NODES } from '../report-observations.js';
 
 const MAX_ITEMS = 100_000;

@@ -1,7 +1,7 @@
 /** The evidence about the last hours. Times are on this computer's clock. */
 import { z } from 'zod';
+import { flag, gap, line, list, name, names, number, time } from '../../live/fields.js';
 import type { Gap } from '../../reading.js';
-import { flag, gap, line, list, name, names, number, time } from '../report-fields.js';
 
 /** The most folded lines that are kept of one agent. */
 export const MAX_FOLDED = 1500;

@@ -1,6 +1,6 @@
 /** The evidence about the load on the agents. */
 import { z } from 'zod';
-import { flag, line, list, name, number, reading, time } from '../report-fields.js';
+import { flag, line, list, name, number, reading, time } from '../../live/fields.js';
 
 /** The most entries that are kept of each list of an agent. */
 export const MAX_ENTRIES = 30;

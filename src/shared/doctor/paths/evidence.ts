@@ -1,6 +1,6 @@
 /** The evidence about the paths from applications to services: how hosts resolve names, and what trying them showed. */
 import { z } from 'zod';
-import { flag, line, list, name, names, number, reading, time } from '../report-fields.js';
+import { flag, line, list, name, names, number, reading, time } from '../../live/fields.js';
 
 const MANY = 100_000;
 /** The most instances that are kept of a name, the healthy ones first. */

@@ -3,9 +3,9 @@ import { API_PORT } from '../../../../shared/consul/index.js';
 import type { ApiClient } from '../../../../shared/doctor/catalog/evidence.js';
 import { complete, type Listed, partial } from '../../../../shared/reading.js';
 import { msg } from '../../../../shared/text/index.js';
-import { eachContainer } from '../../../engine/preflight/each-container.js';
 import { dockerStatus } from '../../../host/docker/errors.js';
 import { nameOf } from '../../../host/docker/name.js';
+import { eachContainer } from '../../../probes/container/each-container.js';
 import type { Machine } from '../inspect/machine.js';
 
 const MAX_CONTAINERS = 60;

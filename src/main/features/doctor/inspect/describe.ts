@@ -9,12 +9,12 @@ import { withoutTokens } from '../../../consul/authorised.js';
 import type { Member } from '../../../consul/client.js';
 import { attempt } from '../../../consul/reading.js';
 import { inTime } from '../../../lib/wait.js';
+import { settingsOf } from '../../../probes/agent/settings.js';
 import { askAgent } from '../../import/agent.js';
 import { answers } from '../../import/describe.js';
 import { mayReceiveTokens } from '../../import/owner.js';
 import { type Route, routesTo, unmanagedOf } from '../../import/routes.js';
 import type { FoundAgent, Machine } from './machine.js';
-import { settingsOf } from './settings.js';
 
 /** Containers that stopped within this time of each other are taken to have run together. */
 const TOGETHER_MS = 10 * 60_000;

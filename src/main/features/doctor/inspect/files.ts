@@ -3,10 +3,10 @@ import { posix } from 'node:path';
 import { z } from 'zod';
 import { API_PORT } from '../../../../shared/consul/index.js';
 import type { AgentData, AgentRuntime, AgentSettings } from '../../../../shared/live/inspection.js';
-import { hostPathIn } from '../../../engine/preflight/mounted-files.js';
 import { sections } from '../../../host/script-sections.js';
 import { jsonAs } from '../../../lib/json.js';
 import { imageFolder } from '../../../probes/agent/agent-config.js';
+import { hostPathIn } from '../../../probes/container/mounted-files.js';
 import { settingOf } from '../../import/routes.js';
 import { type FoundAgent, type Machine, startMs } from './machine.js';
 

@@ -10,15 +10,15 @@ import { consulApi } from '../../../consul/client.js';
 import { attempt } from '../../../consul/reading.js';
 import type { NodeLocation } from '../../../engine/agents/servers.js';
 import type { HostConnection } from '../../../host/types.js';
+import { settingsOf } from '../../../probes/agent/settings.js';
+import { certificateReader } from '../../../probes/certificates/describe.js';
 import { settingOf, unmanagedOf } from '../../import/routes.js';
 import { type ApiOf, askAgent, readAccess, readMoves } from './api.js';
-import { certificateReader } from './certificates.js';
 import { inspectDatacenter } from './datacenter.js';
 import { readFiles } from './files.js';
 import { listenToLog, readLog } from './log.js';
 import type { FoundAgent, Machine } from './machine.js';
 import { testPorts } from './ports.js';
-import { settingsOf } from './settings.js';
 
 type Readings = Pick<Inspection, 'agents' | 'ports' | 'datacenters'>;
 

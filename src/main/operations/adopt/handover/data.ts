@@ -2,8 +2,8 @@
 import type Docker from 'dockerode';
 import { REPLACED_DATA } from '../../../../shared/plan/host/data-move.js';
 import { msg } from '../../../../shared/text/index.js';
-import { fileIn } from '../../../engine/preflight/file-in.js';
 import { runOn, type Site } from '../../../engine/state/adoption-record.js';
+import { fileIn } from '../../../probes/container/file-in.js';
 
 /**
  * What Consul keeps in its data directory, which may also hold programs and configuration. Without `acl-tokens.json`: each of the two agents

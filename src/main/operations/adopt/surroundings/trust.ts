@@ -6,8 +6,8 @@ import { msg } from '../../../../shared/text/index.js';
 import { type HostRuntime, isValidRuntime, isWithin } from '../../../../shared/topology/runtime.js';
 import { show } from '../../../../shared/topology/text.js';
 import { defined } from '../../../../shared/values/defined.js';
-import { mountedPath } from '../../../engine/old-files/places.js';
 import type { RunningAgent } from '../../../probes/agent/discovery.js';
+import { mountedPath } from '../../../probes/container/mounts.js';
 import { type Carried, isMountable, resolvePaths, type Scripts } from './paths.js';
 
 /** Go reads the first of these that exists, and every file in the directories. */

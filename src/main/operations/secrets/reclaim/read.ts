@@ -7,10 +7,10 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import { allNodes } from '../../../../shared/topology/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
-import { gossipKeySchema, keysIn } from '../../../engine/preflight/keyring.js';
 import { readState } from '../../../engine/state/state-file.js';
 import type { HostConnection } from '../../../host/types.js';
 import { jsonAs } from '../../../lib/json.js';
+import { gossipKeySchema, keysIn } from '../../../probes/data-directory/keyring.js';
 
 /** It is written into other hosts' JSON files as it is. */
 const token = z

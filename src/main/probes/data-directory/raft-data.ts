@@ -14,7 +14,7 @@ import { LOG_FILES } from '../../../shared/desired/log-store.js';
 import type { ContainerFacts } from '../../../shared/plan/facts.js';
 import { defined } from '../../../shared/values/defined.js';
 import { pollUntil } from '../../lib/wait.js';
-import { type ArchiveEntry, entriesIn, fileIn } from './file-in.js';
+import { type ArchiveEntry, entriesIn, fileIn } from '../container/file-in.js';
 
 /** After this time the result is unknown: a slow host must not delay preflight. */
 const TIMEOUT_MS = 10_000;

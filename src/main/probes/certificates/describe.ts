@@ -1,9 +1,9 @@
 /** Describes the agents' certificates, and tests each against the others' CA files. */
 import { X509Certificate } from 'node:crypto';
-import { cleanField } from '../../../../shared/clean.js';
-import { groupBy } from '../../../../shared/group-by.js';
-import type { AgentCertificates, InspectedCertificate } from '../../../../shared/live/inspection.js';
-import type { AgentFiles } from './files.js';
+import { cleanField } from '../../../shared/clean.js';
+import { groupBy } from '../../../shared/group-by.js';
+import type { AgentCertificates, InspectedCertificate } from '../../../shared/live/inspection.js';
+import type { AgentFiles } from '../../features/doctor/inspect/files.js';
 
 type Holder = Pick<AgentFiles, 'ca' | 'certificate'> & { readonly node: string };
 

@@ -14,11 +14,11 @@ import { orNull } from '../../host/docker/errors.js';
 import { type Sections, sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
 import { unitCommand } from '../../probes/agent/unit-command.js';
-import { runUnprompted } from '../observe/unprompted.js';
-import { agentOptionsOf } from '../preflight/run-options.js';
+import { configPlaces } from '../../probes/container/mounts.js';
+import { agentOptionsOf } from '../../probes/container/run-options.js';
+import { decoded, readFiles } from '../../probes/old-files.js';
+import { runUnprompted } from '../../probes/unprompted.js';
 import { directoryOf, stored } from '../state/adoption-record.js';
-import { configPlaces } from './places.js';
-import { decoded, readFiles } from './read.js';
 
 const RECORD = `[ -d "$1" ] || exit 0
 cd -- "$1" 2>/dev/null || { echo file=unreadable; exit 0; }

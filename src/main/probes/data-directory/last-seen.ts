@@ -13,7 +13,7 @@ import type { ContainerFacts, ReachableFacts } from '../../../shared/plan/facts.
 import { orNull } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 import { jsonAs } from '../../lib/json.js';
-import { fileIn } from './file-in.js';
+import { fileIn } from '../container/file-in.js';
 
 /** Size limit in bytes; the file contains one number. */
 const LIMIT = 16 * 1024;

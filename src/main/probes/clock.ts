@@ -1,5 +1,5 @@
 /** Measures a host's latency and clock offset from the first output lines of the preflight script. */
-import { clockOffset } from './parse.js';
+import { clockOffset } from '../engine/preflight/parse.js';
 
 export interface ClockFacts {
   /** Round trip of a short command, in milliseconds. */

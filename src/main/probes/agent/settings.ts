@@ -1,17 +1,17 @@
 /** Selects the settings that rules compare, from an agent's own report or from its files and flags. */
-import { API_PORT, configuredIdentity, imageFamily } from '../../../../shared/consul/index.js';
-import type { AgentSettings } from '../../../../shared/live/inspection.js';
-import { list, text } from '../../../../shared/topology/lenient.js';
+import { API_PORT, configuredIdentity, imageFamily } from '../../../shared/consul/index.js';
+import type { AgentSettings } from '../../../shared/live/inspection.js';
+import { list, text } from '../../../shared/topology/lenient.js';
 import {
   isIpAddress,
   isLoopback,
   isUnspecified,
   RPC_PORT,
   sameAddress,
-} from '../../../../shared/values/index.js';
-import type { ReportedConfig } from '../../../consul/reported-config.js';
-import { settingOf } from '../../import/routes.js';
-import type { FoundAgent } from './machine.js';
+} from '../../../shared/values/index.js';
+import type { ReportedConfig } from '../../consul/reported-config.js';
+import type { FoundAgent } from '../../features/doctor/inspect/machine.js';
+import { settingOf } from '../../features/import/routes.js';
 
 /** A cloud provider's entry contains credentials. */
 const withoutCredentials = (entry: string): string => /\bprovider=\w+/.exec(entry)?.[0] ?? entry;

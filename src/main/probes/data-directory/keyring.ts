@@ -10,8 +10,8 @@ import type { KeyringFacts } from '../../../shared/plan/security/keyring-types.j
 import type { Topology } from '../../../shared/topology/types.js';
 import type { HostConnection } from '../../host/types.js';
 import { sha256 } from '../../lib/sha256.js';
-import { jsonIn, secretSettingsIn } from './agent-files.js';
-import { type FileReader, throughDocker } from './mounted-files.js';
+import { jsonIn, secretSettingsIn } from '../container/json-files.js';
+import { type FileReader, throughDocker } from '../container/mounted-files.js';
 
 /** The primary key comes first. */
 const keyringFile = z.array(z.string()).min(1);

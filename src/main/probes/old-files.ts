@@ -1,9 +1,9 @@
 /** Reads configuration and certificate files as digests of their entries. Their content, which may be secret, does not leave this file. */
-import { RaftyardError } from '../../../shared/errors.js';
-import { type Entries, entriesInFile, type OldFiles } from '../../../shared/plan/adopted/old-files.js';
-import { msg } from '../../../shared/text/index.js';
-import { sections } from '../../host/script-sections.js';
-import type { HostConnection } from '../../host/types.js';
+import { RaftyardError } from '../../shared/errors.js';
+import { type Entries, entriesInFile, type OldFiles } from '../../shared/plan/adopted/old-files.js';
+import { msg } from '../../shared/text/index.js';
+import { sections } from '../host/script-sections.js';
+import type { HostConnection } from '../host/types.js';
 
 type Places = Pick<OldFiles, 'config' | 'certificates'>;
 

@@ -1,4 +1,4 @@
-import type { HostConnection } from '../../host/types.js';
+import type { HostConnection } from '../host/types.js';
 
 const TIMEOUT_MS = 10_000;
 

@@ -8,10 +8,10 @@ import type { Node } from '../../../shared/topology/types.js';
 import { expiryOf, isDue } from '../../consul/certificates.js';
 import { runInContainer } from '../../consul/exec-http.js';
 import { presentedCertificate } from '../../consul/security.js';
+import { certificatesIn } from '../../engine/secrets/supplied.js';
 import { dockerError } from '../../host/docker/errors.js';
 import { sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
-import { certificatesIn } from '../secrets/supplied.js';
 
 /** Arguments: key, certificate and optionally the CA. Never prints a private key. */
 const READ = `for file do [ -f "$file" ] && (: <"$file") || echo "unreadable=$file"; done
