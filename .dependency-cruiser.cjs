@@ -8,7 +8,7 @@ const only = (name, from, allowed) => ({
 /** Messages: whoever says something to a person makes them. */
 const text = '^src/shared/text/';
 /** What everything stands on: messages, the parsers and rules of single values, the tables of Consul's versions, readings, availability, groupBy and memo. */
-const ground = '^src/shared/((text|values|versions)/|group-by|memo|steps|reading|availability)';
+const ground = '^src/shared/((text|values|versions|probes)/|group-by|memo|steps|reading|availability)';
 /** These layers' folders in every capability, and their parts of the contract. */
 const capability = (layers) => `^src/shared/capabilities/([^/]+/(${layers})/|contract/(${layers})\\.ts)`;
 const contract = '^src/(shared/capabilities/contract/|main/capabilities/contract\\.ts)';
@@ -210,12 +210,13 @@ module.exports = {
     only(
       'live',
       ['^src/shared/live/(?!rules/|survey)', capability('live')],
-      ['^src/shared/live/', capability('live'), ground],
+      ['^src/shared/(live/|clean)', capability('live'), ground, ...npm('zod')],
     ),
     // They share some findings with the plan.
     only('rules', '^src/shared/live/(rules/|survey)', [
       '^src/shared/(live|plan|desired|consul|snapshots)/',
       ground,
+      ...npm('zod'),
     ]),
     only('doctor', '^src/shared/doctor/', [
       '^src/shared/(doctor|live|plan|consul|shell)/',
