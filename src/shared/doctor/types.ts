@@ -1,23 +1,11 @@
 /** The evidence and the findings of `doctor`. */
-import type { Evidence } from '../live/evidence.js';
-import type { Inspection } from '../live/inspection.js';
+import type { z } from 'zod';
 import type { LiveProblem } from '../live/types.js';
 import type { Message, Text } from '../text/index.js';
-import type { CatalogEvidence } from './catalog/evidence.js';
 import type { FindingCode } from './codes.js';
-import type { HistoryEvidence } from './history/evidence.js';
-import type { LoadEvidence } from './load/evidence.js';
-import type { PathsEvidence } from './paths/evidence.js';
+import type { evidenceSchema } from './report-evidence.js';
 
-/** The evidence of `status`, with the further readings of `doctor`. */
-export interface InspectedEvidence extends Evidence {
-  readonly inspection: Inspection;
-  /** The reports of earlier releases lack this reading and the next three. */
-  readonly paths?: PathsEvidence;
-  readonly catalog?: CatalogEvidence;
-  readonly load?: LoadEvidence;
-  readonly history?: HistoryEvidence;
-}
+export type InspectedEvidence = z.output<typeof evidenceSchema>;
 
 export interface FindingPlace {
   /** Empty for a host without a node. */

@@ -1,7 +1,7 @@
-/** The bounded values of a report. Whatever they read is free of control characters. */
+/** The values from which the schemas of the evidence are built. They are bounded, and free of control characters, when a report is read. */
 import { z } from 'zod';
 import { clean, maskControls, oneLine } from '../clean.js';
-import type { Reading } from '../reading.js';
+import type { Gap, Reading } from '../reading.js';
 import { type Message, msg } from '../text/index.js';
 
 const MAX_NAME = 512;
@@ -24,6 +24,7 @@ export const sentence = line.transform((value): Message => msg`${value}`);
 export const flag = z.boolean();
 export const number = z.number();
 export const time = z.number().min(-LATEST).max(LATEST);
+/** ISO 8601. */
 export const date = name.refine((value) => value === '' || time.safeParse(Date.parse(value)).success);
 
 /** Stops at the first invalid item, because a file can have millions. */
@@ -45,32 +46,6 @@ export const list = <T>(item: z.ZodType<T>, most: number): z.ZodType<readonly T[
     });
 
 export const names = list(name, 10_000);
-
-/** The reports of release 1836d1a4 lack `answer`, and have these reasons instead. */
-const RELEASED_ANSWERS = [
-  ['Consul is rate limiting', 'rate-limited'],
-  ['Consul does not know the ACL token', 'unknown-token'],
-  ['Consul returned', 'error'],
-] as const;
-
-export const gap = z
-  .object({
-    cause: z.enum(['failed', 'denied', 'filtered', 'sampled', 'unsupported', 'no-access', 'pending']),
-    reason: line,
-    code: name.exactOptional(),
-    answer: z.enum(['rate-limited', 'unknown-token', 'error']).exactOptional(),
-  })
-  .transform((read): typeof read => {
-    const answer = read.answer ?? RELEASED_ANSWERS.find(([start]) => read.reason.startsWith(start))?.[1];
-    return answer === undefined ? read : { ...read, answer };
-  });
-
-export const reading = <T>(data: z.ZodType<T>): z.ZodType<Reading<T>> =>
-  z.discriminatedUnion('state', [
-    z.object({ state: z.literal('complete'), at: time, value: data }),
-    z.object({ state: z.literal('partial'), at: time, visible: data, gap }),
-    z.object({ state: z.literal('unavailable'), at: time, gap }),
-  ]) as z.ZodType<Reading<T>>;
 
 /** What a report leaves out: advice, which must be this program's own. */
 type LeftOut = 'hint' | 'remedies';
@@ -99,6 +74,43 @@ type Kind<T> = string extends T
     : T & (string | number | boolean | null);
 
 /** The fields and values that only a schema has, or only its type. */
-export type Differences<Schema extends z.ZodType, T> =
+type Differences<Schema extends z.ZodType, T> =
   | Exclude<Paths<T>, Paths<z.output<Schema>>>
   | Exclude<Paths<z.output<Schema>>, Paths<T>>;
+
+/** Declares the schema of a type that is defined elsewhere. If the two differ, so that a report would lose a field, the call does not compile. */
+export const schemaOf =
+  <T>() =>
+  <Schema extends z.ZodType<T>>(
+    schema: Schema,
+    ..._differences: [Differences<Schema, T>] extends [never] ? [] : [Differences<Schema, T>]
+  ): z.ZodType<T> =>
+    schema;
+
+/** The reports of release 1836d1a4 lack `answer`, and have these reasons instead. */
+const RELEASED_ANSWERS = [
+  ['Consul is rate limiting', 'rate-limited'],
+  ['Consul does not know the ACL token', 'unknown-token'],
+  ['Consul returned', 'error'],
+] as const;
+
+const storedGap = z
+  .object({
+    cause: z.enum(['failed', 'denied', 'filtered', 'sampled', 'unsupported', 'no-access', 'pending']),
+    reason: line,
+    code: name.exactOptional(),
+    answer: z.enum(['rate-limited', 'unknown-token', 'error']).exactOptional(),
+  })
+  .transform((read): typeof read => {
+    const answer = read.answer ?? RELEASED_ANSWERS.find(([start]) => read.reason.startsWith(start))?.[1];
+    return answer === undefined ? read : { ...read, answer };
+  });
+
+export const gap = schemaOf<Gap>()(storedGap);
+
+export const reading = <T>(data: z.ZodType<T>): z.ZodType<Reading<T>> =>
+  z.discriminatedUnion('state', [
+    z.object({ state: z.literal('complete'), at: time, value: data }),
+    z.object({ state: z.literal('partial'), at: time, visible: data, gap }),
+    z.object({ state: z.literal('unavailable'), at: time, gap }),
+  ]) as z.ZodType<Reading<T>>;

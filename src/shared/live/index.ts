@@ -12,7 +12,7 @@ export * from './lookup-text.js';
 export * from './maintenance.js';
 export { reuse } from './merge.js';
 export * from './metrics.js';
-export * from './observations.js';
+export type * from './observations.js';
 export { type Edits, pendingSubject } from './pending.js';
 export * from './ports.js';
 export * from './presence.js';

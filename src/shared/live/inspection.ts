@@ -1,218 +1,212 @@
 /**
  * The readings that only `doctor` takes. They contain no secret and no KV value. Times are milliseconds since the epoch, on this computer's
- * clock.
+ * clock. A field that is added after a release must be optional.
  */
-import type { Reading } from '../reading.js';
-import type { ObservedInstance, ObservedMember } from './observations.js';
+import { z } from 'zod';
+import { flag, line, list, name, names, number, reading, text, time } from './fields.js';
+import { instances, MAX_NODES, member } from './observations.js';
 
-export interface LogEntry {
-  readonly at: number;
-  readonly text: string;
-}
+const logEntry = z.object({ at: time, text });
 
 /** How an agent runs on its host. Paths are the host's. */
-export interface AgentRuntime {
-  readonly form: 'systemd' | 'container' | 'process';
-  readonly unit?: string | undefined;
-  readonly container?: string | undefined;
-  /** Raftyard created its container. */
-  readonly managed: boolean;
-  readonly state: 'running' | 'stopped' | 'restarting' | 'paused';
-  readonly pid?: number | undefined;
-  readonly startedAt?: number | undefined;
-  /** How it last ended. A signal counts as 128 plus its number. */
-  readonly exit?: { readonly code: number; readonly outOfMemory: boolean } | undefined;
-  /** Its unit waits for it to report its start, with a time limit, or has given up. */
-  readonly isAwaited?: boolean | undefined;
-  /** Its unit is disabled or masked, so it does not start at boot. */
-  readonly isDisabled?: boolean | undefined;
-  /** When one of its configuration files or directories last changed. */
-  readonly changedAt?: number | undefined;
-  /** The name or ID of its user. */
-  readonly user?: string | undefined;
-  readonly openFiles?: { readonly count: number; readonly limit: number } | undefined;
-  /** The most connections that one address has to its HTTP port, and how many it may have. */
-  readonly apiConnections?: { readonly count: number; readonly limit: number } | undefined;
+const runtime = z.object({
+  form: z.enum(['systemd', 'container', 'process']),
+  unit: name.optional(),
+  container: name.optional(),
+  /** Raftyard created the agent's container. */
+  managed: flag,
+  state: z.enum(['running', 'stopped', 'restarting', 'paused']),
+  pid: number.optional(),
+  startedAt: time.optional(),
+  /** How the agent last ended. A signal counts as 128 plus its number. */
+  exit: z.object({ code: number, outOfMemory: flag }).optional(),
+  /** systemd waits, with a time limit, for the agent to report its start (`Type=notify`), or has given up. */
+  isAwaited: flag.optional(),
+  /** The agent's unit is disabled or masked, so it does not start at boot. */
+  isDisabled: flag.optional(),
+  /** When one of the agent's configuration files or directories last changed. */
+  changedAt: time.optional(),
+  /** The most connections that one address has to the HTTP port, and how many it may have. */
+  apiConnections: z.object({ count: number, limit: number }).optional(),
+  /** The name or ID of the agent's user. */
+  user: name.optional(),
+  openFiles: z.object({ count: number, limit: number }).optional(),
   /** The address of a container that has a network of its own. */
-  readonly containerAddress?: string | undefined;
+  containerAddress: name.optional(),
   /** The ports that such a container publishes, as `8301/udp`. Present also while it is stopped. */
-  readonly published?: readonly string[] | undefined;
+  published: names.optional(),
   /** Absent with `-dev`, and for data in a container's own layer. */
-  readonly dataDir?: string | undefined;
-  /** Its configuration files in Consul's order, with their top-level keys. `path` is absent for a file that only its container has. */
-  readonly files: readonly {
-    readonly name: string;
-    readonly path?: string | undefined;
-    readonly keys: readonly string[];
-  }[];
-  /** The names of its flags. */
-  readonly flags: readonly string[];
-  /** The directory from which it reads its last configuration files. `path` is absent if only its container has it. */
-  readonly configDir?: { readonly name: string; readonly path?: string | undefined } | undefined;
-  /** Stopping its container removes it (`--rm`). */
-  readonly temporary?: boolean | undefined;
-}
+  dataDir: name.optional(),
+  /** The configuration files in Consul's order, with their top-level keys. `path` is absent for a file that only the container has. */
+  files: list(z.object({ name, path: name.optional(), keys: names }), 10_000),
+  /** The names of the agent's flags. */
+  flags: names,
+  /** The directory from which the agent reads its last configuration files. `path` is absent if only the container has it. */
+  configDir: z.object({ name, path: name.optional() }).optional(),
+  /** Stopping the container removes it (`--rm`). */
+  temporary: flag.optional(),
+});
 
-/** Where one of an agent's interfaces listens. It has no address if it is turned off. */
-interface Listeners {
-  readonly addresses: readonly string[];
-  readonly port: number;
-}
+/** Where one of an agent's interfaces listens. An interface that is turned off has no address. */
+const listeners = z.object({ addresses: names, port: number });
 
 /** What an agent reports if it may be asked; otherwise what its files and flags say. Paths are as the agent sees them. */
-export interface AgentSettings {
-  readonly nodeName: string;
-  readonly datacenter: string;
+const settings = z.object({
+  nodeName: name,
+  datacenter: name,
   /** Empty if it is not set. */
-  readonly primaryDatacenter: string;
-  readonly server: boolean;
-  readonly bootstrap: boolean;
-  readonly expect: number;
+  primaryDatacenter: name,
+  server: flag,
+  bootstrap: flag,
+  expect: number,
   /** Empty if it is unknown. */
-  readonly advertise: string;
-  readonly advertiseWan: string;
-  readonly ports: { readonly rpc: number; readonly lan: number; readonly wan: number };
+  advertise: name,
+  advertiseWan: name,
+  ports: z.object({ rpc: number, lan: number, wan: number }),
   /** Of a cloud provider's entry, only `provider=NAME`. */
-  readonly join: readonly string[];
-  readonly joinWan: readonly string[];
-  /** Its plain HTTP API listens beyond loopback. */
-  readonly apiOutward: boolean;
+  join: names,
+  joinWan: names,
+  /** The plain HTTP API listens beyond loopback. */
+  apiOutward: flag,
   /** The reports of earlier releases lack this and `dns`. */
-  readonly http?: Listeners | undefined;
-  readonly dns?: (Listeners & { readonly onlyPassing: boolean; readonly hasRecursors: boolean }) | undefined;
-  readonly encrypted: boolean;
-  /** It rejects gossip that is not encrypted. */
-  readonly requiresEncryption: boolean;
-  readonly tls: {
-    readonly caFile: string;
-    readonly certFile: string;
-    readonly verifyIncoming: boolean;
-    readonly verifyOutgoing: boolean;
-    readonly verifyServerHostname: boolean;
+  http: listeners.optional(),
+  dns: listeners.extend({ onlyPassing: flag, hasRecursors: flag }).optional(),
+  encrypted: flag,
+  /** The agent rejects gossip that is not encrypted. */
+  requiresEncryption: flag,
+  tls: z.object({
+    caFile: name,
+    certFile: name,
+    verifyIncoming: flag,
+    verifyOutgoing: flag,
+    verifyServerHostname: flag,
     /** A client asks for its certificate; a server issues them. */
-    readonly autoEncrypt: boolean;
-  };
-  readonly acl: { readonly enabled: boolean; readonly deny: boolean };
-  readonly domain: string;
-  readonly remoteScriptChecks: boolean;
-}
+    autoEncrypt: flag,
+  }),
+  acl: z.object({ enabled: flag, deny: flag }),
+  domain: name,
+  remoteScriptChecks: flag,
+});
 
 /** An agent's data directory. */
-export interface AgentData {
-  readonly nodeId?: string | undefined;
-  /** The keys of its LAN keyring, the primary first, as numbers that stand for the same key throughout the inspection. */
-  readonly gossipKeys: readonly number[];
+const data = z.object({
+  nodeId: name.optional(),
+  /** The keys of the LAN keyring, the primary first, as numbers that stand for the same key throughout the inspection. */
+  gossipKeys: list(number, 1000),
   /** The number of the key in `encrypt`, which an agent ignores once it has a keyring. */
-  readonly configuredKey?: number | undefined;
-  /** The Raft log stores that it contains: `raft/raft.db` and `raft/wal`. Absent if they could not be listed. */
-  readonly raftStores?: readonly ('boltdb' | 'wal')[] | undefined;
-  readonly readOnly: boolean;
+  configuredKey: number.optional(),
+  /** The Raft log stores in the directory: `raft/raft.db` and `raft/wal`. Absent if they could not be listed. */
+  raftStores: list(z.enum(['boltdb', 'wal']), 2).optional(),
+  readOnly: flag,
   /** KiB */
-  readonly free?: number | undefined;
-  readonly freeInodes?: number | undefined;
-}
+  free: number.optional(),
+  freeInodes: number.optional(),
+});
 
-export interface InspectedCertificate {
-  readonly subject: string;
-  readonly issuer: string;
-  readonly validFrom: number;
-  readonly validTo: number;
-}
+const certificate = z.object({ subject: name, issuer: name, validFrom: time, validTo: time });
 
 /** The files for an agent's RPC connections. */
-export interface AgentCertificates {
-  readonly authorities: readonly InspectedCertificate[];
-  readonly own?:
-    | (InspectedCertificate & {
-        readonly names: readonly string[];
-        /** Its extended key usage excludes this role. */
-        readonly unusableAs?: 'client' | 'server' | undefined;
-        /** The nodes whose CA file does not verify it. */
-        readonly distrustedBy: readonly string[];
-      })
-    | undefined;
-}
+const certificates = z.object({
+  authorities: list(certificate, 1000),
+  own: certificate
+    .extend({
+      names,
+      /** The certificate's extended key usage excludes this role. */
+      unusableAs: z.enum(['client', 'server']).optional(),
+      /** The nodes whose CA file does not verify the certificate. */
+      distrustedBy: names,
+    })
+    .optional(),
+});
 
-export interface InspectedAgent {
-  /** Its name in the rest of the evidence. It differs from `settings.nodeName` if two agents have that name. */
-  readonly node: string;
-  readonly datacenter: string;
+const access = z.object({
+  /** Whether the token in the agent's files may update its node. `rejected`: Consul does not know the token. */
+  token: z.enum(['works', 'rejected', 'denied', 'none', 'unknown']),
+  /** The IDs of the agent's services that the catalog lacks. Only the reports of earlier releases have them here. */
+  unregistered: names.optional(),
+});
+
+const agent = z.object({
+  /** The agent's name in the rest of the evidence. It differs from `settings.nodeName` if two agents have that name. */
+  node: name,
+  datacenter: name,
   /** The machine's name, or the address of a cluster without hosts. */
-  readonly host: string;
-  readonly runtime: Reading<AgentRuntime>;
-  readonly settings: Reading<AgentSettings>;
-  /** `address:port`; empty if it knows none. */
-  readonly leader: Reading<string>;
-  readonly peers: Reading<readonly string[]>;
-  readonly members: Reading<readonly ObservedMember[]>;
-  /** Its own critical checks. The catalog gets a new output up to five minutes late, unless the status changes too. */
-  readonly failing?: Reading<readonly { readonly id: string; readonly output: string }[]> | undefined;
-  /** Its service IDs whose address changed during the inspection. */
-  readonly moved: Reading<readonly { readonly id: string; readonly addresses: readonly string[] }[]>;
-  /** Read only if its log reports denials. */
-  readonly access?:
-    | Reading<{
-        /** Whether the token in its files may update its node. `rejected`: Consul does not know it. */
-        readonly token: 'works' | 'rejected' | 'denied' | 'none' | 'unknown';
-        /** The IDs of its services that the catalog lacks. Only the reports of earlier releases have them here. */
-        readonly unregistered?: readonly string[] | undefined;
-      }>
-    | undefined;
-  /** The end of its log, oldest first. */
-  readonly log: Reading<readonly LogEntry[]>;
-  readonly data: Reading<AgentData>;
-  readonly certificates: Reading<AgentCertificates>;
-}
+  host: name,
+  runtime: reading(runtime),
+  settings: reading(settings),
+  /** `address:port`; empty if the agent knows no leader. */
+  leader: reading(name),
+  peers: reading(names),
+  members: reading(list(member, MAX_NODES)),
+  /** Read only if the agent's log reports denials. */
+  access: reading(access).optional(),
+  /** The agent's own critical checks. The catalog gets a new output up to five minutes late, unless the status changes too. */
+  failing: reading(list(z.object({ id: name, output: text }), 10_000)).optional(),
+  /** The service IDs whose address changed during the inspection. */
+  moved: reading(list(z.object({ id: name, addresses: names }), 10_000)),
+  /** The end of the agent's log, oldest first. */
+  log: reading(list(logEntry, 10_000)),
+  data: reading(data),
+  certificates: reading(certificates),
+});
 
-export interface HostFacts {
-  /** The IP addresses of its interfaces, and the one by which it was named. */
-  readonly addresses: readonly string[];
-  /** Positive if its clock is ahead of this computer's. */
-  readonly clockOffsetMs: number;
-  readonly firewall?: 'firewalld' | 'ufw' | undefined;
+const hostFacts = z.object({
+  /** The IP addresses of the host's interfaces, and the one by which it was named. */
+  addresses: names,
+  /** Positive if the host's clock is ahead of this computer's. */
+  clockOffsetMs: time,
+  firewall: z.enum(['firewalld', 'ufw']).optional(),
   /** The rules of the iptables chains INPUT and OUTPUT that drop or reject, as `iptables -S` prints them. */
-  readonly denials?: readonly { readonly text: string }[] | undefined;
+  denials: list(z.object({ text: line }), 1000).optional(),
   /** `program` is empty if the login user may not see it. */
-  readonly listeners: readonly { readonly port: number; readonly program: string }[];
-  /** Why its containers cannot be listed, if Docker is installed. */
-  readonly docker?: 'stopped' | 'denied' | undefined;
-}
+  listeners: list(z.object({ port: number, program: name }), 100_000),
+  /** Why the host's containers cannot be listed, if Docker is installed. */
+  docker: z.enum(['stopped', 'denied']).optional(),
+});
 
-export interface InspectedHost {
-  readonly name: string;
-  /** The one by which it was named. */
-  readonly address?: string | undefined;
-  readonly facts: Reading<HostFacts>;
-}
+/** `address` is the one by which the host was named. */
+const host = z.object({ name, address: name.optional(), facts: reading(hostFacts) });
 
 /** The test of one port of an agent, from the host of another. */
-export interface PortTest {
-  readonly from: string;
-  readonly to: string;
-  readonly address: string;
-  readonly port: number;
-  readonly protocol: 'tcp' | 'udp';
-  readonly purpose: 'rpc' | 'lan' | 'wan';
+const portTest = z.object({
+  from: name,
+  to: name,
+  address: name,
+  port: number,
+  protocol: z.enum(['tcp', 'udp']),
+  purpose: z.enum(['rpc', 'lan', 'wan']),
   /** `agents-only`: the agents reach each other, but a new flow gets no answer. */
-  readonly result: 'open' | 'blocked' | 'agents-only';
-}
+  result: z.enum(['open', 'blocked', 'agents-only']),
+});
 
-export interface InspectedDatacenter {
-  readonly name: string;
+const datacenter = z.object({
+  name,
   /** The instances of the services that have a critical check. */
-  readonly instances: Reading<readonly ObservedInstance[]>;
+  instances: reading(instances),
   /** Locks whose session has no TTL, and no check but the node's own. */
-  readonly endlessLocks: Reading<
-    readonly { readonly key: string; readonly session: string; readonly node: string }[]
-  >;
-}
+  endlessLocks: reading(list(z.object({ key: name, session: name, node: name }), 100_000)),
+});
 
-export interface Inspection {
-  readonly at: number;
+export const inspection = z.object({
+  /** The minimum rejects seconds in place of milliseconds, which would be read as a day in 1970. */
+  at: time.min(Date.UTC(2000, 0)),
   /** What the user named. With `hosts`, the evidence's nodes are those found there, and the cluster may have more. */
-  readonly target: 'document' | 'hosts' | 'address';
-  readonly hosts: readonly InspectedHost[];
-  readonly agents: readonly InspectedAgent[];
-  readonly ports: Reading<readonly PortTest[]>;
-  readonly datacenters: readonly InspectedDatacenter[];
-}
+  target: z.enum(['document', 'hosts', 'address']),
+  hosts: list(host, MAX_NODES),
+  agents: list(agent, MAX_NODES),
+  ports: reading(list(portTest, 100_000)),
+  datacenters: list(datacenter, 100),
+});
+
+export type LogEntry = z.output<typeof logEntry>;
+export type AgentRuntime = z.output<typeof runtime>;
+export type AgentSettings = z.output<typeof settings>;
+export type AgentData = z.output<typeof data>;
+export type InspectedCertificate = z.output<typeof certificate>;
+export type AgentCertificates = z.output<typeof certificates>;
+export type InspectedAgent = z.output<typeof agent>;
+export type HostFacts = z.output<typeof hostFacts>;
+export type InspectedHost = z.output<typeof host>;
+export type PortTest = z.output<typeof portTest>;
+export type InspectedDatacenter = z.output<typeof datacenter>;
+export type Inspection = z.output<typeof inspection>;

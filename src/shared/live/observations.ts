@@ -1,71 +1,109 @@
 /** What Consul's API reports, in the form that the evidence keeps. */
+import { z } from 'zod';
 import type { NodeCoordinate } from './coordinates.js';
-import type { ServiceEndpoint } from './ports.js';
-import type { CheckStatus, LiveSecurity, LiveStatus } from './types.js';
+import { date, flag, list, name, names, number, schemaOf, text } from './fields.js';
+import type { LiveSecurity } from './types.js';
 
-export interface ObservedMember {
-  readonly name: string;
-  readonly address: string;
+export const MAX_NODES = 10_000;
+export const MAX_SERVERS = 100;
+const MAX_ENTRIES = 200_000;
+
+export const member = z.object({
+  name,
+  address: name,
   /** Set for a server whose RPC port is not the default. */
-  readonly rpcPort?: number;
-  readonly status: LiveStatus;
-  readonly server: boolean;
-  readonly version: string;
-  /** Its node ID; absent if not reported. */
-  readonly id?: string | undefined;
+  rpcPort: number.exactOptional(),
+  status: z.enum(['alive', 'failed', 'left', 'leaving', 'unreachable', 'missing', 'none']),
+  server: flag,
+  version: name,
+  /** The member's node ID; absent if not reported. */
+  id: name.optional(),
   /** Present for a server that may elect itself. */
-  readonly bootstrap?: true;
-  /** The number of servers that it waits for before the first election. */
-  readonly expect?: number;
-}
+  bootstrap: z.literal(true).exactOptional(),
+  /** The number of servers that the member waits for before the first election. */
+  expect: number.exactOptional(),
+});
 
-export interface ObservedRaftServer {
-  readonly node: string;
-  readonly id: string;
-  readonly address: string;
-  readonly voter: boolean;
-  readonly leader: boolean;
-  readonly protocol: string;
-}
+const raftServer = z.object({
+  node: name,
+  id: name,
+  address: name,
+  voter: flag,
+  leader: flag,
+  protocol: name,
+});
 
-export interface ObservedRaft {
-  /** Raft index of the configuration: higher is newer. */
-  readonly index: number;
-  readonly servers: readonly ObservedRaftServer[];
-}
+export const raft = z.object({
+  /** The Raft index of the configuration: higher is newer. */
+  index: number,
+  servers: list(raftServer, MAX_SERVERS),
+});
+
+const security = schemaOf<LiveSecurity>()(
+  z.object({
+    gossip: flag,
+    tls: flag,
+    certificateEnds: date.exactOptional(),
+    endsSoon: flag.exactOptional(),
+    expired: z.literal(true).exactOptional(),
+  }),
+);
 
 /** An agent's report on itself. */
-export interface ObservedAgent {
-  /** Its node ID. */
-  readonly id?: string | undefined;
-  readonly datacenter?: string;
-  readonly stats?: {
-    readonly lastContactMs?: number;
-    readonly lastIndex?: number;
-    readonly appliedIndex?: number;
-  };
-  readonly security?: LiveSecurity | null;
-}
+export const self = z.object({
+  /** The agent's node ID. */
+  id: name.optional(),
+  datacenter: name.exactOptional(),
+  stats: z
+    .object({
+      lastContactMs: number.exactOptional(),
+      lastIndex: number.exactOptional(),
+      appliedIndex: number.exactOptional(),
+    })
+    .exactOptional(),
+  security: security.nullable().exactOptional(),
+});
 
-export interface ObservedCheck {
-  readonly node: string;
-  readonly id: string;
-  readonly name: string;
-  readonly status: CheckStatus;
-  readonly output: string;
+export const checkStatus = z.enum(['passing', 'warning', 'critical']);
+
+const check = z.object({
+  node: name,
+  id: name,
+  name,
+  status: checkStatus,
+  output: text,
   /** Empty for a check of the node itself. */
-  readonly serviceId: string;
-  readonly service: string;
-}
+  serviceId: name,
+  service: name,
+});
 
-export interface ObservedInstance extends ServiceEndpoint {
-  readonly service: string;
-  readonly node: string;
-  readonly id: string;
-  readonly tags: readonly string[];
-}
+const instance = z.object({
+  service: name,
+  node: name,
+  id: name,
+  tags: names,
+  address: name,
+  port: number,
+  ports: list(z.object({ name, port: number }), 1000).exactOptional(),
+});
 
-export interface ObservedWan {
-  readonly datacenter: string;
-  readonly coordinates: readonly NodeCoordinate[];
-}
+const coordinate = schemaOf<NodeCoordinate>()(
+  z.object({
+    node: name,
+    segment: name,
+    coordinate: z.object({ vec: list(number, 32), height: number, adjustment: number }),
+  }),
+);
+
+export const checks = list(check, MAX_ENTRIES);
+export const instances = list(instance, MAX_ENTRIES);
+export const coordinates = list(coordinate, MAX_NODES);
+export const wan = z.object({ datacenter: name, coordinates });
+
+export type ObservedMember = z.output<typeof member>;
+export type ObservedRaftServer = z.output<typeof raftServer>;
+export type ObservedRaft = z.output<typeof raft>;
+export type ObservedAgent = z.output<typeof self>;
+export type ObservedCheck = z.output<typeof check>;
+export type ObservedInstance = z.output<typeof instance>;
+export type ObservedWan = z.output<typeof wan>;

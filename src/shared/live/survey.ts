@@ -1,126 +1,176 @@
 /** The part of the evidence that takes a visit to every host and agent, and that watches therefore renew less often. */
+import { z } from 'zod';
 import type { IgnoredChange } from '../plan/adopted/old-files.js';
-import type { HostVitals } from '../plan/checks/vitals.js';
 import type { GoneServer } from '../plan/facts.js';
 import type { KeyringFacts } from '../plan/security/keyring-types.js';
-import type { Gap, Reading } from '../reading.js';
-import type { CheckStatus, LiveProblem, ServerSet } from './types.js';
+import { msg } from '../text/index.js';
+import {
+  date,
+  flag,
+  gap,
+  line,
+  list,
+  name,
+  names,
+  number,
+  reading,
+  schemaOf,
+  sentence,
+  time,
+} from './fields.js';
+import { checkStatus, MAX_NODES, MAX_SERVERS } from './observations.js';
+import { REMEDIES } from './remedies.js';
+import type { LiveProblem, LiveProblemCode, ServerSet } from './types.js';
 
 /** Why an agent fails to start or join, as diagnosed from its log. */
 export type Cause = Pick<LiveProblem, 'message' | 'hint'>;
 
+export const cause = schemaOf<Cause>()(z.object({ message: sentence }));
+
+const serverSet = schemaOf<ServerSet>()(
+  z.object({
+    servers: list(z.object({ node: name, host: name }), MAX_SERVERS),
+    inDocument: flag,
+    since: date.nullable(),
+    keys: number.nullable(),
+    keysUnknown: line.exactOptional(),
+  }),
+);
+
+const problem = schemaOf<LiveProblem>()(
+  z.object({
+    code: z.enum(Object.keys(REMEDIES) as LiveProblemCode[]),
+    severity: z.enum(['error', 'warning', 'note']),
+    datacenter: name,
+    node: name.exactOptional(),
+    host: name.exactOptional(),
+    service: name.exactOptional(),
+    message: sentence,
+    sets: list(serverSet, MAX_SERVERS).exactOptional(),
+  }),
+);
+
 /** A check that differs between its agent and the catalog. A status is absent where the check is. */
-export interface UnsyncedCheck {
-  readonly id: string;
-  readonly name: string;
-  readonly atAgent?: CheckStatus | undefined;
-  readonly inCatalog?: CheckStatus | undefined;
-}
+const unsynced = z.object({
+  id: name,
+  name,
+  atAgent: checkStatus.optional(),
+  inCatalog: checkStatus.optional(),
+});
 
 /** An agent that the document names or connects to. */
-export interface AgentSurvey {
-  readonly datacenter: string;
-  readonly node: string;
-  /** Its API gave no usable answer. */
-  readonly silent: boolean;
-  /** Clients only: why it failed a request that needs the servers; null if it served it. */
-  readonly failure?: Reading<Gap | null>;
-  readonly unsynced: Reading<readonly UnsyncedCheck[]>;
-  /** Whether ACLs leave its DNS answers empty. */
-  readonly dnsDenied: Reading<boolean>;
-}
+const agent = z.object({
+  datacenter: name,
+  node: name,
+  /** The agent's API gave no usable answer. */
+  silent: flag,
+  /** Clients only: why the agent failed a request that needs the servers; null if it served the request. */
+  failure: reading(gap.nullable()).exactOptional(),
+  unsynced: reading(list(unsynced, 10_000)),
+  /** Whether ACLs leave the agent's DNS answers empty. */
+  dnsDenied: reading(flag),
+});
 
-export interface Disk {
-  readonly mount: string;
+const disk = z.object({
+  mount: name,
   /** `agent`: the data directory of an agent that Raftyard does not manage. */
-  readonly holds: 'agent' | 'data' | 'workdir';
+  holds: z.enum(['agent', 'data', 'workdir']),
   /** KiB, or inodes. */
-  readonly unit: 'k' | 'i';
-  readonly free: number;
-}
+  unit: z.enum(['k', 'i']),
+  free: number,
+});
 
 /** What a host reports about itself. */
-export interface HostHealth {
-  readonly vitals: HostVitals;
-  readonly disks: Reading<readonly Disk[]>;
+const health = z.object({
+  vitals: z.object({ clockOffsetMs: time, latencyMs: time, diskFreeBytes: number }),
+  disks: reading(list(disk, 100)),
   /** Servers declared lost in a recovery, as recorded on this host. */
-  readonly gone: readonly GoneServer[];
+  gone: list(schemaOf<GoneServer>()(z.object({ node: name, id: name, since: date })), 1000),
   /** The last run of the timer that saves daily snapshots; absent if there was none. */
-  readonly snapshot?: { readonly at: string; readonly failed: boolean };
+  snapshot: z.object({ at: date, failed: flag }).exactOptional(),
   /** When this host's state file was last changed, if it records the timer. */
-  readonly timerSince?: string;
+  timerSince: date.exactOptional(),
   /** TCP ports that should listen only on loopback but do not. */
-  readonly open: readonly number[];
-  /** It has the record of an adoption. */
-  readonly adopted?: true;
+  open: list(number, 1000),
+  /** The host has the record of an adoption. */
+  adopted: z.literal(true).exactOptional(),
   /** An adoption, or the return from one, has begun and not ended. */
-  readonly adopting?: true;
-}
+  adopting: z.literal(true).exactOptional(),
+});
 
-/** A certificate that an agent reads from its host. Dates are in ISO 8601. */
-export interface RenewedCertificate {
-  readonly path: string;
+/** A certificate that an agent reads from its host. */
+const renewed = z.object({
+  path: name,
   /** Files that the agent could not read at its next reload or start. */
-  readonly unreadable: readonly string[];
-  /** The certificate on its HTTPS port; without one, that in the file. */
-  readonly inUse?: { readonly ends: string; readonly due: boolean } | undefined;
-  /** The file has another certificate. */
-  readonly outdated: boolean;
-  readonly caEnds?: string | undefined;
-}
+  unreadable: names,
+  /** The certificate on the agent's HTTPS port; without such a port, the one in the file. */
+  inUse: z.object({ ends: date, due: flag }).optional(),
+  /** The file has another certificate than the one in use. */
+  outdated: flag,
+  caEnds: date.optional(),
+});
+
+const oldFile = schemaOf<IgnoredChange>()(
+  z
+    .object({ message: sentence })
+    .transform(({ message }) => ({ message, hint: msg`Change the document instead.` })),
+);
+
+const keyring = schemaOf<KeyringFacts>()(z.object({ configured: name, installed: names, primary: names }));
 
 /** A reading is absent if the host has nothing of its kind. */
-export interface HostSurvey {
-  readonly host: string;
-  /** The document gives it a timer that saves daily snapshots. */
-  readonly savesDaily: boolean;
-  readonly health: Reading<HostHealth>;
-  /** ISO 8601: when the CA, the certificate file and the certificate on the HTTPS port expire. */
-  readonly certificates?:
-    | Reading<Partial<Record<'ca' | 'stored' | 'served', string | undefined>>>
-    | undefined;
+const host = z.object({
+  host: name,
+  /** The document gives the host a timer that saves daily snapshots. */
+  savesDaily: flag,
+  health: reading(health),
+  /** When the CA, the certificate file and the certificate on the HTTPS port expire. */
+  certificates: reading(
+    z.object({ ca: date.optional(), stored: date.optional(), served: date.optional() }),
+  ).optional(),
   /** Present in place of `certificates` if another program renews them. */
-  readonly renewed?: Reading<RenewedCertificate> | undefined;
-  readonly oldFiles?: Reading<readonly IgnoredChange[]> | undefined;
-  readonly keyring?: Reading<KeyringFacts> | undefined;
-  /** Running servers of this cluster that the document does not have here. `member`: it is in the gossip pool, as during a migration. */
-  readonly formerServers?:
-    | Reading<
-        readonly { readonly node: string; readonly id?: string | undefined; readonly member: boolean }[]
-      >
-    | undefined;
+  renewed: reading(renewed).optional(),
+  oldFiles: reading(list(oldFile, 1000)).optional(),
+  keyring: reading(keyring).optional(),
+  /** Running servers of this cluster that the document does not have here. `member`: the server is in the gossip pool, as during a migration. */
+  formerServers: reading(
+    list(z.object({ node: name, id: name.optional(), member: flag }), MAX_SERVERS),
+  ).optional(),
   /** Only for a server that has no leader. */
-  readonly cause?: Cause | undefined;
+  cause: cause.optional(),
   /** What the health check of each capability found. */
-  readonly capabilities: readonly Reading<readonly LiveProblem[]>[];
+  capabilities: list(reading(list(problem, 10_000)), 100),
   /** The same for the checks that also run while the agent is down. */
-  readonly standalone?: readonly Reading<readonly LiveProblem[]>[];
-}
+  standalone: list(reading(list(problem, 10_000)), 100).exactOptional(),
+});
 
-export interface Survey {
-  readonly agents: readonly AgentSurvey[];
-  readonly hosts: readonly HostSurvey[];
+export const survey = z.object({
+  agents: list(agent, MAX_NODES),
+  hosts: list(host, MAX_NODES),
   /** Running agents whose names the catalog has under another node ID. */
-  readonly nodeIds: readonly {
-    readonly datacenter: string;
-    readonly differing: Reading<
-      readonly { readonly node: string; readonly id: string; readonly registered: string }[]
-    >;
-  }[];
-  /** Raftyard's own tokens that Consul rejects; those of agents with their nodes. */
-  readonly rejectedTokens: Reading<
-    readonly { readonly token: string; readonly datacenter: string; readonly node?: string }[]
-  >;
+  nodeIds: list(
+    z.object({
+      datacenter: name,
+      differing: reading(list(z.object({ node: name, id: name, registered: name }), MAX_NODES)),
+    }),
+    100,
+  ),
+  /** Raftyard's own tokens that Consul rejects, by Raftyard's names for them; those of agents with their nodes. */
+  rejectedTokens: reading(
+    list(z.object({ token: name, datacenter: name, node: name.exactOptional() }), MAX_NODES),
+  ),
   /** Revoked tokens that Consul has again; absent if the hosts know of no revocation. */
-  readonly revivedTokens?:
-    | Reading<readonly { readonly accessor: string; readonly datacenter: string }[]>
-    | undefined;
+  revivedTokens: reading(list(z.object({ accessor: name, datacenter: name }), 100_000)).optional(),
   /** The Raft clusters of datacenters that may have several. */
-  readonly serverSets: Reading<
-    readonly { readonly datacenter: string; readonly sets: readonly ServerSet[] }[]
-  >;
+  serverSets: reading(list(z.object({ datacenter: name, sets: list(serverSet, MAX_SERVERS) }), 100)),
   /** The snapshots on this computer. `backup`: not a safety snapshot. */
-  readonly snapshots: Reading<
-    readonly { readonly datacenter: string; readonly takenAt: string; readonly backup: boolean }[]
-  >;
-}
+  snapshots: reading(list(z.object({ datacenter: name, takenAt: date, backup: flag }), 100_000)),
+});
+
+export type UnsyncedCheck = z.output<typeof unsynced>;
+export type AgentSurvey = z.output<typeof agent>;
+export type Disk = z.output<typeof disk>;
+export type HostHealth = z.output<typeof health>;
+export type RenewedCertificate = z.output<typeof renewed>;
+export type HostSurvey = z.output<typeof host>;
+export type Survey = z.output<typeof survey>;

@@ -1,7 +1,7 @@
 /** The evidence about the catalog and the agents’ own services. */
 import { z } from 'zod';
 import { flag, line, list, name, names, number, reading, time } from '../../live/fields.js';
-import { MAX_NODES } from '../report-observations.js';
+import { MAX_NODES } from '../../live/observations.js';
 
 const MAX_ITEMS = 100_000;
 

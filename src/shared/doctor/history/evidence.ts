@@ -1,7 +1,6 @@
 /** The evidence about the last hours. Times are on this computer's clock. */
 import { z } from 'zod';
 import { flag, gap, line, list, name, names, number, time } from '../../live/fields.js';
-import type { Gap } from '../../reading.js';
 
 /** The most folded lines that are kept of one agent. */
 export const MAX_FOLDED = 1500;
@@ -30,7 +29,7 @@ const agentHistory = z.object({
   endedBy: z.enum(['period', 'start', 'limit', 'failure']),
   /** The size of the earlier part of its files, if a limit ended the reading. */
   skippedBytes: number.exactOptional(),
-  gap: (gap as z.ZodType<Gap>).exactOptional(),
+  gap: gap.exactOptional(),
   /** Oldest first, and without routine lines. */
   lines: list(foldedLine, MAX_FOLDED),
   events: list(processEvent, MAX_EVENTS),

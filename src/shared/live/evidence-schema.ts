@@ -1,0 +1,115 @@
+/** The schema and the types of the evidence. Doctor's reports store it, so a field that is added after a release must be optional. */
+import { z } from 'zod';
+import type { Offers } from '../availability.js';
+import { ALL_PERMISSIONS } from './access.js';
+import { flag, list, name, names, reading, schemaOf, time } from './fields.js';
+import {
+  checks,
+  coordinates,
+  instances,
+  MAX_NODES,
+  MAX_SERVERS,
+  member,
+  raft,
+  self,
+  wan,
+} from './observations.js';
+import { cause, survey } from './survey.js';
+import type { ClusterIdentity } from './types.js';
+
+/** A node as defined in the document. */
+const planned = z.object({
+  name,
+  role: z.enum(['server', 'client']),
+  address: name,
+  host: name,
+  /** The IDs of the node's services. */
+  services: names.exactOptional(),
+});
+
+/** One server's own view. */
+const server = z.object({
+  /** Empty for whichever server answers through a document's address. */
+  node: name,
+  /** `address:port`; empty if the server knows no leader. Unavailable if it does not respond. */
+  leader: reading(name),
+  answeredAt: time.nullable(),
+  /** When the server first reported this leader. */
+  leaderSince: time,
+  members: reading(list(member.extend({ since: time }), MAX_NODES)),
+  raft: reading(raft),
+  self: reading(self),
+});
+
+const datacenter = z.object({
+  name,
+  /** null: the document does not say which nodes should exist. */
+  planned: list(planned, MAX_NODES).nullable(),
+  /** The datacenter is read through an agent of another one. */
+  forwarded: flag,
+  servers: list(server, MAX_SERVERS),
+  readingFrom: name.nullable(),
+  /** All permissions if the agent has no ACLs. */
+  permissions: reading(list(z.enum(ALL_PERMISSIONS), 100)),
+  /** Rules take the lists from sight.ts, which allows for the permissions. */
+  checks: reading(checks),
+  /** A single status reads only the instances on nodes for which the document has services. */
+  instances: reading(instances),
+  coordinates: reading(coordinates),
+  /** The servers that autopilot reports as unhealthy. */
+  autopilot: reading(list(z.object({ name, address: name }), MAX_SERVERS)),
+  /** The datacenters that have a living server in WAN gossip. */
+  wanAlive: reading(names),
+  /** The outcome of one request to each of the other datacenters. */
+  reaches: reading(list(z.object({ datacenter: name, leader: reading(name) }), 100)),
+});
+
+const address = z.object({
+  url: name,
+  /** `name` is null if the token may not read it. `balanced`: consecutive requests reach different agents. */
+  agent: reading(z.object({ name: name.nullable(), server: flag, balanced: flag })),
+  datacenters: reading(names),
+  identity: schemaOf<ClusterIdentity>()(
+    z.object({ match: z.enum(['same', 'other', 'unknown']), accepted: z.number() }),
+  ).exactOptional(),
+});
+
+const container = z.object({
+  /** Absent if an unmanaged agent's container was not found. */
+  state: z.enum(['running', 'exited', 'missing', 'restarting', 'paused']).exactOptional(),
+  cause: cause.optional(),
+  /** A server without a container also lacks its data volume. */
+  noVolume: flag.exactOptional(),
+});
+
+const host = z.object({ name, login: reading(z.literal(true)), container: reading(container) });
+
+export const evidence = z.object({
+  name,
+  image: name,
+  offers: schemaOf<Offers>()(z.object({ hosts: flag, agent: flag, agents: flag, secrets: flag })),
+  startedAt: time,
+  /** The token of the requests: Raftyard's own, the document's, or none. `missing`: this computer lacks Raftyard's. */
+  token: z.enum(['own', 'missing', 'given', 'none']),
+  /** The planned nodes are only those of some hosts, so other members are expected. */
+  hasMoreNodes: flag.exactOptional(),
+  /** The cluster was named by its hosts or its address. Backups belong to a document, so they are not judged. */
+  hasNoDocument: flag.exactOptional(),
+  /** An apply gives the anonymous token the policy that DNS needs. */
+  managesDns: flag.exactOptional(),
+  /** The document lets containers query the agents and the upstream servers directly, without a resolver. */
+  lacksResolver: flag.exactOptional(),
+  /** Only for a cluster that is connected by address. */
+  address: address.exactOptional(),
+  datacenters: list(datacenter, 100),
+  wanCoordinates: reading(list(wan, 100)),
+  hosts: list(host, MAX_NODES),
+  survey,
+});
+
+export type PlannedNode = z.output<typeof planned>;
+export type ServerView = z.output<typeof server>;
+export type DatacenterEvidence = z.output<typeof datacenter>;
+export type ObservedContainer = z.output<typeof container>;
+export type HostEvidence = z.output<typeof host>;
+export type Evidence = z.output<typeof evidence>;
