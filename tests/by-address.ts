@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import { services } from '../src/main/cli/services.js';
-import { ClusterOperations } from '../src/main/engine/index.js';
 import { topologyOf } from '../src/main/engine/state/topology-of.js';
 import { watchCluster } from '../src/main/features/watch/index.js';
+import { ClusterOperations } from '../src/main/operations/cluster.js';
 import type { LiveEvent } from '../src/shared/live/index.js';
 import { type FakeOptions, fakeIo, raftyard } from './unit/cli/fake-io.js';
 

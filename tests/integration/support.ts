@@ -6,13 +6,11 @@ import Docker from 'dockerode';
 import { inject } from 'vitest';
 import { Connections } from '../../src/main/engine/access/connections.js';
 import {
-  ClusterOperations,
   type ClusterSecrets,
   preflight,
   type UseCaseContext,
   withReadToken,
 } from '../../src/main/engine/index.js';
-import type { Change } from '../../src/main/engine/secrets/change.js';
 import type {
   ApplyOptions,
   ApplySummary,
@@ -22,6 +20,8 @@ import type {
 import { status } from '../../src/main/features/status/read.js';
 import { createConnector } from '../../src/main/host/index.js';
 import type { ConnectorPrompts, HostConnection, HostConnector } from '../../src/main/host/types.js';
+import type { Change } from '../../src/main/operations/cluster.js';
+import { ClusterOperations } from '../../src/main/operations/cluster.js';
 import { execInHost } from '../../src/main/range/exec.js';
 import { rangeTopology } from '../../src/main/range/index.js';
 import type { RangeStatus } from '../../src/main/range/types.js';
@@ -222,7 +222,8 @@ export function operationsOn(topology: Topology, secrets?: ClusterSecrets): Clus
   return new ClusterOperations(caller, new Given(caller));
 }
 
-interface RunOptions extends Pick<ApplyOptions, 'secrets' | 'imageArchive' | 'breakLock'> {
+interface RunOptions extends Pick<ApplyOptions, 'secrets' | 'imageArchive'> {
+  readonly breakLock?: boolean;
   readonly signal?: AbortSignal;
   onStep?(event: ProgressEvent): void;
 }
@@ -250,7 +251,11 @@ export function applyTo(
   given: Omit<PlanOptions, 'secrets'> & RunOptions & { readonly asked?: PlanSecrets['asked'] } = {},
 ): Promise<Applied> {
   const { asked, signal, onStep, secrets, imageArchive, breakLock, ...options } = given;
-  return runChange(topology, asked === undefined ? { kind: 'apply', options } : { kind: asked }, given);
+  return runChange(
+    topology,
+    asked === undefined ? { kind: 'apply', options } : { kind: asked === 'rotate' ? asked : 'acl-reset' },
+    given,
+  );
 }
 
 /** Applies, and cancels at the first matching event. */

@@ -1,5 +1,6 @@
 /** Use cases called by the command line; loaded on demand, so that `--help` stays fast. */
-import type { Caller, ClusterOperations } from '../engine/index.js';
+import type { Caller } from '../engine/index.js';
+import type { ClusterOperations } from '../operations/cluster.js';
 import type { rangeAvailability, rangeDown, rangeStatus, rangeTopology, rangeUp } from '../range/index.js';
 
 export interface RangeServices {

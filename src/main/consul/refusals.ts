@@ -144,3 +144,9 @@ export function refusalOf(host: string, path: string, response: HttpResponse): R
   // 5xx: no leader yet, or the agent is still starting.
   return new Refusal('consul-api', text, { host, retryable: status >= 500 });
 }
+
+/** Returns a test for an error that quotes these words of Consul, which has no error codes. */
+export const consulSays =
+  (words: RegExp) =>
+  (error: unknown): boolean =>
+    error instanceof RaftyardError && words.test(error.message);

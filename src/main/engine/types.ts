@@ -1,15 +1,17 @@
 /** Inputs and results of the use cases, shared by the command line and the app. */
-import type { PlannedOperation } from '../../shared/plan/operation.js';
-import type { PlanRequest } from '../../shared/plan/request/types.js';
 import type { Plan } from '../../shared/plan/types.js';
+import type { NamedRun } from '../../shared/run/history.js';
 import type { ProgressEvent } from '../../shared/run/types.js';
+import type { Topology } from '../../shared/topology/types.js';
 import type { HostConnector } from '../host/types.js';
-import type { ClusterSecrets } from './secrets/index.js';
+import type { ClusterSecrets, KeptSecrets } from './secrets/index.js';
+import type { Journal } from './state/journal.js';
 
 export type { ClusterStatus, NodeStatus } from '../../shared/live/index.js';
 export type * from '../../shared/run/types.js';
 export type { SecretOptions } from './secrets/access.js';
-export type { ClusterSecrets } from './secrets/index.js';
+export type { ClusterSecrets, KeptSecrets } from './secrets/index.js';
+export type { Interrupted } from './state/journal.js';
 
 export interface UseCaseContext {
   readonly connector: HostConnector;
@@ -28,24 +30,34 @@ export interface ApplyOptions {
   readonly imageArchive?: string | undefined;
   /** Required for steps that write or change secrets. */
   readonly secrets?: ClusterSecrets | undefined;
-  /** Break a lock left by another holder. */
-  readonly breakLock?: boolean;
   /** Regressions that do not stop the run: IDs of checks, IDs or names of services, `catalog` and `dns`. */
   readonly continuePast?: readonly string[] | undefined;
   /** The plan as the user approved it. What it says about applications may differ from the plan that was made under the lock. */
   readonly shown?: Plan | undefined;
-  /** The command, shown to other users who encounter the lock. */
-  readonly why?: string;
-  /** The requested operation, for the history; default: the kind of the plan. */
-  readonly operation?: PlannedOperation;
   /** Inspects the hosts and plans, after a run whose plan could not read everything. */
-  readonly planAgain?: () => Promise<Plan>;
-  /** Names the run in the history. */
-  readonly request?: PlanRequest | undefined;
+  readonly planAgain?: (() => Promise<Plan>) | undefined;
 }
 
-export interface Interrupted {
-  readonly plan: string;
-  readonly startedAt: string;
-  readonly done: number;
+/** The cluster that an operation works on, with its connections and secrets. */
+export interface Site {
+  readonly topology: Topology;
+  readonly context: UseCaseContext & { readonly signal: AbortSignal };
+  readonly secrets: KeptSecrets;
+}
+
+/** What a running operation can tell the runner about its record. */
+export interface RunHistory {
+  readonly journal: Journal;
+  /** The record up to now. */
+  readonly run: NamedRun;
+  /** Marks the moment before the first change, for an operation whose record starts later. */
+  start(): void;
+  /** Changes the description of the run, or the hosts that store its record. */
+  update(
+    progress: Partial<Pick<NamedRun, 'what' | 'titles' | 'mainStep' | 'agents'>> & {
+      readonly hosts?: readonly string[];
+    },
+  ): void;
+  /** Replaces the writing of the final record to the hosts, for a run that writes more to their state files at the same time. */
+  storeWith(store: (run: NamedRun) => Promise<void>): void;
 }

@@ -1,7 +1,7 @@
 /** Plans that the window has been shown. The renderer refers to plans by ID and never sends steps. */
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
-import type { PlannedChange } from '../engine/index.js';
+import type { PlannedChange } from '../operations/cluster.js';
 
 /** Number of plans kept for the renderer; older ones are outdated anyway. */
 const HELD = 8;

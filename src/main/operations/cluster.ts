@@ -1,49 +1,74 @@
-/** Inspects hosts, and plans and applies changes. The operations of each feature build on this class. */
+/** The entry point of the command line and the app for changing a cluster. It finds an operation by its name, and hands it to the runner. */
 
-import { RaftyardError } from '../../shared/errors.js';
-import { restartLocks } from '../../shared/operations/restart/scope.js';
-import type { Plan } from '../../shared/plan/types.js';
-import { type Message, msg } from '../../shared/text/index.js';
 import type { Topology } from '../../shared/topology/types.js';
-import { labelKind } from '../../shared/values/index.js';
-import { Connections } from '../engine/access/connections.js';
-import { type ClusterAccess, openCluster } from '../engine/access/index.js';
-import type { LockedRun } from '../engine/runner/planned.js';
-import type {
-  AskOptions,
-  Caller,
-  ChangeOptions,
-  PlannedChange,
-  PreflightResult,
-  RunOptions,
-} from '../engine/runner/types.js';
-import { SecretAccess } from '../engine/secrets/access.js';
-import type { Change, KeptSecrets } from '../engine/secrets/change.js';
-import { withReadToken } from '../engine/secrets/tokens.js';
-import { Journal } from '../engine/state/journal.js';
-import type { ApplyOptions, ApplySummary, Interrupted, UseCaseContext } from '../engine/types.js';
+import type { Operation } from '../engine/runner/operation.js';
+import type { PlanDefinition } from '../engine/runner/plan-definition.js';
+import type { PlanRun } from '../engine/runner/planned.js';
+import { connect, runOperation } from '../engine/runner/run.js';
+import type { ChangeOptions, PlannedRun, PreflightResult, RunOptions } from '../engine/runner/types.js';
+import { type Caller, ClusterSession } from '../engine/session.js';
+import type { ApplySummary, KeptSecrets, Site } from '../engine/types.js';
+import {
+  type Change,
+  type Definer,
+  type DirectName,
+  OPERATIONS,
+  type RequestOf,
+  type ResultOf,
+} from './registry.js';
 
-const engine = () => import('../engine/runner/engine.js');
+export type { Change };
 
-/** Operations on clusters for one caller; they share its connections and secret store. */
-export class ClusterOperations {
-  readonly connections: Connections;
-  readonly secrets: SecretAccess;
-  readonly #caller: Caller;
+/** A planned change with everything needed to apply it. */
+export interface PlannedChange extends PlannedRun {
+  readonly change: Change;
+}
 
-  constructor(
-    caller: Caller,
-    connections = new Connections(caller),
-    secrets = new SecretAccess(caller.secrets),
-  ) {
-    this.#caller = caller;
-    this.connections = connections;
-    this.secrets = secrets;
-  }
+interface Defined {
+  readonly change: Change;
+  readonly definition: PlanDefinition;
+}
 
+const planner = () => import('../engine/runner/planner.js');
+
+/** Returns the definition of a change. An image archive becomes part of the change's options. */
+async function define(topology: Topology, change: Change, imageArchive?: string): Promise<Defined> {
+  const load = OPERATIONS[change.kind] as Definer<PlanDefinition>;
+  const definition = (await load()).define(topology, change);
+  if (imageArchive === undefined || definition.usesArchive !== true || !('options' in change))
+    return { change, definition };
+  const archive = await (await planner()).archiveOptions(topology, imageArchive);
+  return await define(topology, { ...change, options: { ...change.options, ...archive } } as Change);
+}
+
+export class ClusterOperations extends ClusterSession {
   /** Returns operations with connections and questions of their own, and the same secret store. */
   withPrompts(prompts: Pick<Caller, 'prompts' | 'confirmName'>): ClusterOperations {
-    return new ClusterOperations({ ...this.#caller, ...prompts }, undefined, this.secrets);
+    return new ClusterOperations({ ...this.caller, ...prompts }, undefined, this.secrets);
+  }
+
+  /** Transitional. */
+  async confirmProduction(
+    topology: Topology,
+    effects: readonly import('../../shared/text/index.js').Message[],
+  ): Promise<void> {
+    await runOperation(
+      this,
+      topology,
+      { confirmation: effects, prepare: async () => undefined, run: async () => undefined },
+      { signal: new AbortController().signal },
+    );
+  }
+
+  /** Runs an operation that has no plan. @throws RaftyardError cancelled, lock-held; errors of the operation */
+  async run<Name extends DirectName>(
+    name: Name,
+    topology: Topology,
+    request: RequestOf<Name>,
+    options: RunOptions,
+  ): Promise<ResultOf<Name>> {
+    const load = OPERATIONS[name] as Definer<Operation<unknown, ResultOf<Name>>>;
+    return await runOperation(this, topology, (await load()).define(topology, request), options);
   }
 
   /**
@@ -56,29 +81,29 @@ export class ClusterOperations {
     signal: AbortSignal,
     { logInAgain = false } = {},
   ): Promise<PreflightResult> {
-    const planner = await this.#planner();
+    const { checkedHosts } = await planner();
     // Without a token, a cluster with ACLs reveals little about its agents; the hosts provide the rest.
     const secrets = await this.secrets.forQueries(topology).catch(() => null);
     signal.throwIfAborted();
-    const facts = await this.connections.use(topology, signal, (context) => {
+    return await this.#connected(topology, {}, secrets, signal, ({ context, ...site }) => {
       const fresh = logInAgain ? context.connector.fresh?.() : undefined;
-      return planner
-        .facts(topology, { ...context, connector: fresh ?? context.connector }, secrets)
-        .finally(() => void fresh?.close());
+      const connector = fresh ?? context.connector;
+      return checkedHosts(this.caller, { ...site, context: { ...context, connector } }).finally(
+        () => void fresh?.close(),
+      );
     });
-    return { facts, checks: (await engine()).checkHosts(topology, facts) };
   }
 
   /** Plans an apply with the given secrets, which may be unavailable. Changes nothing. @throws RaftyardError cancelled */
   async planWith(
     topology: Topology,
     secrets: KeptSecrets,
-    signal: AbortSignal | undefined,
-  ): Promise<PlannedChange> {
-    const planner = await this.#planner();
-    const change = { kind: 'apply', options: { snapshot: false } } as const;
-    return await this.connections.use(topology, signal, (context) =>
-      planner.withoutEffects(topology, change, context, secrets, undefined),
+    signal = new AbortController().signal,
+  ): Promise<PlannedRun> {
+    const { definition } = await define(topology, { kind: 'apply', options: { snapshot: false } });
+    const { planWithoutEffects } = await planner();
+    return await this.#connected(topology, definition, secrets, signal, (site) =>
+      planWithoutEffects(this.caller, definition, site),
     );
   }
 
@@ -92,11 +117,10 @@ export class ClusterOperations {
     change: Change,
     { signal, imageArchive, apply = false }: ChangeOptions & { readonly apply?: boolean },
   ): Promise<PlannedChange> {
-    const planner = await this.#planner();
-    const known = await planner.withArchive(topology, change, imageArchive);
-    const secrets = await planner.secretsFor(topology, change, apply);
-    return await this.#connected(topology, change, signal, (context) =>
-      planner.planned(topology, known, context, secrets, imageArchive),
+    const defined = await define(topology, change, imageArchive);
+    const secrets = await defined.definition.secrets?.(this.secrets, apply);
+    return await this.#connected(topology, defined.definition, secrets, signal, (site) =>
+      this.#plan(defined, site, imageArchive),
     );
   }
 
@@ -107,47 +131,19 @@ export class ClusterOperations {
    */
   async apply(
     agreed: PlannedChange,
-    {
-      signal,
-      onEvent,
-      breakLock = false,
-      continuePast,
-      onBegin,
-    }: RunOptions & { readonly onBegin?: () => void | Promise<void> },
+    { onBegin, ...options }: RunOptions & { readonly onBegin?: () => void | Promise<void> },
   ): Promise<ApplySummary> {
-    const { applyPlan, applyUnderLock } = await engine();
-    const planner = await this.#planner();
     const { topology, change, imageArchive } = agreed;
-    await this.#confirmPlan(agreed);
-    // This secrets object has recorded the hosts inspected during planning.
-    const secrets = agreed.needsConfirmation
-      ? await planner.secretsFor(topology, change, true)
-      : agreed.secrets;
-    signal.throwIfAborted();
-    const begin = async (plan: Plan): Promise<true> => {
-      await planner.complete(change, plan, secrets);
+    const defined = await define(topology, change);
+    const begin = async (planned: PlannedChange, { secrets }: Site): Promise<true> => {
+      await this.#makeSecrets(defined, planned, secrets);
       await onBegin?.();
       return true;
     };
-    return await this.#connected(topology, change, signal, async (context) => {
-      const given = {
-        breakLock,
-        continuePast,
-        imageArchive,
-        ...(await this.#runOptions(topology, change, context, secrets)),
-      };
-      const reporting = { ...context, onEvent };
-      if (!agreed.needsConfirmation) {
-        await begin(agreed.plan);
-        return await applyPlan(topology, agreed.plan, reporting, { ...given, baseline: agreed.baseline });
-      }
-      return await applyUnderLock(topology, reporting, {
-        ...given,
-        plan: (locked) => planner.planned(topology, change, locked, secrets, imageArchive),
-        agreed: agreed.plan,
-        begin,
-      });
-    });
+    // The secrets of the plan have recorded the hosts that were inspected, so they are kept unless the hosts are inspected again.
+    const secrets = agreed.needsConfirmation ? {} : { secrets: async () => agreed.secrets };
+    const run = { agreed, imageArchive, begin, ...secrets };
+    return (await this.#runPlan(topology, defined, run, options)) as ApplySummary;
   }
 
   /**
@@ -160,118 +156,70 @@ export class ClusterOperations {
     topology: Topology,
     change: Change,
     {
-      signal,
-      onEvent,
-      breakLock = false,
-      continuePast,
       imageArchive,
       review,
+      ...options
     }: ChangeOptions & RunOptions & { readonly review: (planned: PlannedChange) => Promise<boolean> },
   ): Promise<ApplySummary | null> {
-    const { applyUnderLock } = await engine();
-    const planner = await this.#planner();
-    const known = await planner.withArchive(topology, change, imageArchive);
-    const secrets = await planner.secretsFor(topology, change, true);
-    let planned: PlannedChange | undefined;
-    return await this.#connected(topology, change, signal, async (context) =>
-      applyUnderLock(
-        topology,
-        { ...context, onEvent },
-        {
-          breakLock,
-          continuePast,
-          imageArchive,
-          ...(await this.#runOptions(topology, change, context, secrets)),
-          plan: async (locked) => {
-            planned = await planner.planned(topology, known, locked, secrets, imageArchive);
-            return planned;
-          },
-          begin: async (plan) => {
-            if (planned === undefined) return false;
-            await this.#confirmPlan(planned);
-            if (!(await review(planned))) return false;
-            await planner.complete(change, plan, secrets);
-            return true;
-          },
-        },
-      ),
-    );
+    const defined = await define(topology, change, imageArchive);
+    const begin = async (planned: PlannedChange, { secrets }: Site): Promise<boolean> => {
+      if (!(await review(planned))) return false;
+      await this.#makeSecrets(defined, planned, secrets);
+      return true;
+    };
+    return await this.#runPlan(topology, defined, { imageArchive, begin }, options);
   }
 
-  /**
-   * Prompts the user to type the name of a cluster labeled `production`.
-   * @param effects the pending changes
-   * @throws RaftyardError cancelled; errors of the caller
-   */
-  async confirmProduction({ name, label = '' }: Topology, effects: readonly Message[]): Promise<void> {
-    if (labelKind(label) === 'production' && (await this.#caller.confirmName?.(name, effects)) !== true)
-      throw new RaftyardError('cancelled', msg`nothing was changed`);
-  }
-
-  /** Prompts for a management token, which is not remembered; null if none is given. */
-  askManagementToken({ name }: Topology): Promise<string | null> {
-    return this.#caller.prompts.secret({ host: name, kind: 'token', prompt: msg`Management token` });
-  }
-
-  async #planner() {
-    return new (await engine()).Planner(this.#caller, this.secrets);
-  }
-
-  async #runOptions(
-    topology: Topology,
-    change: Change,
-    context: UseCaseContext,
-    secrets: KeptSecrets,
-  ): Promise<ApplyOptions & Pick<LockedRun, 'hosts'>> {
-    const planner = await this.#planner();
+  async #plan(
+    { change, definition }: Defined,
+    site: Site,
+    imageArchive: string | undefined,
+  ): Promise<PlannedChange> {
     return {
-      why: change.kind,
-      hosts: change.kind === 'restart' ? restartLocks(topology, change.request) : undefined,
-      operation: (await engine()).operationOfChange(change),
-      secrets: secrets ?? undefined,
-      planAgain: () => planner.remaining(topology, change, context, secrets),
+      ...(await (await planner()).planWithEffects(this.caller, definition, site, imageArchive)),
+      change,
     };
   }
 
-  /** Runs work with the connections for a change; those of an adoption also reach the old agents. */
+  async #runPlan(
+    topology: Topology,
+    defined: Defined,
+    run: Omit<PlanRun<PlannedChange>, 'plan'>,
+    options: RunOptions,
+  ): Promise<ApplySummary | null> {
+    const { change, definition } = defined;
+    const { remaining } = definition;
+    const { planOperation } = await import('../engine/runner/planned.js');
+    const { inspectHosts } = await planner();
+    const operation = planOperation(topology, change.kind, definition, {
+      continuePast: options.continuePast,
+      secrets: async (access) => await definition.secrets?.(access, true),
+      plan: (site) => this.#plan(defined, site, run.imageArchive),
+      planAgain:
+        remaining && ((site) => remaining((limited) => inspectHosts({}, site, limited), site.secrets)),
+      ...run,
+    });
+    return await runOperation(this, topology, operation, options);
+  }
+
+  /** A plan that is blocked creates no secrets. The runner refuses it before anything is changed. */
+  async #makeSecrets(
+    { definition }: Defined,
+    { plan, applicable }: PlannedRun,
+    secrets: KeptSecrets,
+  ): Promise<void> {
+    if (!applicable) return;
+    if (secrets) await definition.makeSecrets?.(secrets, plan);
+    await this.secrets.announce(secrets);
+  }
+
   #connected<T>(
     topology: Topology,
-    change: Change,
-    signal: AbortSignal | undefined,
-    work: (context: UseCaseContext) => Promise<T>,
+    { route }: Pick<PlanDefinition, 'route'>,
+    secrets: KeptSecrets,
+    signal: AbortSignal,
+    work: (site: Site) => Promise<T>,
   ): Promise<T> {
-    if (change.kind !== 'adopt') return this.connections.use(topology, signal, work);
-    return this.connections.use(change.adoption.source, signal, async (context) =>
-      work({ ...context, connector: (await engine()).routedConnector(context.connector, change.adoption) }),
-    );
-  }
-
-  async #confirmPlan(planned: PlannedChange): Promise<void> {
-    const { topology, plan, needsConfirmation, change } = planned;
-    if (change.kind === 'restart' && change.confirmed) return;
-    const { effectsOf, needsName } = await engine();
-    if (needsConfirmation && needsName(plan)) await this.confirmProduction(topology, effectsOf(planned));
-  }
-
-  /** Returns the last run for this cluster from this computer if it was interrupted; else null. */
-  interrupted({ id }: Topology): Interrupted | null {
-    return new Journal(this.connections.journalDir, id).interrupted();
-  }
-
-  /** Opens a running cluster while `work` runs. */
-  open<T>(topology: Topology, work: (access: ClusterAccess) => Promise<T>, options: AskOptions): Promise<T> {
-    return this.ask(topology, (context) => work(openCluster(topology, context)), options);
-  }
-
-  /** Queries a running cluster, with the read-only token if it has one. */
-  async ask<T>(
-    topology: Topology,
-    question: (context: UseCaseContext) => Promise<T>,
-    { signal, unlock = true, orAnonymous }: AskOptions,
-  ): Promise<T> {
-    const secrets = await (unlock ? this.secrets.forQueries(topology) : this.secrets.ifUnlocked(topology));
-    return await this.connections.use(topology, signal, (context) =>
-      question(withReadToken(context, secrets, { orAnonymous })),
-    );
+    return connect(this, topology, route, signal, (context) => work({ topology, context, secrets }));
   }
 }

@@ -8,8 +8,9 @@ import { msg } from '../../shared/text/index.js';
 import { readTopology } from '../../shared/topology/index.js';
 import type { Topology } from '../../shared/topology/types.js';
 import { defined } from '../../shared/values/defined.js';
-import type { Caller, Change, ClusterOperations, ProgressEvent } from '../engine/index.js';
+import type { Caller, ProgressEvent } from '../engine/index.js';
 import { stopIfAborted } from '../lib/wait.js';
+import type { Change, ClusterOperations } from '../operations/cluster.js';
 import type {
   RangeProgress,
   RangeStatus,

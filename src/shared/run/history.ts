@@ -88,6 +88,16 @@ export function doneTitles(done: readonly Step[]): Titles {
 export const agentsIn = ({ steps }: Pick<Plan, 'steps'>): number =>
   steps.filter((step) => traitsOf(step).createsAgent).length;
 
+/** Describes a run by the steps that it has completed, so that its record is true even if its process is killed. */
+export function progressAfter(
+  plan: Plan,
+  done: ReadonlySet<string>,
+): Titles & Pick<RecordedRun, 'mainStep' | 'agents'> {
+  const steps = plan.steps.filter(({ id }) => done.has(id));
+  const [main] = rankedSteps(steps);
+  return { ...doneTitles(steps), ...(main && { mainStep: main.action.kind }), agents: agentsIn({ steps }) };
+}
+
 /**
  * Returns the last run that upgraded Consul; undefined if it was interrupted, since the run that resumed it covers only part of the
  * duration.

@@ -30,6 +30,12 @@ export interface ApplicationFinding {
   readonly message: Text;
 }
 
+/** A condition that a cluster had not met when the wait for it ended. */
+export interface Pending {
+  readonly condition: string;
+  readonly message: Message;
+}
+
 export interface ApplySummary {
   readonly result: 'done' | 'partial' | 'failed' | 'cancelled';
   /** Number of steps that changed a host. */

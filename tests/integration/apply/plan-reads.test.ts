@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
-import { Planner } from '../../../src/main/engine/runner/planner.js';
+import * as inspection from '../../../src/main/engine/preflight/index.js';
 import { presetApplication } from '../../../src/shared/capabilities/applications/desired/presets.js';
 import type { Drift } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
@@ -90,7 +90,7 @@ afterAll(() => bareHosts(topology));
 
 /** Runs `plan` and `drift`. They share one preflight, which is most of their cost. */
 async function planAndDrift() {
-  const preflight = vi.spyOn(Planner.prototype, 'facts');
+  const preflight = vi.spyOn(inspection, 'preflight');
   try {
     const planned = await run('plan', '--json');
     preflight.mockReturnValue(preflight.mock.results[0]?.value);

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { Change } from '../../../src/main/engine/secrets/change.js';
 import type { ApplySummary, ProgressEvent } from '../../../src/main/engine/types.js';
+import type { Change } from '../../../src/main/operations/cluster.js';
 import { rangeTopology } from '../../../src/main/range/index.js';
 import { journalDirectory } from '../../../src/main/store/paths.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import type { ClusterSecrets } from '../../../src/main/engine/index.js';
 import { makeCa } from '../../../src/main/engine/secrets/ca.js';
-import type { Change } from '../../../src/main/engine/secrets/change.js';
 import type { ProgressEvent } from '../../../src/main/engine/types.js';
+import type { Change } from '../../../src/main/operations/cluster.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { CA_CERTIFICATE, CA_KEY, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
 import { english } from '../../../src/shared/text/index.js';

@@ -3,9 +3,9 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { ClusterOperations } from '../../../src/main/engine/index.js';
 import { saveSnapshot } from '../../../src/main/engine/snapshots/save.js';
 import { drill } from '../../../src/main/features/rehearsal/drill.js';
+import { ClusterOperations } from '../../../src/main/operations/cluster.js';
 import * as ranges from '../../../src/main/range/index.js';
 import { recordOf } from '../../../src/main/store/snapshots/index.js';
 import { type TwinServices, withTwin } from '../../../src/main/twin/twin.js';

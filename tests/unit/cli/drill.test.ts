@@ -3,6 +3,7 @@ import { createReadStream, existsSync, readdirSync, readFileSync, statSync, writ
 import { dirname, join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ClusterSecrets } from '../../../src/main/engine/index.js';
+import { ClusterOperations } from '../../../src/main/operations/cluster.js';
 import type { RangeStatus } from '../../../src/main/range/index.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import {
@@ -68,7 +69,6 @@ const use: Partial<Fakes> = {
     connect: () => Promise.reject(new Error('no host here')),
     close: async () => undefined,
   }),
-  applyUnderLock: (async () => ({ result: 'done', failed: [] })) as unknown as Fakes['applyUnderLock'],
   findSnapshots: async ({ id }) => ({ snapshots: await listSnapshots(id), unread: [] }),
   planRestore: async (_topology, archive) => ({
     archive,
@@ -92,6 +92,12 @@ const use: Partial<Fakes> = {
     return { consul: '1.8.7', ...answer } as SavedSnapshot;
   },
 };
+
+beforeEach(() => {
+  const deployed = { result: 'done', changed: 1, skipped: 0, failed: [], hosts: {} } as const;
+  const spy = vi.spyOn(ClusterOperations.prototype, 'planAndApply').mockResolvedValue(deployed);
+  return () => spy.mockRestore();
+});
 
 const services = fakeServices(use, {
   rangeUp: async ({ name = '', hosts, isolated, consulImages } = {}) => {

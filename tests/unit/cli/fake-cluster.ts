@@ -74,7 +74,6 @@ export function cluster({
           state: 'done',
           ms: 5,
         });
-      context.onEvent?.({ type: 'summary', summary });
       return summary;
     },
   });

@@ -4,10 +4,10 @@ import type { Io, Output } from '../../../src/main/cli/io.js';
 import { run } from '../../../src/main/cli/run.js';
 import type { RangeServices, Services } from '../../../src/main/cli/services.js';
 import * as apply from '../../../src/main/engine/apply/index.js';
-import { ClusterOperations } from '../../../src/main/engine/index.js';
 import * as preflight from '../../../src/main/engine/preflight/index.js';
-import * as underLock from '../../../src/main/engine/runner/planned.js';
+import { HostLocks } from '../../../src/main/engine/runner/locks.js';
 import * as save from '../../../src/main/engine/snapshots/save.js';
+import type { UseCaseContext } from '../../../src/main/engine/types.js';
 import * as history from '../../../src/main/features/history/read.js';
 import * as fetching from '../../../src/main/features/images/fetch.js';
 import * as versions from '../../../src/main/features/images/versions/index.js';
@@ -15,9 +15,9 @@ import * as importing from '../../../src/main/features/import/index.js';
 import * as status from '../../../src/main/features/status/read.js';
 import * as background from '../../../src/main/features/watch/background.js';
 import * as connector from '../../../src/main/host/connector.js';
+import { ClusterOperations } from '../../../src/main/operations/cluster.js';
 import * as onHosts from '../../../src/main/operations/snapshot/on-hosts.js';
 import * as restore from '../../../src/main/operations/snapshot/restore.js';
-import { RaftyardError } from '../../../src/shared/errors.js';
 import { checkJson } from '../../json-output.js';
 
 export interface FakeIo extends Io {
@@ -93,7 +93,6 @@ const MODULES = {
   createConnector: connector,
   preflight,
   applyPlan: apply,
-  applyUnderLock: underLock,
   status,
   watchAlerts: background,
   importCluster: importing,
@@ -118,18 +117,24 @@ function only(names: readonly string[], given: object): object {
   return { ...Object.fromEntries(names.map((name) => [name, unexpected])), ...given };
 }
 
-/** Like the real one, but without locks. */
-const unlocked = ({ applyPlan = unexpected }: Partial<Fakes>) =>
-  (async (topology, context, { plan: make, agreed, begin, ...options }) => {
-    const { plan } = await make(context);
-    if (agreed !== undefined && agreed.id !== plan.id)
-      throw new RaftyardError('plan-outdated', 'the hosts have changed since the plan was created');
-    return (await begin(plan)) ? await applyPlan(topology, plan, context, options) : null;
-  }) as Fakes['applyUnderLock'];
+/** The hosts of these tests cannot be reached, so every lock counts as taken. */
+function withoutLocks(): void {
+  const spies = [
+    vi.spyOn(HostLocks.prototype, 'take').mockResolvedValue(),
+    vi.spyOn(HostLocks.prototype, 'connector', 'get').mockImplementation(function (this: {
+      context: UseCaseContext;
+    }) {
+      return this.context.connector;
+    }),
+  ];
+  onTestFinished(() => {
+    for (const spy of spies) spy.mockRestore();
+  });
+}
 
 /** Services of which only the given ones may be called. The functions are replaced from the first use until the end of the test. */
 export function fakeServices(cluster: Partial<Fakes> = {}, range: Partial<RangeServices> = {}): Services {
-  const fakes = only(Object.keys(MODULES), { applyUnderLock: unlocked(cluster), ...cluster });
+  const fakes = only(Object.keys(MODULES), cluster);
   return {
     cluster: async (caller) => {
       for (const [name, fake] of Object.entries(fakes)) {
@@ -137,6 +142,7 @@ export function fakeServices(cluster: Partial<Fakes> = {}, range: Partial<RangeS
         const spy = vi.spyOn(module, name).mockImplementation(fake);
         onTestFinished(() => spy.mockRestore());
       }
+      withoutLocks();
       return new ClusterOperations(caller);
     },
     range: async () => only(RANGE, range) as RangeServices,

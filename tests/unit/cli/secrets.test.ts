@@ -305,7 +305,7 @@ describe('a cluster whose keys are not on this computer', () => {
     );
     expect(ran.code).not.toBe(0);
     expect(ran.stderr + ran.stdout).toContain('has the cluster’s gossip key');
-    expect(applied).toEqual([false]);
+    expect(applied).toEqual([]);
     expect(await (await Vault.open(vault, PASSPHRASE)).read('')).toEqual({});
   });
 });

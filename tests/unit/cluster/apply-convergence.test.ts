@@ -7,8 +7,8 @@ import { ApplicationRun } from '../../../src/main/engine/apply/applications/run.
 import type { ApplyClock } from '../../../src/main/engine/apply/context.js';
 import { executeStep } from '../../../src/main/engine/apply/executor.js';
 import { runSteps } from '../../../src/main/engine/apply/scheduler.js';
-import { type Change, makeSecretsFor, planChange } from '../../../src/main/engine/secrets/change.js';
 import { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
+import type { Change } from '../../../src/main/operations/cluster.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import type { SecretStore } from '../../../src/main/store/secrets/types.js';
 import { GOSSIP_KEY } from '../../../src/shared/desired/index.js';
@@ -18,6 +18,7 @@ import { english } from '../../../src/shared/text/index.js';
 import { FULLY_SECURED, NOT_SECURED, newTopology } from '../../../src/shared/topology/index.js';
 import type { Secure, Topology } from '../../../src/shared/topology/types.js';
 import { VERSIONS } from '../consul-client/stand-in.js';
+import { makeSecretsFor, planChange } from './definitions.js';
 import { StandInCluster } from './stand-in-cluster.js';
 
 /** Steps that depend on the host's firewall, engine and network, not on the Consul version; the stand-in simulates their effect. */

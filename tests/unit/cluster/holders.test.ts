@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { makeSecretsFor, planChange } from '../../../src/main/engine/secrets/change.js';
 import { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
 import { withApplyToken, withReadToken } from '../../../src/main/engine/secrets/tokens.js';
 import type { HostConnection, HostConnector, HttpRequest } from '../../../src/main/host/types.js';
@@ -14,6 +13,7 @@ import { FULLY_SECURED, newTopology } from '../../../src/shared/topology/index.j
 import type { Host, Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 import { bareFacts } from '../plan/fixture.js';
+import { makeSecretsFor, planChange } from './definitions.js';
 
 const folder = temporaryFolder('raftyard-holders-');
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { consulApi } from '../../../src/main/consul/client.js';
 import { containerFacts } from '../../../src/main/engine/preflight/docker.js';
-import { applyUnderLock } from '../../../src/main/engine/runner/planned.js';
 import { parseState } from '../../../src/main/engine/state/state-file.js';
 import { importCluster } from '../../../src/main/features/import/index.js';
 import { status } from '../../../src/main/features/status/read.js';
@@ -23,6 +22,7 @@ import {
   type MadeHost,
   madeByHand,
 } from './made-by-hand.js';
+import { runPlan } from './run-plan.js';
 
 interface Read {
   readonly topology: Topology | undefined;
@@ -656,7 +656,7 @@ describe('several agents on one machine', () => {
     // Before their common lock is taken.
     const run = { plan: async () => ({ plan }), begin: async () => true as const };
     await expect(
-      applyUnderLock(named, { connector: context.connector, journalDir: '/nowhere', holder: 'test' }, run),
+      runPlan(named, { connector: context.connector, journalDir: '/nowhere', holder: 'test' }, run),
     ).rejects.toMatchObject({
       code: 'blocked',
       message: expect.stringContaining('are the same machine') as string,

@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Caller, ClusterOperations } from '../../../src/main/engine/index.js';
+import type { Caller } from '../../../src/main/engine/index.js';
+import type { ClusterOperations } from '../../../src/main/operations/cluster.js';
 import * as snapshots from '../../../src/main/operations/snapshot/operations.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { GOSSIP_KEY } from '../../../src/shared/desired/index.js';
@@ -114,7 +115,7 @@ describe('a change', () => {
     const rotate = { kind: 'rotate' } as const;
     await expect(cluster.plan(secured, rotate, { signal })).rejects.toMatchObject({ code: 'secrets-needed' });
     await expect(cluster.plan(threeServers(), rotate, { signal })).rejects.toMatchObject({ code: 'usage' });
-    const reset = { kind: 'reset-acl' } as const;
+    const reset = { kind: 'acl-reset' } as const;
     await expect(cluster.plan(secured, reset, { signal })).rejects.toMatchObject({ code: 'usage' });
     expect(log).toEqual([]);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { dropRepeatedProgress } from '../../../src/main/engine/apply/index.js';
+import { dropRepeatedProgress } from '../../../src/main/engine/apply/events.js';
 import type { ProgressEvent } from '../../../src/main/engine/types.js';
 
 const running = (step: string, message?: string, progress?: number): ProgressEvent => ({

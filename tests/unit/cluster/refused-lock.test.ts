@@ -1,12 +1,12 @@
 /** A run in which a host cannot be locked, although no other run holds its lock. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import * as executor from '../../../src/main/engine/apply/executor.js';
-import { applyPlan } from '../../../src/main/engine/apply/index.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { deployed, fleet, fleetFacts, NETWORKS } from '../plan/fleet.js';
+import { runSteps } from './run-plan.js';
 
 it('runs a server’s checks but skips its record if its lock is refused and it has no other change', async () => {
   const ran: string[] = [];
@@ -27,7 +27,7 @@ it('runs a server’s checks but skips its record if its lock is refused and it 
       },
       readFile: async () => null,
     }) as unknown as HostConnection;
-  const summary = await applyPlan(grown, plan, {
+  const summary = await runSteps(grown, plan, {
     connector: {
       connect: async ({ name }) => ({ connection: connectionOf(name), release: () => undefined }),
       close: async () => undefined,
@@ -35,7 +35,7 @@ it('runs a server’s checks but skips its record if its lock is refused and it 
     journalDir: temporaryFolder('raftyard-lock-'),
     holder: 'me@here',
   });
-  expect(summary.failed).toMatchObject([{ step: 'lock', host: 'h1' }]);
+  expect(summary?.failed).toMatchObject([{ step: 'lock', host: 'h1' }]);
   expect(ran).toContain('h1/quorum/1');
   expect(plan.steps.map(({ id }) => id).filter((id) => !ran.includes(id))).toEqual(['h1/record/1']);
 });

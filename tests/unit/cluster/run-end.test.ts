@@ -1,7 +1,6 @@
 /** The end of a run: its result, and its record on a host whose disk is slow. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
-import { applyPlan } from '../../../src/main/engine/apply/index.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { ADOPTED_STAYS } from '../../../src/shared/plan/host/issues.js';
 import { planApply } from '../../../src/shared/plan/index.js';
@@ -9,6 +8,7 @@ import type { Plan } from '../../../src/shared/plan/types.js';
 import { msg } from '../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { bareFacts, threeServers } from '../plan/fixture.js';
+import { runSteps } from './run-plan.js';
 
 // Five seconds pass in a tenth of one.
 vi.mock(import('../../../src/main/lib/wait.js'), async (original) => {
@@ -35,7 +35,7 @@ it('records the end of a run before releasing the lock, however long that takes'
       log.push(JSON.parse(content).history[0].end.result);
     },
   } as unknown as HostConnection;
-  const summary = await applyPlan(topology, plan, {
+  const summary = await runSteps(topology, plan, {
     connector: {
       connect: async () => ({ connection, release: () => undefined }),
       close: async () => undefined,
@@ -56,7 +56,7 @@ it('does not fail a run because an adopted container keeps its image', async () 
     message: msg`as it is`,
   } as const;
   const plan: Plan = { ...planApply(topology, bareFacts(topology)), issues: [issue], steps: [] };
-  const summary = await applyPlan(topology, plan, {
+  const summary = await runSteps(topology, plan, {
     connector: { connect: async () => Promise.reject(new Error('not asked')), close: async () => undefined },
     journalDir: temporaryFolder('raftyard-end-'),
     holder: 'me@here',

@@ -5,13 +5,16 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { nodeLocations } from '../../../src/main/engine/agents/servers.js';
 import { leadersAfter } from '../../../src/main/engine/apply/leaders.js';
-import { operationOfPlan, RunRecord } from '../../../src/main/engine/runner/record.js';
+import { planOperation } from '../../../src/main/engine/runner/planned.js';
+import { RunRecord } from '../../../src/main/engine/runner/record.js';
 import { Journal } from '../../../src/main/engine/state/journal.js';
 import { parseRuns } from '../../../src/main/engine/state/recorded-runs.js';
-import type { UseCaseContext } from '../../../src/main/engine/types.js';
+import type { Site, UseCaseContext } from '../../../src/main/engine/types.js';
 import { history } from '../../../src/main/features/history/read.js';
+import { define } from '../../../src/main/operations/apply/definition.js';
 import { recordedRestore } from '../../../src/main/operations/snapshot/restore-record.js';
 import { planApply } from '../../../src/shared/plan/index.js';
+import type { PlannedOperation } from '../../../src/shared/plan/operation.js';
 import { requestOf } from '../../../src/shared/plan/request/index.js';
 import type { Step } from '../../../src/shared/plan/types.js';
 import {
@@ -19,6 +22,7 @@ import {
   mergedRuns,
   type NamedRun,
   operationOf,
+  progressAfter,
   type RecordedRun,
   withRun,
 } from '../../../src/shared/run/history.js';
@@ -40,26 +44,41 @@ const released = {
   what: [],
 } as const;
 
+const applying = planOperation(topology, 'apply', define(topology, { options: {} }), {
+  plan: async () => ({ plan, needsConfirmation: true }),
+  begin: async () => true,
+});
+
+/** Starts the record of a run of the plan, as the runner does. */
+function startRecord(journalDir: string, operation: PlannedOperation = 'apply'): RunRecord {
+  const site = { topology, context: { journalDir, holder: 'ann' }, secrets: undefined } as Site;
+  return new RunRecord(site, { operation, plan: plan.id, hosts: [] }, { holds: () => true });
+}
+
+const afterSteps = (steps: readonly Step[]) => progressAfter(plan, new Set(steps.map(({ id }) => id)));
+
 it.each([
   ['done', `Deploy ${topology.name}: 3 servers`],
   ['partial', ''],
-] as const)('names a run after its request only if it is done: %s', (result, title) => {
-  const journal = new Journal(temporaryFolder('raftyard-journal-'), topology.id);
-  new RunRecord(plan, { who: 'ann', image: topology.image, operation: 'apply' }, journal).end(
+] as const)('names a run after its request only if it is done: %s', async (result, title) => {
+  const record = startRecord(temporaryFolder('raftyard-journal-'));
+  const request = requestOf({ topology, facts: bareFacts(topology), plan }, 'apply');
+  const outcome = applying.outcome?.(
     { result, changed: 1, skipped: 0, failed: [], hosts: {} },
-    requestOf({ topology, facts: bareFacts(topology), plan }, 'apply'),
+    { planned: { plan, request, needsConfirmation: true } as never, recorder: undefined },
   );
-  expect(mergedRuns([journal.runs()]).map(({ request = msg`` }: NamedRun) => english(request))).toEqual([
-    title,
-  ]);
+  await record.end(outcome ?? { result: 'failed', changed: 0 });
+  expect(
+    mergedRuns([record.journal.runs()]).map(({ request = msg`` }: NamedRun) => english(request)),
+  ).toEqual([title]);
 });
 
-it('lists only completed steps, also for a run that is killed', () => {
-  const journal = new Journal(temporaryFolder('raftyard-journal-'), topology.id);
-  const record = new RunRecord(plan, { who: 'ann', image: topology.image, operation: 'recovery' }, journal);
+it('lists only completed steps, also for a run that is killed', async () => {
+  const record = startRecord(temporaryFolder('raftyard-journal-'), 'recovery');
+  const { journal } = record;
   expect(mergedRuns([journal.runs()])).toMatchObject([{ what: [], agents: 0 }]);
   const last = starts.slice(-1);
-  for (const { id } of last) record.completed(id);
+  record.update(afterSteps(last));
   const done = {
     kind: 'apply',
     operation: 'recovery',
@@ -67,20 +86,18 @@ it('lists only completed steps, also for a run that is killed', () => {
     agents: 1,
   };
   expect(mergedRuns([journal.runs()])).toMatchObject([done]);
-  record.end({ result: 'partial', changed: 1, skipped: 0, failed: [], hosts: {} });
+  await record.end({ result: 'partial', changed: 1 });
   expect(mergedRuns([journal.runs()])).toMatchObject([{ ...done, end: { result: 'partial' } }]);
 });
 
 it('shows a run without a result as interrupted only once its process has exited', async () => {
   const journalDir = temporaryFolder('raftyard-journal-');
-  const journal = new Journal(journalDir, topology.id);
-  const about = { who: 'ann', image: topology.image, operation: 'apply' } as const;
   const ends = async (): Promise<string[]> => {
     const { runs } = await history({ ...topology, hosts: [] }, { journalDir } as UseCaseContext);
     return runs.map((run) => english(endOf(run))).sort();
   };
-  new RunRecord(plan, about, journal).completed(starts[0]?.id ?? '');
-  new RunRecord(plan, about, journal).end({ result: 'done', changed: 1, skipped: 0, failed: [], hosts: {} });
+  startRecord(journalDir).update(afterSteps(starts.slice(0, 1)));
+  await startRecord(journalDir).end({ result: 'done', changed: 1 });
   expect(await ends()).toEqual(['done', 'no result recorded']);
   const path = join(journalDir, `${topology.id}.jsonl`);
   const { pid } = spawnSync(process.execPath, ['--version']);
@@ -90,7 +107,8 @@ it('shows a run without a result as interrupted only once its process has exited
 
 it('calls an apply that changes the version of Consul an upgrade', () => {
   const issues = [{ severity: 'note', code: 'upgrade', message: msg`done` }] as const;
-  expect([operationOfPlan(plan), operationOfPlan({ ...plan, issues })]).toEqual(['apply', 'upgrade']);
+  const { describe } = define(topology, { options: {} });
+  expect([describe(plan).operation, describe({ ...plan, issues }).operation]).toEqual(['apply', 'upgrade']);
 });
 
 it('reads records of earlier and later versions, and prefers the copy that names its operation', () => {

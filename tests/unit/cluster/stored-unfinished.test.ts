@@ -4,12 +4,12 @@ import { describe, expect, it } from 'vitest';
 import { BaselineFile } from '../../../src/main/engine/apply/applications/kept.js';
 import type { GateContext } from '../../../src/main/engine/apply/context.js';
 import { ClusterSecrets } from '../../../src/main/engine/index.js';
-import { planChange } from '../../../src/main/engine/secrets/change.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { wasRestarted } from '../../../src/main/operations/restart/progress.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { blockingIssues } from '../../../src/shared/plan/index.js';
 import { recordedCluster } from '../plan/recorded.js';
+import { planChange } from './definitions.js';
 import { digestsIn, expectWholeState, PASSPHRASE, storedBy } from './stored-by.js';
 
 const RELEASE = '1836d1a4';

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { HostLock } from '../../../src/main/engine/runner/host-lock.js';
-import { applyUnderLock } from '../../../src/main/engine/runner/planned.js';
 import type { UseCaseContext } from '../../../src/main/engine/types.js';
 import type { ExecResult, HostConnection, HostConnector } from '../../../src/main/host/types.js';
 import { thisProcess } from '../../../src/main/store/process-identity.js';
@@ -16,6 +15,7 @@ import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { bareFacts, threeServers } from '../plan/fixture.js';
+import { runPlan } from './run-plan.js';
 
 const execFile = promisify(execFileWithCallback);
 const topology = threeServers();
@@ -115,7 +115,7 @@ const begin = async () => true;
 describe('a run under the lock', () => {
   it('locks each host before inspecting it, and releases every lock', async () => {
     const hosts = new Hosts();
-    const summary = await applyUnderLock(topology, contextOf(hosts), { plan: look(hosts, empty), begin });
+    const summary = await runPlan(topology, contextOf(hosts), { plan: look(hosts, empty), begin });
     expect(summary?.result).toBe('done');
     for (const name of NAMES) {
       const own = hosts.log.filter((entry) => entry.endsWith(name)).map((entry) => entry.split(' ')[0]);
@@ -128,7 +128,7 @@ describe('a run under the lock', () => {
     const hosts = new Hosts();
     hosts.hold('docker02', someone);
     const begun: Plan[] = [];
-    const run = applyUnderLock(topology, contextOf(hosts), {
+    const run = runPlan(topology, contextOf(hosts), {
       plan: look(hosts, empty),
       begin: async (plan) => begun.push(plan) > 0,
     });
@@ -141,7 +141,7 @@ describe('a run under the lock', () => {
     expect(hosts.log).not.toContain('look docker02');
     expect(hosts.locked).toEqual([`docker02${lockPath(topology.id).replace('/run', '')}`]);
     expect(hosts.open).toBe(0);
-    const broken = applyUnderLock(topology, contextOf(hosts), {
+    const broken = runPlan(topology, contextOf(hosts), {
       plan: look(hosts, empty),
       begin,
       breakLock: true,
@@ -152,7 +152,7 @@ describe('a run under the lock', () => {
   it('makes no extra connection attempt to an unreachable host', async () => {
     const hosts = new Hosts();
     hosts.unreachable.add('docker03');
-    await applyUnderLock(topology, contextOf(hosts), { plan: look(hosts, empty), begin });
+    await runPlan(topology, contextOf(hosts), { plan: look(hosts, empty), begin });
     expect(hosts.dials.get('docker03')).toBe(1);
     expect(hosts.log).toContain('look docker02');
     expect([hosts.locked, hosts.open]).toEqual([[], 0]);
@@ -162,7 +162,7 @@ describe('a run under the lock', () => {
     const hosts = new Hosts();
     const agreed = planApply(topology, bareFacts(topology));
     const only = { ...agreed, steps: agreed.steps.filter((step) => step.host === 'docker01') };
-    const run = applyUnderLock(topology, contextOf(hosts), {
+    const run = runPlan(topology, contextOf(hosts), {
       plan: look(hosts, { ...empty, id: 'another' }),
       agreed: only,
       begin: async () => {
@@ -179,7 +179,7 @@ describe('a run under the lock', () => {
   it('releases the locks when cancelled during inspection, or when there is nothing to run', async () => {
     const hosts = new Hosts();
     const controller = new AbortController();
-    const run = applyUnderLock(topology, contextOf(hosts, controller.signal), {
+    const run = runPlan(topology, contextOf(hosts, controller.signal), {
       plan: async (context) => {
         const plan = await look(hosts, empty)(context);
         controller.abort(new RaftyardError('cancelled', 'cancelled'));
@@ -189,7 +189,7 @@ describe('a run under the lock', () => {
     });
     await expect(run).rejects.toMatchObject({ code: 'cancelled' });
     expect([hosts.locked, hosts.open]).toEqual([[], 0]);
-    const none = await applyUnderLock(topology, contextOf(hosts), {
+    const none = await runPlan(topology, contextOf(hosts), {
       plan: look(hosts, empty),
       begin: async () => false,
     });
@@ -272,7 +272,7 @@ describe('a journal that cannot be written', () => {
     const hosts = new Hosts();
     const context = contextOf(hosts);
     symlinkSync('/dev/full', join(context.journalDir, `${topology.id}.jsonl`));
-    const summary = await applyUnderLock(topology, context, { plan: look(hosts, empty), begin });
+    const summary = await runPlan(topology, context, { plan: look(hosts, empty), begin });
     expect(summary?.result).toBe('done');
     expect(summary?.notes?.map((note) => english(note))).toEqual([
       expect.stringMatching(/^cannot write the journal .*: the disk is full$/),

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { ClusterOperations } from '../../../src/main/engine/index.js';
 import type { Dialogs } from '../../../src/main/ipc/dialogs.js';
 import { Questions, type SecretKeeper } from '../../../src/main/ipc/questions.js';
 import { Tasks } from '../../../src/main/ipc/tasks.js';
+import type { ClusterOperations } from '../../../src/main/operations/cluster.js';
 import { snapshotHandlers } from '../../../src/main/operations/snapshot/ipc/index.js';
 import * as snapshots from '../../../src/main/operations/snapshot/operations.js';
 import { RaftyardError } from '../../../src/shared/errors.js';

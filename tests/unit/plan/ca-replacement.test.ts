@@ -4,14 +4,14 @@ import { createPrivateKey } from 'node:crypto';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { oldRootEnds, whyKept, withNewKey } from '../../../src/main/engine/apply/steps/connect-ca.js';
 import { makeCa } from '../../../src/main/engine/secrets/ca.js';
-import { type Change, makeSecretsFor, planChange } from '../../../src/main/engine/secrets/change.js';
 import { newExposure } from '../../../src/main/engine/secrets/exposure.js';
 import { changesTo, clusterPrefix, contentsOf } from '../../../src/main/engine/secrets/history.js';
 import { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
 import { exportRecord, kitState } from '../../../src/main/engine/secrets/kits.js';
 import { merged, restored } from '../../../src/main/engine/secrets/merge.js';
 import { certificatesIn, isTrusted } from '../../../src/main/engine/secrets/supplied.js';
-import { beginReplacement } from '../../../src/main/operations/rotate/replacement.js';
+import type { Change } from '../../../src/main/operations/cluster.js';
+import { continueReplacement } from '../../../src/main/operations/rotate/replacement.js';
 import { chooseSecrets } from '../../../src/main/operations/secrets/reclaim/choose.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { desiredNodes, templateOf } from '../../../src/shared/desired/index.js';
@@ -24,6 +24,7 @@ import { english } from '../../../src/shared/text/index.js';
 import { FULLY_SECURED, newTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { newAuthority } from '../../incidents/certificates.js';
+import { makeSecretsFor, planChange } from '../cluster/definitions.js';
 import { inOrder } from '../cluster/stand-in-cluster.js';
 import { appliedFacts, bareFacts } from './fixture.js';
 import { before, blockers, STAGES, stepsOfKind } from './secured.js';
@@ -230,7 +231,8 @@ describe('a plan that replaces the CA', { timeout: 60_000 }, () => {
     async function interrupted(): Promise<Cluster> {
       const cluster = await new Cluster(documentWith(true)).deploy();
       await cluster.secrets.recordExposure({ stage: 'prepared', since: Date.now(), revoke: [] });
-      await beginReplacement(cluster.secrets, undefined, []);
+      cluster.secrets.assumeExposed();
+      await continueReplacement(cluster.secrets, undefined);
       await cluster.open();
       expect([cluster.secrets.rotating, cluster.secrets.replacingCa]).toEqual([true, true]);
       return cluster;
@@ -247,7 +249,7 @@ describe('a plan that replaces the CA', { timeout: 60_000 }, () => {
     });
 
     it('is left alone by a reset of the tokens, which leads back to the replacement', async () => {
-      const plan = (await interrupted()).plan({ kind: 'reset-acl' });
+      const plan = (await interrupted()).plan({ kind: 'acl-reset' });
       expect(stepsOfKind(plan, 'acl-bootstrap')).toHaveLength(1);
       expect(caSteps(plan)).toEqual([]);
       expect(hintOf(plan, 'exposure-unfinished')).toContain('rotate --all');
@@ -319,7 +321,7 @@ describe('a plan that replaces the CA', { timeout: 60_000 }, () => {
   it('is not continued by a reset of the tokens', async () => {
     const cluster = await new Cluster(documentWith(true)).deploy();
     await cluster.secrets.make({ nextCa: true });
-    const plan = cluster.plan({ kind: 'reset-acl' });
+    const plan = cluster.plan({ kind: 'acl-reset' });
     expect(caSteps(plan)).toEqual([]);
     expect(hintOf(plan, 'ca-pending')).toContain('raftyard apply');
   });

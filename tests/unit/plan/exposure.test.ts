@@ -1,7 +1,7 @@
 /** The plan that replaces all secrets. */
 import { describe, expect, it } from 'vitest';
 import type { App } from '../../../src/main/cli/app.js';
-import type { Change } from '../../../src/main/engine/index.js';
+import type { Change } from '../../../src/main/operations/cluster.js';
 import {
   namedTokens,
   type RotateAllOptions,

@@ -13,7 +13,7 @@ import type { Application } from '../../../shared/topology/applications.js';
 import { applicationNamed } from '../../../shared/topology/applications.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { nodeLocations } from '../../engine/agents/servers.js';
-import type { KeptSecrets } from '../../engine/secrets/change.js';
+import type { KeptSecrets } from '../../engine/secrets/index.js';
 import type { ClusterOperations } from '../../operations/cluster.js';
 
 export interface ApplicationOptions {

@@ -2,7 +2,7 @@
 import type { ClusterContainers } from '../../../shared/capabilities/registrar/live/containers.js';
 import { allNodes, locateNode } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { AskOptions } from '../../engine/runner/types.js';
+import type { AskOptions } from '../../engine/session.js';
 import type { ClusterOperations } from '../../operations/cluster.js';
 import { readHosts } from './containers.js';
 

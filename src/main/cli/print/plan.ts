@@ -13,7 +13,7 @@ import { issuesToShow } from '../../../shared/plan/request/notes.js';
 import { changesHost } from '../../../shared/plan/step-kinds.js';
 import type { Plan, PlanIssue, Step } from '../../../shared/plan/types.js';
 import { causeOf, groupSimilar, type Message, msg, subjectOf } from '../../../shared/text/index.js';
-import type { PlannedChange } from '../../engine/index.js';
+import type { PlannedChange } from '../../operations/cluster.js';
 import { similarLines } from './findings.js';
 import { phaseLines, RISK, summed } from './phases.js';
 import { type ColouredWord, cut, pad, type Style } from './style.js';

@@ -9,7 +9,7 @@ import { endsLegacyTokens } from '../../../shared/versions/index.js';
 import type { HostContext } from '../../host/with-host.js';
 import { queryWithManagementToken } from '../access/management.js';
 import { errorText } from '../agents/servers.js';
-import type { KeptSecrets } from '../secrets/change.js';
+import type { KeptSecrets } from '../secrets/index.js';
 
 /** Returns the ACL tokens from before Consul 1.4, by description or ID. @throws RaftyardError secrets-needed, consul-api, and connection errors */
 export async function legacyTokens(

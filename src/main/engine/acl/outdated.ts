@@ -5,8 +5,8 @@ import { OUTDATED_STORE } from '../../../shared/plan/security/token-state.js';
 import { complete, type Reading, unavailable } from '../../../shared/reading.js';
 import type { ConsulApi } from '../../consul/client.js';
 import { gapFrom } from '../../consul/reading.js';
+import { consulSays } from '../../consul/refusals.js';
 import { retry } from '../../lib/wait.js';
-import { consulSays } from '../preflight/reads.js';
 
 /** Before Consul 1.11, a restarted server looks up no token until it has noticed that the leader uses the new ACL system. */
 export const LEGACY_MODE = { everyMs: 250, withinMs: 60_000, isTransient: consulSays(/in legacy mode/) };

@@ -1,15 +1,10 @@
 /** Maps each kind of step to the function that runs it: check, change, verify. */
 
+import { RaftyardError } from '../../../shared/errors.js';
 import type { StepKind } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '../../host/firewall/index.js';
-import { adoptAgent, returnAgent } from '../../operations/adopt/handover/steps.js';
-import { installDocker } from '../../operations/install-docker/step.js';
-import { checkIndex, stopServer, writePeers } from '../../operations/recover/steps.js';
-import { removeMarks } from '../../operations/restart/progress.js';
-import { restartAgent } from '../../operations/restart/step.js';
-import { checkExposure } from '../../operations/rotate/check-step.js';
 import { CAPABILITY_HANDLERS } from '../capabilities.js';
 import { checkBaseline, recordBaseline } from './applications/baseline-steps.js';
 import { NotChanged } from './applications/turns.js';
@@ -53,7 +48,19 @@ import { copyData, renameServer } from './steps/sole-server.js';
 import { validateConfig } from './steps/validate-config.js';
 import { copyWorkdir, removeWorkdir } from './steps/workdir.js';
 
-const HANDLERS: StepHandlers = {
+/** The kinds of step that a single operation plans. That operation provides their handlers. */
+type OwnStep =
+  | 'docker-install'
+  | 'exposure-check'
+  | 'container-stop'
+  | 'raft-peers'
+  | 'raft-index'
+  | 'agent-restart'
+  | 'restart-marks-remove'
+  | 'agent-adopt'
+  | 'agent-return';
+
+const HANDLERS: Omit<StepHandlers, OwnStep> = {
   ...CAPABILITY_HANDLERS,
   record: writeRecord,
   directory: writeDirectory,
@@ -77,7 +84,6 @@ const HANDLERS: StepHandlers = {
     await enableFirewall(connection, action.firewall, action, { signal: cutOff });
     return 'done';
   },
-  'docker-install': installDocker,
   'docker-chains': (_action, context) => restoreChains(context),
   'image-pull': pullImage,
   'image-load': loadImage,
@@ -106,7 +112,6 @@ const HANDLERS: StepHandlers = {
   'acl-tokens': makeTokens,
   'acl-token-remove': removeTokens,
   'acl-revoke-again': revokeRevived,
-  'exposure-check': checkExposure,
   leave: makeLeave,
   'server-rename': renameServer,
   'data-copy': copyData,
@@ -124,17 +129,10 @@ const HANDLERS: StepHandlers = {
   'container-restart': restartContainer,
   'container-run': runContainer,
   'container-start': startContainer,
-  'container-stop': stopServer,
-  'raft-peers': writePeers,
-  'raft-index': checkIndex,
   'container-replace': replaceContainer,
   'container-remove': removeContainer,
   // The record step has already written the adoption; the container itself is not changed.
   adopt: async () => 'done',
-  'agent-restart': restartAgent,
-  'restart-marks-remove': removeMarks,
-  'agent-adopt': adoptAgent,
-  'agent-return': returnAgent,
   join: joinAgents,
   quorum: waitForQuorum,
   members: waitForMembers,
@@ -144,15 +142,26 @@ const HANDLERS: StepHandlers = {
   'data-backup': backUpData,
 };
 
-/** Runs one step on its host. @throws RaftyardError with the host's name */
-export async function executeStep(context: StepContext, batches?: FileBatches): Promise<StepResult> {
+/**
+ * Runs one step on its host.
+ * @param own the handlers of the operation's own steps
+ * @throws RaftyardError with the host's name
+ */
+export async function executeStep(
+  context: StepContext,
+  batches?: FileBatches,
+  own: Partial<StepHandlers> = {},
+): Promise<StepResult> {
   const batched = await batches?.run(context);
   if (batched !== undefined) return batched;
   const { action, node, turn } = context.step;
+  const common: Partial<StepHandlers> = HANDLERS;
+  const handler = (own[action.kind] ?? common[action.kind]) as Handler<StepKind> | undefined;
+  if (handler === undefined)
+    throw new RaftyardError('internal', msg`this operation cannot run a step of the kind ${action.kind}`);
   // Do not write files that the container reads at its next start until it can be stopped safely.
   if (turn === 'begins' && node !== undefined) await waitUntilSafeToStop(context, node);
   await backUpFile(context);
-  const handler = HANDLERS[action.kind] as Handler<StepKind>;
   return await handler(action, context).catch(async (error: unknown) => {
     // Otherwise the agent would get the change at its next start.
     if (error instanceof NotChanged) await restoreBackups(context).catch(() => undefined);

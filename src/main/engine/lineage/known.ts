@@ -8,7 +8,7 @@ import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { jsonAs } from '../../lib/json.js';
 import { readSnapshots } from '../../store/snapshots/index.js';
-import type { KeptSecrets } from '../secrets/change.js';
+import type { KeptSecrets } from '../secrets/index.js';
 import { lineageSchema } from '../state/lineage-formats.js';
 import type { LocalRecords } from './local-records.js';
 

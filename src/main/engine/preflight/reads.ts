@@ -4,6 +4,7 @@ import type { ReachableFacts, Unread } from '../../../shared/plan/facts.js';
 import { msg } from '../../../shared/text/index.js';
 import { type ConsulApi, Unreadable } from '../../consul/client.js';
 import { gapFrom } from '../../consul/reading.js';
+import { consulSays } from '../../consul/refusals.js';
 import { retry } from '../../lib/wait.js';
 
 /**
@@ -24,12 +25,6 @@ export const orUnread = <T>(
 /** Returns a host's facts with further gaps. An earlier reason is kept. */
 export const withUnread = (found: ReachableFacts, more: Unread = {}): ReachableFacts =>
   Object.keys(more).length === 0 ? found : { ...found, unread: { ...more, ...found.unread } };
-
-/** Returns a test for an error that quotes these words of Consul, which has no error codes. */
-export const consulSays =
-  (words: RegExp) =>
-  (error: unknown): boolean =>
-    error instanceof RaftyardError && words.test(error.message);
 
 const RATE_LIMIT = { everyMs: 500, withinMs: 1_000, isTransient: consulSays(/rate limit exceeded/i) };
 

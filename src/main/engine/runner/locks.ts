@@ -1,19 +1,16 @@
-/** The host locks of one run: taken before a host is inspected, released at the end. */
+/** The host locks of one run. They are taken before a host is inspected, and released at the end. */
 import PQueue from 'p-queue';
-import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { type ErrorCode, RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { machineOf } from '../../../shared/plan/machine.js';
 import { hostsAtOnce } from '../../../shared/plan/scale.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
-import type { HostLease } from '../../host/types.js';
+import type { HostConnector, HostLease } from '../../host/types.js';
 import type { UseCaseContext } from '../types.js';
 import { HostLock } from './host-lock.js';
+import type { Locks } from './operation.js';
 
-export interface LockOptions {
-  /** Take over locks of other holders. */
-  readonly breakLock?: boolean;
-  /** The command, shown to other users who encounter the lock; default `apply`. */
-  readonly why?: string;
-}
+/** The errors of a host that is down. */
+const DOWN: ReadonlySet<ErrorCode> = new Set(['host-unreachable', 'timeout', 'connection-lost']);
 
 /** The locks of one run. Always call `release` at its end, also after an error. */
 export class HostLocks {
@@ -24,15 +21,36 @@ export class HostLocks {
   readonly #leases: HostLease[] = [];
   readonly #refused = new Map<string, RaftyardError>();
 
+  /** @param breakLock takes over the locks of other runs */
   constructor(
-    readonly topology: Topology,
-    readonly context: UseCaseContext,
-    readonly options: LockOptions,
+    private readonly topology: Topology,
+    private readonly context: UseCaseContext,
+    private readonly declared: Locks = { why: '' },
+    private readonly breakLock = false,
   ) {}
+
+  /** The hosts that could not be locked, each with the reason. */
+  get refused(): ReadonlyMap<string, RaftyardError> {
+    return this.#refused;
+  }
+
+  holds(host: string): boolean {
+    return this.#taken.has(host) && !this.#refused.has(host);
+  }
+
+  /** Locks {@link Locks.hosts} and {@link Locks.unlessDown}. @throws RaftyardError lock-held, sudo-denied, and connection errors */
+  async takeDeclared(): Promise<void> {
+    const { hosts = [], unlessDown = [] } = this.declared;
+    const all = [...new Set([...hosts, ...unlessDown])].sort();
+    // Of two runs that start together, the one that gets the first lock then gets all the others.
+    await this.take(all.slice(0, 1));
+    await this.take(all);
+    for (const [host, error] of this.#refused) if (hosts.includes(host) || !DOWN.has(error.code)) throw error;
+  }
 
   /**
    * Locks hosts in parallel. If another run holds the lock of one of them, none may be changed.
-   * @throws RaftyardError lock-held. {@link refusedOn} returns the hosts that could not be locked for another reason.
+   * @throws RaftyardError lock-held. {@link refused} has the hosts that could not be locked for another reason.
    */
   async take(hosts: readonly string[]): Promise<void> {
     const wanted = new Set(hosts);
@@ -43,28 +61,26 @@ export class HostLocks {
   }
 
   /**
-   * Returns a context whose connections are locked before they are handed out. Each host is dialed only once, and a host that cannot be
-   * reached or locked does not delay the others. Call {@link refuseHeld} after all hosts have been inspected.
+   * Locks the hosts of {@link Locks.whenInspected} before it hands out their connections. A host that cannot be reached or locked does not
+   * delay the others. Call {@link refuseHeld} after all hosts have been inspected.
    */
-  first(hosts: readonly string[]): UseCaseContext {
+  get connector(): HostConnector {
     const { connector } = this.context;
-    const wanted = new Set(hosts);
+    const wanted = new Set(this.declared.whenInspected);
+    if (wanted.size === 0) return connector;
     return {
-      ...this.context,
-      connector: {
-        connect: async (host, signal) => {
-          const lease = await connector.connect(host, signal);
-          if (!wanted.has(host.name)) return lease;
-          await this.#lock(host);
-          const refused = this.#refused.get(host.name);
-          if (refused?.code !== 'lock-held') return lease;
-          // Do not inspect a host that another run has locked: this run fails anyway.
-          lease.release();
-          throw refused;
-        },
-        ...(connector.registries === undefined ? {} : { registries: connector.registries }),
-        close: () => connector.close(),
+      connect: async (host, signal) => {
+        const lease = await connector.connect(host, signal);
+        if (!wanted.has(host.name)) return lease;
+        await this.#lock(host);
+        const refused = this.#refused.get(host.name);
+        if (refused?.code !== 'lock-held') return lease;
+        // Do not inspect a host that another run has locked: this run fails anyway.
+        lease.release();
+        throw refused;
       },
+      ...(connector.registries === undefined ? {} : { registries: connector.registries }),
+      close: () => connector.close(),
     };
   }
 
@@ -74,12 +90,7 @@ export class HostLocks {
     if (held !== undefined) throw held;
   }
 
-  /** Returns why hosts could not be locked, by host name. */
-  refusedOn(hosts: readonly string[]): ReadonlyMap<string, RaftyardError> {
-    return new Map([...this.#refused].filter(([host]) => hosts.includes(host)));
-  }
-
-  /** Releases all locks, including those that are still being taken. */
+  /** Releases all locks, including those that are still being taken. If a release fails, the next run on this computer takes that lock over. */
   async release(): Promise<void> {
     await Promise.allSettled(this.#taken.values());
     await this.#inParallel(this.#locks.map((lock) => () => lock.release().catch(() => undefined)));
@@ -107,17 +118,16 @@ export class HostLocks {
   }
 
   async #try(host: Host): Promise<void> {
-    // Kept open until the end, because the lock is released over this connection.
+    // The connection stays open until the end, because the lock is released over it.
     const lease = await this.context.connector.connect(host, this.context.signal);
     this.#leases.push(lease);
-    const { id, name } = this.topology;
-    const lock = new HostLock(
-      lease.connection,
-      id,
-      this.context.holder,
-      `${this.options.why ?? 'apply'} ${name}`,
-    );
-    await lock.take(this.options.breakLock === true);
-    this.#locks.push(lock);
+    const lock = new HostLock(lease.connection, this.topology.id, this.context.holder, this.declared.why);
+    try {
+      await lock.take(this.breakLock);
+      this.#locks.push(lock);
+    } catch (error) {
+      if (this.declared.withoutRoot !== true || toEnvelope(error).code !== 'sudo-denied') throw error;
+      await lock.refuseHeld();
+    }
   }
 }

@@ -1,79 +1,163 @@
-/** Locks the hosts, plans and applies: only a plan made under the lock is run. */
+/** Turns a plan definition into an operation. It locks the hosts, plans and applies, so that only a plan made under the lock is run. */
 
 import { RaftyardError } from '../../../shared/errors.js';
-import { sharedMachines } from '../../../shared/plan/index.js';
+import { blockingIssues, needsName, outlineOf, sharedMachines } from '../../../shared/plan/index.js';
 import { serverHosts } from '../../../shared/plan/lineage/find.js';
+import { changesHost } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import { msg } from '../../../shared/text/index.js';
+import { doneTitles } from '../../../shared/run/history.js';
+import { type Message, msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { applyPlan, lockedHosts } from '../apply/index.js';
-import type { Baseline } from '../lineage/check.js';
-import type { ApplyOptions, ApplySummary, UseCaseContext } from '../types.js';
-import { HostLocks } from './locks.js';
+import { eventWriter } from '../apply/events.js';
+import { applyPlan } from '../apply/index.js';
+import { lockedHosts } from '../apply/run-end.js';
+import { LineageRecorder } from '../lineage/recorder.js';
+import type { ApplyOptions, ApplySummary, RunHistory, Site } from '../types.js';
+import type { Operation } from './operation.js';
+import type { PlanDefinition } from './plan-definition.js';
+import type { PlannedRun } from './types.js';
 
-export interface LockedRun extends ApplyOptions {
-  /** Runs preflight with the given context, and plans. */
-  readonly plan: (
-    context: UseCaseContext,
-  ) => Promise<
-    Pick<ApplyOptions, 'request'> & { readonly plan: Plan; readonly baseline?: Baseline | undefined }
-  >;
-  /**
-   * The plan that was shown and approved; planning under the lock must produce the same plan. Undefined if approval was given in advance:
-   * the hosts are then inspected only once.
-   */
-  readonly agreed?: Plan;
-  /** The hosts to lock, for a run that needs no revision and no working directory. */
-  readonly hosts?: readonly string[] | undefined;
-  /** Called with the plan before its first step; returns false to apply nothing. */
-  readonly begin: (plan: Plan) => Promise<boolean>;
+export type RunnablePlan = Pick<PlannedRun, 'plan' | 'baseline' | 'needsConfirmation'> &
+  Partial<Pick<PlannedRun, 'request'>>;
+
+export interface PlanRun<Planned extends RunnablePlan>
+  extends Pick<Operation<never, never>, 'secrets'>,
+    Pick<ApplyOptions, 'imageArchive' | 'continuePast'> {
+  /** The plan that the user approved. Without it, approval was given in advance, and the hosts are inspected only once. */
+  readonly agreed?: Planned;
+  /** Inspects the hosts and plans. */
+  plan(site: Site): Promise<Planned>;
+  /** Plans what is left after a run whose plan could not read everything. */
+  readonly planAgain?: ((site: Site) => Promise<Plan>) | undefined;
+  /** Called before the first step. It returns false to apply nothing. */
+  begin(planned: Planned, site: Site): Promise<boolean>;
+}
+
+interface Prepared<Planned> {
+  readonly planned: Planned;
+  readonly recorder: LineageRecorder | undefined;
+  /** Set when the steps begin to run. */
+  running?: Site & { readonly history: RunHistory };
+}
+
+/** Refuses a plan with blockers or conflicts. @throws RaftyardError blocked, conflict */
+function refuseBlocked(plan: Plan): void {
+  const [first, ...others] = blockingIssues(plan);
+  if (first === undefined) return;
+  const more = others.length;
+  throw new RaftyardError(
+    first.severity === 'conflict' ? 'conflict' : 'blocked',
+    more === 0 ? first.message : msg`${first.message} (and ${more} more)`,
+    { host: first.host, hint: first.hint },
+  );
+}
+
+/** Returns the purpose and the main effects of a plan that needs the name of a production cluster. */
+function effectsToConfirm(definition: PlanDefinition, { plan, needsConfirmation }: RunnablePlan): Message[] {
+  if (!needsConfirmation || !needsName(plan)) return [];
+  const outline = outlineOf(plan).map(({ text }) => text);
+  return [
+    definition.describe(plan).purpose,
+    ...(outline.length > 0 ? outline : doneTitles(plan.steps).titles),
+  ];
+}
+
+/** Returns the hosts to lock before the inspection. @throws RaftyardError blocked for two agents on one machine */
+function hostsToInspect(topology: Topology, agreed: Plan | undefined): readonly string[] {
+  // Two entries for the same machine would share a working directory.
+  const [shared] = sharedMachines(topology);
+  if (shared !== undefined)
+    throw new RaftyardError('blocked', shared.message, { host: shared.host, hint: shared.hint });
+  // The servers' hosts have the revision, which no other run may change between the check and the last step.
+  return agreed === undefined
+    ? allNodes(topology).map(({ host }) => host.name)
+    : [...lockedHosts(agreed), ...serverHosts(topology)];
 }
 
 /**
- * Locks the hosts, runs preflight and applies the resulting plan. Locks the servers' hosts and those that the agreed plan changes, or without one every host
- * with a node; each host is locked before it is inspected. A host that cannot be reached or locked does not fail the others. The locks are
- * always released.
- *
- * @returns null if `begin` returns false
- * @throws RaftyardError blocked for two agents on one machine; lock-held; plan-outdated if the new plan differs from the agreed one; blocked, conflict
+ * Returns the operation that runs a plan. Its result is null if `begin` returns false. It fails with plan-outdated if the plan under the lock
+ * differs from the agreed one, and with blocked or conflict if the plan has such issues.
+ * @param command is shown to other users who encounter the lock
  */
-export function applyUnderLock(
+export function planOperation<Planned extends RunnablePlan>(
   topology: Topology,
-  context: UseCaseContext,
-  run: LockedRun & { readonly begin: (plan: Plan) => Promise<true> },
-): Promise<ApplySummary>;
-export function applyUnderLock(
-  topology: Topology,
-  context: UseCaseContext,
-  run: LockedRun,
-): Promise<ApplySummary | null>;
-export async function applyUnderLock(
-  topology: Topology,
-  context: UseCaseContext,
-  { plan: make, agreed, begin, hosts: only, ...options }: LockedRun,
-): Promise<ApplySummary | null> {
-  // Two entries for the same machine would share a working directory.
-  const [shared] = sharedMachines(topology);
-  if (shared !== undefined && only === undefined)
-    throw new RaftyardError('blocked', shared.message, { host: shared.host, hint: shared.hint });
-  const locks = new HostLocks(topology, context, options);
-  // The servers' hosts have the revision: no other run may change it between the check and the last step.
-  const hosts =
-    agreed === undefined
-      ? allNodes(topology).map(({ host }) => host.name)
-      : [...lockedHosts(agreed), ...serverHosts(topology)];
-  try {
-    const { plan, baseline, request } = await make(locks.first(only ?? hosts));
-    locks.refuseHeld();
-    context.signal?.throwIfAborted();
-    if (agreed !== undefined && plan.id !== agreed.id)
-      throw new RaftyardError('plan-outdated', msg`the hosts have changed since the plan was created`, {
-        hint: msg`Plan again, review the plan, and apply it.`,
+  command: string,
+  definition: PlanDefinition,
+  { agreed, imageArchive, continuePast, ...run }: PlanRun<Planned>,
+): Operation<Prepared<Planned>, ApplySummary | null> {
+  // A plan that changes no host is run as it was shown, without a second inspection.
+  const asShown = agreed?.needsConfirmation === false ? agreed : undefined;
+  const whenInspected = asShown ? [] : (definition.locks ?? hostsToInspect(topology, agreed?.plan));
+  return {
+    confirmation:
+      definition.confirmation ??
+      (agreed
+        ? effectsToConfirm(definition, agreed)
+        : ({ planned }) => effectsToConfirm(definition, planned)),
+    secrets: async (access) => await run.secrets?.(access),
+    route: definition.route,
+    locks: { why: `${command} ${topology.name}`, whenInspected },
+    prepare: async (site) => {
+      const planned = asShown ?? (await run.plan(site));
+      const { plan, baseline } = planned;
+      const secrets = site.secrets ?? undefined;
+      return {
+        planned,
+        recorder: baseline && new LineageRecorder(topology, plan, baseline, site.context, secrets),
+      };
+    },
+    begin: async ({ planned }, site) => {
+      if (agreed !== undefined && planned.plan.id !== agreed.plan.id)
+        throw new RaftyardError('plan-outdated', msg`the hosts have changed since the plan was created`, {
+          hint: msg`Plan again, review the plan, and apply it.`,
+        });
+      if (!(await run.begin(planned, site))) return { ended: null };
+      refuseBlocked(planned.plan);
+      return undefined;
+    },
+    moreLocks: ({ planned, recorder }) => [...lockedHosts(planned.plan), ...(recorder?.hosts ?? [])],
+    history: ({ planned: { plan } }) =>
+      plan.steps.some(changesHost)
+        ? { operation: definition.describe(plan).operation, kind: plan.kind, plan: plan.id, hosts: [] }
+        : undefined,
+    run: (prepared, site) => {
+      const { planned, recorder } = prepared;
+      const { context, secrets, history, unlocked } = site;
+      const { planAgain } = run;
+      prepared.running = site;
+      return applyPlan(topology, planned.plan, context, {
+        imageArchive,
+        continuePast,
+        secrets: secrets ?? undefined,
+        shown: agreed?.plan,
+        planAgain: planAgain && (() => planAgain(site)),
+        steps: definition.steps,
+        lineage: planned.baseline && recorder && { baseline: planned.baseline, recorder },
+        history,
+        unlocked,
       });
-    if (!(await begin(plan))) return null;
-    return await applyPlan(topology, plan, context, { ...options, locks, baseline, request, shown: agreed });
-  } finally {
-    await locks.release();
-  }
+    },
+    // Only a run that is done has achieved its request, and is named after it.
+    outcome: (summary, { planned: { request } }) => {
+      const { result = 'done', changed = 0 } = summary ?? {};
+      return {
+        result,
+        changed,
+        ...(result === 'done' && changed > 0 && request && { request: request.title }),
+      };
+    },
+    finish: (summary, _pending, { planned, recorder, running }) => {
+      if (summary === null || running === undefined) return summary;
+      const { journal } = running.history;
+      const notes = [
+        ...(summary.notes ?? []),
+        ...(definition.notes?.(planned.plan, running.secrets) ?? []),
+        ...[journal.failure?.text ?? recorder?.failure ?? []].flat(),
+      ];
+      const whole = notes.length === 0 ? summary : { ...summary, notes };
+      eventWriter(journal, running.context)({ type: 'summary', summary: whole });
+      return whole;
+    },
+  };
 }

@@ -1,76 +1,109 @@
-/** The history's record of one run of a plan. */
+/** The record of one run in the history: in the journal on this computer, and in the state files of hosts. */
 import { randomUUID } from 'node:crypto';
-import type { PlannedOperation } from '../../../shared/plan/operation.js';
-import type { PlanRequest } from '../../../shared/plan/request/types.js';
-import { changesHost } from '../../../shared/plan/step-kinds.js';
-import type { Plan } from '../../../shared/plan/types.js';
-import type { NamedRun, RecordedRun } from '../../../shared/run/history.js';
-import { agentsIn, doneTitles, rankedSteps } from '../../../shared/run/history.js';
-import type { Journal } from '../state/journal.js';
-import type { ApplySummary } from '../types.js';
+import { statePath } from '../../../shared/desired/paths.js';
+import { type NamedRun, recordedTitles } from '../../../shared/run/history.js';
+import { withHost } from '../../host/with-host.js';
+import { Journal } from '../state/journal.js';
+import { amendState } from '../state/state-file.js';
+import type { RunHistory, Site } from '../types.js';
+import { HostLocks } from './locks.js';
+import type { HistoryEntry, Outcome } from './operation.js';
 
-/** Returns the operation that a plan performs. @param asked the requested operation; any apply can turn out to be an upgrade */
-export function operationOfPlan({ kind, issues }: Plan, asked: PlannedOperation = kind): PlannedOperation {
-  return asked === 'apply' && issues.some(({ code }) => code === 'upgrade') ? 'upgrade' : asked;
-}
+/** A host that does not answer within this time is left without the record. */
+const CONNECT_MS = 5_000;
 
-/** Lists only steps that were completed, and keeps the journal current, so that the record is true even if the process is killed. */
-export class RunRecord {
-  readonly #plan: Plan;
-  /** Undefined for a run without changes, which is not part of the history. */
-  readonly #journal: Journal | undefined;
-  readonly #done = new Set<string>();
+/** Keeps the journal current, so that the record is true even if the process is killed. Writing the record never fails a run. */
+export class RunRecord implements RunHistory {
+  readonly journal: Journal;
+  readonly #site: Site;
+  readonly #locks: Pick<HostLocks, 'holds'>;
+  readonly #isRecorded: boolean;
+  #hosts: readonly string[];
   #run: NamedRun;
+  #state: 'waiting' | 'started' | 'ended' = 'waiting';
+  #store: ((run: NamedRun) => Promise<void>) | undefined;
 
-  constructor(
-    plan: Plan,
-    about: Pick<RecordedRun, 'who' | 'image'> & { readonly operation: PlannedOperation },
-    journal: Journal,
-  ) {
-    this.#plan = plan;
-    this.#journal = plan.steps.some(changesHost) ? journal : undefined;
+  /** @param entry undefined for a run that is not part of the history */
+  constructor(site: Site, entry: HistoryEntry | undefined, locks: Pick<HostLocks, 'holds'>) {
+    const { topology, context } = site;
+    const { operation, kind = 'apply', plan = '', title, hosts = [] } = entry ?? {};
+    this.journal = new Journal(context.journalDir, topology.id);
+    this.#site = site;
+    this.#locks = locks;
+    this.#isRecorded = entry !== undefined;
+    this.#hosts = hosts;
     this.#run = {
       run: randomUUID(),
       at: new Date().toISOString(),
-      kind: plan.kind,
-      plan: plan.id,
-      ...about,
-      ...doneTitles([]),
+      who: context.holder,
+      kind,
+      ...(operation && { operation }),
+      plan,
+      // A document without hosts names no image, and may get its hosts later.
+      image: topology.connection === undefined ? topology.image : '',
+      ...recordedTitles(title === undefined ? [] : [title]),
       agents: 0,
     };
-    this.#journal?.run(this.#run);
+    if (entry?.startsLater !== true) this.start();
   }
 
-  /** The record up to now. */
-  get run(): RecordedRun {
+  get run(): NamedRun {
     return this.#run;
   }
 
-  /** Adds a step that was completed, as opposed to skipped or failed. */
-  completed(id: string): void {
-    this.#done.add(id);
+  start(): void {
+    if (this.#state !== 'waiting' || !this.#isRecorded) return;
+    this.#state = 'started';
+    this.journal.run(this.#run);
+  }
+
+  update({ hosts = this.#hosts, ...progress }: Parameters<RunHistory['update']>[0]): void {
     const before = this.#run;
-    const steps = this.#plan.steps.filter((step) => this.#done.has(step.id));
-    const [main] = rankedSteps(steps);
-    this.#run = {
-      ...before,
-      ...doneTitles(steps),
-      ...(main && { mainStep: main.action.kind }),
-      agents: agentsIn({ steps }),
-    };
-    const firstAgent = before.agents === 0 && this.#run.agents !== 0;
-    if (firstAgent || this.#run.what.join() !== before.what.join()) this.#journal?.progress(this.#run);
+    this.#hosts = hosts;
+    this.#run = { ...before, ...progress };
+    const isFirstAgent = before.agents === 0 && this.#run.agents !== 0;
+    if (this.#state === 'started' && (isFirstAgent || this.#run.what.join() !== before.what.join()))
+      this.journal.progress(this.#run);
   }
 
-  /** Records the result, and returns the final record. Only a run that is done has achieved its request, and is named after it. */
-  end({ result, changed }: ApplySummary, request?: PlanRequest): NamedRun {
-    const achieved = result === 'done' && changed > 0 && request !== undefined;
-    this.#run = {
+  storeWith(store: (run: NamedRun) => Promise<void>): void {
+    this.#store = store;
+  }
+
+  /** Records the result. Later calls do nothing. */
+  async end({ request, ...result }: Outcome): Promise<void> {
+    if (this.#state === 'ended') return;
+    const wasStarted = this.#state === 'started';
+    this.#state = 'ended';
+    const run = {
       ...this.#run,
-      ...(achieved && { request: request.title }),
-      end: { at: new Date().toISOString(), result, changed },
+      ...(request && { request }),
+      end: { at: new Date().toISOString(), ...result },
     };
-    this.#journal?.run(this.#run);
-    return this.#run;
+    if (wasStarted) this.journal.run(run);
+    if (this.#store !== undefined) await this.#store(run);
+    else if (wasStarted) await this.#storeOnHosts(run);
+  }
+
+  /** A host that the run has not locked is locked for the write. */
+  async #storeOnHosts(run: NamedRun): Promise<void> {
+    const { topology } = this.#site;
+    // The operation's own signal is not used, because the result is recorded after a cancellation too.
+    const context = { ...this.#site.context, signal: AbortSignal.timeout(CONNECT_MS) };
+    const hosts = topology.hosts.filter(({ name }) => this.#hosts.includes(name));
+    await Promise.allSettled(
+      hosts.map(async (host) => {
+        const wanted = this.#locks.holds(host.name) ? [] : [host.name];
+        const lock = new HostLocks(topology, context, { why: 'history', hosts: wanted, withoutRoot: true });
+        try {
+          await lock.takeDeclared();
+          await withHost(host, context, (connection) =>
+            amendState(Promise.resolve(connection), statePath(topology.workdir), run),
+          );
+        } finally {
+          await lock.release();
+        }
+      }),
+    );
   }
 }

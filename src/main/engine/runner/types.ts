@@ -1,34 +1,14 @@
-/** Parameters and results of the cluster operations. */
+/** The parameters and results of planning and running an operation. */
 
 import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
+import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import type { PlanRequest } from '../../../shared/plan/request/types.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import type { Rehearsal } from '../../../shared/run/rehearsal.js';
-import type { Message } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { TokenOptions } from '../../consul/authorised.js';
-import type { ConnectionCaller } from '../access/connections.js';
 import type { Baseline } from '../lineage/check.js';
-import type { SecretOptions } from '../secrets/access.js';
-import type { Change, KeptSecrets } from '../secrets/change.js';
-import type { ProgressEvent } from '../types.js';
-
-export interface Caller extends ConnectionCaller {
-  readonly secrets: SecretOptions;
-  /**
-   * Shows the pending changes to a production cluster and prompts for its name; returns whether it matched. Absent: no confirmation is
-   * requested.
-   */
-  readonly confirmName?: (name: string, effects: readonly Message[]) => Promise<boolean>;
-  /**
-   * Called before the preflight of a document that runs registrars or resolvers: practice hosts then get their images.
-   * @throws RaftyardError image-unavailable if this computer has no source for one
-   */
-  readonly prepareHosts?: (topology: Topology, signal?: AbortSignal) => Promise<void>;
-  /** Called when the preflight starts; returns a callback for its end. */
-  readonly onPreflight?: (hosts: number) => () => void;
-}
+import type { KeptSecrets, ProgressEvent } from '../types.js';
 
 export interface PreflightResult {
   readonly facts: Facts;
@@ -36,9 +16,10 @@ export interface PreflightResult {
 }
 
 /** A planned change with everything needed to apply it. */
-export interface PlannedChange extends PreflightResult {
+export interface PlannedRun extends PreflightResult {
   readonly topology: Topology;
-  readonly change: Change;
+  /** The name of the run in the history. */
+  readonly operation: PlannedOperation;
   readonly plan: Plan;
   readonly request: PlanRequest;
   /** Number of steps that change a host. */
@@ -65,15 +46,9 @@ export interface ChangeOptions {
 
 export interface RunOptions {
   readonly signal: AbortSignal;
-  readonly onEvent: (event: ProgressEvent) => void;
+  readonly onEvent?: ((event: ProgressEvent) => void) | undefined;
   /** Break a lock left by another holder. */
-  readonly breakLock?: boolean;
+  readonly breakLock?: boolean | undefined;
   /** Regressions that do not stop the run: IDs of checks, IDs or names of services, `catalog` and `dns`. */
   readonly continuePast?: readonly string[] | undefined;
-}
-
-export interface AskOptions extends TokenOptions {
-  readonly signal?: AbortSignal | undefined;
-  /** false: do not unlock a locked vault, and query without a token. */
-  readonly unlock?: boolean;
 }

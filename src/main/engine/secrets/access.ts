@@ -3,7 +3,6 @@ import { CA_CERTIFICATE, hasSecrets, type SecretValues } from '../../../shared/d
 import { RaftyardError } from '../../../shared/errors.js';
 import type { SecretsState } from '../../../shared/ipc/secrets.js';
 import { KIT_OR_HOSTS } from '../../../shared/plan/security/lost.js';
-import type { Plan } from '../../../shared/plan/types.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { expiryOf } from '../../consul/certificates.js';
@@ -12,10 +11,9 @@ import type { Changes, SecretStore } from '../../store/secrets/types.js';
 import { isEmptyVault, newSeal, readVaultText, sealParts, Vault } from '../../store/secrets/vault.js';
 import { sealOfArchive } from '../../store/snapshots/encrypted.js';
 import { refuseCopy } from '../state/document-copies.js';
-import type { Change, KeptSecrets } from './change.js';
 import { exposureIn } from './exposure.js';
 import { changedAt, changesTo, clusterPrefix, contentsOf, EXPOSURE, RETIRED_SEAL } from './history.js';
-import { ClusterSecrets } from './index.js';
+import { ClusterSecrets, type KeptSecrets } from './index.js';
 import { keyStates } from './key-states.js';
 import {
   exportName,
@@ -95,10 +93,8 @@ export class SecretAccess {
       : undefined;
   }
 
-  /** Creates the secrets that a change needs, once its plan is confirmed. */
-  async complete(change: Change, secrets: KeptSecrets, plan?: Plan): Promise<void> {
-    const { makeSecretsFor } = await import('./change.js');
-    await makeSecretsFor(change, secrets, plan);
+  /** Updates the secrets file after a change has created secrets, and notifies the listeners. */
+  async announce(secrets: KeptSecrets): Promise<void> {
     const store = secrets == null ? null : await this.#stores.unlocked(secrets.clusterId);
     if (store instanceof SharedFile && store.isBehind) await store.absorb({});
     this.#learn(secrets);

@@ -490,3 +490,6 @@ export class ClusterSecrets {
     this.#values = Object.fromEntries(now);
   }
 }
+
+/** A cluster's secrets: undefined if its document uses none, null if there is no store yet. */
+export type KeptSecrets = ClusterSecrets | undefined | null;

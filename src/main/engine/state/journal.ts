@@ -6,11 +6,11 @@ import { z } from 'zod';
 import type { RaftyardError } from '../../../shared/errors.js';
 import type { RecordedRun } from '../../../shared/run/history.js';
 import type { Rehearsal } from '../../../shared/run/rehearsal.js';
+import type { ProgressEvent } from '../../../shared/run/types.js';
 import { msg, renderMessages } from '../../../shared/text/index.js';
 import { fileError } from '../../store/file-error.js';
 import { messageSchema } from '../../store/message-schema.js';
 import { isProvenDead, processIdentity, thisProcess } from '../../store/process-identity.js';
-import type { Interrupted, ProgressEvent } from '../types.js';
 import { parseRuns } from './recorded-runs.js';
 
 /** About 2 MB: the events of some hundred applies. */
@@ -36,6 +36,12 @@ const rehearsalSchema = z.object({
   left: z.array(messageSchema),
   limits: z.array(messageSchema),
 });
+
+export interface Interrupted {
+  readonly plan: string;
+  readonly startedAt: string;
+  readonly done: number;
+}
 
 interface Entry {
   readonly type?: unknown;

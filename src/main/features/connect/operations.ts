@@ -11,10 +11,10 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
 import { type AddressDocument, acceptCluster, findCluster, idsOf } from '../../engine/access/identity.js';
 import { type AccessContext, openCluster } from '../../engine/access/index.js';
-import type { ClusterOperations } from '../../engine/index.js';
 import { topologyOf } from '../../engine/state/topology-of.js';
 import { notAllowed } from '../../host/address/connector.js';
 import type { ConnectorPrompts } from '../../host/types.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 import { status as readStatus } from '../status/read.js';
 
 const MAX_NAME = 64;

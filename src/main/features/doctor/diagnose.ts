@@ -4,8 +4,8 @@ import { evaluate, hasTimedOut, isPremature } from '../../../shared/doctor/index
 import type { LoadEvidence } from '../../../shared/doctor/load/evidence.js';
 import type { DoctorResult } from '../../../shared/doctor/result.js';
 import type { MutedRisk } from '../../../shared/doctor/types.js';
-import type { ClusterOperations } from '../../engine/index.js';
 import { pollUntil } from '../../lib/wait.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 import { type DoctorTarget, type Examination, examine } from './examine.js';
 import { listenToLoad } from './load/read.js';
 import type { ExamineOptions, Round } from './round.js';

@@ -8,9 +8,10 @@ import { unavailable } from '../../../shared/reading.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { gapFrom } from '../../consul/reading.js';
-import type { AskOptions, ClusterOperations } from '../../engine/index.js';
+import type { AskOptions } from '../../engine/index.js';
 import { readIgnoredChanges } from '../../engine/observe/old-files.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 
 async function readOldFiles(topology: Topology, facts: Facts, context: HostContext) {
   const reads = allNodes(topology)

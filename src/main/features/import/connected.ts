@@ -4,7 +4,7 @@ import { msg, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { idsOf, knownIds, serversAmong } from '../../engine/access/identity.js';
 import { openCluster } from '../../engine/access/index.js';
-import type { ClusterOperations } from '../../engine/index.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 import { recordCluster, shareServer } from '../../store/cluster-identities.js';
 import { answers, type Described } from './describe.js';
 import type { AddressToken } from './token.js';

@@ -2,7 +2,7 @@
 
 import { readTopology } from '../../../shared/topology/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../engine/index.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 import { addressToken } from './connected.js';
 import { type Imported, importCluster } from './index.js';
 import { ImportToken } from './token.js';

@@ -3,10 +3,10 @@ import PQueue from 'p-queue';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
 import type { InterfaceAddress } from '../../../shared/features/inventory/advertise.js';
 import type { Host } from '../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../engine/index.js';
 import { parseAddresses } from '../../engine/preflight/parse.js';
 import { type HostConnection, withHost } from '../../host/index.js';
 import { sections } from '../../host/script-sections.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 
 const HOSTS_AT_ONCE = 16;
 const SCRIPT = `PATH=$PATH:/usr/sbin:/sbin

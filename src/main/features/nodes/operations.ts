@@ -3,8 +3,9 @@
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { requireManaged } from '../../engine/agents/own-container.js';
-import { type ClusterOperations, withReadToken } from '../../engine/index.js';
+import { withReadToken } from '../../engine/index.js';
 import { OperationRecord } from '../../engine/runner/recorded.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 import {
   type ContainerOperation,
   containerOperation,

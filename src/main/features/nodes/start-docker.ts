@@ -8,12 +8,13 @@ import type { ConsulApi } from '../../consul/client.js';
 import { Absent, UnknownToken } from '../../consul/refusals.js';
 import { ownContainer } from '../../engine/agents/own-container.js';
 import { agentApi } from '../../engine/agents/servers.js';
-import { type ClusterOperations, withReadToken } from '../../engine/index.js';
+import { withReadToken } from '../../engine/index.js';
 import { locked } from '../../engine/runner/host-lock.js';
 import { OperationRecord } from '../../engine/runner/recorded.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { pollUntil, retry } from '../../lib/wait.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 
 /** A unit that failed too often is not started before it is reset. */
 const START = `if [ ! -d /run/systemd/system ]; then service docker start; exit; fi

@@ -6,9 +6,9 @@ import type { Revision } from '../../../shared/plan/lineage/types.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../engine/index.js';
 import { LocalRecords } from '../../engine/lineage/local-records.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 import { revisionsIn, withoutRevision, workdirsOn } from './find.js';
 
 /** Hosts other than servers' that are asked, if no server has a revision. */

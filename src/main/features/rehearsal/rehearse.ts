@@ -19,15 +19,9 @@ import { english, type Message, msg, suggest } from '../../../shared/text/index.
 import { readTopology, serialiseTopology } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { withoutTag } from '../../../shared/values/index.js';
-import {
-  type Change,
-  type ClusterOperations,
-  clusterPrefix,
-  Journal,
-  type PlannedChange,
-  type ProgressEvent,
-} from '../../engine/index.js';
+import { clusterPrefix, Journal, type ProgressEvent } from '../../engine/index.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import type { Change, ClusterOperations, PlannedChange } from '../../operations/cluster.js';
 import * as snapshots from '../../operations/snapshot/operations.js';
 import { TWINS } from '../../twin/leftovers.js';
 import { type Twin, type TwinRequest, type TwinServices, withTwin } from '../../twin/twin.js';

@@ -2,7 +2,8 @@
 
 import type { AutopilotValues } from '../../../shared/consul/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { AskOptions, ClusterOperations, ClusterStatus } from '../../engine/index.js';
+import type { AskOptions, ClusterStatus } from '../../engine/index.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 import { status } from './read.js';
 
 /** Returns the cluster's status as reported by Consul. @throws RaftyardError cancelled, secrets-needed */

@@ -2,7 +2,8 @@
 
 import type { Alert } from '../../../shared/live/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { type Caller, type ClusterOperations, withReadToken } from '../../engine/index.js';
+import { type Caller, withReadToken } from '../../engine/index.js';
+import type { ClusterOperations } from '../../operations/cluster.js';
 import { type BackgroundWatchOptions, watchAlerts } from './background.js';
 
 /** Reports problems as they occur and resolve, until the signal aborts. @throws RaftyardError cancelled, secrets-needed */

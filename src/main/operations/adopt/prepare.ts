@@ -20,13 +20,13 @@ import { allNodes, type Host, isSecured, type Node, type Topology } from '../../
 import { isSecretReference } from '../../../shared/values/index.js';
 import { consulApi } from '../../consul/client.js';
 import { Absent } from '../../consul/refusals.js';
-import type { ClusterOperations } from '../../engine/index.js';
 import { readRecord } from '../../engine/state/adoption-record.js';
 import { readState } from '../../engine/state/state-file.js';
 import { documentOf, topologyOf } from '../../engine/state/topology-of.js';
 import type { HostConnection } from '../../host/types.js';
 import { type ConnectionOf, withHosts } from '../../host/with-host.js';
 import { discoverAgents } from '../../probes/agent/discovery.js';
+import type { ClusterOperations } from '../cluster.js';
 import { describeAgent, type Inspected } from './describe.js';
 import type { EffectiveSettings } from './handover/effective-settings.js';
 import { impossible, Refusal } from './handover/refusal.js';

@@ -10,9 +10,9 @@ import type { HealthEntry } from '../../consul/lookup.js';
 import { gapFrom } from '../../consul/reading.js';
 import { readListed } from '../../engine/access/filtering.js';
 import type { ClusterAccess } from '../../engine/access/index.js';
-import type { ClusterOperations } from '../../engine/index.js';
 import { OperationRecord } from '../../engine/runner/recorded.js';
 import { forEachAtOnce } from '../../lib/concurrent.js';
+import type { ClusterOperations } from '../cluster.js';
 import { type MaintenanceDone, type MaintenanceRequest, setMaintenance } from './mode.js';
 
 /** Describes a change of maintenance mode. The reason is left out: it is free text, and the state file is readable by all users. */

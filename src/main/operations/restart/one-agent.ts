@@ -5,8 +5,9 @@ import type { RestartRequest } from '../../../shared/plan/operation-data/restart
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import { locateNode, type Topology } from '../../../shared/topology/index.js';
-import type { ApplySummary, ClusterOperations } from '../../engine/index.js';
+import type { ApplySummary } from '../../engine/index.js';
 import type { RunOptions } from '../../engine/runner/types.js';
+import type { ClusterOperations } from '../cluster.js';
 
 const errorOf = ({ code, message, ...details }: ErrorEnvelope): RaftyardError =>
   new RaftyardError(code, message, details);
@@ -25,10 +26,9 @@ export async function restartNode(
   { review, ...options }: RunOptions & { readonly review?: (plan: Plan) => Promise<void> },
 ): Promise<ApplySummary> {
   const { host } = locateNode(topology, request.node);
-  await cluster.confirmProduction(topology, [msg`Restart agent ${request.node}`]);
   const summary = await cluster.planAndApply(
     topology,
-    { kind: 'restart', request, confirmed: true },
+    { kind: 'restart', request, unseen: true },
     {
       ...options,
       review: async ({ facts, plan, applicable }) => {

@@ -13,7 +13,8 @@ import { openCluster } from '../../engine/access/index.js';
 import { legacyTokens } from '../../engine/acl/legacy.js';
 import { agentApi, errorText } from '../../engine/agents/servers.js';
 import { readAgent } from '../../engine/preflight/agent.js';
-import type { KeptSecrets } from '../../engine/secrets/change.js';
+import type { InspectOptions } from '../../engine/runner/plan-definition.js';
+import type { KeptSecrets } from '../../engine/secrets/index.js';
 import { withReadToken } from '../../engine/secrets/tokens.js';
 import type { UseCaseContext } from '../../engine/types.js';
 import type { HostConnection } from '../../host/types.js';
@@ -58,7 +59,7 @@ async function restartable(
 }
 
 /**
- * @param preflight gathers the usual facts of the hosts within the context's limit
+ * @param preflight gathers the usual facts of the hosts within a limit
  * @throws RaftyardError usage for an unknown node; cancelled
  */
 export async function restartFacts(
@@ -66,10 +67,10 @@ export async function restartFacts(
   request: RestartRequest,
   context: UseCaseContext,
   secrets: KeptSecrets,
-  preflight: (context: UseCaseContext) => Promise<Facts>,
+  preflight: (options: InspectOptions) => Promise<Facts>,
 ): Promise<RestartFacts> {
   const restarted = new Set(restartedNodes(topology, request).map(({ host }) => host.name));
-  const facts = await preflight({ ...context, limit: [...restarted] });
+  const facts = await preflight({ limit: [...restarted] });
   const reading = withReadToken(context, secrets);
   const complete = async (
     place: Place,

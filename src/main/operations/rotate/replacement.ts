@@ -3,10 +3,13 @@ import { currentOverlappingToken } from '../../../shared/desired/acl.js';
 import { hasSecrets } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { PlanSecrets } from '../../../shared/plan/index.js';
+import { CONTINUE_REPLACEMENT, UNFINISHED } from '../../../shared/plan/security/exposed-access.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import type { PlanDefinition } from '../../engine/runner/plan-definition.js';
 import type { ClusterSecrets } from '../../engine/secrets/index.js';
+import { checkExposure } from './check-step.js';
 
 const union = (a: readonly string[], b: readonly string[]): readonly string[] => [...new Set([...a, ...b])];
 
@@ -54,12 +57,27 @@ const handedOver = (plan: Plan | undefined): readonly string[] =>
       return current === secret ? [] : current;
     });
 
-/** Creates the next secrets for a confirmed plan, unless an earlier run has. @throws RaftyardError usage without a new passphrase */
-export async function beginReplacement(
+/** The parts of a definition for every operation whose plan can continue the replacement. */
+export const REPLACEMENT_PARTS: Pick<PlanDefinition, 'steps' | 'notes'> = {
+  steps: { 'exposure-check': checkExposure },
+  notes: ({ issues }, secrets) => {
+    const isPlanned = issues.some(({ code }) => code.startsWith('exposure-') || code === 'ssh-keys-first');
+    return isPlanned && secrets?.recordedExposure !== undefined
+      ? [msg`${UNFINISHED} ${CONTINUE_REPLACEMENT}`]
+      : [];
+  },
+};
+
+/**
+ * Creates the next secrets for a confirmed plan, unless an earlier run has. Does nothing unless all secrets are being replaced.
+ * @throws RaftyardError usage without a new passphrase
+ */
+export async function continueReplacement(
   secrets: ClusterSecrets,
   plan: Plan | undefined,
-  chosen: readonly string[],
+  chosen: readonly string[] = [],
 ): Promise<void> {
+  if (secrets.exposure === undefined) return;
   const exposure = secrets.recordedExposure;
   if (exposure === undefined)
     throw new RaftyardError('usage', msg`the new secrets need a new passphrase`, {

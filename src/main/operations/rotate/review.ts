@@ -4,8 +4,8 @@ import { type ReplacementReview, revocableTokens } from '../../../shared/plan/se
 import { aclSeen } from '../../../shared/plan/security/seen.js';
 import type { Message } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../engine/index.js';
 import { refuseCopy } from '../../engine/state/document-copies.js';
+import type { ClusterOperations } from '../cluster.js';
 import { requireSecrets } from './replacement.js';
 
 /** Changes the passphrase, and returns what the user should know. @throws RaftyardError usage, secrets-needed, cancelled, io */

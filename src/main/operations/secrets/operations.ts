@@ -4,8 +4,8 @@ import { desiredNodes, type SecretFile } from '../../../shared/desired/index.js'
 import { filesDuringReplacement } from '../../../shared/desired/next-ca.js';
 import type { ExportedFile } from '../../../shared/export/types.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../engine/index.js';
 import { probeFolder, type Written, writeFolder } from '../../store/folder.js';
+import type { ClusterOperations } from '../cluster.js';
 import { scrapeCredentials } from './prometheus.js';
 
 interface Destination {

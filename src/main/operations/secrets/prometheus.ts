@@ -12,8 +12,7 @@ import { queryWithManagementToken } from '../../engine/access/management.js';
 import { deletionWaiter } from '../../engine/acl/replication.js';
 import { RevocationList } from '../../engine/acl/revoked.js';
 import { putToken, scrapeToken } from '../../engine/acl/write.js';
-import type { KeptSecrets } from '../../engine/secrets/change.js';
-import type { ClusterSecrets } from '../../engine/secrets/index.js';
+import type { ClusterSecrets, KeptSecrets } from '../../engine/secrets/index.js';
 import { accessorOf } from '../../engine/secrets/tokens.js';
 import { type HostContext, withHosts } from '../../host/with-host.js';
 

@@ -14,7 +14,6 @@ import type {
 } from '../../../shared/snapshots/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../engine/index.js';
 import { kitNotCopied } from '../../engine/secrets/kits.js';
 import { requireKit, type SnapshotRequest, saveSnapshot } from '../../engine/snapshots/save.js';
 import { sealedVault } from '../../store/secrets/vault.js';
@@ -34,6 +33,7 @@ import {
   type SnapshotKeys,
 } from '../../store/snapshots/index.js';
 import { inFolder } from '../../store/snapshots/temporary.js';
+import type { ClusterOperations } from '../cluster.js';
 import { deleteHostSnapshot, downloadSnapshot, findSnapshots, isOnHost } from './on-hosts.js';
 import type { RestoreOptions } from './restore.js';
 

@@ -2,7 +2,7 @@
 
 import { createReadStream } from 'node:fs';
 import { canRun, offersOf } from '../../../shared/availability.js';
-import { type ErrorCode, RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { visibleIn } from '../../../shared/reading.js';
 import { ArchivedCredentials } from '../../../shared/snapshots/archived-credentials.js';
 import type { PlannedRestore, Restored, SavedSnapshot } from '../../../shared/snapshots/index.js';
@@ -31,9 +31,6 @@ import { type RepairOptions, readPresent, refuseUnknownHost, repair } from './re
 const FOR_LEADER = { everyMs: 500, withinMs: 120_000 };
 
 const TOKEN_LOST = msg`Your token is not in the snapshot, and is no longer valid. Connect with a token from the time of the snapshot.`;
-
-/** Errors of hosts that are down. No other run can change those hosts either. */
-const DOWN: ReadonlySet<ErrorCode> = new Set(['host-unreachable', 'timeout', 'connection-lost']);
 
 export interface RestoreOptions extends RepairOptions {
   /** Called when Consul is about to receive the archive: from then on, the restore is not cancelled. */
@@ -176,12 +173,15 @@ export async function restoreSnapshot(
   const { connector } = context;
   const cluster = openManagement(topology, { connector }, secrets);
   const hasUserToken = planned.mayLoseToken !== undefined;
-  const locks = new HostLocks(topology, context, { breakLock, why: 'snapshot restore' });
+  const unlessDown = cluster.routes.flatMap(({ node }) => node?.host ?? []);
+  const locks = new HostLocks(
+    topology,
+    context,
+    { why: `snapshot restore ${topology.name}`, unlessDown },
+    breakLock,
+  );
   try {
-    const hosts = cluster.routes.flatMap(({ node }) => node?.host ?? []);
-    await locks.take(hosts);
-    // Without its lock, as for a user who cannot become root, another run could be changing the host.
-    for (const error of locks.refusedOn(hosts).values()) if (!DOWN.has(error.code)) throw error;
+    await locks.takeDeclared();
     onPart(msg`Saving the current state`);
     const present =
       cluster.hosts && (await readPresent(openManagement(topology, context, secrets), datacenter));

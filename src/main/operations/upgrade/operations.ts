@@ -10,8 +10,10 @@ import {
 import { lastUpgrade, mergedRuns } from '../../../shared/run/history.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { legacyTokens, unsupportedTokens } from '../../engine/acl/legacy.js';
-import { type ChangeOptions, type ClusterOperations, Journal } from '../../engine/index.js';
+import { Journal } from '../../engine/index.js';
+import type { ChangeOptions } from '../../engine/runner/types.js';
 import { pinConsul } from '../../features/images/operations.js';
+import type { ClusterOperations } from '../cluster.js';
 import { refuseSkippedAgents, refuseUnverified, upgradeTasks, verifyUpgraded } from './run.js';
 
 /**

@@ -198,7 +198,10 @@ function containers({ facts, topology, node, adopted, add }: Subject): void {
 export function checkHosts(
   topology: Topology,
   facts: Facts,
-  { adopt = false, archive = false }: { readonly adopt?: boolean; readonly archive?: boolean } = {},
+  {
+    adopt = false,
+    archive = false,
+  }: { readonly adopt?: boolean | undefined; readonly archive?: boolean | undefined } = {},
 ): HostCheck[] {
   const rows: HostCheck[] = [];
   const nodes = groupBy(

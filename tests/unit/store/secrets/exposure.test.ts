@@ -3,12 +3,12 @@ import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { SecretAccess } from '../../../../src/main/engine/secrets/access.js';
-import { makeSecretsFor } from '../../../../src/main/engine/secrets/change.js';
 import type { ClusterSecrets } from '../../../../src/main/engine/secrets/index.js';
 import { newSeal, sealParts, Vault } from '../../../../src/main/store/secrets/vault.js';
 import { GOSSIP_KEY, GOSSIP_KEY_NEXT } from '../../../../src/shared/desired/index.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../../temporary.js';
+import { makeSecretsFor } from '../../cluster/definitions.js';
 import { computer, PASSPHRASE as OLD, rotate, topology } from './computer.js';
 
 vi.setConfig({ testTimeout: 60_000 });

@@ -5,7 +5,10 @@ import { afterEach, expect, it, vi } from 'vitest';
 import type { HostConnection } from '../../../../src/main/host/types.js';
 import { Vault } from '../../../../src/main/store/secrets/vault.js';
 import { GOSSIP_KEY, MANAGEMENT_TOKEN } from '../../../../src/shared/desired/index.js';
+import { makeSecretsFor } from '../../cluster/definitions.js';
 import { computer, lineage, PASSPHRASE, rotate, topology } from './computer.js';
+
+const APPLY = { kind: 'apply', options: {} } as const;
 
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(() => vi.unstubAllEnvs());
@@ -46,7 +49,8 @@ it('changes only with a secret, and leaves nothing else in the repository', asyn
   const { ann, base } = await team();
   const secrets = await ann.secrets();
   await secrets.noteHost(connection('new'));
-  await ann.use().complete({ kind: 'apply', options: {} }, secrets);
+  await makeSecretsFor(APPLY, secrets);
+  await ann.use().announce(secrets);
   await ann.exportKit();
   expect(await ann.use().merge(topology)).toMatchObject({ changed: false });
   expect(text(ann.file)).toBe(text(base));
@@ -106,7 +110,9 @@ it('loses nothing if git discards a change, or leaves a conflict during a run', 
   expect((await ann.secrets()).value(GOSSIP_KEY)).toBe(key);
   expect(ann.notices.at(-1)).toContain('lacks changes that were made on this computer');
   expect(text(ann.file)).toBe(text(base));
-  await ann.use().complete({ kind: 'apply', options: {} }, await ann.secrets());
+  const applied = await ann.secrets();
+  await makeSecretsFor(APPLY, applied);
+  await ann.use().announce(applied);
   copyFileSync(ann.file, bob.file);
   const his = await bob.secrets();
   expect([his.value(GOSSIP_KEY), his.value(MANAGEMENT_TOKEN)]).toEqual([key, 'from Consul']);

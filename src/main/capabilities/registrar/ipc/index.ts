@@ -1,8 +1,9 @@
 /** Request handlers for the containers of a cluster's hosts. */
-import type { ClusterOperations } from '../../../engine/index.js';
+
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import type { ClusterOperations } from '../../../operations/cluster.js';
 import { removeInstance } from '../deregister.js';
 import { listContainers } from '../list.js';
 

@@ -5,8 +5,8 @@ import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import { parseMount } from '../../../../shared/topology/runtime.js';
-import { ownerIn } from '../../../operations/adopt/handover/data.js';
 import type { StepContext } from '../context.js';
+import { ownerIn } from './image-owner.js';
 
 const MISSING = 'for path do [ -e "$path" ] || echo "$path"; done';
 

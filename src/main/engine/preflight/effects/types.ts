@@ -2,7 +2,7 @@ import type { Facts } from '../../../../shared/plan/facts.js';
 import type { Plan } from '../../../../shared/plan/types.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { HostContext } from '../../../host/with-host.js';
-import type { KeptSecrets } from '../../secrets/change.js';
+import type { KeptSecrets } from '../../secrets/index.js';
 
 /** A plan with its inputs. */
 export interface Planning {

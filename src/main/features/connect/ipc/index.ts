@@ -1,11 +1,11 @@
 /** Request handlers for connecting to a cluster by address. */
 import { connectionFrom } from '../../../../shared/features/connect/settings.js';
-import type { ClusterOperations } from '../../../engine/index.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import { promptsFor } from '../../../ipc/entered.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Questions } from '../../../ipc/questions.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import type { ClusterOperations } from '../../../operations/cluster.js';
 import { connectByAddress, reviewCluster, topologyAt } from '../operations.js';
 
 export function connectHandlers(cluster: ClusterOperations, tasks: Tasks, questions: Questions) {

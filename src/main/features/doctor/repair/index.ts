@@ -4,7 +4,7 @@ import type { Repair, RepairOperation } from '../../../../shared/doctor/repairs/
 import type { Finding } from '../../../../shared/doctor/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
-import type { Change, ClusterOperations } from '../../../engine/index.js';
+import type { Change, ClusterOperations } from '../../../operations/cluster.js';
 import { operateAgent } from '../../nodes/operations.js';
 import type { DoctorTarget, Examination } from '../examine.js';
 import { remove } from './remove.js';

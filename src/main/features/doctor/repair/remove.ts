@@ -10,8 +10,8 @@ import { withdraw } from '../../../capabilities/registrar/withdraw.js';
 import type { ConsulApi } from '../../../consul/client.js';
 import { atAgent, type ManagementAccess, openManagement } from '../../../engine/access/management.js';
 import { toMember } from '../../../engine/agents/answers.js';
-import type { ClusterOperations } from '../../../engine/index.js';
 import { OperationRecord } from '../../../engine/runner/recorded.js';
+import type { ClusterOperations } from '../../../operations/cluster.js';
 import type { DoctorTarget, Examination } from '../examine.js';
 
 type Removal = Extract<

@@ -3,8 +3,8 @@ import { evaluate } from '../../../../shared/doctor/index.js';
 import { newFaults, outcomeOf } from '../../../../shared/doctor/repairs/outcome.js';
 import type { RepairOutcome } from '../../../../shared/doctor/repairs/types.js';
 import type { Finding } from '../../../../shared/doctor/types.js';
-import type { ClusterOperations } from '../../../engine/index.js';
 import { pollUntil } from '../../../lib/wait.js';
+import type { ClusterOperations } from '../../../operations/cluster.js';
 import { type ClusterDiagnosis, diagnoseCluster } from '../diagnose.js';
 import type { DoctorTarget, Examination } from '../examine.js';
 

@@ -1,8 +1,8 @@
 /** Request handlers for configuration drift. */
 
 import type { Topology } from '../../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../../engine/index.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
+import type { ClusterOperations } from '../../../operations/cluster.js';
 import { findDrift } from '../operations.js';
 
 export function driftHandlers(cluster: ClusterOperations, watched: () => Topology) {

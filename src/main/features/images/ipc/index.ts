@@ -1,11 +1,11 @@
 /** Request handlers for images. */
 
-import type { ClusterOperations } from '../../../engine/index.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { HeldPlans } from '../../../ipc/held-plans.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import type { ClusterOperations } from '../../../operations/cluster.js';
 import { fetchImagesForPlan, listVersions, pinImages } from '../operations.js';
 
 export function imageHandlers(cluster: ClusterOperations, tasks: Tasks, plans: HeldPlans, dialogs: Dialogs) {

@@ -1,10 +1,10 @@
 /** Request handlers for importing a running cluster. */
 
-import type { ClusterOperations } from '../../../engine/index.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import { hostsOf } from '../../../ipc/entered.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import type { ClusterOperations } from '../../../operations/cluster.js';
 import { importDocument } from '../operations.js';
 
 export function importHandlers(cluster: ClusterOperations, tasks: Tasks) {

@@ -1,9 +1,9 @@
 /** Request handlers for name lookups. */
 
 import type { Topology } from '../../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../../engine/index.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import type { ClusterOperations } from '../../../operations/cluster.js';
 import { containersOn, lookUpFrom } from '../path/trace.js';
 
 export function lookupHandlers(cluster: ClusterOperations, tasks: Tasks, watched: () => Topology) {

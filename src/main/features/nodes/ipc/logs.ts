@@ -4,8 +4,8 @@ import { offersOf, withRunnableHints } from '../../../../shared/availability.js'
 import { toEnvelope } from '../../../../shared/errors.js';
 import type { LogLine } from '../../../../shared/ipc/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../../engine/index.js';
 import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
+import type { ClusterOperations } from '../../../operations/cluster.js';
 import { agentLogs } from '../logs.js';
 
 /** Log lines are sent in batches, so that a verbose agent does not cause a message for each. */

@@ -1,8 +1,9 @@
 /** Request handlers for temporary tokens. */
-import type { ClusterOperations } from '../../../engine/index.js';
+
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import type { ClusterOperations } from '../../../operations/cluster.js';
 import { issueManagementToken } from '../token.js';
 
 export function operatorToolHandlers(cluster: ClusterOperations, tasks: Tasks) {

@@ -2,11 +2,11 @@
 import { RaftyardError } from '../../../../shared/errors.js';
 import { recoverDocument } from '../../../../shared/features/pull/index.js';
 import type { Revision } from '../../../../shared/plan/lineage/types.js';
-import type { ClusterOperations } from '../../../engine/index.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import { hostOfInput } from '../../../ipc/hosts.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import type { ClusterOperations } from '../../../operations/cluster.js';
 import { fetchApplied, markPulled, revisionsOn, summaryOf } from '../operations.js';
 
 export function pullHandlers(cluster: ClusterOperations, tasks: Tasks) {

@@ -1,10 +1,11 @@
 /** Request handlers for the practice range: local hosts for trying things out. */
 
 import { fileURLToPath } from 'node:url';
-import { type Caller, ClusterOperations } from '../../../engine/index.js';
+import type { Caller } from '../../../engine/index.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import { ClusterOperations } from '../../../operations/cluster.js';
 import {
   preparePracticeHosts,
   rangeAvailability,

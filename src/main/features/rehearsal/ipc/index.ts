@@ -1,9 +1,9 @@
 /** Request handlers for rehearsals. */
 
-import type { ClusterOperations } from '../../../engine/index.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { HeldPlans } from '../../../ipc/held-plans.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import type { ClusterOperations } from '../../../operations/cluster.js';
 import { twinServices } from '../../range/ipc/index.js';
 import { rehearse } from '../rehearse.js';
 

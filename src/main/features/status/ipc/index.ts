@@ -1,8 +1,8 @@
 /** Request handlers for single readings of a datacenter. */
 
 import type { Topology } from '../../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../../engine/index.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
+import type { ClusterOperations } from '../../../operations/cluster.js';
 import { readAutopilot } from '../operations.js';
 import { readDatacenter } from '../read-datacenter.js';
 

@@ -12,7 +12,7 @@ export async function resetAcl(
 ): Promise<number> {
   app.requireConfirmable(options.yes, 'acl-reset');
   return await changeCluster(app, await loadTopology(file), options, {
-    change: { kind: 'reset-acl' },
+    change: { kind: 'acl-reset' },
     question: msg`Replace all tokens that Raftyard created?`,
   });
 }

@@ -1,9 +1,7 @@
 /** Copies an agent's data between its old directory and the node's volume. */
-import type Docker from 'dockerode';
 import { REPLACED_DATA } from '../../../../shared/plan/host/data-move.js';
 import { msg } from '../../../../shared/text/index.js';
 import { runOn, type Site } from '../../../engine/state/adoption-record.js';
-import { fileIn } from '../../../probes/container/file-in.js';
 
 /**
  * What Consul keeps in its data directory, which may also hold programs and configuration. Without `acl-tokens.json`: each of the two agents
@@ -75,28 +73,4 @@ sync
 export async function keepCopy(site: Site, volume: string, directory: string): Promise<void> {
   const failure = msg`cannot copy the data of ${site.record.agent.node}`;
   await runOn(site, KEEP_COPY, [await volumePath(site, volume), directory], failure);
-}
-
-/** Returns `uid:gid` of the user that runs Consul in an image. Its entrypoint changes the owner of the data directory, but not of the files. */
-export async function ownerIn(docker: Docker, image: string): Promise<string> {
-  const [user = '', group] = ((await docker.getImage(image).inspect()).Config?.User ?? '').split(':');
-  if (Number(user) > 0) return `${user}:${Number(group) || 0}`;
-  const name = ['', '0', 'root'].includes(user) ? 'consul' : user;
-  // Never started.
-  const container = await docker.createContainer({ Image: image, Cmd: ['version'], NetworkDisabled: true });
-  try {
-    const users = await fileIn(docker, {
-      id: container.id,
-      path: '/etc/passwd',
-      limit: 1 << 20,
-      timeoutMs: 60_000,
-    });
-    const line = (users ?? '')
-      .toString()
-      .split('\n')
-      .find((one) => one.startsWith(`${name}:`));
-    return /^[^:]*:[^:]*:(\d+:\d+):/.exec(line ?? '')?.[1] ?? '0:0';
-  } finally {
-    await container.remove({ force: true, v: true });
-  }
 }

@@ -19,10 +19,11 @@ import {
 import type { StepResult } from '../../../engine/apply/scheduler.js';
 import { assertRunning, createAndStart } from '../../../engine/apply/steps/containers.js';
 import { optionsOnHost } from '../../../engine/apply/steps/create-options.js';
+import { ownerIn } from '../../../engine/apply/steps/image-owner.js';
 import { type SoleLog, writeStage } from '../../../engine/state/adoption-record.js';
 import { dockerError } from '../../../host/docker/errors.js';
 import { setRestartPolicy } from '../../../host/docker/restart-policy.js';
-import { copyToVolume, ownerIn } from './data.js';
+import { copyToVolume } from './data.js';
 import { handBack } from './hand-back.js';
 import {
   type Handover,

@@ -7,14 +7,13 @@ import { type PlanOptions, presenceOn } from '../../../../shared/plan/index.js';
 import { withinLimit } from '../../../../shared/plan/limit.js';
 import { msg } from '../../../../shared/text/index.js';
 import { defined } from '../../../../shared/values/defined.js';
-import type { ClusterOperations } from '../../../engine/index.js';
-import { type Change, type PlannedChange, plannedOperation } from '../../../engine/index.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { HeldPlans } from '../../../ipc/held-plans.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import { prepareAdoption } from '../../adopt/prepare.js';
+import type { Change, ClusterOperations, PlannedChange } from '../../cluster.js';
 import { isSavable, type LastOpenedPlan, PlanFiles } from './saved-plan.js';
 
 export function deployHandlers(
@@ -43,7 +42,7 @@ export function deployHandlers(
       if (saved !== undefined) files.refuseOutdated(saved, planned.plan);
       plans.add(planned);
       const savable = image === undefined && isSavable(planned);
-      return { ...viewOf(planned), operation: plannedOperation(planned), savable };
+      return { ...viewOf(planned), savable };
     });
   const planAdoption = (
     task: string,
@@ -56,7 +55,7 @@ export function deployHandlers(
       const change = { kind: 'adopt', adoption, options: { snapshot } } as const;
       const planned = await cluster.plan(topology, change, { signal, imageArchive });
       plans.add(planned);
-      return { ...viewOf(planned), operation: plannedOperation(planned), savable: false, document };
+      return { ...viewOf(planned), savable: false, document };
     });
   return {
     'cluster:preflight': ({ task, text }) =>
@@ -107,18 +106,19 @@ function changeOf({
       image !== undefined)
   )
     throw new RaftyardError('usage', msg`only an apply can be limited to some hosts`);
-  if (image !== undefined && upgrade !== true) return { kind: 'images', options: {} };
+  if (image !== undefined && upgrade !== true) return { kind: 'copy-images', options: {} };
   if (gone !== undefined)
     return { kind: 'recover', options: { gone, at: new Date().toISOString(), snapshot: options.snapshot } };
   if (restart !== undefined) return { kind: 'restart', request: { ...restart, snapshot: options.snapshot } };
   if (replaceAll !== undefined) return { kind: 'rotate', all: replaceAll };
-  if (resetAcl === true) return { kind: 'reset-acl' };
+  if (resetAcl === true) return { kind: 'acl-reset' };
   if (rotateCa === true) return { kind: 'rotate', ca: true };
   return rotate === true ? { kind: 'rotate' } : { kind: 'apply', options };
 }
 
 const viewOf = ({
   topology,
+  operation,
   plan,
   request,
   checks,
@@ -128,7 +128,8 @@ const viewOf = ({
   rehearsal,
   change,
   facts,
-}: PlannedChange): Omit<PlanView, 'operation'> => ({
+}: PlannedChange): PlanView => ({
+  operation,
   plan: abridged(plan),
   request,
   checks,

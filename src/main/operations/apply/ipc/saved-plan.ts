@@ -6,11 +6,11 @@ import { documentDigestOf } from '../../../../shared/plan/identity.js';
 import { isStillValid } from '../../../../shared/plan/index.js';
 import type { Plan } from '../../../../shared/plan/types.js';
 import { msg } from '../../../../shared/text/index.js';
-import type { PlannedChange } from '../../../engine/index.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import { fileName } from '../../../features/export/ipc/index.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
 import { readText } from '../../../store/input-file.js';
+import type { PlannedChange } from '../../cluster.js';
 import { OUTDATED, parseSavedPlan, type SavedPlan, writeSavedPlan } from '../saved-plan.js';
 
 /** Returns whether a plan only applies the document: a file has no place for the options of other changes. */

@@ -6,11 +6,11 @@ import { type Message, msg, namesOr } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import { withdraw } from '../../../capabilities/registrar/withdraw.js';
 import { atAgent, type ManagementAccess, openManagement } from '../../../engine/access/management.js';
-import type { ClusterOperations } from '../../../engine/index.js';
 import { OperationRecord } from '../../../engine/runner/recorded.js';
 import type { ClusterSecrets } from '../../../engine/secrets/index.js';
 import { forEachAtOnce } from '../../../lib/concurrent.js';
 import { stopIfAborted } from '../../../lib/wait.js';
+import type { ClusterOperations } from '../../cluster.js';
 import { setMaintenance } from '../mode.js';
 import { reviewInstances } from './review.js';
 

@@ -2,9 +2,9 @@
 
 import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../../engine/index.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import type { ClusterOperations } from '../../cluster.js';
 import { changeInstances } from '../instances/change.js';
 import { readMeta, reviewInstances } from '../instances/review.js';
 import { changeMaintenance, readEffect } from '../operations.js';

@@ -2,7 +2,6 @@
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../../engine/index.js';
 import { requireTls } from '../../../engine/index.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import { fileName, freePath } from '../../../features/export/ipc/index.js';
@@ -10,6 +9,7 @@ import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import { readSmall } from '../../../store/small-file.js';
+import type { ClusterOperations } from '../../cluster.js';
 import { prepareReplacement, reviewReplacement } from '../../rotate/review.js';
 import { writeCertificates, writePrometheusFiles } from '../operations.js';
 import { type Reclaim, reviewReclaim } from '../reclaim/index.js';

@@ -8,7 +8,6 @@ import type { Request } from '../../../../shared/ipc/index.js';
 import type { PlannedRestore } from '../../../../shared/snapshots/index.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../../engine/index.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import { fileName } from '../../../features/export/ipc/index.js';
 import { twinServices } from '../../../features/range/ipc/index.js';
@@ -18,6 +17,7 @@ import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import { targetOf } from '../../../store/cluster-identities.js';
 import { listCountedSnapshots, listSnapshots, readSnapshot } from '../../../store/snapshots/index.js';
+import type { ClusterOperations } from '../../cluster.js';
 import { isOnHost } from '../on-hosts.js';
 import * as snapshots from '../operations.js';
 

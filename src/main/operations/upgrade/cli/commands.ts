@@ -32,7 +32,7 @@ const terminalUi = (app: App, file: string, options: UpgradeOptions): UpgradeUi 
           topology,
           { ...options, yes: true },
           {
-            change: { kind, options: {} },
+            change: { kind: 'copy-images', options: {} },
             question: msg`Fetch the images?`,
             hasNothingToDo: ({ changes, applicable }) => applicable && changes === 0,
           },

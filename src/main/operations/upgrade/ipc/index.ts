@@ -1,9 +1,9 @@
 /** Request handlers for upgrades. */
 
-import type { ClusterOperations } from '../../../engine/index.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
+import type { ClusterOperations } from '../../cluster.js';
 import { findUpgradePath, listUpgradeTasks } from '../operations.js';
 
 export function upgradeHandlers(cluster: ClusterOperations, tasks: Tasks) {

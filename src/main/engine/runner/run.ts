@@ -1,0 +1,107 @@
+/** The runner. It is the only code that confirms, locks and records a change to a cluster, and it knows no operation by name. */
+
+import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { labelKind } from '../../../shared/values/index.js';
+import type { ClusterSession } from '../session.js';
+import type { Site } from '../types.js';
+import { HostLocks } from './locks.js';
+import type { Operation } from './operation.js';
+import { RunRecord } from './record.js';
+import type { RunOptions } from './types.js';
+
+/** What the runner needs of a caller's session. */
+export interface RunnerSession extends Pick<ClusterSession, 'secrets'> {
+  readonly caller: Pick<ClusterSession['caller'], 'confirmName'>;
+  readonly connections: Pick<ClusterSession['connections'], 'use'>;
+}
+
+/** Asks for the name of a cluster that is labeled `production`. @throws RaftyardError cancelled; errors of the caller */
+async function confirm(
+  { caller }: RunnerSession,
+  { name, label = '' }: Topology,
+  effects: readonly Message[],
+): Promise<void> {
+  if (effects.length === 0 || labelKind(label) !== 'production') return;
+  if ((await caller.confirmName?.(name, effects)) !== true)
+    throw new RaftyardError('cancelled', msg`nothing was changed`);
+}
+
+/** Holds the connections of an operation while `work` runs. */
+export const connect = <T>(
+  { connections }: RunnerSession,
+  topology: Topology,
+  route: Operation<never, never>['route'],
+  signal: AbortSignal,
+  work: (context: Site['context']) => Promise<T>,
+): Promise<T> =>
+  connections.use(route?.from ?? topology, signal, (context) =>
+    work({ ...context, signal, connector: route?.connector(context.connector) ?? context.connector }),
+  );
+
+/** Records the start, runs the operation, waits until the cluster has settled, and records the result, also that of a failure. */
+async function runRecorded<Prepared, Result>(
+  operation: Operation<Prepared, Result>,
+  prepared: Prepared,
+  site: Site,
+  locks: HostLocks,
+): Promise<Result> {
+  const expectation = operation.settled?.(prepared);
+  const settled =
+    expectation && (await (await import('../settle/index.js')).expectSettled(site, expectation));
+  const record = new RunRecord(site, operation.history?.(prepared), locks);
+  let result: Result;
+  try {
+    result = await operation.run(prepared, { ...site, history: record, unlocked: locks.refused });
+  } catch (error) {
+    await record.end({ result: toEnvelope(error).code === 'cancelled' ? 'cancelled' : 'failed', changed: 0 });
+    throw error;
+  }
+  const outcome = operation.outcome?.(result, prepared) ?? { result: 'done', changed: 1 };
+  try {
+    const pending = outcome.result === 'done' && settled !== undefined ? await settled() : [];
+    await record.end(outcome);
+    return operation.finish === undefined ? result : operation.finish(result, pending, prepared);
+  } finally {
+    // The change has been made, even if the wait failed.
+    await record.end(outcome);
+  }
+}
+
+/**
+ * Runs an operation. Its locks are always released.
+ * @throws RaftyardError cancelled, lock-held; errors of the operation
+ */
+export async function runOperation<Prepared, Result>(
+  session: RunnerSession,
+  topology: Topology,
+  operation: Operation<Prepared, Result>,
+  { signal, onEvent, breakLock = false }: RunOptions,
+): Promise<Result> {
+  const { confirmation = [], route } = operation;
+  if (typeof confirmation !== 'function') await confirm(session, topology, confirmation);
+  const secrets = await operation.secrets?.(session.secrets);
+  signal.throwIfAborted();
+  return await connect(session, topology, route, signal, async (connected) => {
+    const context = { ...connected, ...(onEvent && { onEvent }) };
+    const site = { topology, context, secrets };
+    const locks = new HostLocks(topology, context, operation.locks, breakLock);
+    try {
+      await locks.takeDeclared();
+      const prepared = await operation.prepare({
+        ...site,
+        context: { ...context, connector: locks.connector },
+      });
+      locks.refuseHeld();
+      signal.throwIfAborted();
+      if (typeof confirmation === 'function') await confirm(session, topology, confirmation(prepared));
+      const early = await operation.begin?.(prepared, site);
+      if (early !== undefined) return early.ended;
+      await locks.take(operation.moreLocks?.(prepared) ?? []);
+      return await runRecorded(operation, prepared, site, locks);
+    } finally {
+      await locks.release();
+    }
+  });
+}

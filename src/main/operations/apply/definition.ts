@@ -1,0 +1,58 @@
+/** `raftyard apply` brings the hosts to the state that the document describes. */
+
+import { overlappingTokensOf } from '../../../shared/desired/acl.js';
+import { checkHosts } from '../../../shared/plan/checks/index.js';
+import { msg } from '../../../shared/text/index.js';
+import { applicationNamed } from '../../../shared/topology/applications.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { datacenterOf } from '../../engine/access/ssh.js';
+import type { PlanDefinition } from '../../engine/runner/plan-definition.js';
+import { continueReplacement, REPLACEMENT_PARTS } from '../rotate/replacement.js';
+import {
+  type DocumentOptions,
+  makeMissingSecrets,
+  planApplied,
+  remainingApply,
+  requireAcls,
+  withApplicationCheck,
+} from './document.js';
+
+interface ApplyRequest {
+  readonly options: DocumentOptions;
+}
+
+export function define(topology: Topology, { options }: ApplyRequest): PlanDefinition {
+  const { name } = topology;
+  const { rotation, limit, overwrite, startEmpty = [] } = options;
+  if (rotation !== undefined) {
+    applicationNamed(topology, rotation.application);
+    requireAcls(topology);
+  }
+  return {
+    ...REPLACEMENT_PARTS,
+    // Any apply can turn out to be an upgrade.
+    describe: ({ issues }) =>
+      issues.some(({ code }) => code === 'upgrade')
+        ? { operation: 'upgrade', purpose: msg`This upgrades Consul in ${name}.` }
+        : { operation: 'apply', purpose: msg`This applies changes to ${name}.` },
+    secrets: (access, create) => access.of(topology, { create }),
+    usesArchive: true,
+    inspect: (preflight, _site, imageArchive) => {
+      for (const datacenter of startEmpty) datacenterOf(topology, datacenter);
+      return preflight({
+        limit,
+        needsImages: imageArchive === undefined && topology.pull?.mirror === undefined,
+      });
+    },
+    checks: (facts) => checkHosts(topology, facts, options),
+    plan: (inputs) => withApplicationCheck(topology, inputs, planApplied(topology, inputs, options)),
+    revision: { overwrite, startsEmpty: startEmpty.length > 0, compare: true },
+    makeSecrets: async (secrets, plan) => {
+      await makeMissingSecrets(secrets, plan);
+      await continueReplacement(secrets, plan);
+      if (rotation?.step === 'begin')
+        for (const token of overlappingTokensOf(rotation.application)) await secrets.overlapToken(token);
+    },
+    remaining: remainingApply(topology, options),
+  };
+}
