@@ -59,7 +59,7 @@ module.exports = {
           // It prints the registrar's example.
           '^src/main/operations/apply/cli/first-service\\.ts',
           // They deregister an instance with the registrar's operation, and check whether it would return.
-          '^src/main/features/doctor/repair/remove\\.ts',
+          '^src/main/operations/(deregister|doctor-fix)/',
           '^src/main/operations/maintenance/instances/',
         ],
       },

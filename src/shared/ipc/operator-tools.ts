@@ -1,6 +1,6 @@
 /** Channels for temporary tokens. */
 import { z } from 'zod';
-import type { TemporaryToken } from '../features/operator-tools/token.js';
+import type { TemporaryToken } from '../consul/temporary-token.js';
 import { ask } from './channel.js';
 import { documentText, task } from './fields.js';
 

@@ -3,12 +3,12 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { removeInstance } from '../../../src/main/capabilities/registrar/deregister.js';
 import { listContainers } from '../../../src/main/capabilities/registrar/list.js';
 import { askDns } from '../../../src/main/consul/dns.js';
 import type { ClusterSecrets } from '../../../src/main/engine/index.js';
 import { findDrift } from '../../../src/main/features/drift/operations.js';
 import { ClusterOperations } from '../../../src/main/operations/cluster.js';
+import { removeInstance } from '../../../src/main/operations/deregister/definition.js';
 import * as snapshots from '../../../src/main/operations/snapshot/operations.js';
 import { preparePracticeHosts } from '../../../src/main/range/index.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';

@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { isTemporary } from '../../../src/shared/features/operator-tools/token.js';
+import { isTemporary } from '../../../src/shared/consul/temporary-token.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { ClusterLife, run } from '../../story/cluster-life.js';

@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { containerOperation } from '../../../src/main/features/nodes/operation.js';
+import { containerOperation } from '../../../src/main/operations/start-stop/definition.js';
 import { rangeTopology } from '../../../src/main/range/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';

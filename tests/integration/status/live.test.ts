@@ -1,7 +1,6 @@
 /** The live view against real servers that are killed, cut off and brought back. */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { agentLogs } from '../../../src/main/features/nodes/logs.js';
-import { containerOperation } from '../../../src/main/features/nodes/operation.js';
+import { agentLogs } from '../../../src/main/features/logs/agent-log.js';
 import {
   type ClusterWatch,
   type WatchOptions,
@@ -10,6 +9,7 @@ import {
 import { Keys } from '../../../src/main/operations/kv/changes.js';
 import { readKv, readKvValue } from '../../../src/main/operations/kv/read.js';
 import { restartNode } from '../../../src/main/operations/restart/one-agent.js';
+import { containerOperation } from '../../../src/main/operations/start-stop/definition.js';
 import type { LogLine } from '../../../src/shared/ipc/types.js';
 import type {
   LiveDatacenter,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { LogSplitter } from '../../../src/main/features/nodes/log-lines.js';
+import { LogSplitter } from '../../../src/main/features/logs/log-lines.js';
 
 const ID = '2ec2a827-e26f-6e37-61ae-5fa518ccd890';
 

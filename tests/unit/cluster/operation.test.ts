@@ -1,7 +1,7 @@
 /** Stopping a node first checks the remaining servers. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import { containerOperation } from '../../../src/main/features/nodes/operation.js';
 import type { HostConnector, HttpRequest } from '../../../src/main/host/types.js';
+import { containerOperation } from '../../../src/main/operations/start-stop/definition.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { msg } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';

@@ -1,7 +1,7 @@
 /** The repairs of findings, and their guards. The commands run on real agents in doctor-fix.test.ts and `npm run incidents`. */
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { prepareRepair } from '../../../src/main/features/doctor/repair/index.js';
+import { prepareRepair } from '../../../src/main/operations/doctor-fix/index.js';
 import type { FindingCode } from '../../../src/shared/doctor/codes.js';
 import { repairOf, scriptOf } from '../../../src/shared/doctor/repairs/index.js';
 import { outcomeOf } from '../../../src/shared/doctor/repairs/outcome.js';

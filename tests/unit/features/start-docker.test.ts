@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { startEngine } from '../../../src/main/features/nodes/start-docker.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
+import { startEngine } from '../../../src/main/operations/start-docker/definition.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { msg } from '../../../src/shared/text/index.js';
 

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import Docker from 'dockerode';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LogSplitter } from '../../../src/main/features/nodes/log-lines.js';
+import { LogSplitter } from '../../../src/main/features/logs/log-lines.js';
 import { pull } from '../../../src/main/host/docker/pull.js';
 import { chunksOf, outputOf } from '../../../src/main/host/docker/stream.js';
 import { measuredMs } from '../../../src/shared/values/index.js';

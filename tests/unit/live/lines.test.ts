@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { LogSplitter } from '../../../src/main/features/nodes/log-lines.js';
+import { LogSplitter } from '../../../src/main/features/logs/log-lines.js';
 import type { LogLine } from '../../../src/shared/ipc/types.js';
 
 const AT = '2026-01-02T03:04:05.000000006Z';

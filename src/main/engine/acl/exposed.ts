@@ -2,9 +2,9 @@
 
 import PQueue from 'p-queue';
 import { cleanField } from '../../../shared/clean.js';
+import { isTemporary } from '../../../shared/consul/temporary-token.js';
 import { DNS_POLICY, MANAGEMENT_DESCRIPTION } from '../../../shared/desired/index.js';
 import { KEPT_TOKEN_PREFIX } from '../../../shared/desired/kept-security.js';
-import { isTemporary } from '../../../shared/features/operator-tools/token.js';
 import type { ExposedAccess, OtherToken } from '../../../shared/plan/security/exposed-access.js';
 import { grantsControl } from '../../../shared/values/acl-privileges.js';
 import type { AclLinks } from '../../consul/acl.js';

@@ -21,7 +21,7 @@ import { pause, pollUntil, stopIfAborted } from '../../lib/wait.js';
 import { assetPath, type RangeConsole, rangeConsole } from '../../range/index.js';
 import { forgetTwin, TWINS } from '../../twin/leftovers.js';
 import { type Twin, type TwinRequest, type TwinServices, withTwin } from '../../twin/twin.js';
-import { agentLogs } from '../nodes/logs.js';
+import { agentLogs } from '../logs/agent-log.js';
 import { type WatchHandlers, watchCluster } from '../watch/index.js';
 
 /** The longest wait is for WAN gossip, which takes about a minute to mark a server as failed. */

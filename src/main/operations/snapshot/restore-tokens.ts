@@ -2,6 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { hooks } from '../../../shared/capabilities/contract/index.js';
+import { isTemporary } from '../../../shared/consul/temporary-token.js';
 import { DESIRED_PARTS } from '../../../shared/desired/capabilities.js';
 import {
   type AclPolicy,
@@ -12,7 +13,6 @@ import {
   REPLACED,
 } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { isTemporary } from '../../../shared/features/operator-tools/token.js';
 import { OUTDATED_STORE } from '../../../shared/plan/security/token-state.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';

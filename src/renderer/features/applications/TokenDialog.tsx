@@ -1,11 +1,7 @@
 import { Button, SegmentedControl } from '@mantine/core';
 import { Copy } from 'lucide-react';
 import { useState } from 'react';
-import {
-  type TemporaryToken,
-  TOKEN_TTL,
-  tokenWarning,
-} from '../../../shared/features/operator-tools/token.js';
+import { type TemporaryToken, TOKEN_TTL, tokenWarning } from '../../../shared/consul/temporary-token.js';
 import { dateTimeText, msg } from '../../../shared/text/index.js';
 import { copyText } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';

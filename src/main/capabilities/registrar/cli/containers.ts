@@ -17,7 +17,7 @@ import { loadTopology } from '../../../cli/documents.js';
 import { declined, EXIT } from '../../../cli/exit.js';
 import { type Style, table } from '../../../cli/print/style.js';
 import type { VaultOptions } from '../../../cli/vault.js';
-import { removeInstance } from '../deregister.js';
+import { removeInstance } from '../../../operations/deregister/definition.js';
 import { listContainers } from '../list.js';
 
 export interface ContainersOptions extends VaultOptions {

@@ -4,7 +4,7 @@ import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import type { ClusterOperations } from '../../../operations/cluster.js';
-import { removeInstance } from '../deregister.js';
+import { removeInstance } from '../../../operations/deregister/definition.js';
 import { listContainers } from '../list.js';
 
 export function registrarHandlers(cluster: ClusterOperations, tasks: Tasks) {

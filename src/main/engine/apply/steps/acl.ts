@@ -2,6 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { imageFamily } from '../../../../shared/consul/index.js';
+import { isTemporary } from '../../../../shared/consul/temporary-token.js';
 import { currentOverlappingToken } from '../../../../shared/desired/acl.js';
 import {
   agentToken,
@@ -15,7 +16,6 @@ import {
 } from '../../../../shared/desired/index.js';
 import { keptTokensOf } from '../../../../shared/desired/kept-security.js';
 import { RaftyardError } from '../../../../shared/errors.js';
-import { isTemporary } from '../../../../shared/features/operator-tools/token.js';
 import { groupBy } from '../../../../shared/group-by.js';
 import { SERF } from '../../../../shared/live/index.js';
 import { visibleIn } from '../../../../shared/reading.js';

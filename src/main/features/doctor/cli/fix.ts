@@ -8,16 +8,16 @@ import { type Message, msg } from '../../../../shared/text/index.js';
 import type { App } from '../../../cli/app.js';
 import { type ExecuteOptions, previewChange, runChange } from '../../../cli/execute.js';
 import { declined } from '../../../cli/exit.js';
-import type { ClusterDiagnosis } from '../diagnose.js';
-import type { DoctorTarget } from '../examine.js';
 import {
   type PreparedRepair,
   prepareRepair,
   type Repaired,
   runRepair,
   verifyRepair,
-} from '../repair/index.js';
-import { diagnoseAgain } from '../repair/verify.js';
+} from '../../../operations/doctor-fix/index.js';
+import { diagnoseAgain } from '../../../operations/doctor-fix/verify.js';
+import type { ClusterDiagnosis } from '../diagnose.js';
+import type { DoctorTarget } from '../examine.js';
 import { fixOptions, stepLines } from './repair-lines.js';
 
 export interface FixOptions extends ExecuteOptions {

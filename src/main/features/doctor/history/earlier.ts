@@ -7,7 +7,7 @@ import { LineSplitter } from '../../../host/docker/stream.js';
 import type { HostConnection } from '../../../host/types.js';
 import { jsonAs } from '../../../lib/json.js';
 import type { AgentContainer } from '../../../probes/agent/containers.js';
-import { fromFile, stemOf } from '../../nodes/host-log.js';
+import { fromFile, stemOf } from '../../logs/host-log.js';
 import { readContainerLog } from '../inspect/log.js';
 import { FINISHED, LIST_FILES, READ_GZIP, READ_JOURNAL, READ_PART } from './scripts.js';
 

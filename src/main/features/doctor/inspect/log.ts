@@ -12,9 +12,9 @@ import type { HostConnection } from '../../../host/types.js';
 import { stopIfAborted } from '../../../lib/wait.js';
 import type { AgentContainer } from '../../../probes/agent/containers.js';
 import { unmanagedOf } from '../../import/routes.js';
-import { HostLog } from '../../nodes/host-log.js';
-import { LogSplitter } from '../../nodes/log-lines.js';
-import { monitorAgent } from '../../nodes/monitor.js';
+import { HostLog } from '../../logs/host-log.js';
+import { LogSplitter } from '../../logs/log-lines.js';
+import { monitorAgent } from '../../logs/monitor.js';
 import type { FoundAgent, Machine } from './machine.js';
 
 const LINES = 400;

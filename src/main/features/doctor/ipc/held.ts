@@ -6,8 +6,8 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import type { DiagnosisView, FindingRef } from '../../../../shared/ipc/doctor.js';
 import { msg } from '../../../../shared/text/index.js';
 import { defined } from '../../../../shared/values/defined.js';
+import type { RepairRequest } from '../../../operations/doctor-fix/index.js';
 import type { DoctorTarget, Examination } from '../examine.js';
-import type { RepairRequest } from '../repair/index.js';
 
 interface Held {
   readonly target: DoctorTarget;

@@ -13,13 +13,18 @@ import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
 import type { Questions } from '../../../ipc/questions.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import type { ClusterOperations } from '../../../operations/cluster.js';
+import {
+  prepareRepair,
+  type Repaired,
+  runRepair,
+  verifyRepair,
+} from '../../../operations/doctor-fix/index.js';
 import { writeFileAtomic } from '../../../store/atomic.js';
 import { cannotWrite } from '../../../store/file-error.js';
 import { fileName } from '../../export/ipc/index.js';
 import { diagnoseCluster } from '../diagnose.js';
 import type { DoctorTarget } from '../examine.js';
 import { checkComputer } from '../operations.js';
-import { prepareRepair, type Repaired, runRepair, verifyRepair } from '../repair/index.js';
 import { HeldDiagnoses } from './held.js';
 
 /** Limits a diagnosis that the user cannot cancel. */

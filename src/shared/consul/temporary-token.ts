@@ -1,5 +1,5 @@
 /** Temporary ACL tokens, which Consul deletes when they expire. Pure. */
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg } from '../text/index.js';
 
 export interface TemporaryToken {
   /** The secret. */

@@ -3,10 +3,10 @@
 import type Docker from 'dockerode';
 import { canRun, offersOf, unmanagedNodes } from '../../../shared/availability.js';
 import { API_PORT, TOKEN_HEADER } from '../../../shared/consul/index.js';
+import type { TemporaryToken } from '../../../shared/consul/temporary-token.js';
 import { aclObjects, primaryDatacenter, READ_TOKEN, WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { consulCall } from '../../../shared/features/operator-tools/consul-arguments.js';
-import type { TemporaryToken } from '../../../shared/features/operator-tools/token.js';
+import { consulCall } from '../../../shared/operations/consul/consul-arguments.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import { locateNode } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -22,10 +22,10 @@ import type { UseCaseContext } from '../../engine/types.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { pollUntil } from '../../lib/wait.js';
-import type { ClusterOperations } from '../../operations/cluster.js';
+import type { ClusterOperations } from '../cluster.js';
+import { createTemporaryToken, GLOBAL_MANAGEMENT, revokeTemporaryToken } from '../token/temporary-token.js';
 import { execConsul, type Streams } from './exec.js';
 import { localFiles } from './local-files.js';
-import { createTemporaryToken, GLOBAL_MANAGEMENT, revokeTemporaryToken } from './token.js';
 
 export interface ConsulRequest extends AgentSelector {
   /** The arguments after `consul`. */

@@ -3,8 +3,8 @@
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
-import type { ClusterOperations } from '../../../operations/cluster.js';
-import { issueManagementToken } from '../token.js';
+import type { ClusterOperations } from '../../cluster.js';
+import { issueManagementToken } from '../temporary-token.js';
 
 export function operatorToolHandlers(cluster: ClusterOperations, tasks: Tasks) {
   return {

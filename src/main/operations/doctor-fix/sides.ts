@@ -1,7 +1,7 @@
 /** Saves a snapshot of each side of a split cluster. */
-import type { Topology } from '../../../../shared/topology/types.js';
-import { saveSnapshot } from '../../../engine/snapshots/save.js';
-import type { Examination } from '../examine.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { saveSnapshot } from '../../engine/snapshots/save.js';
+import type { Examination } from '../../features/doctor/examine.js';
 
 /** Any other server could answer for another side. */
 const withOnly = (topology: Topology, node: string): Topology => ({

@@ -1,8 +1,8 @@
 /** `raftyard consul`, `token` and `logs`: prompts and output. */
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { tokenWarning } from '../../../../shared/consul/temporary-token.js';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
-import { tokenWarning } from '../../../../shared/features/operator-tools/token.js';
 import { msg } from '../../../../shared/text/index.js';
 import { allNodes } from '../../../../shared/topology/index.js';
 import { durationMs } from '../../../../shared/values/index.js';
@@ -10,9 +10,9 @@ import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
 import { declined, EXIT } from '../../../cli/exit.js';
 import { pad } from '../../../cli/print/style.js';
-import { runConsul } from '../consul.js';
-import { readLogs } from '../logs.js';
-import { checkTokenRequest, issueManagementToken } from '../token.js';
+import { readLogs } from '../../../features/logs/read.js';
+import { checkTokenRequest, issueManagementToken } from '../../token/temporary-token.js';
+import { runConsul } from '../definition.js';
 
 export interface ConsulOptions {
   readonly write?: boolean;

@@ -1,13 +1,13 @@
 /** Repairs a finding, for both front ends: prepare it, show it and ask, then run it. */
-import { repairOf } from '../../../../shared/doctor/repairs/index.js';
-import type { Repair, RepairOperation } from '../../../../shared/doctor/repairs/types.js';
-import type { Finding } from '../../../../shared/doctor/types.js';
-import { RaftyardError } from '../../../../shared/errors.js';
-import { msg } from '../../../../shared/text/index.js';
-import type { Change, ClusterOperations } from '../../../operations/cluster.js';
-import { operateAgent } from '../../nodes/operations.js';
-import type { DoctorTarget, Examination } from '../examine.js';
-import { remove } from './remove.js';
+import { repairOf } from '../../../shared/doctor/repairs/index.js';
+import type { Repair, RepairOperation } from '../../../shared/doctor/repairs/types.js';
+import type { Finding } from '../../../shared/doctor/types.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import { msg } from '../../../shared/text/index.js';
+import type { DoctorTarget, Examination } from '../../features/doctor/examine.js';
+import type { Change, ClusterOperations } from '../cluster.js';
+import { operateAgent } from '../start-stop/index.js';
+import { remove } from './definition.js';
 import { saveSides } from './sides.js';
 import { diagnoseAgain, type Repaired, verifyRepair } from './verify.js';
 

@@ -1,12 +1,12 @@
 /** Decides whether a repair worked, by diagnosing again. */
-import { evaluate } from '../../../../shared/doctor/index.js';
-import { newFaults, outcomeOf } from '../../../../shared/doctor/repairs/outcome.js';
-import type { RepairOutcome } from '../../../../shared/doctor/repairs/types.js';
-import type { Finding } from '../../../../shared/doctor/types.js';
-import { pollUntil } from '../../../lib/wait.js';
-import type { ClusterOperations } from '../../../operations/cluster.js';
-import { type ClusterDiagnosis, diagnoseCluster } from '../diagnose.js';
-import type { DoctorTarget, Examination } from '../examine.js';
+import { evaluate } from '../../../shared/doctor/index.js';
+import { newFaults, outcomeOf } from '../../../shared/doctor/repairs/outcome.js';
+import type { RepairOutcome } from '../../../shared/doctor/repairs/types.js';
+import type { Finding } from '../../../shared/doctor/types.js';
+import { type ClusterDiagnosis, diagnoseCluster } from '../../features/doctor/diagnose.js';
+import type { DoctorTarget, Examination } from '../../features/doctor/examine.js';
+import { pollUntil } from '../../lib/wait.js';
+import type { ClusterOperations } from '../cluster.js';
 
 export interface Repaired extends RepairOutcome {
   /** The one behind the new diagnosis. */

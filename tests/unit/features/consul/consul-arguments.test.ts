@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { consulCall } from '../../../../src/shared/features/operator-tools/consul-arguments.js';
+import { consulCall } from '../../../../src/shared/operations/consul/consul-arguments.js';
 
 const call = (line: string) => consulCall(line.split(' '));
 

@@ -8,7 +8,7 @@ import { locateNode } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { openCluster } from '../../engine/access/index.js';
 import type { ClusterOperations } from '../../operations/cluster.js';
-import { agentLogs } from '../nodes/logs.js';
+import { agentLogs } from './agent-log.js';
 
 export interface NodeLogLine extends LogLine {
   readonly node: string;

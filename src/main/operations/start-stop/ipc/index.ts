@@ -8,11 +8,11 @@ import { requireManaged } from '../../../engine/agents/own-container.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
-import type { ClusterOperations } from '../../../operations/cluster.js';
-import { mayUpgrade, restartNode } from '../../../operations/restart/one-agent.js';
-import { SAFE_TO_STOP_MS } from '../operation.js';
-import { operateAgent, transferLeader } from '../operations.js';
-import { awaitAgentOn, startDocker } from '../start-docker.js';
+import type { ClusterOperations } from '../../cluster.js';
+import { mayUpgrade, restartNode } from '../../restart/one-agent.js';
+import { awaitAgentOn, startDocker } from '../../start-docker/definition.js';
+import { SAFE_TO_STOP_MS } from '../definition.js';
+import { operateAgent, transferLeader } from '../index.js';
 
 async function refuseUpgrade(plan: Plan): Promise<void> {
   if (mayUpgrade(plan))

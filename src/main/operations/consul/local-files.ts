@@ -7,7 +7,7 @@ import {
   fileArguments,
   handlerOf,
   READS_CONFIGURATION,
-} from '../../../shared/features/operator-tools/consul-files.js';
+} from '../../../shared/operations/consul/consul-files.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 
 export interface Copies {

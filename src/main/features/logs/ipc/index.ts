@@ -6,7 +6,7 @@ import type { LogLine } from '../../../../shared/ipc/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
 import type { ClusterOperations } from '../../../operations/cluster.js';
-import { agentLogs } from '../logs.js';
+import { agentLogs } from '../agent-log.js';
 
 /** Log lines are sent in batches, so that a verbose agent does not cause a message for each. */
 const LINES_MS = 60;

@@ -5,13 +5,13 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { requireManaged } from '../../engine/agents/own-container.js';
 import { withReadToken } from '../../engine/index.js';
 import { OperationRecord } from '../../engine/runner/recorded.js';
-import type { ClusterOperations } from '../../operations/cluster.js';
+import type { ClusterOperations } from '../cluster.js';
 import {
   type ContainerOperation,
   containerOperation,
   leadershipTransfer,
   type OperationOptions,
-} from './operation.js';
+} from './definition.js';
 
 /** Titles of the operations on an agent. */
 const AGENT_TITLES: Readonly<Record<ContainerOperation, (node: string) => Message>> = {

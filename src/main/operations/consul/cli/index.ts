@@ -81,5 +81,5 @@ export function addOperatorToolCommands(program: Command, act: Act): void {
     .option(...BREAK_LOCK)
     .option(...VERBOSE)
     .option('--json', msg`Print JSON; with --all, one event per line`.template)
-    .action(lazily(act, async () => (await import('../../../operations/restart/cli/restart.js')).restart));
+    .action(lazily(act, async () => (await import('../../restart/cli/restart.js')).restart));
 }

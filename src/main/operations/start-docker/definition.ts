@@ -14,7 +14,7 @@ import { OperationRecord } from '../../engine/runner/recorded.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { pollUntil, retry } from '../../lib/wait.js';
-import type { ClusterOperations } from '../../operations/cluster.js';
+import type { ClusterOperations } from '../cluster.js';
 
 /** A unit that failed too often is not started before it is reset. */
 const START = `if [ ! -d /run/systemd/system ]; then service docker start; exit; fi

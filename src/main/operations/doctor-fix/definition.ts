@@ -1,18 +1,18 @@
 /** Removes what the user has declared gone. Time has passed since the diagnosis, so each removal first checks that it has not come back. */
 
-import type { Repair, RepairOperation } from '../../../../shared/doctor/repairs/types.js';
-import type { Finding } from '../../../../shared/doctor/types.js';
-import { RaftyardError } from '../../../../shared/errors.js';
-import { msg } from '../../../../shared/text/index.js';
-import { canonicalAddress, endpoint, RPC_PORT } from '../../../../shared/values/index.js';
-import { refuseDeclared, refuseProvided } from '../../../capabilities/registrar/deregister.js';
-import { withdraw } from '../../../capabilities/registrar/withdraw.js';
-import type { ConsulApi } from '../../../consul/client.js';
-import { atAgent, type ManagementAccess, openManagement } from '../../../engine/access/management.js';
-import { toMember } from '../../../engine/agents/answers.js';
-import { OperationRecord } from '../../../engine/runner/recorded.js';
-import type { ClusterOperations } from '../../../operations/cluster.js';
-import type { DoctorTarget, Examination } from '../examine.js';
+import type { Repair, RepairOperation } from '../../../shared/doctor/repairs/types.js';
+import type { Finding } from '../../../shared/doctor/types.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import { msg } from '../../../shared/text/index.js';
+import { canonicalAddress, endpoint, RPC_PORT } from '../../../shared/values/index.js';
+import { withdraw } from '../../capabilities/registrar/withdraw.js';
+import type { ConsulApi } from '../../consul/client.js';
+import { atAgent, type ManagementAccess, openManagement } from '../../engine/access/management.js';
+import { toMember } from '../../engine/agents/answers.js';
+import { OperationRecord } from '../../engine/runner/recorded.js';
+import type { DoctorTarget, Examination } from '../../features/doctor/examine.js';
+import type { ClusterOperations } from '../cluster.js';
+import { refuseDeclared, refuseProvided } from '../deregister/definition.js';
 
 type Removal = Extract<
   RepairOperation,

@@ -2,14 +2,14 @@
 
 import { randomUUID } from 'node:crypto';
 import { offersOf } from '../../../shared/availability.js';
-import { primaryDatacenter } from '../../../shared/desired/index.js';
-import { RaftyardError } from '../../../shared/errors.js';
 import {
   type TemporaryToken,
   TOKEN_TTL,
   temporaryDescription,
   tokenWarning,
-} from '../../../shared/features/operator-tools/token.js';
+} from '../../../shared/consul/temporary-token.js';
+import { primaryDatacenter } from '../../../shared/desired/index.js';
+import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
@@ -20,7 +20,7 @@ import { queryWithManagementToken, requireManagementToken } from '../../engine/a
 import { OperationRecord } from '../../engine/runner/recorded.js';
 import type { ClusterSecrets } from '../../engine/secrets/index.js';
 import type { UseCaseContext } from '../../engine/types.js';
-import type { ClusterOperations } from '../../operations/cluster.js';
+import type { ClusterOperations } from '../cluster.js';
 
 /** Consul's built-in policy that allows everything. */
 export const GLOBAL_MANAGEMENT = 'global-management';

@@ -5,14 +5,14 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { ifManaged, msg, suggest } from '../../../shared/text/index.js';
 import { locateNode } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { mappedContainers } from '../../capabilities/registrar/containers.js';
+import { withdraw } from '../../capabilities/registrar/withdraw.js';
 import { requireManagementToken } from '../../engine/access/management.js';
 import { queryAgent } from '../../engine/access/ssh.js';
 import { verifiedAgent } from '../../engine/agents/verified-agent.js';
 import { OperationRecord } from '../../engine/runner/recorded.js';
 import type { HostConnection } from '../../host/types.js';
-import type { ClusterOperations } from '../../operations/cluster.js';
-import { mappedContainers } from './containers.js';
-import { withdraw } from './withdraw.js';
+import type { ClusterOperations } from '../cluster.js';
 
 export interface InstanceRequest {
   readonly node: string;

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { localFiles } from '../../../../src/main/features/operator-tools/local-files.js';
-import { consulCall } from '../../../../src/shared/features/operator-tools/consul-arguments.js';
+import { localFiles } from '../../../../src/main/operations/consul/local-files.js';
+import { consulCall } from '../../../../src/shared/operations/consul/consul-arguments.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../../temporary.js';
 
