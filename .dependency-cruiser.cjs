@@ -20,6 +20,10 @@ const capabilityImages = '^src/shared/desired/capability-images\\.ts';
 /** The folder of a feature or capability in the main process; its front ends are in `cli` and `ipc`. */
 const unit = '^src/main/(features|operations|capabilities)/[^/]+/';
 const workflows = `${unit}(?!cli/|ipc/)`;
+/** The folders of the engine. Each may import only those before it. */
+const ENGINE =
+  'state secrets agents access acl lineage snapshots observe preflight settle apply runner'.split(' ');
+const inEngine = (folders) => `^src/main/engine/(${folders.join('|')})/`;
 const npm = (...names) => names.map((n) => `^node_modules/${n}/`);
 module.exports = {
   forbidden: [
@@ -142,6 +146,13 @@ module.exports = {
         ...npm('zod'),
       ],
     ),
+    only('shared-operations', '^src/shared/operations/', [
+      capability('desired|labels|document|plan'),
+      capabilityNames,
+      '^src/shared/(operations|plan|desired|consul|topology|shell|digest|errors|clean)',
+      ground,
+      ...npm('yaml', 'smol-toml'),
+    ]),
     only(
       'export',
       ['^src/shared/export/', capability('export')],
@@ -175,29 +186,65 @@ module.exports = {
       '^src/shared/',
       '^node_modules/',
     ]),
-    only('engine', '^src/main/engine/', [
-      '^src/main/(engine|host|consul|store|lib)/',
-      '^src/main/capabilities/[^/]+/index',
-      contract,
-      '^src/shared/',
+    only('probes', '^src/main/probes/', [
+      '^src/main/(probes|host|consul|store|lib)/',
+      '^src/shared/(?!operations/)',
       '^node_modules/',
     ]),
+    only('engine', '^src/main/engine/', [
+      '^src/main/(engine|probes|host|consul|store|lib)/',
+      '^src/main/capabilities/[^/]+/index',
+      contract,
+      '^src/shared/(?!operations/)',
+      '^node_modules/',
+    ]),
+    ...ENGINE.slice(0, -1).map((folder, index) => ({
+      name: `engine-${folder}-imports-nothing-above`,
+      severity: 'error',
+      from: { path: inEngine([folder]) },
+      to: { path: [inEngine(ENGINE.slice(index + 1)), '^src/main/engine/(index|session)\\.ts'] },
+    })),
+    {
+      name: 'engine-folders-have-a-position',
+      severity: 'error',
+      from: {},
+      to: { path: '^src/main/engine/[^/]+/', pathNot: inEngine(ENGINE) },
+    },
+    {
+      name: 'only-the-runner-locks-and-records',
+      severity: 'error',
+      from: { pathNot: '^src/main/engine/runner/(run|record|locks)\\.ts' },
+      to: { path: '^src/main/engine/runner/(locks|host-lock|record)\\.ts' },
+    },
+    {
+      name: 'operations-start-from-the-list',
+      severity: 'error',
+      from: { pathNot: '^src/main/operations/cluster\\.ts' },
+      to: { path: '^src/main/engine/runner/(run|planned)\\.ts' },
+    },
     only(
       'workflows',
       [workflows, '^src/main/capabilities/contract'],
       [
         workflows,
         contract,
-        '^src/main/(engine|twin|host|consul|store|lib)/',
+        '^src/main/operations/(cluster|registry)',
+        '^src/main/(engine|probes|twin|host|consul|store|lib)/',
         '^src/main/range/(index|types)',
         '^src/shared/',
         '^node_modules/',
       ],
     ),
+    only('operation-list', '^src/main/operations/[^/]+\\.ts', [
+      '^src/main/operations/(registry|[^/]+/definition)',
+      '^src/main/engine/',
+      '^src/shared/',
+    ]),
     only('registrar', '^src/registrar/', ['^src/registrar/', '^src/shared/(?!plan|export|ipc)']),
     only('twin', '^src/main/twin/', [
       '^src/main/(twin|store|lib)/',
       '^src/main/(engine|range)/(index|types)',
+      '^src/main/operations/cluster',
       '^src/shared/',
     ]),
     only('lab', '^src/shared/lab/', ['^src/shared/(lab/|topology/types|errors)', ground]),
@@ -236,6 +283,7 @@ module.exports = {
       ['^src/main/ipc/', `${unit}ipc/`],
       [
         `${unit}(?!cli/)`,
+        '^src/main/operations/cluster',
         '^src/main/(ipc|engine|range|twin|store|host/(index|types))',
         '^src/shared/',
         '^node_modules/',
@@ -280,7 +328,7 @@ module.exports = {
       [
         `${unit}(?!ipc/)`,
         '^src/main/(cli|store|twin)/',
-        '^src/main/engine/(topology-of|operations/index)',
+        '^src/main/(engine/state/topology-of|operations/cluster)',
         '^src/main/lib/signals',
         '^src/main/(engine|range|host)/(index|types)',
         '^src/shared/',

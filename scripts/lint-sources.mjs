@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * npm run lint:sources: checks what the linter and compiler do not. Every message has a Chinese translation, and the catalog has no unused
- * entries; every IPC channel and event has both a sender and a receiver.
+ * entries; every IPC channel and event has both a sender and a receiver; only the runner confirms a change and records it.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,6 +10,7 @@ import { hasWords, messagesIn, valuesOf } from './lib/messages.mjs';
 import { root } from './lib/run.mjs';
 
 const CATALOG = 'src/shared/text/zh.json';
+const RUNNER = 'src/main/engine/runner/';
 const CONTRACT = 'src/shared/ipc/';
 
 const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
@@ -33,8 +34,17 @@ const chinese = new Map(Object.entries(JSON.parse(readFileSync(join(root, CATALO
 /** Callee and first argument of each call: `call app:info`, `send question`. */
 const called = new Set();
 
+/** The calls that ask for a production cluster's name, or write a run to the journal. The import rules protect the locks. */
+const RUNNER_ONLY = /(?<!#)\bconfirmName$|[jJ]ournal(\(.*\))?\.(run|progress)$/s;
+
 function collectCalls(source) {
   const visit = (node) => {
+    if (
+      ts.isCallExpression(node) &&
+      !source.fileName.startsWith(RUNNER) &&
+      RUNNER_ONLY.test(node.expression.getText())
+    )
+      report(source, node, 'only the runner may confirm or record a change');
     if (ts.isCallExpression(node) && node.arguments[0] !== undefined && ts.isStringLiteral(node.arguments[0]))
       called.add(`${(node.expression.name ?? node.expression).getText()} ${node.arguments[0].text}`);
     ts.forEachChild(node, visit);

@@ -9,7 +9,6 @@ import type { ApplySummary, ClusterSecrets } from '../../../src/main/engine/type
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { GOSSIP_KEY, GOSSIP_KEY_NEXT } from '../../../src/shared/desired/index.js';
-import { RaftyardError } from '../../../src/shared/errors.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { SavedSnapshot } from '../../../src/shared/snapshots/index.js';
@@ -285,7 +284,6 @@ describe('a cluster whose keys are not on this computer', () => {
         return [name, { ...host, workdir: { ...host.workdir, files } }];
       }),
     );
-    const applied: unknown[] = [];
     const vault = newVault();
     const ran = await raftyard(
       ['apply', document, '--yes', '--vault', vault, '--vault-passphrase-file', passphraseFile],
@@ -296,16 +294,10 @@ describe('a cluster whose keys are not on this computer', () => {
           close: async () => undefined,
         }),
         preflight: async () => facts,
-        applyPlan: async (_topology, made, _context, options) => {
-          applied.push(options?.secrets?.has(GOSSIP_KEY));
-          const blocked = made.issues.filter(({ severity }) => severity === 'blocker');
-          throw new RaftyardError('blocked', blocked[0]?.message ?? 'nothing');
-        },
       }),
     );
     expect(ran.code).not.toBe(0);
     expect(ran.stderr + ran.stdout).toContain('has the cluster’s gossip key');
-    expect(applied).toEqual([]);
     expect(await (await Vault.open(vault, PASSPHRASE)).read('')).toEqual({});
   });
 });
