@@ -22,7 +22,7 @@ import type { StepResult } from '../../engine/apply/scheduler.js';
 import { assertRunning, ensureStopped, inspectOrNull } from '../../engine/apply/steps/containers.js';
 import { companionOptions } from '../../engine/apply/steps/create-options.js';
 import { runAsRoot } from '../../engine/apply/steps/files.js';
-import { dockerError, orNull } from '../../host/docker/errors.js';
+import { dockerError, dockerStatus, orNull } from '../../host/docker/errors.js';
 import { jsonAs } from '../../lib/json.js';
 import { readRegistrarProgram } from '../../store/registrar-program.js';
 import { readStatus } from './health.js';
@@ -49,11 +49,20 @@ async function removePrevious(docker: Docker, name: string, context: StepContext
 }
 
 /** Waits for the registrar's first complete pass. @throws RaftyardError docker-failed if it exits or keeps failing */
-async function synchronised(docker: Docker, id: string, name: string, context: StepContext): Promise<void> {
+export async function synchronised(
+  docker: Docker,
+  id: string,
+  name: string,
+  context: StepContext,
+): Promise<void> {
   const node = context.step.node ?? '';
   const problem = await pollInStep(context, SYNCHRONISED, async () => {
     await assertRunning(context, docker.getContainer(id), name);
-    const status = await readStatus(docker, id, context.topology.workdir);
+    const status = await readStatus(docker, id, context.topology.workdir).catch((error: unknown) => {
+      // A busy engine can miss the time limit of one read. The next poll reports a lost connection.
+      if (dockerStatus(error) === undefined) return undefined;
+      throw error;
+    });
     return status?.failure ?? (status?.syncedAt === undefined ? ({ code: 'no-status' } as const) : null);
   });
   if (problem === null) return;
