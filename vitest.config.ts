@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { hasDisplay } from './scripts/lib/display.mjs';
+import { retriesAreOn } from './scripts/lib/test-parts.mjs';
 
 /** Files on practice hosts that run at a time, each on a range of its own; they wait more than they compute. */
 const LANES = Number(process.env['RAFTYARD_TEST_LANES'] ?? '1');
@@ -108,7 +109,7 @@ export default defineConfig({
           setupFiles: [NO_WARNINGS],
           fileParallelism: false,
           // The machine may be busy. `npm test` retries the files on hosts and in the window as a whole, and lists each retry.
-          retry: 1,
+          retry: retriesAreOn() ? 1 : 0,
           testTimeout: 60_000,
           hookTimeout: 120_000,
         },

@@ -4,13 +4,16 @@
  * tests on hosts, in the window and of packages. npm run test:more (`--more`): also the repetitions and combinations that CI omits.
  *
  *   --part NAME[,NAME…]  runs only these parts, and sets up only what they need
+ *   --area NAME          runs only the host and app tests in the folders of this name; npm run test:area adds `--more`
  *   --shard I/N          runs one of N shares of each part's files; lint belongs to the first
  *   --consul FILE…       uses another Consul, given as a binary or a `docker save` archive
  *
- * Lint and unit tests run while the practice hosts start and the stories run, which mostly wait.
+ * Tests run one part at a time: all practice hosts together get one share of the processor, so busy unit tests would make the stories
+ * miss their deadlines. Lint has no deadlines, and runs beside the first parts at a low priority. RAFTYARD_TEST_RETRY=off disables retries.
  * The first failed part ends the run. The last line is `N passed, N failed`; exits with 1 on any failure.
  */
 import { existsSync } from 'node:fs';
+import { constants } from 'node:os';
 import { join } from 'node:path';
 import { asVariable } from './lib/consul-files.mjs';
 import { has, main, npm, root, Stop } from './lib/run.mjs';
@@ -48,14 +51,15 @@ async function rangesDown() {
 
 async function runPart(report, part, run) {
   if (part.project === undefined) {
-    await npm('npm run lint', ['run', '--silent', 'lint']);
+    await npm('npm run lint', ['run', '--silent', 'lint'], {
+      priority: constants.priority.PRIORITY_BELOW_NORMAL,
+    });
     return true;
   }
-  const { args, env } = vitestOptions(part, run);
+  const { env, ...options } = vitestOptions(part, run);
   return await report.vitest(part.project, {
-    args,
-    retry: part.lanes !== undefined,
-    // On a terminal, two runs would draw their live summaries over each other.
+    ...options,
+    // On a terminal, a live summary would draw over the output of lint.
     live: part.suite !== 'quick' || run.parts.length === 1,
     env: { ...env, ...temporaryDirectoryEnv(process.platform) },
     unsupported: part.project === 'unit' ? unsupportedUnitTests(process.platform, has) : [],
@@ -72,18 +76,19 @@ async function runParts(report, run, needs) {
       throw error;
     }
   };
-  const quick = run.parts.filter(({ suite }) => suite === 'quick');
-  const local = quick.filter(({ lanes }) => lanes === undefined);
-  const stories = async () => {
+  const lint = run.parts.filter(({ project }) => project === undefined);
+  const tests = run.parts.filter((part) => !lint.includes(part));
+  const quick = tests.filter(({ suite }) => suite === 'quick');
+  const quickTests = async () => {
     if (needs.hosts || needs.window)
       await report.part('Practice hosts and Electron', async () => {
         await together(needs.hosts && rangeUp(run.consul), needs.window && downloadElectron());
         return true;
       });
-    await inOrder(quick.filter((part) => !local.includes(part)));
+    await inOrder(quick);
   };
-  await together(inOrder(local), stories());
-  await inOrder(run.parts.filter((part) => !quick.includes(part)));
+  await together(inOrder(lint), quickTests());
+  await inOrder(tests.filter((part) => !quick.includes(part)));
 }
 
 await main(async () => {

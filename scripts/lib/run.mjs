@@ -1,5 +1,6 @@
 /** Running programs from the set-up scripts: plain Node, no dependencies. */
 import { spawn, spawnSync } from 'node:child_process';
+import { getPriority, setPriority } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -9,12 +10,14 @@ export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 export class Stop extends Error {}
 
 /**
- * Runs a program with its output on this terminal.
+ * Runs a program with its output on this terminal. The options are those of `spawn`, and `priority`, a value for `os.setPriority`.
  * @returns {Promise<number>} its exit code (128 + signal number where a signal ended it)
  */
-export function run(program, argv, options = {}) {
+export function run(program, argv, { priority, ...options } = {}) {
   return new Promise((resolve, reject) => {
     const child = spawn(program, argv, { cwd: root, stdio: 'inherit', ...options });
+    if (priority !== undefined && child.pid !== undefined && priority > getPriority())
+      setPriority(child.pid, priority);
     child.on('error', (error) => reject(new Stop(`Cannot run ${program}: ${error.message}`)));
     child.on('close', (code, signal) => resolve(code ?? (signal === 'SIGINT' ? 130 : 143)));
   });
@@ -28,10 +31,10 @@ export async function must(what, program, argv, options) {
 }
 
 /** Runs npm like `must`. On Windows npm is a batch file, which only a shell can start; the arguments must need no quoting. */
-export function npm(what, argv) {
+export function npm(what, argv, options = {}) {
   return process.platform === 'win32'
-    ? must(what, ['npm', ...argv].join(' '), [], { shell: true })
-    : must(what, 'npm', argv);
+    ? must(what, ['npm', ...argv].join(' '), [], { ...options, shell: true })
+    : must(what, 'npm', argv, options);
 }
 
 /** Whether a program is in PATH. */

@@ -13,6 +13,8 @@ export interface Part {
   readonly files?: readonly string[];
   /** Set if it needs practice hosts. */
   readonly lanes?: number;
+  /** Set if its files are in folders by area. */
+  readonly areas?: boolean;
   readonly window?: boolean;
   readonly programs?: Programs;
   /** Needed only by `test:more`. */
@@ -24,10 +26,12 @@ export interface TestRun {
   readonly parts: readonly Part[];
   readonly shard: string | undefined;
   readonly more: boolean;
+  readonly retry: boolean;
   readonly consul: readonly string[];
 }
 
-export function selectRun(argv: readonly string[]): TestRun;
+export function retriesAreOn(env?: NodeJS.ProcessEnv): boolean;
+export function selectRun(argv: readonly string[], env?: NodeJS.ProcessEnv): TestRun;
 export function needsOf(run: TestRun): {
   build: boolean;
   hosts: boolean;
@@ -38,4 +42,4 @@ export function vitestOptions(
   part: Part,
   run: TestRun,
   env?: NodeJS.ProcessEnv,
-): { args: string[]; env: Record<string, string> };
+): { files: string[]; args: string[]; retry: boolean; env: Record<string, string> };

@@ -1,6 +1,7 @@
 /** The parts of a test run, and the options that select them. */
 import { filesOf } from './consul-files.mjs';
 import { Stop } from './run.mjs';
+import { areasOf, filesOfArea, usesRange } from './test-areas.mjs';
 
 /** The compilers of the programs in tests/lookups, with their Debian packages. */
 export const LOOKUP_COMPILERS = { gcc: 'gcc', 'musl-gcc': 'musl-tools', go: 'golang-go' };
@@ -13,13 +14,6 @@ export const LOOKUP_COMPILERS = { gcc: 'gcc', 'musl-gcc': 'musl-tools', go: 'gol
 const PARTS = [
   { name: 'lint', title: 'Lint and types', suite: 'quick' },
   {
-    name: 'unit',
-    title: 'Unit tests',
-    suite: 'quick',
-    project: 'unit',
-    programs: { ssh: 'openssh-client', shellcheck: 'shellcheck', fish: 'fish', tcsh: 'tcsh' },
-  },
-  {
     name: 'story',
     title: 'Stories',
     suite: 'quick',
@@ -29,11 +23,19 @@ const PARTS = [
     programs: { ssh: 'openssh-client' },
   },
   {
+    name: 'unit',
+    title: 'Unit tests',
+    suite: 'quick',
+    project: 'unit',
+    programs: { ssh: 'openssh-client', shellcheck: 'shellcheck', fish: 'fish', tcsh: 'tcsh' },
+  },
+  {
     name: 'integration',
     title: 'Integration tests',
     suite: 'all',
     project: 'integration',
     lanes: 4,
+    areas: true,
     programs: {
       ssh: 'openssh-client',
       'docker-compose': 'docker-compose',
@@ -47,6 +49,7 @@ const PARTS = [
     suite: 'all',
     project: 'e2e',
     lanes: 3,
+    areas: true,
     window: true,
     programs: {
       ssh: 'openssh-client',
@@ -78,8 +81,8 @@ const PARTS = [
 
 const NAMES = PARTS.map(({ name }) => name);
 const FLAGS = ['--all', '--more'];
-const WITH_VALUES = ['--part', '--shard', '--consul'];
-const USAGE = 'The options are --part NAME[,NAME…], --shard I/N and --consul FILE….';
+const WITH_VALUES = ['--part', '--area', '--shard', '--consul'];
+const USAGE = 'The options are --part NAME[,NAME…], --area NAME, --shard I/N and --consul FILE….';
 
 /** Returns the words after each option; those of a repeated option are joined. */
 function wordsByOption(argv) {
@@ -105,6 +108,27 @@ function partsNamed(words) {
   return PARTS.filter(({ name }) => names.includes(name));
 }
 
+/** Returns the parts that have tests in an area, each limited to those files. */
+function partsOfArea(parts, words) {
+  const areas = areasOf(PARTS.filter((part) => part.areas).map(({ project }) => project));
+  const choices = `The areas are ${areas.join(', ')}.`;
+  if (words.length !== 1) throw new Stop(`Name one area, as in npm run test:area -- kv. ${choices}`);
+  const [area] = words;
+  if (!areas.includes(area)) throw new Stop(`Unknown area "${area}". ${choices}`);
+  const found = parts
+    .map((part) => ({ ...part, files: part.areas ? filesOfArea(part.project, area) : [] }))
+    .filter(({ files }) => files.length > 0);
+  if (found.length === 0) throw new Stop(`Nothing to run: these parts have no tests in the area ${area}.`);
+  return found;
+}
+
+/** Returns whether failed tests run once more. @throws {Stop} if the variable has an unknown value */
+export function retriesAreOn({ RAFTYARD_TEST_RETRY: value = '' } = process.env) {
+  if (!['', 'on', 'off'].includes(value))
+    throw new Stop(`RAFTYARD_TEST_RETRY must be "on" or "off", not "${value}".`);
+  return value !== 'off';
+}
+
 function shardOf(words) {
   const [shard, index, count] = /^([1-9]\d*)\/([1-9]\d*)$/.exec(words.join(' ')) ?? [];
   if (shard === undefined || Number(index) > Number(count))
@@ -116,18 +140,21 @@ function shardOf(words) {
  * Returns the run that the arguments of scripts/test.mjs select.
  * @throws {Stop} if they are invalid, or select nothing
  */
-export function selectRun(argv) {
+export function selectRun(argv, env = process.env) {
   const given = wordsByOption(argv);
   const more = given.has('--more');
-  const all = more || given.has('--all');
+  const area = given.get('--area');
+  const all = more || given.has('--all') || area !== undefined;
   const shard = given.has('--shard') ? shardOf(given.get('--shard')) : undefined;
-  const wanted = given.has('--part')
+  const named = given.has('--part')
     ? partsNamed(given.get('--part'))
     : PARTS.filter(({ suite }) => suite === 'quick' || (all && suite === 'all'));
+  const wanted = area === undefined ? named : partsOfArea(named, area);
   const parts = wanted.filter(({ project }) => project !== undefined || (shard?.startsWith('1/') ?? true));
   if (parts.length === 0) throw new Stop('Nothing to run: lint belongs to the first shard.');
   const script = more ? 'npm run test:more' : all ? 'npm run test:all' : 'npm test';
   const selection = [
+    ...(area === undefined ? [] : ['--area', ...area]),
     ...(given.has('--part') ? ['--part', wanted.map(({ name }) => name).join()] : []),
     ...(shard === undefined ? [] : ['--shard', shard]),
   ];
@@ -136,25 +163,32 @@ export function selectRun(argv) {
     parts,
     shard,
     more,
+    retry: retriesAreOn(env),
     consul: given.has('--consul') ? filesOf(['--consul', ...given.get('--consul')], '--consul') : [],
   };
 }
+
+/** The app always starts with the keys of practice hosts, but host tests that use only Consul's API need none. */
+const needsHosts = ({ lanes, window, files }) =>
+  lanes !== undefined && (window === true || files === undefined || usesRange(files));
 
 /** Returns what has to be set up for a run. */
 export function needsOf({ parts, more }) {
   return {
     build: parts.some(({ project }) => project !== undefined),
-    hosts: parts.some(({ lanes }) => lanes !== undefined),
+    hosts: parts.some(needsHosts),
     window: parts.some(({ window }) => window === true),
     programs: Object.assign({}, ...parts.flatMap((part) => [part.programs, more ? part.morePrograms : {}])),
   };
 }
 
-/** Returns Vitest's arguments and additional environment for one part of a run. */
-export function vitestOptions({ files = [], lanes }, { shard, more }, env = process.env) {
+/** Returns Vitest's files, options and additional environment for one part of a run. */
+export function vitestOptions({ files = [], lanes }, { shard, more, retry }, env = process.env) {
   return {
+    files,
     // A part can have fewer files than there are shards.
-    args: [...files, ...(shard === undefined ? [] : [`--shard=${shard}`, '--passWithNoTests'])],
+    args: shard === undefined ? [] : [`--shard=${shard}`, '--passWithNoTests'],
+    retry: retry && lanes !== undefined,
     env: {
       // Read by tests/integration/steps.ts.
       ...(more ? { RAFTYARD_TEST_MORE: '1' } : {}),

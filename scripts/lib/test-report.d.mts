@@ -1,7 +1,10 @@
 /** Types for tests in TypeScript; the code and its explanations are in test-report.mjs. */
 export class TestReport {
   part(title: string, work: () => Promise<boolean>): Promise<void>;
-  vitest(project: string, options?: { args?: string[]; live?: boolean; retry?: boolean }): Promise<boolean>;
+  vitest(
+    project: string,
+    options?: { files?: string[]; args?: string[]; live?: boolean; retry?: boolean },
+  ): Promise<boolean>;
   addDurations(files: readonly { file: string; took: number }[]): void;
   run(name: string, work: () => Promise<void>): Promise<number>;
 }

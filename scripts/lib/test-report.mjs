@@ -67,14 +67,14 @@ export class TestReport {
   /**
    * Runs tests with Vitest and adds their counts; a run without a readable report is one failure.
    * @param {string} project of vitest.config.ts
-   * @param {{ args?: string[], env?: Record<string, string>, unsupported?: { file: string, needs: string }[], live?: boolean, retry?: boolean }} [options]
-   * unsupported: files to leave out, which the summary lists; live: whether Vitest may redraw lines; retry: whether a failed file runs once more
+   * @param {{ files?: string[], args?: string[], env?: Record<string, string>, unsupported?: { file: string, needs: string }[], live?: boolean, retry?: boolean }} [options]
+   * files: only these, by default all; unsupported: files to leave out, which the summary lists; live: whether Vitest may redraw lines; retry: whether a failed file runs once more
    * @returns {Promise<boolean>} whether none failed
    */
-  async vitest(project, { args = [], unsupported = [], retry = false, ...options } = {}) {
+  async vitest(project, { files = [], args = [], unsupported = [], retry = false, ...options } = {}) {
     this.#notRun.push(...unsupported.map(({ file, needs }) => `${file} needs ${needs}`));
     const excluded = unsupported.map(({ file }) => `--exclude=${file}`);
-    const first = await runVitest(project, [...args, ...excluded], options);
+    const first = await runVitest(project, [...files, ...args, ...excluded], options);
     const failed = first.files.filter(({ status }) => status === 'failed');
     if (!retry || first.unhandled > 0 || failed.length === 0 || failed.length > MAX_RETRIED_FILES)
       return this.#add(first, first.files);

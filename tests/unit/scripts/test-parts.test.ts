@@ -1,26 +1,30 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Stop } from '../../../scripts/lib/run.mjs';
+import { usesRange } from '../../../scripts/lib/test-areas.mjs';
 import { needsOf, selectRun, vitestOptions } from '../../../scripts/lib/test-parts.mjs';
 import { unsupportedUnitTests } from '../../../scripts/lib/test-platform.mjs';
 
-const select = (line: string) => selectRun(line.split(' ').filter(Boolean));
+const select = (line: string, env: NodeJS.ProcessEnv = {}) => selectRun(line.split(' ').filter(Boolean), env);
 
 function options(line: string, env: NodeJS.ProcessEnv = {}) {
-  const run = select(line);
+  const run = select(line, env);
   return run.parts.map((part) => vitestOptions(part, run, env));
 }
 
 describe('the options of a test run', () => {
   it.each([
-    ['', 'lint unit story'],
-    ['--all', 'lint unit story integration e2e packaging'],
-    ['--more', 'lint unit story integration e2e packaging'],
+    ['', 'lint story unit'],
+    ['--all', 'lint story unit integration e2e packaging'],
+    ['--more', 'lint story unit integration e2e packaging'],
     ['--part e2e,lint', 'lint e2e'],
     ['--all --part unit lint --part=launch,unit', 'lint unit launch'],
-    ['--shard 1/12', 'lint unit story'],
-    ['--shard=11/12', 'unit story'],
+    ['--area kv', 'integration e2e'],
+    ['--area window', 'e2e'],
+    ['--more --area kv --part integration', 'integration'],
+    ['--shard 1/12', 'lint story unit'],
+    ['--shard=11/12', 'story unit'],
   ])('"%s" selects %s', (line, names) => {
     expect(select(line).parts.map(({ name }) => name)).toEqual(names.split(' '));
   });
@@ -30,8 +34,13 @@ describe('the options of a test run', () => {
     ['unit', 'Unexpected argument "unit".'],
     ['--all unit', 'put -- before them'],
     ['--part', '--part requires a name.'],
-    ['--part unit,hosts', 'Unknown part "hosts". The parts are lint, unit,'],
+    ['--part unit,hosts', 'Unknown part "hosts". The parts are lint, story,'],
     ['--part=', 'Unknown part "".'],
+    ['--area', 'Name one area'],
+    ['--area kv adopt', 'Name one area'],
+    ['--area keys', 'Unknown area "keys". The areas are acl-reset, adopt,'],
+    ['--area pages', 'Unknown area'],
+    ['--area window --part integration', 'Nothing to run'],
     ['--shard', '--shard requires'],
     ['--shard 2', '--shard requires'],
     ['--shard 0/2', '--shard requires'],
@@ -81,10 +90,42 @@ describe('a part', () => {
   it('passes its shard and the number of lanes to Vitest', () => {
     expect(options('--part integration --shard 2/3', { RAFTYARD_TEST_LANES: '5' })).toEqual([
       {
+        files: [],
         args: ['--shard=2/3', '--passWithNoTests'],
+        retry: true,
         env: { RAFTYARD_KEEP_RANGE: '1', RAFTYARD_TEST_LANES: '5' },
       },
     ]);
+  });
+});
+
+describe('retries', () => {
+  it('apply to the parts on practice hosts, unless they are turned off', () => {
+    const retried = (env: NodeJS.ProcessEnv) => options('--part unit,e2e', env).map(({ retry }) => retry);
+    expect(retried({})).toEqual([false, true]);
+    expect(retried({ RAFTYARD_TEST_RETRY: 'off' })).toEqual([false, false]);
+    expect(() => retried({ RAFTYARD_TEST_RETRY: '0' })).toThrow('must be "on" or "off"');
+  });
+});
+
+describe('an area', () => {
+  it('selects its own files, and not those of an area with a longer name', () => {
+    expect(options('--area install').flatMap(({ files }) => files)).toEqual([
+      'tests/integration/install/install.test.ts',
+    ]);
+  });
+
+  it.each(['tests/integration', 'tests/e2e'])('holds every test file of %s', (folder) => {
+    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+    expect(files.filter((file) => file.endsWith('.test.ts') && file.split(/[\\/]/).length !== 2)).toEqual([]);
+  });
+
+  it('needs practice hosts only if one of its files imports them', () => {
+    expect(needsOf(select('--area connect --part integration')).hosts).toBe(false);
+    expect(needsOf(select('--area kv --part integration')).hosts).toBe(true);
+    expect(usesRange(['tests/integration/kv/kv-read.test.ts'])).toBe(false);
+    // This file imports them only through a helper.
+    expect(usesRange(['tests/integration/kv/kv.test.ts'])).toBe(true);
   });
 });
 

@@ -119,7 +119,14 @@ it.each([
   );
   const report = new TestReport();
   await report.run('all', () =>
-    report.part('one', () => report.vitest('sample', { args: ['--root', folder], live: false, retry: true })),
+    report.part('one', () =>
+      report.vitest('sample', {
+        files: ['steady', 'flaky'],
+        args: ['--root', folder],
+        live: false,
+        retry: true,
+      }),
+    ),
   );
   expect(output.at(-1)).toBe(counts);
   const text = output.join('\n');
