@@ -4,8 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
-import { outputSchema } from '../../../scripts/lib/json-schema.mjs';
+import { describe, expect, it } from 'vitest';
 import {
   commandsOf,
   type Definitions,
@@ -15,6 +14,7 @@ import {
 } from '../../../scripts/lib/released.mjs';
 import { styleIn } from '../../../src/main/cli/print/style.js';
 import { buildProgram } from '../../../src/main/cli/program/index.js';
+import { SCHEMA_TEXT } from '../../json-output.js';
 import { fakeIo } from './fake-io.js';
 
 const FIXTURES = new URL('../../fixtures/released/', import.meta.url);
@@ -34,10 +34,8 @@ const release = (commit: string): Release =>
   JSON.parse(readFileSync(new URL(`${commit}.json`, FIXTURES), 'utf8'));
 const program = () => buildProgram(fakeIo(), styleIn('en', false), async () => undefined, '0');
 
-let current: Definitions;
-beforeAll(() => {
-  current = (outputSchema() as { $defs: Definitions }).$defs;
-}, 240_000);
+/** json.test.ts checks that the published schema matches the sources. */
+const current: Definitions = JSON.parse(SCHEMA_TEXT).$defs;
 
 it('has a record of each release', () => {
   expect(COMMITS).toEqual(expect.arrayContaining(['d311c59', '192d44d6', 'd4b97d6e', 'a6a413de']));

@@ -22,28 +22,33 @@ describe.each(INCIDENTS)('$name', (incident) => {
     expect(new Set(own.map(({ form }) => form))).toEqual(new Set(formsOf(incident)));
   });
 
-  it.each(own)('is diagnosed on $version as $form', ({ name, read }) => {
-    const judged = read().map(({ phase, access, report }) => {
-      const text = JSON.stringify(report);
-      expect(text).not.toMatch(/raftyard-incident-|id_ed25519|PRIVATE KEY/);
-      return { phase, access, ...judge(incident, phase, evaluate(parseReport(text, name).evidence, [])) };
-    });
-    expect(judged.at(-1)?.phase).toBe(incident.causes.length === 0 ? 'before' : 'after');
-    expect(judged.filter(({ verdict }) => verdict !== 'right')).toEqual([]);
-  });
-
-  it.each(own)('gets safe advice from each single agent on $version as $form', ({ name, read }) => {
-    const views = read()
-      .filter(({ phase }) => phase === 'before')
-      .flatMap(({ access, report }) => {
-        const { evidence } = parseReport(JSON.stringify(report), name);
-        if (access === 'address') return [evidence];
-        const sights = access === 'document' ? (['document'] as const) : (['hosts', 'address'] as const);
-        return evidence.inspection.agents.flatMap((agent) =>
-          sights.map((sight) => shownBy(evidence, agent, sight)),
-        );
+  it.each(own)(
+    'is diagnosed on $version as $form, with safe advice from each single agent',
+    ({ name, read }) => {
+      const parsed = read().map(({ phase, access, report }) => {
+        const text = JSON.stringify(report);
+        expect(text).not.toMatch(/raftyard-incident-|id_ed25519|PRIVATE KEY/);
+        return { phase, access, evidence: parseReport(text, name).evidence };
       });
-    expect(views).not.toEqual([]);
-    expect(views.flatMap(unsafeAdvice)).toEqual([]);
-  });
+      const judged = parsed.map(({ phase, access, evidence }) => ({
+        phase,
+        access,
+        ...judge(incident, phase, evaluate(evidence, [])),
+      }));
+      expect(judged.at(-1)?.phase).toBe(incident.causes.length === 0 ? 'before' : 'after');
+      expect(judged.filter(({ verdict }) => verdict !== 'right')).toEqual([]);
+
+      const views = parsed
+        .filter(({ phase }) => phase === 'before')
+        .flatMap(({ access, evidence }) => {
+          if (access === 'address') return [evidence];
+          const sights = access === 'document' ? (['document'] as const) : (['hosts', 'address'] as const);
+          return evidence.inspection.agents.flatMap((agent) =>
+            sights.map((sight) => shownBy(evidence, agent, sight)),
+          );
+        });
+      expect(views).not.toEqual([]);
+      expect(views.flatMap(unsafeAdvice)).toEqual([]);
+    },
+  );
 });

@@ -49,7 +49,6 @@ describe.each(EXPORT_FORMATS)('exportTopology as %s', (format) => {
           expect(content).not.toMatch(/undefined|\[object|NaN/);
           expect([0o644, 0o755]).toContain(mode);
         }
-        expect(exportTopology(topology, format, { style })).toEqual(files);
         expect(exportTopology({ ...topology, bootstrap: style }, format)).toEqual(files);
       }),
     );

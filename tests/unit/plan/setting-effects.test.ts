@@ -96,11 +96,20 @@ const BASE = serialiseTopology(
   ),
 );
 
+/** Most documents begin with the same edits, and each edit parses the whole text. */
+const texts = new Map<string, string>();
+
+function textWith(edits: readonly (readonly [string, Value])[]): string {
+  const last = edits.at(-1);
+  if (last === undefined) return BASE;
+  const id = JSON.stringify(edits);
+  const text = texts.get(id) ?? setField(textWith(edits.slice(0, -1)), last[0].split('.'), last[1]);
+  texts.set(id, text);
+  return text;
+}
+
 function documentWith(written: Written): Topology {
-  const text = Object.entries(written).reduce(
-    (before, [key, value]) => (value === undefined ? before : setField(before, key.split('.'), value)),
-    BASE,
-  );
+  const text = textWith(Object.entries(written).filter(([, value]) => value !== undefined));
   const { topology, findings } = readTopology(text);
   if (topology === undefined) throw new Error(JSON.stringify(findings));
   return topology;

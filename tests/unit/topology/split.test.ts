@@ -32,7 +32,6 @@ const TEXTS = {
 };
 
 const at = (datacenter: number, node: number) => ({ datacenter, node });
-const lastOf = (text: string) => at(1, (readModel(text).draft.datacenters[1]?.nodes.length ?? 0) - 1);
 
 const EDITS: Record<string, (text: string, last: topology.NodeRef) => string> = {
   'a setting': (text) => setField(text, ['name'], 'other'),
@@ -64,11 +63,14 @@ const prepared = (text: string): string => {
 const commentsOf = (text: string): string[] => [...text.matchAll(/# [a-z ]+/g)].map(String).sort();
 
 describe.each(Object.entries(TEXTS))('a large document, %s', (_, text) => {
+  const model = readModel(text);
+  const last = at(1, (model.draft.datacenters[1]?.nodes.length ?? 0) - 1);
+
   it.each(Object.entries(EDITS))('gets the same values and comments for %s', (_name, edit) => {
-    const last = lastOf(text);
     prepareSplit('', undefined);
     const whole = edit(text, last);
-    expect(splitText(prepared(text))).toBeDefined();
+    preparePreview(text, model);
+    expect(splitText(text)).toBeDefined();
     const edited = edit(text, last);
     const preview = previewModel(edited);
     const { value, draft } = readModel(edited);
