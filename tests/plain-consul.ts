@@ -1,34 +1,15 @@
-/** Consul as a process on this computer's loopback, for tests that need its API but no host. It is the program of the range's image. */
+/** Consul as a process on this computer's loopback, for tests that need its API but no host. */
 import { spawn } from 'node:child_process';
 import { randomInt, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { createWriteStream, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
-import { extract } from 'tar-stream';
-import { execInHost } from '../src/main/range/exec.js';
 import { portIsFree } from '../src/main/range/hosts.js';
 import { reaches } from '../src/shared/values/index.js';
 import { afterEachFile } from './after-file.js';
-import { CONSUL, consulVersion, outer, range } from './integration/support.js';
+import { CONSUL_PROGRAM, programVersion } from './consul-program.js';
 import { temporaryFolder } from './temporary.js';
 import { until } from './until.js';
-
-const COPY = '/var/tmp/plain-consul';
-const COPY_OUT = `id=$(docker create ${CONSUL}) && docker cp -L "$id:/bin/consul" ${COPY} && docker rm -v "$id"`;
-
-async function copyProgram(): Promise<string> {
-  const host = outer.getContainer(range.hosts[0]?.container ?? '');
-  const { code, stderr } = await execInHost(host, ['sh', '-c', COPY_OUT]);
-  if (code !== 0) throw new Error(`cannot copy Consul out of ${CONSUL}: ${stderr}`);
-  const path = join(temporaryFolder('consul-program-'), 'consul');
-  for await (const entry of (await host.getArchive({ path: COPY })).pipe(extract()))
-    await pipeline(entry, createWriteStream(path, { mode: 0o755 }));
-  await execInHost(host, ['rm', COPY]);
-  return path;
-}
-
-let program: Promise<string> | undefined;
 
 /** Returns the first of `count` free ports. They lie below those of practice hosts and outgoing connections, and each lane has its own. */
 async function freePorts(count: number): Promise<number> {
@@ -51,8 +32,6 @@ afterEachFile(async () => {
 });
 
 export interface PlainConsul {
-  /** Path of the `consul` program. */
-  readonly program: string;
   readonly address: string;
   readonly ports: Readonly<Record<'http' | 'https' | 'server' | 'serf_lan' | 'serf_wan', number>>;
   /** Empty without ACLs. */
@@ -73,8 +52,6 @@ interface PlainOptions {
 /** Starts a server, and waits until it is in the catalog. It runs until the end of the test file. */
 export async function plainConsul(options: PlainOptions = {}): Promise<PlainConsul> {
   const { acl = false, join: peer, config = {} } = options;
-  program ??= copyProgram();
-  const path = await program;
   const first = await freePorts(5);
   const ports = {
     http: first,
@@ -98,7 +75,7 @@ export async function plainConsul(options: PlainOptions = {}): Promise<PlainCons
       ...ports,
       dns: -1,
       ...('cert_file' in config ? {} : { https: -1 }),
-      ...(reaches(consulVersion(), '1.14.0') ? { grpc_tls: -1 } : {}),
+      ...(reaches(programVersion(), '1.14.0') ? { grpc_tls: -1 } : {}),
     },
     ...(peer === undefined ? { bootstrap: true } : { retry_join: [`127.0.0.1:${peer.ports.serf_lan}`] }),
     ...(managementToken === '' ? {} : { acl: { enabled: true, default_policy: 'deny', tokens } }),
@@ -106,7 +83,9 @@ export async function plainConsul(options: PlainOptions = {}): Promise<PlainCons
   };
   const file = join(folder, 'consul.json');
   writeFileSync(file, JSON.stringify(settings));
-  const child = spawn(path, ['agent', `-config-file=${file}`], { stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(CONSUL_PROGRAM, ['agent', `-config-file=${file}`], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   const ended = once(child, 'close');
   let log = '';
   for (const stream of [child.stdout, child.stderr])
@@ -134,5 +113,5 @@ export async function plainConsul(options: PlainOptions = {}): Promise<PlainCons
     if (managementToken !== '') await http('GET', 'acl/policies');
     return (await http('GET', `health/node/${settings.node_name}`)).includes('"passing"');
   });
-  return { program: path, address, ports, managementToken, http, stop };
+  return { address, ports, managementToken, http, stop };
 }

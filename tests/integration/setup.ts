@@ -1,4 +1,5 @@
 import type { TestProject } from 'vitest/node';
+import { usesRange } from '../../scripts/lib/test-areas.mjs';
 import { type RangeStatus, rangeDown, rangeUp } from '../../src/main/range/index.js';
 import { readState } from '../../src/main/range/state.js';
 import { RaftyardError } from '../../src/shared/errors.js';
@@ -38,11 +39,12 @@ async function up(name: string): Promise<RangeStatus> {
   });
 }
 
-/** Brings the ranges up once; RAFTYARD_KEEP_RANGE=1 leaves them for the next run. */
+/** Brings the ranges up once, unless only tests of Consul's API are selected. RAFTYARD_KEEP_RANGE=1 leaves them for the next run. */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
   // Ranges build their images here. A test that serves a registry removes the variable.
   process.env['RAFTYARD_RANGE_REGISTRY'] ??= 'off';
-  const names = rangeNames(project.config.maxWorkers);
+  const isNeeded = project.name !== 'integration' || usesRange(project.vitest.state.getPaths());
+  const names = isNeeded ? rangeNames(project.config.maxWorkers) : [];
   try {
     const ranges: RangeStatus[] = [];
     for (const name of names) ranges.push(await up(name));

@@ -51,7 +51,7 @@ const notConsul = (what: Text, printed: Text): RaftyardError =>
   });
 
 /** Decompresses gzip content; returns any other content unchanged. */
-async function unpacked(content: Readable): Promise<Readable> {
+export async function unpacked(content: Readable): Promise<Readable> {
   const chunks = content[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
   const first = await chunks.next();
   async function* whole(): AsyncGenerator<Buffer> {

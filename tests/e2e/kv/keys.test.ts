@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { plainKeys } from '../../integration/kv-cluster.js';
+import { plainKeys } from '../../integration/kv-tools.js';
 import { afterEarlierTests, more } from '../../integration/steps.js';
 import { type PlainConsul, plainConsul } from '../../plain-consul.js';
 import { RunningApp } from '../app.js';

@@ -12,12 +12,11 @@ import { Keys } from '../../../src/main/operations/kv/changes.js';
 import { readKvValue } from '../../../src/main/operations/kv/read.js';
 import { reaches } from '../../../src/shared/values/index.js';
 import { cli, type Listening, listen, opened, started } from '../../by-address.js';
+import { programVersion } from '../../consul-program.js';
 import { type PlainConsul, plainConsul } from '../../plain-consul.js';
 import { temporaryFolder } from '../../temporary.js';
-import { consulVersion, raftyard, range } from '../support.js';
+import { raftyard } from '../command-line.js';
 
-const [host] = range.hosts;
-if (host === undefined) throw new Error('the range has no host');
 const folder = temporaryFolder('address-');
 const SOON = { timeout: 60_000 };
 const READ_NODES = 'node_prefix "" { policy = "read" }';
@@ -52,7 +51,7 @@ async function tokenWith(Rules: string): Promise<string> {
 const setWeb = (Status: string) =>
   put('catalog/register', {
     Node: 'external',
-    Address: host.address,
+    Address: '127.0.0.2',
     Service: { Service: 'web', Port: 80 },
     Check: { Name: 'answers', ServiceID: 'web', Status },
   });
@@ -124,14 +123,6 @@ it.each([
   });
 });
 
-it('asks before plain HTTP to another machine', async () => {
-  const argv = ['import', '--address', `${host.address}:8500`, '--allow-secret-references'];
-  expect((await cli(argv)).stderr).toMatch(/nothing was sent.*--allow-plain-http/);
-  expect((await cli(argv, { tty: true, answers: ['n'] })).stderr).toMatch(
-    /uses plain HTTP.*nothing was sent/s,
-  );
-});
-
 it('does not call a cluster healthy whose failing service ACLs hide', async () => {
   await setWeb('critical');
   expect((await cli(['status', await connect(management)])).stdout).toMatch(
@@ -158,7 +149,7 @@ it('does not call a cluster healthy whose failing service ACLs hide', async () =
     `${READ_NODES} service_prefix "" { policy = "read" } service "web" { policy = "deny" }`,
   );
   expect((await cli(['status', await connect(denied)])).stdout).toMatch(
-    reaches(consulVersion(), '1.11.0') ? /: health unknown.*A deny rule hides/s : /a deny rule could hide/,
+    reaches(programVersion(), '1.11.0') ? /: health unknown.*A deny rule hides/s : /a deny rule could hide/,
   );
   // The agent's default token reads the catalog, but not Raft.
   expect((await cli(['status', await connect(null)])).stdout).toMatch(/: unhealthy.*operator = "read"/s);

@@ -10,9 +10,9 @@ import { AddressConnector } from '../../../src/main/host/address/connector.js';
 import { english } from '../../../src/shared/text/index.js';
 import { reaches } from '../../../src/shared/values/index.js';
 import { cli, type Listening, listen, relay } from '../../by-address.js';
+import { programVersion } from '../../consul-program.js';
 import { type PlainConsul, plainConsul } from '../../plain-consul.js';
 import { temporaryFolder } from '../../temporary.js';
-import { consulVersion } from '../support.js';
 
 let agent: PlainConsul;
 let proxy: Listening;
@@ -130,7 +130,7 @@ it('reports an unknown token from every request', async () => {
 it('reports a folder whose keys are all hidden as filtered', async () => {
   const SecretID = randomUUID();
   await agent.http('PUT', 'acl/token', JSON.stringify({ SecretID }));
-  if (!reaches(consulVersion(), '1.11.0'))
+  if (!reaches(programVersion(), '1.11.0'))
     intercept = (_, response) => response.setHeader('x-consul-results-filtered-by-acls', 'true');
   const onFiltered = vi.fn();
   expect(await (await client(SecretID, { onFiltered })).kvKeys('app/')).toEqual([]);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { cli } from '../../by-address.js';
 import { temporaryFolder } from '../../temporary.js';
 import {
   bareHosts,
@@ -35,6 +36,14 @@ async function imported(): Promise<{ readonly file: string; readonly output: str
   expect(ran.code, ran.stderr).toBe(0);
   return { file, output: ran.stderr + ran.stdout };
 }
+
+it('asks before plain HTTP to another machine', async () => {
+  const argv = ['import', '--address', `${range.hosts[0]?.address}:8500`, '--allow-secret-references'];
+  expect((await cli(argv)).stderr).toMatch(/nothing was sent.*--allow-plain-http/);
+  expect((await cli(argv, { tty: true, answers: ['n'] })).stderr).toMatch(
+    /uses plain HTTP.*nothing was sent/s,
+  );
+});
 
 describe('import of a cluster that was made by hand', () => {
   it('produces a document that adopts the cluster unchanged, and then plans 0 changes', async () => {

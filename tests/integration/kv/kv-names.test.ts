@@ -9,7 +9,7 @@ import { Tasks } from '../../../src/main/ipc/tasks.js';
 import { keyHandlers } from '../../../src/main/operations/kv/ipc/index.js';
 import { type Listening, listen, opened } from '../../by-address.js';
 import { temporaryFolder } from '../../temporary.js';
-import { plainKeys, ran } from '../kv-cluster.js';
+import { plainKeys, ran } from '../kv-tools.js';
 
 const REPORT = 'docs/annual%20report';
 const BEFORE = { 'docs/a': '1', [REPORT]: '2', 'docs/q%201/b': '3', 'docs/z': '4' };

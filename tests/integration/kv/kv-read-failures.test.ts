@@ -9,7 +9,7 @@ import { remember } from '../../../src/main/operations/kv/unfinished.js';
 import { raftyardHome } from '../../../src/main/store/paths.js';
 import { msg } from '../../../src/shared/text/index.js';
 import { cli } from '../../by-address.js';
-import { plainKeys } from '../kv-cluster.js';
+import { plainKeys } from '../kv-tools.js';
 import { failEachRead } from '../read-failures.js';
 
 const BEFORE = {

@@ -12,10 +12,10 @@ import { keyHandlers } from '../../../src/main/operations/kv/ipc/index.js';
 import { readEffect } from '../../../src/main/operations/maintenance/operations.js';
 import { reaches } from '../../../src/shared/values/index.js';
 import { cli, opened } from '../../by-address.js';
+import { CONSUL_PROGRAM, programVersion } from '../../consul-program.js';
 import { temporaryFolder } from '../../temporary.js';
 import { fakeIo, raftyard } from '../../unit/cli/fake-io.js';
-import { plainKeys, ran } from '../kv-cluster.js';
-import { consulVersion } from '../support.js';
+import { plainKeys, ran } from '../kv-tools.js';
 
 const VALUES = {
   'a/': '',
@@ -28,11 +28,11 @@ const DENY = 'key_prefix "" { policy = "read" } key "a/hidden" { policy = "deny"
 let consul: Awaited<ReturnType<typeof plainKeys>>;
 let file: string;
 
-const since = (version: string): boolean => reaches(consulVersion(), version) === true;
+const since = (version: string): boolean => reaches(programVersion(), version) === true;
 
 function theirs(argv: readonly string[], input = '') {
   const env = { CONSUL_HTTP_ADDR: consul.address, CONSUL_HTTP_TOKEN: consul.managementToken };
-  const { status, stdout } = spawnSync(consul.program, ['kv', ...argv], { env, input, encoding: 'latin1' });
+  const { status, stdout } = spawnSync(CONSUL_PROGRAM, ['kv', ...argv], { env, input, encoding: 'latin1' });
   return { code: status, stdout };
 }
 

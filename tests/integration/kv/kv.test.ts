@@ -11,7 +11,8 @@ import { keyHandlers } from '../../../src/main/operations/kv/ipc/index.js';
 import { raftyardHome } from '../../../src/main/store/paths.js';
 import { cli, opened } from '../../by-address.js';
 import { fakeIo, raftyard } from '../../unit/cli/fake-io.js';
-import { keyCluster, ran } from '../kv-cluster.js';
+import { keyCluster } from '../kv-cluster.js';
+import { ran } from '../kv-tools.js';
 import { withFaults } from '../read-failures.js';
 import { more } from '../steps.js';
 
