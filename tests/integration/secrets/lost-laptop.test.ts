@@ -1,19 +1,22 @@
-/** Operators with root on the hosts regain control of a cluster whose current secrets nobody has. */
+/** Operators with root on the hosts regain control of a cluster whose current secrets nobody has, and replace its CA. */
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ClusterSecrets } from '../../../src/main/engine/index.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
-import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
+import { CA_CERTIFICATE, MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { Computer } from '../computer.js';
+import { readKey } from '../keys.js';
+import { canCallRpc } from '../rpc-call.js';
 import { ALL, asking } from '../secured.js';
 import { afterEarlierSteps, more } from '../steps.js';
 import { bareHosts, rangeDocument, rootScript, serverAndClient } from '../support.js';
 
 const SECRET_FILE = '/opt/consul/.secret/agent/secret.json';
+const CA_FILE = '/opt/consul/.secret/agent/ca.pem';
 
-more.describe('a cluster whose latest secrets are lost', { timeout: 300_000 }, () => {
+describe('a cluster whose latest secrets are lost', { timeout: 300_000 }, () => {
   const ann = new Computer();
   const kit = join(ann.folder, 'kit.json');
   let topology: Topology;
@@ -25,12 +28,17 @@ more.describe('a cluster whose latest secrets are lost', { timeout: 300_000 }, (
     if (of !== undefined) copyFileSync(join(of.home, 'vault.json'), join(one.home, 'vault.json'));
     return one;
   }
+  async function secretsOn({ home, passphrase }: Computer): Promise<ClusterSecrets> {
+    const vault = await Vault.open(join(home, 'vault.json'), readFileSync(passphrase, 'utf8'));
+    return await ClusterSecrets.of(topology, vault);
+  }
   const keyOn = async (host: string): Promise<string> =>
     JSON.parse(await rootScript(topology, host, `cat ${SECRET_FILE}`)).encrypt;
   const starts = (): Promise<string> =>
     rootScript(topology, 'docker01', `docker inspect -f '{{.State.StartedAt}}' "$(docker ps -q)"`);
   const reclaim = (one: Computer) => one.must('secrets', 'reclaim', one.file, '--confirm', 'shop');
   let started: string;
+  let bob: Computer;
   async function expectControl(one: Computer): Promise<void> {
     await one.must('plan', one.file, '--detailed-exitcode');
     expect((await one.must('kv', 'get', one.file, 'order')).stdout).toContain('42');
@@ -47,13 +55,12 @@ more.describe('a cluster whose latest secrets are lost', { timeout: 300_000 }, (
     await ann.must('kv', 'put', ann.file, 'order', value, '--yes');
     await ann.must('secrets', 'kit', ann.file, '--out', kit, '--kit-passphrase-file', ann.passphrase);
     started = await starts();
+    bob = colleague(ann);
   }, 240_000);
   afterAll(() => bareHosts(topology), 120_000);
   beforeEach(afterEarlierSteps);
 
-  let bob: Computer;
-  it('is managed again with an outdated gossip key', async () => {
-    bob = colleague(ann);
+  more.it('is managed again with an outdated gossip key', async () => {
     await ann.must('rotate', ann.file, '--yes');
     const key = await keyOn('docker01');
     expect((await bob.unlocked('plan', bob.file)).text).toContain('raftyard secrets reclaim');
@@ -70,8 +77,7 @@ more.describe('a cluster whose latest secrets are lost', { timeout: 300_000 }, (
   it('is managed again without any secret, also in the middle of a rotation', async () => {
     // As a rotation leaves the hosts when it has written one of the two files.
     const [old, next] = [await keyOn('docker01'), Buffer.alloc(32, 7).toString('base64')];
-    const vault = await Vault.open(join(bob.home, 'vault.json'), readFileSync(bob.passphrase, 'utf8'));
-    const token = (await ClusterSecrets.of(topology, vault)).token(MANAGEMENT_TOKEN);
+    const token = (await secretsOn(bob)).token(MANAGEMENT_TOKEN);
     for (const op of ['install', 'use'] as const)
       await asking(topology, 'docker01', token, (api) => api.changeKeyring(op, next));
     await rootScript(topology, 'docker01', `sed -i 's|${old}|${next}|' ${SECRET_FILE}`);
@@ -92,5 +98,28 @@ more.describe('a cluster whose latest secrets are lost', { timeout: 300_000 }, (
     await cy.must('apply', cy.file, '--yes');
     await expectControl(cy);
     expect((await reclaim(cy)).text).not.toContain('CA’s key');
+  });
+
+  it('gets a new CA, after which the certificates on the lost computer are refused', async () => {
+    const isAccepted = (secrets: ClusterSecrets): Promise<boolean> =>
+      canCallRpc(topology, 'docker01', {
+        certificate: secrets.value('tls-cert/node1'),
+        key: secrets.value('tls-key/node1'),
+      });
+    const lost = await secretsOn(ann);
+    expect(await isAccepted(lost)).toBe(true);
+    expect((await cy.must('rotate', cy.file, '--ca', '--yes')).text).toContain('old Connect root');
+    const current = await secretsOn(cy);
+    expect([await isAccepted(lost), await isAccepted(current)]).toEqual([false, true]);
+    for (const { name } of topology.hosts)
+      expect(await rootScript(topology, name, `cat ${CA_FILE}`)).toBe(current.value(CA_CERTIFICATE).trim());
+    const throughClient = await asking(
+      topology,
+      'docker02',
+      current.token(MANAGEMENT_TOKEN),
+      (_api, connection) => readKey(connection, 'order'),
+    );
+    expect(throughClient).toBe('42');
+    await cy.must('plan', cy.file, '--detailed-exitcode');
   });
 });

@@ -85,26 +85,22 @@ describe('a cluster without ACLs', () => {
     expect(await restore(topology, before)).toMatchObject({ found: { keys: 2 } });
   }, 120_000);
 
-  more.it(
-    'is restored onto all-new machines, and its agents register again',
-    async () => {
-      await bareHosts(topology);
-      expect((await applyTo(topology)).summary.result).toBe('done');
-      const { before, found } = await restore(topology, saved);
-      expect(found?.keys).toBe(1);
-      const now = new Set(before.nodes.map(({ id }) => id));
-      // The leader compares members and catalog once a minute, and only then registers the service consul.
-      await until('all have registered', 90_000, () =>
-        asking(topology, 'docker01', null, async (api) => {
-          const ids = (await api.catalogNodes()).map(({ id }) => id);
-          const { value: services } = await api.catalogServices();
-          return 'consul' in services && ids.length === 3 && ids.every((id) => now.has(id));
-        }),
-      );
-      expect((await statusOf(topology)).problems).toEqual([]);
-    },
-    300_000,
-  );
+  it('is restored onto all-new machines, and its agents register again', async () => {
+    await bareHosts(topology);
+    expect((await applyTo(topology)).summary.result).toBe('done');
+    const { before, found } = await restore(topology, saved);
+    expect(found?.keys).toBe(1);
+    const now = new Set(before.nodes.map(({ id }) => id));
+    // The leader compares members and catalog once a minute, and only then registers the service consul.
+    await until('all have registered', 90_000, () =>
+      asking(topology, 'docker01', null, async (api) => {
+        const ids = (await api.catalogNodes()).map(({ id }) => id);
+        const { value: services } = await api.catalogServices();
+        return 'consul' in services && ids.length === 3 && ids.every((id) => now.has(id));
+      }),
+    );
+    expect((await statusOf(topology)).problems).toEqual([]);
+  }, 300_000);
 
   it('is saved by its hosts every day, until it is destroyed', async () => {
     const { unit, folder } = snapshotPaths(topology.id, topology.workdir);
