@@ -1,6 +1,9 @@
 /** Runs before each file of tests on practice hosts, and restores the worker for the next file. */
 import { afterAll, vi } from 'vitest';
 import { cleanUpFile } from './after-file.js';
+import { shortcuts } from './shortcuts.js';
+
+shortcuts.quickElections = true;
 
 const environment = { ...process.env };
 

@@ -3,8 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { it } from 'vitest';
-import { rangeTopology } from '../../src/main/range/index.js';
-import { bareHosts, range, rangeDocument } from '../integration/support.js';
+import { bareHosts, rangeDocument, rangeText } from '../integration/support.js';
 import { temporaryFolder } from '../temporary.js';
 import { type LaunchOptions, RunningApp } from './app.js';
 import { CanvasPage } from './pages/canvas.js';
@@ -112,7 +111,7 @@ export function appOnRange(
   return appOn(async () => {
     await wipe();
     const { change = (text) => text, user = 'root', servers = 3, ...options } = await prepare();
-    return { ...options, text: change(rangeTopology(range.name, { user, servers })) };
+    return { ...options, text: change(rangeText({ user, servers })) };
   }, scope);
 }
 

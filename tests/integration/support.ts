@@ -24,17 +24,19 @@ import type { Change } from '../../src/main/operations/cluster.js';
 import { ClusterOperations } from '../../src/main/operations/cluster.js';
 import { execInHost } from '../../src/main/range/exec.js';
 import { rangeTopology } from '../../src/main/range/index.js';
+import type { RangeTopologyOptions } from '../../src/main/range/topology.js';
 import type { RangeStatus } from '../../src/main/range/types.js';
 import { journalDirectory } from '../../src/main/store/paths.js';
 import { imageFamily } from '../../src/shared/consul/index.js';
 import { changeCount, type PlanOptions, type PlanSecrets, planApply } from '../../src/shared/plan/index.js';
 import type { Plan } from '../../src/shared/plan/types.js';
 import { type Rendered, renderMessages } from '../../src/shared/text/index.js';
-import { readTopology } from '../../src/shared/topology/index.js';
+import { readTopology, setField } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import type { ImageFamilyName } from '../../src/shared/values/index.js';
 import { afterEachFile } from '../after-file.js';
 import { ownOf } from '../lane.js';
+import { shortcuts } from '../shortcuts.js';
 import { temporaryFolder } from '../temporary.js';
 import { sourceOf } from './secrets.js';
 import { REMOVE_CONTAINERS, wipeScript, ZONE_RULES } from './wipe.js';
@@ -147,12 +149,18 @@ export function sharedContext(
   return contextWith(connector, sharedHome, extra);
 }
 
+/** Returns the text of the range's document, with the Raft timing that the test file has chosen. */
+export function rangeText(options: RangeTopologyOptions): string {
+  const text = rangeTopology(range.name, options);
+  return shortcuts.quickElections ? text : setField(text, ['raftMultiplier'], STEADY_LEADER.raftMultiplier);
+}
+
 /** The range's ready topology, with changes to its text's values. */
 export async function rangeDocument(
   change: Partial<Topology> = {},
   user: 'root' | 'op' | 'nodocker' = 'root',
 ): Promise<Topology> {
-  const { topology, findings } = readTopology(await rangeTopology(range.name, { user }));
+  const { topology, findings } = readTopology(rangeText({ user }));
   if (topology === undefined)
     throw new Error(`the range's own topology is invalid: ${JSON.stringify(findings)}`);
   return { ...topology, ...change };

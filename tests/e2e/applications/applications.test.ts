@@ -3,7 +3,10 @@ import { beforeEach, expect } from 'vitest';
 import { FULLY_SECURED, removeHost, setField } from '../../../src/shared/topology/index.js';
 import { afterEarlierTests, more } from '../../integration/steps.js';
 import { CONSUL, rangeDocument, rootScript } from '../../integration/support.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { appOnRange } from '../fixture.js';
+
+withSteadyLeader();
 
 /** Returns the range's document with one secured server and a registrar. */
 function change(text: string): string {

@@ -3,10 +3,13 @@ import { describe, expect } from 'vitest';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import { withEast } from '../../integration/secured.js';
 import { rangeDocument, rootScript } from '../../integration/support.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { appOnRange } from '../fixture.js';
 import { BackupsPage } from '../pages/backups.js';
 import { MainPage } from '../pages/main.js';
 import { PlanPage } from '../pages/plan.js';
+
+withSteadyLeader();
 
 /** `shell` on the first node, which answers: its check is the host's sshd. */
 const SHELL = {

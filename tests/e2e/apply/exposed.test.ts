@@ -2,7 +2,10 @@
 import { expect } from 'vitest';
 import { setField } from '../../../src/shared/topology/index.js';
 import { rangeDocument, rootScript } from '../../integration/support.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { appOnRange } from '../fixture.js';
+
+withSteadyLeader();
 
 const it = appOnRange(() => ({
   change: (text) => setField(text, ['api'], 'exposed'),

@@ -4,7 +4,10 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 import { giveImage, ownImage, takeImage } from '../../integration/own-engine.js';
 import { afterEarlierTests } from '../../integration/steps.js';
 import { range, rangeDocument, rootScript } from '../../integration/support.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { appOnRange, wipe } from '../fixture.js';
+
+withSteadyLeader();
 
 const HOST = 'docker02';
 let topology: Topology;

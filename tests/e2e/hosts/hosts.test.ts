@@ -4,8 +4,11 @@ import { describe, expect } from 'vitest';
 import { setField } from '../../../src/shared/topology/index.js';
 import { more } from '../../integration/steps.js';
 import { passwordOfPw, range, rangeDocument, rootScript } from '../../integration/support.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { appOnRange } from '../fixture.js';
 import type { PlanPage } from '../pages/plan.js';
+
+withSteadyLeader();
 
 const HOSTS = [0, 1, 2];
 /** Removes the host keys from the document, as for new hosts. */

@@ -15,6 +15,7 @@ import type { LiveEvent, LiveWanLink } from '../../../src/shared/live/index.js';
 import { type ExplainedInstance, type LookupResult, reasonText } from '../../../src/shared/live/index.js';
 import { NOT_SECURED, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Service, Topology } from '../../../src/shared/topology/types.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { temporaryFolder } from '../../temporary.js';
 import { asking, secretsFor, withEast } from '../secured.js';
 import { afterEarlierSteps } from '../steps.js';
@@ -30,6 +31,8 @@ import {
   statusOf,
   until,
 } from '../support.js';
+
+withSteadyLeader();
 
 /** Port 22 is the host's sshd, which answers. Nothing listens on port 1. */
 const web = (id: string, tag: string, checked: number): Service => ({

@@ -3,8 +3,10 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { preflight } from '../../../src/main/engine/index.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { changeCount } from '../../../src/shared/plan/index.js';
+import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { withFirewalld } from '../../shortcuts.js';
+import { containerIds } from '../inspect.js';
 import { afterEarlierSteps, more } from '../steps.js';
 import {
   applyTo,
@@ -77,6 +79,37 @@ for (const [title, change, suite] of CASES) {
       const ports = await rootScript(topology, 'docker01', 'firewall-cmd --zone=public --list-ports');
       expect(ports).toBe(topology.api === 'exposed' ? '8500/tcp' : '');
     });
+
+    it.runIf(change().bootstrap === 'classic')(
+      'reports a moved bootstrap flag, and re-creates nothing',
+      async () => {
+        const moved: Topology = {
+          ...topology,
+          datacenters: topology.datacenters.map((datacenter) => ({
+            ...datacenter,
+            nodes: datacenter.nodes.map((node) => ({ ...node, bootstrap: node.name === 'node2' })),
+          })),
+        };
+        const before = await containerIds(topology);
+        const plan = await planFor(moved);
+        // The start scripts are updated for the next re-creation; running containers are not touched.
+        const changing = plan.steps.filter(changesHost);
+        expect(changing.map(({ host, action }) => [host, action.kind])).toEqual(
+          moved.hosts.map(({ name }) => [name, 'file']),
+        );
+        const { summary } = await applyTo(moved);
+        expect(summary.result).toBe('done');
+        expect(await containerIds(moved)).toEqual(before);
+        const again = await planFor(moved);
+        expect(changeCount(again)).toBe(0);
+        const later = again.issues.filter((issue) => issue.code === 'at-next-re-creation');
+        expect(later.map(({ host, severity }) => [host, severity])).toEqual(
+          moved.hosts.map(({ name }) => [name, 'note']),
+        );
+        expect((await statusOf(moved)).problems).toEqual([]);
+        topology = moved;
+      },
+    );
 
     it('is removed by destroy, which restores the hosts to their original state', async () => {
       const summary = await destroyAll(topology);

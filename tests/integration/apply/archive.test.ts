@@ -8,6 +8,7 @@ import { changeCount } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english, type Rendered } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { temporaryFolder } from '../../temporary.js';
 import { loadInto, saveImage } from '../own-engine.js';
 import {
@@ -24,6 +25,8 @@ import {
   statusOf,
 } from '../support.js';
 import { REMOVE_CAPABILITY_IMAGES } from '../wipe.js';
+
+withSteadyLeader();
 
 /** The host that has lost its images. */
 const HOST = 'docker02';

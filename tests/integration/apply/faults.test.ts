@@ -10,7 +10,7 @@ import { preflight } from '../../../src/main/engine/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Host, Topology } from '../../../src/shared/topology/types.js';
-import { withFirewalld } from '../../shortcuts.js';
+import { withFirewalld, withSteadyLeader } from '../../shortcuts.js';
 import { temporaryFolder } from '../../temporary.js';
 import { more } from '../steps.js';
 import {
@@ -30,6 +30,7 @@ import {
 } from '../support.js';
 
 withFirewalld();
+withSteadyLeader();
 
 function withHost(topology: Topology, name: string, change: (host: Host) => Host): Topology {
   return { ...topology, hosts: topology.hosts.map((host) => (host.name === name ? change(host) : host)) };

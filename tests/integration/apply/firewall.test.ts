@@ -8,7 +8,7 @@ import { firewallRules, openCommands } from '../../../src/shared/shell/firewall.
 import { commandLine } from '../../../src/shared/shell/quote.js';
 import { renderMessages } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
-import { withFirewalld } from '../../shortcuts.js';
+import { withFirewalld, withSteadyLeader } from '../../shortcuts.js';
 import { readFirewall } from '../read-firewall.js';
 import {
   applyTo,
@@ -26,6 +26,7 @@ import {
 } from '../support.js';
 
 withFirewalld();
+withSteadyLeader();
 
 let topology: Topology;
 

@@ -1,4 +1,4 @@
-/** Gossip encryption: from the start, enabled on a running cluster, key rotation, and where the key must not appear. */
+/** Gossip encryption: enabled on a running cluster, and key rotation. tls.test.ts deploys a cluster that has it from the start. */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { consulApi } from '../../../src/main/consul/client.js';
@@ -16,14 +16,11 @@ import { afterEarlierSteps } from '../steps.js';
 import {
   applyTo,
   bareHosts,
-  destroyAll,
   onHost,
   planFor,
   rangeDocument,
   rootScript,
-  serverAndClient,
   statusOf,
-  traces,
   until,
 } from '../support.js';
 import { lostOf, ONE_ELECTION_MS, writingWhile } from '../writing.js';
@@ -71,54 +68,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await bareHosts(topology);
 }, 120_000);
-
-describe('a cluster with encrypted gossip from the start', () => {
-  it('starts encrypted, never exposes its key, and is destroyed cleanly', async () => {
-    const topology = serverAndClient(await rangeDocument(SECURE));
-    const before = await traces(topology, topology.hosts[0]?.name ?? '');
-    const secrets = await secretsFor(topology);
-    const key = secrets.value(GOSSIP_KEY);
-    const { plan, summary, events } = await applyTo(topology, { secrets });
-    expect(summary.failed).toEqual([]);
-    expect(summary.result).toBe('done');
-    expect(kinds(plan.steps, 'network-check')).toHaveLength(2);
-    expect(await gossip(topology)).toEqual(everywhere(topology, ENCRYPTED));
-    expect((await statusOf(topology)).problems).toEqual([]);
-    expect(await changesLeft(topology, secrets)).toBe(0);
-
-    // On this computer, the key is neither in the output nor in any file.
-    expect(JSON.stringify([plan, summary, events])).not.toContain(key);
-    // On the hosts: in its own file and in Consul's data, and nowhere else.
-    for (const { name } of topology.hosts) {
-      const places = await rootScript(
-        topology,
-        name,
-        // The pattern comes from a file, so that no grep of ours has the key among its own arguments.
-        `pattern=/dev/shm/pattern; trap 'rm -f $pattern' EXIT
-         sed -n 's/.*"encrypt": "\\([^"]*\\)".*/\\1/p' /opt/consul/.secret/agent/secret.json > $pattern
-         [ -s $pattern ] || exit 7
-         count() { grep -cF -f $pattern || true; }
-         docker inspect $(docker ps -q) | count
-         cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' '\\n' | count
-         journalctl --no-pager 2>/dev/null | count
-         docker logs "$(docker ps -q)" 2>&1 | count
-         grep -rlF -f $pattern /opt /etc /run /tmp /root /home /var/log 2>/dev/null | sort`,
-      );
-      expect(places.split('\n')).toEqual(['0', '0', '0', '0', '/opt/consul/.secret/agent/secret.json']);
-      // Somebody else on the host cannot read it.
-      const other = await rootScript(
-        topology,
-        name,
-        'su -s /bin/sh nobody -c "cat /opt/consul/.secret/agent/secret.json" 2>&1 || true',
-      );
-      expect(other).toContain('Permission denied');
-    }
-
-    const gone = await destroyAll(topology);
-    expect(gone.result).toBe('done');
-    expect(await traces(topology, topology.hosts[0]?.name ?? '')).toBe(before);
-  });
-});
 
 describe('a cluster with unencrypted gossip', () => {
   beforeEach(afterEarlierSteps);

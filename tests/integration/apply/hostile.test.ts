@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
-import { withFirewalld } from '../../shortcuts.js';
+import { withFirewalld, withSteadyLeader } from '../../shortcuts.js';
 import {
   applyTo,
   bareHosts,
@@ -15,6 +15,7 @@ import {
 } from '../support.js';
 
 withFirewalld();
+withSteadyLeader();
 
 withoutSharedConnections();
 

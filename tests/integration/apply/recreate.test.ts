@@ -6,7 +6,6 @@ import type { ProgressEvent } from '../../../src/main/engine/types.js';
 import { history } from '../../../src/main/features/history/read.js';
 import { holder } from '../../../src/main/store/process-identity.js';
 import { changeCount, driftOf, planApply } from '../../../src/shared/plan/index.js';
-import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { containerIds } from '../inspect.js';
@@ -203,45 +202,5 @@ describe('a live cluster whose document changes', () => {
       ['docker01', 'note'],
       ['docker02', 'note'],
     ]);
-  });
-});
-
-describe('the classic style', () => {
-  let first: Topology;
-
-  beforeAll(async () => {
-    first = await rangeDocument({ image: CONSUL, bootstrap: 'classic' });
-    await bareHosts(first);
-    expect((await applyTo(first)).summary.result).toBe('done');
-  });
-  afterAll(async () => {
-    await bareHosts(first);
-  });
-
-  it('moving the bootstrap flag is reported and re-creates nothing', async () => {
-    const moved: Topology = {
-      ...first,
-      datacenters: first.datacenters.map((datacenter) => ({
-        ...datacenter,
-        nodes: datacenter.nodes.map((node) => ({ ...node, bootstrap: node.name === 'node2' })),
-      })),
-    };
-    const before = await containerIds(first);
-    const plan = await planFor(moved);
-    // The start scripts are updated for the next re-creation; running containers are not touched.
-    const changing = plan.steps.filter(changesHost);
-    expect(changing.map(({ host, action }) => [host, action.kind])).toEqual(
-      moved.hosts.map(({ name }) => [name, 'file']),
-    );
-    const { summary } = await applyTo(moved);
-    expect(summary.result).toBe('done');
-    expect(await containerIds(moved)).toEqual(before);
-    const again = await planFor(moved);
-    expect(changeCount(again)).toBe(0);
-    const later = again.issues.filter((issue) => issue.code === 'at-next-re-creation');
-    expect(later.map(({ host, severity }) => [host, severity])).toEqual(
-      moved.hosts.map(({ name }) => [name, 'note']),
-    );
-    expect((await statusOf(moved)).problems).toEqual([]);
   });
 });

@@ -8,7 +8,7 @@ import { setMaintenance } from '../../../src/main/operations/maintenance/mode.js
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
-import { withFirewalld } from '../../shortcuts.js';
+import { withFirewalld, withSteadyLeader } from '../../shortcuts.js';
 import { putKey } from '../keys.js';
 import { ALL, asking, changesLeft, kinds, secretsFor, withEast } from '../secured.js';
 import { afterEarlierSteps, more } from '../steps.js';
@@ -25,6 +25,7 @@ import {
 } from '../support.js';
 
 withFirewalld();
+withSteadyLeader();
 
 let both: Topology;
 let before: string;

@@ -10,6 +10,7 @@ import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { CA_CERTIFICATE, CA_KEY, HTTPS_PORT } from '../../../src/shared/desired/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { putKey, readKey } from '../keys.js';
 import { changesLeft, kinds, secretsFor, withClient } from '../secured.js';
 import { afterEarlierSteps, more } from '../steps.js';
@@ -25,6 +26,8 @@ import {
   traces,
 } from '../support.js';
 import { ONE_ELECTION_MS, writingWhile } from '../writing.js';
+
+withSteadyLeader();
 
 const TLS = { secure: { ...NOT_SECURED, tls: true } };
 
@@ -92,7 +95,7 @@ afterAll(async () => {
 }, 120_000);
 
 describe('a cluster with TLS and encrypted gossip from the start', () => {
-  it('starts, issues its client a certificate, rejects plaintext, and is destroyed cleanly', async () => {
+  it('starts, issues its client a certificate, rejects plaintext, exposes no key, and is destroyed cleanly', async () => {
     const both = withClient({ ...topology, secure: { ...NOT_SECURED, gossip: true, tls: true } });
     const [first, , third] = both.hosts.map(({ name }) => name);
     if (first === undefined || third === undefined) throw new Error('three hosts are needed');
@@ -103,6 +106,11 @@ describe('a cluster with TLS and encrypted gossip from the start', () => {
     expect(summary.failed).toEqual([]);
     expect(summary.result).toBe('done');
     expect(await tls(both)).toEqual([SERVER, SERVER, CLIENT]);
+    expect(kinds(plan.steps, 'network-check')).toHaveLength(3);
+    for (const { name } of both.hosts) {
+      const { gossip } = await onHost(both, name, (connection) => consulApi(connection).self());
+      expect(gossip).toEqual({ encrypted: true, verifyOutgoing: true, verifyIncoming: true });
+    }
     const { problems, datacenters } = await statusOf(both);
     expect(problems).toEqual([]);
     const nodes = datacenters.flatMap((datacenter) => datacenter.nodes);
@@ -131,12 +139,32 @@ describe('a cluster with TLS and encrypted gossip from the start', () => {
     expect((await files(third)).split(/\s+/)).toEqual(['ca.pem', 'secret.json']);
     const caKey = secrets.value(CA_KEY).split('\n')[1] ?? '';
     expect(await rootScript(both, first, 'cat /opt/consul/.secret/agent/*')).not.toContain(caKey);
-    const other = await rootScript(
-      both,
-      first,
-      'su -s /bin/sh nobody -c "cat /opt/consul/.secret/agent/agent-key.pem" 2>&1 || true',
-    );
-    expect(other).toContain('Permission denied');
+    for (const [name, file] of [
+      [first, 'agent-key.pem'],
+      [first, 'secret.json'],
+      [third, 'secret.json'],
+    ] as const) {
+      const read = `su -s /bin/sh nobody -c "cat /opt/consul/.secret/agent/${file}" 2>&1 || true`;
+      expect(await rootScript(both, name, read)).toContain('Permission denied');
+    }
+    // Apart from Consul's data, the gossip key is only in its own file.
+    for (const name of [first, third]) {
+      const places = await rootScript(
+        both,
+        name,
+        // The pattern comes from a file, so that no grep of ours has the key among its own arguments.
+        `pattern=/dev/shm/pattern; trap 'rm -f $pattern' EXIT
+         sed -n 's/.*"encrypt": "\\([^"]*\\)".*/\\1/p' /opt/consul/.secret/agent/secret.json > $pattern
+         [ -s $pattern ] || exit 7
+         count() { grep -cF -f $pattern || true; }
+         docker inspect $(docker ps -q) | count
+         cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' '\\n' | count
+         journalctl --no-pager 2>/dev/null | count
+         docker logs "$(docker ps -q)" 2>&1 | count
+         grep -rlF -f $pattern /opt /etc /run /tmp /root /home /var/log 2>/dev/null | sort`,
+      );
+      expect(places.split('\n')).toEqual(['0', '0', '0', '0', '/opt/consul/.secret/agent/secret.json']);
+    }
     const gone = await destroyAll(both);
     expect(gone.result).toBe('done');
     expect(await traces(both, first)).toBe(before);

@@ -10,11 +10,14 @@ import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { desiredNodes, GOSSIP_KEY } from '../../../src/shared/desired/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { remoteEngines } from '../compose.js';
 import { commandsOf, document, healthy, upload, using, written } from '../exported.js';
 import { containerIds } from '../inspect.js';
 import { nothingChanged, playbook } from '../playbook.js';
 import { firstNodes, onHost, planFor, rootScript, until } from '../support.js';
+
+withSteadyLeader();
 
 const KEY = 'c0Y6T2pXn2rSgCkVhQ3o4dD1u5b7l9m8x0z2w4y6A8E=';
 const SECURE = { ...NOT_SECURED, gossip: true, tls: true };

@@ -5,10 +5,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { temporaryFolder } from '../../temporary.js';
 import { honest, LIAR, lie } from '../liar.js';
 import { more } from '../steps.js';
 import { bareHosts, firstNodes, rangeDocument, rootScript, withoutSharedConnections } from '../support.js';
+
+withSteadyLeader();
 
 withoutSharedConnections();
 

@@ -4,14 +4,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { ApplySummary, ProgressEvent } from '../../../src/main/engine/types.js';
 import type { Change } from '../../../src/main/operations/cluster.js';
-import { rangeTopology } from '../../../src/main/range/index.js';
 import { journalDirectory } from '../../../src/main/store/paths.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { changeCount } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
-import { withFirewalld } from '../../shortcuts.js';
+import { withFirewalld, withSteadyLeader } from '../../shortcuts.js';
 import { afterEarlierSteps } from '../steps.js';
 import {
   applyTo,
@@ -19,8 +18,8 @@ import {
   firstNodes,
   operationsOn,
   passwordOfPw,
-  range,
   rangeDocument,
+  rangeText,
   rootScript,
   statusOf,
   traces,
@@ -28,6 +27,7 @@ import {
 } from '../support.js';
 
 withFirewalld();
+withSteadyLeader();
 
 withoutSharedConnections();
 
@@ -36,7 +36,7 @@ const VARIABLE = 'RAFTYARD_TEST_WRONG_SUDO';
 
 /** The range's document for the user who has to give a password, for SSH as for sudo. */
 async function documentOfPw(): Promise<Topology> {
-  const { topology, findings } = readTopology(await rangeTopology(range.name, { user: 'pw' }));
+  const { topology, findings } = readTopology(rangeText({ user: 'pw' }));
   if (topology === undefined) throw new Error(JSON.stringify(findings));
   return firstNodes(topology, 2);
 }

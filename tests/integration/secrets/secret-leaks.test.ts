@@ -12,6 +12,7 @@ import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { FULLY_SECURED, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { createQuickVault } from '../../quick-vault.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { temporaryFolder } from '../../temporary.js';
 import { afterEarlierSteps } from '../steps.js';
 import {
@@ -23,6 +24,8 @@ import {
   rootScript,
   withoutSharedConnections,
 } from '../support.js';
+
+withSteadyLeader();
 
 withoutSharedConnections();
 
