@@ -5,10 +5,13 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { checkJson } from '../../json-output.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { temporaryFolder } from '../../temporary.js';
 import { ALL, withClient } from '../secured.js';
 import { more } from '../steps.js';
 import { bareHosts, consulVersion, raftyard, range, rangeDocument } from '../support.js';
+
+withSteadyLeader();
 
 const VAULT = '--vault @vault --vault-passphrase-file @passphrase';
 const KIT = `${VAULT} --kit-passphrase-file @passphrase`;
@@ -60,7 +63,7 @@ more.describe('--json', { timeout: 400_000 }, () => {
   ])('exits with %i: %s', async (code, line) => {
     const argv = [...line.split(' ').map((word) => word.replace(/^@/, `${folder}/`)), '--json'];
     const ran = await raftyard('--accept-new-host-keys', '--allow-secret-references', ...argv);
-    expect(ran.code, ran.stderr).toBe(code);
+    expect(ran.code, ran.stdout + ran.stderr).toBe(code);
     expect(ran.stdout).toMatch(/^(?!\{"type":"error")[[{]/);
     expect(ran.stdout + ran.stderr).not.toContain('\x1b');
     checkJson(argv, ran.stdout);
