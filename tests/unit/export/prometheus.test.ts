@@ -1,4 +1,4 @@
-/** `prometheus` in document, plan and export. A real Prometheus reads these files in tests/integration/secrets/prometheus.test.ts. */
+/** `prometheus` in document, plan and export. A real Prometheus reads these files in tests/integration/export/prometheus.test.ts. */
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
