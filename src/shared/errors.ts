@@ -1,4 +1,4 @@
-import { english, type Text } from './text/message.js';
+import { english, msg, type Text } from './text/message.js';
 
 /** All error codes, each with a fixed meaning for every caller. */
 export const ERROR_CODES = [
@@ -99,4 +99,10 @@ export function toEnvelope(error: unknown, host?: string): ErrorEnvelope {
   }
   const message = error instanceof Error ? error.message : String(error);
   return { code: 'internal', message, retryable: false, ...(host === undefined ? {} : { host }) };
+}
+
+/** Returns an error's message, with its hint if there is one. */
+export function errorText(error: unknown): Text {
+  const { message, hint } = toEnvelope(error);
+  return hint === undefined ? message : msg`${message}. ${hint}`;
 }

@@ -165,11 +165,8 @@ export function* datacenterSteps(
     const works = isWorkingVoter({
       down: isSilent || (container ?? 'running') !== 'running',
       followsLeader: leader !== null && reachable && view !== undefined ? leaderIn(view) !== '' : undefined,
-      // After an election, autopilot briefly calls even the new leader unhealthy.
-      caughtUp:
-        leader === null || leader === name
-          ? undefined
-          : lagging?.every((one) => serverAt(one.address) !== place),
+      caughtUp: leader === null ? undefined : lagging?.every((one) => serverAt(one.address) !== place),
+      leads: leader === name,
     });
     return {
       name,

@@ -1,4 +1,5 @@
 /** Merges the views of several servers into one. */
+import { areSplit } from '../probes/raft.js';
 import { type Reading, visibleIn } from '../reading.js';
 import {
   answers,
@@ -53,30 +54,25 @@ export function mergedLeader(
   return candidates[0]?.[0] ?? '';
 }
 
-/**
- * Returns the leaders of separate Raft clusters (split brain), as after `-bootstrap` on two servers; empty if there is only one cluster. An
- * old leader that still reports itself is excluded, because its successor is in its Raft configuration.
- */
+/** Returns the leaders of separate Raft clusters (split brain), as after `-bootstrap` on two servers; empty if there is only one cluster. */
 export function rivalLeaders(
   seen: DatacenterEvidence,
   members: readonly ObservedMember[],
   addressFor: (node: string) => string | undefined,
 ): readonly string[] {
-  // undefined: the configuration is not read from every server.
-  const has = (raft: ObservedRaft | null | undefined, place: string): boolean | undefined =>
-    raft?.servers.length ? raft.servers.some(({ address }) => serverAt(address) === place) : undefined;
-  const knows = (one: ServerView, other: ServerView) => has(lastKnown(one.raft), leaderIn(other));
-  const leaders = seen.servers.filter((view) => leaderIn(view) === addressFor(view.node));
-  if (
-    leaders.some((one) =>
-      leaders.some((other) => one !== other && knows(one, other) === false && knows(other, one) !== true),
-    )
-  )
+  const peersIn = (raft: ObservedRaft | null | undefined): string[] =>
+    raft?.servers.map(({ address }) => serverAt(address)) ?? [];
+  const leaders = seen.servers
+    .filter((view) => leaderIn(view) === addressFor(view.node))
+    .map((view) => ({ node: view.node, leader: leaderIn(view), peers: peersIn(lastKnown(view.raft)) }));
+  if (leaders.some((one) => leaders.some((other) => areSplit(one, other))))
     return leaders.map(({ node }) => node);
   // One view is enough for these: a leader never adds a second server that has bootstrapped itself.
   const bootstrapped = members.filter(({ bootstrap, status }) => bootstrap && status === 'alive');
-  const raft = mergedRaft(seen);
-  return bootstrapped.length > 1 && bootstrapped.some((one) => has(raft, placeOf(one)) === false)
+  const peers = peersIn(mergedRaft(seen));
+  return bootstrapped.length > 1 &&
+    peers.length > 0 &&
+    bootstrapped.some((one) => !peers.includes(placeOf(one)))
     ? bootstrapped.map(({ name }) => name)
     : [];
 }

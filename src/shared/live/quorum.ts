@@ -3,18 +3,20 @@ import { type Quorum, quorumOf } from '../values/index.js';
 import type { LiveNode, LiveState } from './types.js';
 
 /** What is known about a voter. A sign that was not read is undefined. */
-interface VoterSigns {
+export interface VoterSigns {
   /** Gossip, Docker or its own API shows that its agent does not run. */
   readonly down: boolean;
   /** Whether it reports a leader while the datacenter has one. Gossip and autopilot both miss a server whose Raft port is blocked. */
   readonly followsLeader: boolean | undefined;
   /** Whether autopilot, or its Raft index, shows that it is caught up. */
   readonly caughtUp: boolean | undefined;
+  /** It is the leader, whose log is complete by definition. After an election, autopilot briefly calls even the leader unhealthy. */
+  readonly leads: boolean;
 }
 
 /** Returns whether a voter counts toward quorum: for the failure tolerance, the Stop dialog and the gate. */
-export const isWorkingVoter = ({ down, followsLeader, caughtUp }: VoterSigns): boolean =>
-  !down && followsLeader !== false && caughtUp !== false;
+export const isWorkingVoter = ({ down, followsLeader, caughtUp, leads }: VoterSigns): boolean =>
+  !down && followsLeader !== false && (leads || caughtUp !== false);
 
 export interface QuorumForecast extends Quorum {
   /** Voters alive after the loss. */

@@ -1,4 +1,5 @@
 /** Sets of servers that claim one datacenter, each with its own Raft cluster. Pure. */
+import { areSplit, type RaftView } from '../probes/raft.js';
 import {
   actionsOf,
   type HintAction,
@@ -11,15 +12,13 @@ import {
 } from '../text/index.js';
 import type { LiveProblem, ServerSet } from './types.js';
 
-/** Groups servers that name a common Raft peer. Servers without peers have no data, and are left out. */
-export function byRaftCluster<Server extends { readonly peers: readonly string[] }>(
+/** Groups servers by their Raft cluster. Servers without peers have no data, and are left out. */
+export function byRaftCluster<Server extends RaftView & { readonly peers: readonly string[] }>(
   servers: readonly Server[],
 ): readonly (readonly Server[])[] {
   let sets: Server[][] = [];
   for (const server of servers.filter(({ peers }) => peers.length > 0)) {
-    const related = sets.filter((set) =>
-      set.some(({ peers }) => peers.some((peer) => server.peers.includes(peer))),
-    );
+    const related = sets.filter((set) => set.some((other) => !areSplit(server, other)));
     sets = [...sets.filter((set) => !related.includes(set)), [...related.flat(), server]];
   }
   return sets;

@@ -1,5 +1,5 @@
 /** Merges messages that differ only in names, so that 64 hosts with the same failure produce one sentence. */
-import { isList, isMessage, type Message, type MessageValue, type Text } from './message.js';
+import { isList, isMessage, type Message, type MessageValue, msg, type Text } from './message.js';
 
 /** A text, and the host, node or container names in it. */
 export interface NamedText {
@@ -41,4 +41,9 @@ export function mergeTexts(items: readonly NamedText[], most = MAX_NAMED): Text 
   const texts = items.map(({ text }) => text);
   const [first = ''] = texts;
   return isMessage(first) ? mergedMessage(first, texts.filter(isMessage)) : first;
+}
+
+/** Joins several reasons as `a; b`; empty if there are none. */
+export function joinReasons([first = '', ...others]: readonly Text[]): Text {
+  return others.reduce<Text>((all, one) => msg`${all}; ${one}`, first);
 }

@@ -2,7 +2,6 @@
 import { type PassThrough, Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { type ConsulApi, consulApi, Unreadable } from '../../../src/main/consul/client.js';
-import { voterAddresses } from '../../../src/main/engine/agents/servers.js';
 import type { StepContext } from '../../../src/main/engine/apply/context.js';
 import { prepareToStop, waitForAgentHealthy } from '../../../src/main/engine/apply/gate.js';
 import { waitForQuorum } from '../../../src/main/engine/apply/steps/quorum.js';
@@ -10,6 +9,7 @@ import { agentFacts } from '../../../src/main/engine/preflight/agent.js';
 import type { ClusterStatus, UseCaseContext } from '../../../src/main/engine/types.js';
 import { status } from '../../../src/main/features/status/read.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../../../src/main/host/types.js';
+import { readVoters } from '../../../src/main/probes/raft.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import { english, type Text } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';
@@ -171,11 +171,8 @@ describe('responses of Consul 0.5.2', () => {
     await expect(api().keyring()).rejects.toMatchObject({ code: 'consul-api' });
   });
 
-  it('give the Raft peers as voters, marked as peers', async () => {
-    expect(await voterAddresses(api())).toEqual({
-      addresses: ['192.0.2.1', '192.0.2.2', '192.0.2.3'],
-      known: false,
-    });
+  it('give the Raft peers as voters', async () => {
+    expect(await readVoters(api())).toEqual(['192.0.2.1', '192.0.2.2', '192.0.2.3']);
   });
 });
 

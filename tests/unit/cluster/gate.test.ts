@@ -7,13 +7,13 @@ import {
   waitForAgentHealthy,
   waitForServersHealthy,
 } from '../../../src/main/engine/apply/gate.js';
+import type { HttpRequest } from '../../../src/main/host/types.js';
 import {
   type ServerState,
-  whyUnhealthy,
+  whyNotVoters,
   whyUnsafeToLeave,
   whyUnsafeToStop,
-} from '../../../src/main/engine/apply/server-states.js';
-import type { HttpRequest } from '../../../src/main/host/types.js';
+} from '../../../src/shared/settled/conditions.js';
 import { english, type Text } from '../../../src/shared/text/index.js';
 import { reaches } from '../../../src/shared/values/index.js';
 import { answer, jsonOf, type Scenario } from '../consul-client/stand-in.js';
@@ -104,19 +104,19 @@ describe('the health check of all servers before the next one is stopped', () =>
 
   it.each([
     ['HHH', null],
-    ['HHx', 'unhealthy: node3'],
+    ['HHx', 'node3 is not healthy yet'],
     ['Hxx', 'unhealthy: node2, node3'],
     ['HHh', 'node3 is not a voter'],
     ['HH', 'node3 is not a voter'],
-    ['', 'node1 is not a voter'],
+    ['H', 'node2 is not a voter; node3 is not a voter'],
   ])('with %s: %s', (states, reason) => {
-    expect(words(whyUnhealthy(servers(states), places))).toBe(reason);
+    expect(words(whyNotVoters(servers(states), places))).toBe(reason);
   });
 
   it('handles a former server ID that is still listed', () => {
     const [one, ...others] = servers('HHH');
     if (one === undefined) throw new Error('no server');
-    expect(whyUnhealthy([{ ...one, healthy: false }, one, ...others], places)).toBeNull();
+    expect(whyNotVoters([{ ...one, healthy: false }, one, ...others], places)).toBeNull();
   });
 
   it('follows Consul’s report, ignores unreachable hosts, and is skipped for a client', async () => {
@@ -139,7 +139,7 @@ describe('the health check of all servers before the next one is stopped', () =>
       return output[0];
     };
     expect(await whole(true)).toBeUndefined();
-    expect(await whole(false)).toBe('waiting: unhealthy: node3');
+    expect(await whole(false)).toBe('waiting: node3 is not healthy yet');
     expect(await whole(false, ['node3'])).toBeUndefined();
     expect(await whole(false, [], 'client1')).toBeUndefined();
   });
@@ -220,9 +220,20 @@ it('a server that was just stopped counts as unhealthy before autopilot notices'
   expect(await output(prepareToStop)).toBe(
     'waiting: 1 of 3 voters would remain healthy, and quorum needs 2; unhealthy: node3',
   );
-  expect(await output(waitForServersHealthy)).toBe('waiting: unhealthy: node3');
+  expect(await output(waitForServersHealthy)).toBe('waiting: node3 is not healthy yet');
   // Only Consul reaches it.
   expect(await output(prepareToStop, ['node3'])).toBeUndefined();
+});
+
+it('waits while autopilot still calls a new leader unhealthy, because its whole report is outdated', async () => {
+  const report = jsonOf('1.21.4', 'plain', 'autopilot-health') as { Servers: { Leader: boolean }[] };
+  const Servers = report.Servers.map((server) => ({ ...server, Healthy: !server.Leader }));
+  const each = {
+    'GET /v1/operator/autopilot/health': { status: 429, body: JSON.stringify({ ...report, Servers }) },
+  };
+  const { context, output } = recorded('1.21.4', 'node2', { node1: each, node2: each, node3: each });
+  await expect(waitForServersHealthy(context, 'node2')).rejects.toMatchObject({ code: 'cancelled' });
+  expect(output).toEqual([expect.stringMatching(/^waiting: node\d is not healthy yet$/)]);
 });
 
 /** Returns why an agent is not considered healthy; null if it is. */

@@ -59,7 +59,7 @@ describe('waiting for members', () => {
       ['client1'],
     );
     expect(result).toBe('done');
-    expect(output).toEqual(['waiting: not alive in the LAN gossip pool: client1']);
+    expect(output).toEqual(['waiting: client1 is not alive in the LAN gossip pool']);
   });
 
   it('continues while one is failed, until cancelled', async () => {

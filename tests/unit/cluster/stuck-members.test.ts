@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { ServerView } from '../../../src/main/engine/agents/servers.js';
 import type { StepContext } from '../../../src/main/engine/apply/context.js';
 import { rejoinStuckMembers } from '../../../src/main/engine/apply/steps/stuck-members.js';
 import type { HttpRequest } from '../../../src/main/host/types.js';
+import type { ServerAnswer } from '../../../src/main/probes/raft.js';
 
 const node = (n: number) => ({
   name: `node${n}`,
@@ -27,7 +27,7 @@ async function requests(status: string, address: string): Promise<string[]> {
     }),
   } as unknown as StepContext;
   const view = { node: node(1), api: { members: async () => [{ name: 'node2', address, status }] } };
-  await rejoinStuckMembers([view as unknown as ServerView], ['node1', 'node2'], context);
+  await rejoinStuckMembers([view as unknown as ServerAnswer], ['node1', 'node2'], context);
   return sent;
 }
 

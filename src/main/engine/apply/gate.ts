@@ -3,26 +3,26 @@
 import PQueue from 'p-queue';
 import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
+import { MAX_TRAILING_LOGS } from '../../../shared/probes/raft.js';
+import {
+  type ServerState,
+  whyNoLeader,
+  whyNotVoters,
+  whyUnsafeToLeave,
+  whyUnsafeToStop,
+} from '../../../shared/settled/conditions.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { addressOf, compareVersions, parseVersion } from '../../../shared/values/index.js';
 import type { ConsulApi, Self } from '../../consul/client.js';
 import { Absent } from '../../consul/refusals.js';
-import { agentApi, errorText, type NodeLocation } from '../agents/servers.js';
+import { readLeader, readLog, readServerStates } from '../../probes/raft.js';
+import { agentApi, errorText, type NodeLocation, serversOf } from '../agents/servers.js';
 import { verifiedAgent } from '../agents/verified-agent.js';
 import { keepAnonymousToken } from './anonymous-token.js';
 import { type CheckOptions, withApplicationCheck } from './applications/index.js';
 import { verifyOrRollBack } from './applications/rollback.js';
 import { type GateContext, pollInStep } from './context.js';
 import { type LogPosition, LostLog, lossEvidence } from './raft-log.js';
-import {
-  MAX_TRAILING_LOGS,
-  raftOf,
-  serversOf,
-  statesNow,
-  whyUnhealthy,
-  whyUnsafeToLeave,
-  whyUnsafeToStop,
-} from './server-states.js';
 
 /** How long to wait until quorum holds without a server, in milliseconds. */
 const SAFE_TO_STOP_MS = 60_000;
@@ -32,6 +32,10 @@ const SERVERS_HEALTHY_MS = 90_000;
 const AGENT_HEALTHY_MS = 180_000;
 const TRANSFER_MS = 10_000;
 const PAUSE_MS = 250;
+
+/** Returns the current state of the servers, without contacting the hosts that preflight could not reach. */
+const statesNow = (context: GateContext, places: readonly NodeLocation[]): Promise<ServerState[]> =>
+  readServerStates(places, context.connectionOf, context.apply.away);
 
 /** Polls `lacking`, and reports each reason as the step's progress. @returns the last reason on timeout, else null */
 async function reportedWait(
@@ -65,7 +69,8 @@ export async function transferLeadership(
   api: ConsulApi,
   place: NodeLocation,
 ): Promise<void> {
-  const leads = async (): Promise<boolean> => addressOf(await api.leader().catch(() => '')) === place.address;
+  const leads = async (): Promise<boolean> =>
+    addressOf(await readLeader(api).catch(() => '')) === place.address;
   if (!(await leads())) return;
   // A failed transfer may drop the connection, so the leader is checked in any case.
   const known = await verifiedAgent(context.connection, place, context.secrets, WRITE_TOKEN)
@@ -133,9 +138,7 @@ export async function waitUntilSafeToLeave(
     const leader =
       container === undefined
         ? ''
-        : await agentApi(context.connection, container.name)
-            .leader()
-            .catch(() => '');
+        : await readLeader(agentApi(context.connection, container.name)).catch(() => '');
     const together = states.some((state) => state.address === address || state.address === addressOf(leader));
     if (leader !== '' && !together)
       return msg`the remaining servers are not in its Raft cluster and do not have its data`;
@@ -176,7 +179,7 @@ export async function prepareToStop(
     );
   const [raft, peers] = await Promise.all([
     self
-      .then((own) => raftOf(context.connection, place.container, own))
+      .then((own) => readLog(context.connection, place.container, own))
       // The server may be down, which is why it is recreated.
       .catch(() => null),
     api.peers().catch(() => null),
@@ -212,7 +215,8 @@ async function unhealthyReason(
   const place = context.nodes.get(node);
   if (place === undefined) return null;
   const api = agentApi(context.connection, place.container);
-  if ((await api.leader()) === '') return msg`${node} reports no leader`;
+  const leaderless = whyNoLeader([{ node: place, leader: await readLeader(api) }]);
+  if (leaderless !== null) return leaderless;
   const own = place.role === 'server' || version !== undefined ? await readAgentSelf(api) : null;
   if (own !== null && version !== undefined && differ(own.version, version))
     throw new RaftyardError(
@@ -224,17 +228,13 @@ async function unhealthyReason(
       },
     );
   if (place.role !== 'server') return null;
-  const raft = own === null ? null : await raftOf(context.connection, place.container, own);
+  const raft = own === null ? null : await readLog(context.connection, place.container, own);
   const loss = sole === undefined || raft === null ? null : lossEvidence(sole, raft, replaced);
   if (loss !== null) throw new LostLog(context.connection.host.name, node, loss);
   const applied = raft?.appliedIndex ?? null;
   if (index !== null && applied !== null && applied < index - MAX_TRAILING_LOGS)
     return msg`${node} is at Raft index ${applied}, but was at ${index} before`;
-  const states = (await statesNow(context, serversOf(context, node))).filter(
-    ({ address }) => address === place.address,
-  );
-  if (!states.some(({ voter }) => voter)) return msg`${node} is not a voter`;
-  return states.some(({ voter, healthy }) => voter && healthy) ? null : msg`${node} is not healthy yet`;
+  return whyNotVoters(await statesNow(context, serversOf(context, node)), [place]);
 }
 
 /** Returns whether an agent currently meets the conditions of {@link waitForAgentHealthy}. */
@@ -281,7 +281,7 @@ export async function waitForServersHealthy(context: GateContext, node: string):
   const { away, clients } = context.apply;
   const wanted = places.filter(({ host, name }) => !away.has(host) && clients?.has(name) !== true);
   const reason = await reportedWait(context, SERVERS_HEALTHY_MS, () =>
-    statesNow(context, places).then((states) => whyUnhealthy(states, wanted), errorText),
+    statesNow(context, places).then((states) => whyNotVoters(states, wanted), errorText),
   );
   if (reason === null) return;
   throw new RaftyardError(

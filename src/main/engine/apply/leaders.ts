@@ -4,7 +4,8 @@ import type { Step } from '../../../shared/plan/types.js';
 import { addressOf } from '../../../shared/values/index.js';
 import type { ConnectionOf } from '../../host/with-host.js';
 import { inTime } from '../../lib/wait.js';
-import { type NodeLocation, viewOf } from '../agents/servers.js';
+import { askServer } from '../../probes/raft.js';
+import type { NodeLocation } from '../agents/servers.js';
 import type { ApplySummary } from '../types.js';
 import type { ApplyClock } from './context.js';
 
@@ -15,7 +16,9 @@ export async function currentLeader(
   servers: readonly NodeLocation[],
   connectionOf: ConnectionOf,
 ): Promise<string | undefined> {
-  const views = await Promise.all(servers.map((server) => inTime(ANSWER_MS, viewOf(server, connectionOf))));
+  const views = await Promise.all(
+    servers.map((server) => inTime(ANSWER_MS, askServer(server, connectionOf))),
+  );
   const leading = servers.filter(({ address }, index) => {
     const leader = views[index]?.leader ?? '';
     return leader !== '' && addressOf(leader) === address;

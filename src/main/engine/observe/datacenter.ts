@@ -22,6 +22,7 @@ import {
 import { msg } from '../../../shared/text/index.js';
 import { addressOf, sameAddress } from '../../../shared/values/index.js';
 import type { Self } from '../../consul/client.js';
+import { readAutopilotReport } from '../../probes/raft.js';
 import { hasNoAcls, permissionsOf } from '../access/connected-agent.js';
 import { readServices, toCheck } from '../agents/answers.js';
 import type { Observer, Source } from './observer.js';
@@ -135,17 +136,13 @@ export async function readAutopilot(
 ): Promise<DatacenterEvidence['autopilot']> {
   if (leaderIn(observer.view(source)) === '') return withoutLeader(source.datacenter);
   if (lacks(observer.datacenter(source.datacenter), 'operator:read')) return unavailable(RAFT_DENIED);
-  const read = await observer.read(source, signal, (api) => api.autopilotHealth());
+  const read = await observer.read(source, signal, readAutopilotReport);
   const health = visibleIn(read);
   if (!health)
     return unavailable(
       failureOf(read) ?? { cause: 'denied', reason: msg`denied by ACLs, or not reported by this Consul` },
     );
-  return complete(
-    health.servers.flatMap(({ name, address, healthy }) =>
-      healthy || health.healthy ? [] : { name, address },
-    ),
-  );
+  return complete(health.flatMap(({ name, address, healthy }) => (healthy ? [] : { name, address })));
 }
 
 /** Reads whether a datacenter sees the others in WAN gossip, and can query them. */

@@ -13,11 +13,12 @@ import {
   unavailable,
   visibleIn,
 } from '../../../shared/reading.js';
-import { english, msg } from '../../../shared/text/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { has } from '../../../shared/versions/index.js';
 import type { Self } from '../../consul/client.js';
 import { attempt } from '../../consul/reading.js';
 import { securityOf } from '../../consul/security.js';
+import { readConfiguration, readLeader, readPeersAsVoters } from '../../probes/raft.js';
 import { toMember } from '../agents/answers.js';
 import type { Observer, ReadOptions, Source } from './observer.js';
 
@@ -28,18 +29,12 @@ const RAFT_NOT_FOUND: Gap = {
 };
 export const UNSUPPORTED: Gap = { cause: 'unsupported', reason: msg`not reported by this Consul` };
 
-export async function askLeader(
+export const askLeader = (
   observer: Observer,
   source: Source,
   signal: AbortSignal,
   options?: ReadOptions,
-): Promise<Reading<string>> {
-  return withoutServers(await observer.read(source, signal, (api) => api.leader(), options));
-}
-
-/** Returns "no leader" for a client that has lost all its servers: it still responds, and knows the members. */
-export const withoutServers = (leader: Reading<string>): Reading<string> =>
-  /No known Consul servers/.test(english(failureOf(leader)?.reason ?? '')) ? complete('') : leader;
+): Promise<Reading<string>> => observer.read(source, signal, (api) => readLeader(api), options);
 
 /** Records a server's leader. Returns whether it has started or stopped answering, or reports another one. */
 export function noteLeader(observer: Observer, source: Source, leader: Reading<string>): boolean {
@@ -128,10 +123,9 @@ async function readRaft(
   // An agent logs an error for each request that it denies.
   const read = lacks(observer.datacenter(source.datacenter), 'operator:read')
     ? unavailable(RAFT_DENIED)
-    : await observer.read(source, signal, (api) => api.raftConfiguration({ throwIfDenied: true }));
+    : await observer.read(source, signal, (api) => readConfiguration(api, { throwIfDenied: true }));
   const raft = visibleIn(read);
-  if (raft)
-    return complete({ ...raft, servers: raft.servers.map((server) => ({ protocol: '', ...server })) });
+  if (raft) return complete(raft);
   const isOld = visibleIn(await members)?.some(
     ({ server, version }) => server && !has(version, 'endpoint', 'GET /v1/operator/raft/configuration'),
   );
@@ -140,16 +134,8 @@ async function readRaft(
   const failure = gapOf(read) ?? RAFT_NOT_FOUND;
   const gap = failure.cause === 'denied' ? RAFT_DENIED : failure;
   if (visibleIn(observer.view(source).leader) !== '') return unavailable(gap);
-  // A server without a leader may refuse the configuration, but names its peers to anyone. They are not told apart from non-voters.
-  const peers = visibleIn(await observer.read(source, signal, (api) => api.peers()));
-  const servers = peers?.map((address) => ({
-    address,
-    node: '',
-    id: address,
-    voter: true,
-    leader: false,
-    protocol: '',
-  }));
+  // A server without a leader may refuse the configuration, but names its peers to anyone.
+  const servers = visibleIn(await observer.read(source, signal, readPeersAsVoters));
   return servers === undefined ? unavailable(gap) : partial({ index: 0, servers }, gap);
 }
 

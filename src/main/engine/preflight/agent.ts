@@ -18,6 +18,7 @@ import { gapFrom } from '../../consul/reading.js';
 import { UnknownToken } from '../../consul/refusals.js';
 import type { HostConnection } from '../../host/types.js';
 import { pollUntil, stopIfAborted } from '../../lib/wait.js';
+import { readConfiguration, readLeader } from '../../probes/raft.js';
 import { orUnread, rejectFiltered, retryingRateLimits } from './reads.js';
 
 const TIMEOUT_MS = 5_000;
@@ -80,7 +81,7 @@ async function raftOf(
 ): Promise<AgentFacts['raft']> {
   const [{ server, raft }, address] = await Promise.all([self, leader]);
   if (!server || address !== '') return undefined;
-  const raftConfig = await orUnread(unread, 'raft', api.raftConfiguration());
+  const raftConfig = await orUnread(unread, 'raft', readConfiguration(api));
   const voters = (raftConfig?.servers ?? []).filter(({ voter }) => voter);
   return {
     ...(raft === null ? {} : { lastIndex: raft.lastIndex }),
@@ -106,7 +107,7 @@ export async function agentFacts(
       if ((await asked).server) throw error;
       return (await orUnread(unread, 'raft', read)) ?? none;
     });
-  const led = status(api.leader(), '');
+  const led = status(readLeader(api), '');
   const [self, leader, peers, services, members, autopilot, raft] = await Promise.all([
     asked,
     led,

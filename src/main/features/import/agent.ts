@@ -11,6 +11,7 @@ import type { HostConnection } from '../../host/types.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import type { RunningAgent } from '../../probes/agent/discovery.js';
 import { listening } from '../../probes/agent/listening.js';
+import { readLeader } from '../../probes/raft.js';
 import { type Route, routesTo, unmanagedOf } from './routes.js';
 
 export interface AgentAnswers {
@@ -110,7 +111,7 @@ export async function askAgent(
         api.members().catch(note),
         self.server ? api.members({ wan: true }).catch(note) : [],
         self.server && 'autopilot' in config ? api.autopilotConfiguration().catch(note) : null,
-        api.leader().catch(() => ''),
+        readLeader(api).catch(() => ''),
       ]);
       // Before Consul 1.11, the only sign of filtering is that the agent itself is missing.
       filtered ||= unread.length === 0 && !members.some(({ name }) => name === self.nodeName);

@@ -1,8 +1,10 @@
 /** Why the servers of a datacenter have no leader, or several. */
+
 import { groupBy } from '../../group-by.js';
 import { mergedMembers } from '../../live/merge.js';
 import { placeOf, serverAt } from '../../live/server-place.js';
 import type { LiveDatacenter } from '../../live/types.js';
+import { areSplit } from '../../probes/raft.js';
 import { visibleIn } from '../../reading.js';
 import { msg, plural } from '../../text/index.js';
 import { addressOf, quorumOf } from '../../values/index.js';
@@ -310,8 +312,8 @@ const split: CauseRule = (c) =>
         ({ leader }) => leader,
       ).values(),
     ].map(([one]) => one);
-    const knows = (a: Agent, b: Agent): boolean => peersOf(a)?.includes(b.leader ?? '') ?? true;
-    const sides = leaders.filter((a) => leaders.some((b) => a !== b && !knows(a, b) && !knows(b, a)));
+    const raftOf = (agent: Agent) => ({ leader: agent.leader, peers: peersOf(agent) });
+    const sides = leaders.filter((a) => leaders.some((b) => areSplit(raftOf(a), raftOf(b))));
     const datacenter = pool[0]?.datacenter ?? '';
     const reported = c.problems.find((one) => one.code === 'split-servers' && one.datacenter === datacenter);
     const nodes =

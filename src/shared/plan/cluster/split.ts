@@ -1,6 +1,7 @@
 /** Two sets of servers that claim one datacenter, each with its own Raft cluster and its own data. */
 import { DEFAULT_DATACENTER, parseAgentCommand } from '../../consul/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
+import { areSplit } from '../../probes/raft.js';
 import { type Message, msg, suggest } from '../../text/index.js';
 import { addressOf, canonicalAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
@@ -30,7 +31,9 @@ function serverOn(clusterId: string, facts: ReachableFacts): Server[] {
   if (own === undefined) return [];
   if (agent !== undefined) {
     const { server, nodeName: node, datacenter, peers } = agent;
-    return server && peers.length > 0 ? [{ node, datacenter, peers: peers.map(addressOf), facts }] : [];
+    return server && peers.length > 0
+      ? [{ node, datacenter, peers: peers.map(addressOf).map(canonicalAddress), facts }]
+      : [];
   }
   // An agent that is leaving has the restart policy `no`. A server whose data is unknown is not reported here; its data is copied before it
   // is removed.
@@ -40,7 +43,9 @@ function serverOn(clusterId: string, facts: ReachableFacts): Server[] {
   const address = flag('advertise');
   if (address === undefined || !flags.some(({ name }) => name === 'server')) return [];
   const datacenter = flag('datacenter') ?? flag('dc') ?? DEFAULT_DATACENTER;
-  return [{ node: own.labels[NODE_LABEL] ?? own.name, datacenter, peers: [address], facts }];
+  return [
+    { node: own.labels[NODE_LABEL] ?? own.name, datacenter, peers: [canonicalAddress(address)], facts },
+  ];
 }
 
 /**
@@ -57,9 +62,8 @@ export function splitsOf(clusterId: string, facts: Facts, placed: ReadonlySet<st
       (one) =>
         placed.has(one.facts.host) && one.datacenter === datacenter && (one.facts.agent?.leader ?? '') !== '',
     );
-    const peers = new Set(led.flatMap((one) => one.peers.map(canonicalAddress)));
     const others = former.filter(
-      (one) => one.datacenter === datacenter && !one.peers.some((peer) => peers.has(canonicalAddress(peer))),
+      (one) => one.datacenter === datacenter && led.every((other) => areSplit(one, other)),
     );
     return led.length === 0 || others.length === 0 ? [] : [{ datacenter, placed: led, others }];
   });

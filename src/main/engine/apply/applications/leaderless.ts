@@ -1,8 +1,8 @@
 import { addressOf } from '../../../../shared/values/index.js';
 import { inTime, pause } from '../../../lib/wait.js';
-import { type NodeLocation, viewOf } from '../../agents/servers.js';
+import { askServer } from '../../../probes/raft.js';
+import { type NodeLocation, serversOf } from '../../agents/servers.js';
 import type { GateContext } from '../context.js';
-import { serversOf } from '../server-states.js';
 
 const EVERY_MS = 100;
 const ANSWER_MS = 2000;
@@ -16,7 +16,7 @@ export function watchLeader(context: GateContext, node: string): () => number {
   const changed = context.nodes.get(node)?.address;
   /** The others go on naming a stopped leader until its heartbeat times out. */
   const hasLeader = async (server: NodeLocation): Promise<boolean> => {
-    const leader = (await inTime(ANSWER_MS, viewOf(server, context.connectionOf)))?.leader ?? '';
+    const leader = (await inTime(ANSWER_MS, askServer(server, context.connectionOf)))?.leader ?? '';
     return leader !== '' && (server.name === node || addressOf(leader) !== changed);
   };
   let isOver = false;

@@ -17,8 +17,8 @@ import {
 import { keptTokensOf } from '../../../../shared/desired/kept-security.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { groupBy } from '../../../../shared/group-by.js';
-import { SERF } from '../../../../shared/live/index.js';
 import { visibleIn } from '../../../../shared/reading.js';
+import { whyNotRecorded } from '../../../../shared/settled/conditions.js';
 import { msg, suggest } from '../../../../shared/text/index.js';
 import { keptSettingsOf } from '../../../../shared/topology/kept-security.js';
 import { addressOf } from '../../../../shared/values/index.js';
@@ -38,6 +38,7 @@ import {
   skippingAbsentTokens,
   WRITES_AT_ONCE,
 } from '../../acl/write.js';
+import { toCheck } from '../../agents/answers.js';
 import { listenerOf, verifiedAgent } from '../../agents/verified-agent.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { accessorOf } from '../../secrets/tokens.js';
@@ -378,11 +379,11 @@ export async function giveAgentToken(
     await retryUntilReady(context, () => needReadable(context));
   // The leader of a new secondary datacenter registers its members a moment later. Until then, no session can be created.
   if (action.replication)
-    await pollInStep(
-      context,
-      { everyMs: 250, withinMs: 10_000 },
-      () => attempt(api.health(node)),
-      (checks) => visibleIn(checks)?.some(({ check }) => check === SERF) === true,
+    await pollInStep(context, { everyMs: 250, withinMs: 10_000 }, async () =>
+      whyNotRecorded(
+        { name: node, status: 'alive' },
+        visibleIn(await attempt(api.health(node)))?.map(toCheck) ?? [],
+      ),
     );
   return 'done';
 }

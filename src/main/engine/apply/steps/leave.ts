@@ -5,11 +5,11 @@ import { WRITE_TOKEN } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { addressOf, sameAddress } from '../../../../shared/values/index.js';
-import type { ConsulApi } from '../../../consul/client.js';
 import { runInContainer } from '../../../consul/exec-http.js';
 import { Absent } from '../../../consul/refusals.js';
 import { dockerError } from '../../../host/docker/errors.js';
 import { setRestartPolicy } from '../../../host/docker/restart-policy.js';
+import { readRaftServers } from '../../../probes/raft.js';
 import { agentApi, errorText, joinReasons, type NodeLocation } from '../../agents/servers.js';
 import { verifiedAgent } from '../../agents/verified-agent.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
@@ -92,11 +92,6 @@ interface MemberState {
   readonly peer: string | undefined;
 }
 
-async function peersOf(api: ConsulApi): Promise<readonly string[]> {
-  const configuration = await api.raftConfiguration();
-  return configuration === null ? await api.peers() : configuration.servers.map(({ address }) => address);
-}
-
 /** Queries the first server that responds; servers of other datacenters see a server through the WAN pool. */
 async function readMemberState(
   { member, address, datacenter }: Leave,
@@ -113,7 +108,7 @@ async function readMemberState(
       // Without a token that can read them, Consul omits all members, even itself.
       if (members.length === 0) throw new RaftyardError('consul-api', msg`cannot list its members`);
       const found = members.find((one) => one.name === name && (wan || sameAddress(one.address, address)));
-      const peers = wan ? [] : await peersOf(api);
+      const peers = wan ? [] : (await readRaftServers(api)).map((server) => server.address);
       const peer = peers.find((one) => sameAddress(addressOf(one), address));
       return { place, name, status: found?.status, peer };
     } catch (error) {

@@ -1,7 +1,8 @@
 /** Verifies that the servers know the started agents. */
 
 import { RaftyardError } from '../../../../shared/errors.js';
-import { msg, type Text } from '../../../../shared/text/index.js';
+import { whyNotMembers } from '../../../../shared/settled/conditions.js';
+import { msg } from '../../../../shared/text/index.js';
 import { agentApi, errorText } from '../../agents/servers.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
@@ -19,15 +20,8 @@ export async function waitForMembers(action: Action<'members'>, context: StepCon
   const host = context.connection.host.name;
   const server = [...context.nodes.values()].find((place) => place.host === host && place.role === 'server');
   const api = agentApi(context.connection, server?.container);
-  const lacking = async (): Promise<Text | null> => {
-    const members = await api.members();
-    // Without a token, Consul with ACLs enabled returns no members, not even itself.
-    const alive = new Set(members.flatMap(({ name, status }) => (status === 'alive' ? [name] : [])));
-    const missing = members.length === 0 ? [] : action.members.filter((name) => !alive.has(name));
-    return missing.length === 0 ? null : msg`not alive in the LAN gossip pool: ${missing}`;
-  };
   const reason = await pollInStep(context, { everyMs: PAUSE_MS, withinMs: DEADLINE_MS }, async () => {
-    const found = await lacking().catch(errorText);
+    const found = await api.members().then((members) => whyNotMembers(members, action.members), errorText);
     if (found !== null) context.progress(undefined, msg`waiting: ${found}`);
     return found;
   });

@@ -1,16 +1,16 @@
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
+import {
+  agreedLeader,
+  whyNoLeader,
+  whyNotMembers,
+  whyNotVoters,
+} from '../../../../shared/settled/conditions.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { addressOf } from '../../../../shared/values/index.js';
 import { allInOrder } from '../../../lib/concurrent.js';
+import { askServer, readVoters, type ServerAnswer } from '../../../probes/raft.js';
 import { causesOf } from '../../agents/last-log-lines.js';
-import {
-  agreedLeader,
-  joinReasons,
-  type NodeLocation,
-  type ServerView,
-  viewOf,
-  voterAddresses,
-} from '../../agents/servers.js';
+import { joinReasons, type NodeLocation } from '../../agents/servers.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 import { rejoinStuckMembers } from './stuck-members.js';
@@ -27,7 +27,7 @@ const ASK_MEMBERS_MS = 1_000;
 const PAUSE_MS = 40;
 
 /** Returns whether every server responds and lists only itself as a member. Without a token it lists none, which is inconclusive. */
-async function allAlone(views: readonly ServerView[]): Promise<boolean> {
+async function allAlone(views: readonly ServerAnswer[]): Promise<boolean> {
   if (views.length < 2) return false;
   const alone = await Promise.all(
     views.map(async ({ api }) => {
@@ -38,14 +38,9 @@ async function allAlone(views: readonly ServerView[]): Promise<boolean> {
   return alone.every((one) => one);
 }
 
-function describe({ node: { name }, problem, leader }: ServerView): Text {
-  if (problem !== undefined) return msg`${name}: ${problem}`;
-  return leader === '' ? msg`${name}: reports no leader` : msg`${name}: reports the leader at ${leader}`;
-}
-
 /** Returns the missing voters and members once a leader is agreed; empty if there are none. */
 async function missingPeers(
-  views: readonly ServerView[],
+  views: readonly ServerAnswer[],
   leader: string,
   action: Action<'quorum'>,
 ): Promise<Text[]> {
@@ -53,21 +48,20 @@ async function missingPeers(
   // only after a leader with ACLs enabled has created it.
   const { api } = views.find(({ node }) => node.address === addressOf(leader)) ?? views[0] ?? {};
   if (api === undefined) return [msg`no server responds`];
-  const [voters, members] = await allInOrder([voterAddresses(api), api.members()]);
-  const missingVoters = views
-    .filter((view) => !voters.addresses.includes(view.node.address))
-    .map((view) => msg`${view.node.name} is not a voter yet`);
-  // Without a token, Consul with ACLs enabled returns no members, not even itself. A quorum step after the token steps verifies them.
-  const missingMembers = (members.length === 0 ? [] : action.members)
-    .filter((name) => !members.some((member) => member.name === name && member.status === 'alive'))
-    .map((name) => msg`${name} is not alive in the LAN gossip pool`);
-  return [...missingVoters, ...missingMembers];
+  const [voters, members] = await allInOrder([readVoters(api), api.members()]);
+  // Every server has just named the leader. Autopilot's first report would take seconds longer, and the gate waits for it before any stop.
+  const states = voters.map((address) => ({ address, voter: true, healthy: true }));
+  const servers = views.map(({ node }) => node);
+  // If ACLs hide the members, a quorum step after the token steps verifies them.
+  return [whyNotVoters(states, servers), whyNotMembers(members, action.members)].filter(
+    (reason) => reason !== null,
+  );
 }
 
 /** Result of the last check that failed. */
 interface Missing {
   readonly reason: readonly Text[];
-  readonly views: readonly ServerView[];
+  readonly views: readonly ServerAnswer<NodeLocation>[];
 }
 
 /**
@@ -82,16 +76,18 @@ export async function waitForQuorum(action: Action<'quorum'>, context: StepConte
   });
   const { away } = context.apply;
   const gone = servers.some(({ host }) => away.has(host));
-  const view = async (node: NodeLocation): Promise<ServerView> => {
+  const view = async (node: NodeLocation): Promise<ServerAnswer<NodeLocation>> => {
     const problem = away.get(node.host);
-    return problem === undefined ? await viewOf(node, context.connectionOf) : { node, leader: '', problem };
+    return problem === undefined
+      ? await askServer(node, context.connectionOf)
+      : { node, leader: '', problem };
   };
   const began = performance.now();
   /** Time since which all servers answer, and time of the last request for their members. */
   let answering: number | undefined;
   let asked = 0;
   /** Returns whether waiting is useless, because the servers cannot reach each other. */
-  const keptApart = async (views: readonly ServerView[]): Promise<boolean> => {
+  const keptApart = async (views: readonly ServerAnswer[]): Promise<boolean> => {
     const now = performance.now();
     if (views.some(({ problem }) => problem !== undefined)) answering = undefined;
     else answering ??= now;
@@ -118,7 +114,7 @@ export async function waitForQuorum(action: Action<'quorum'>, context: StepConte
   const poll = async (): Promise<Missing | null> => {
     const views = await Promise.all(servers.map(view));
     const leader = agreedLeader(views);
-    let reason = views.map(describe);
+    let reason = [whyNoLeader(views) ?? ''];
     if (leader !== '') {
       const at = performance.now();
       const name = servers.find((node) => node.address === addressOf(leader))?.name ?? leader;

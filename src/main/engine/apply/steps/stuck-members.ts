@@ -1,7 +1,7 @@
 /** Repairs members that a server keeps as `leaving` although their agents run. */
 import { WRITE_TOKEN } from '../../../../shared/desired/index.js';
 import { sameAddress } from '../../../../shared/values/index.js';
-import type { ServerView } from '../../agents/servers.js';
+import type { ServerAnswer } from '../../../probes/raft.js';
 import { verifiedAgent } from '../../agents/verified-agent.js';
 import type { StepContext } from '../context.js';
 
@@ -10,11 +10,11 @@ import type { StepContext } from '../context.js';
  * only a newer join overrides that. Failures are ignored: `status` reports a member that stays `leaving`.
  */
 export async function rejoinStuckMembers(
-  views: readonly ServerView[],
+  views: readonly ServerAnswer[],
   names: readonly string[],
   context: StepContext,
 ): Promise<void> {
-  const repair = async ({ node: server, api }: ServerView): Promise<void> => {
+  const repair = async ({ node: server, api }: ServerAnswer): Promise<void> => {
     for (const { name, address, status } of (await api?.members()) ?? []) {
       const node = status === 'leaving' && names.includes(name) ? context.nodes.get(name) : undefined;
       if (node === undefined || !sameAddress(node.address, address)) continue;

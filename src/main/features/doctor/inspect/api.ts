@@ -7,8 +7,8 @@ import type { ConsulApi, ConsulApiOptions } from '../../../consul/client.js';
 import { attempt } from '../../../consul/reading.js';
 import { UnknownToken } from '../../../consul/refusals.js';
 import { toCheck, toMember } from '../../../engine/agents/answers.js';
-import { withoutServers } from '../../../engine/observe/servers.js';
 import { pollUntil } from '../../../lib/wait.js';
+import { readLeader } from '../../../probes/raft.js';
 import { settingOf } from '../../import/routes.js';
 import type { AgentFiles } from './files.js';
 import type { FoundAgent } from './machine.js';
@@ -23,7 +23,7 @@ const MOVES = { everyMs: 200, withinMs: 4000, withoutLogMs: 800 };
 export async function askAgent(apiOf: ApiOf) {
   const api = apiOf();
   const [leader, peers, members, checks, reported] = await Promise.all([
-    attempt(api.leader()),
+    attempt(readLeader(api)),
     attempt(api.peers()),
     attempt(api.members()),
     attempt(api.agentChecks()),
@@ -32,7 +32,7 @@ export async function askAgent(apiOf: ApiOf) {
   const rank = ({ server, status }: { server: boolean; status: string }): number =>
     Number(server) + Number(status === 'failed');
   return {
-    leader: withoutServers(leader),
+    leader,
     peers,
     // An agent is always a member itself.
     members:
