@@ -250,6 +250,7 @@ module.exports = {
     only('lab', '^src/shared/lab/', ['^src/shared/(lab/|topology/types|errors)', ground]),
     only('run', '^src/shared/run/', [
       '^src/shared/(run|plan|live)/',
+      '^src/shared/settled/pending',
       '^src/shared/topology/index',
       '^src/shared/errors',
       ground,
@@ -265,6 +266,7 @@ module.exports = {
       ground,
       ...npm('zod'),
     ]),
+    only('settled', '^src/shared/settled/', ['^src/shared/(settled|live|plan|topology)/', ground]),
     only('doctor', '^src/shared/doctor/', [
       '^src/shared/(doctor|live|plan|consul|shell)/',
       '^src/shared/(errors|clean|redact)',
@@ -273,6 +275,7 @@ module.exports = {
     ]),
     only('snapshots', '^src/shared/snapshots/', [
       '^src/shared/snapshots/',
+      '^src/shared/settled/pending',
       ground,
       ...npm('@msgpack/msgpack'),
     ]),

@@ -40,6 +40,8 @@ export const began = ({ stdout, stderr }: Ended): boolean =>
 export class Computer {
   /** Raftyard's data directory: vault, journal and snapshots. */
   readonly home: string;
+  /** What the last command that changed the cluster listed as pending. */
+  pending: readonly string[] = [];
 
   constructor(
     readonly name: string,
@@ -66,6 +68,9 @@ export class Computer {
       );
       watch?.(child);
     });
+    if (ended.code === 0 && (words.includes('--yes') || words.includes('--replace')))
+      this.pending =
+        `${ended.stdout}${ended.stderr}`.match(/(?<=Still pending: |More is pending on ).*/g) ?? [];
     const took = Math.round((Date.now() - started) / 1000);
     const end = `${ended.code === null ? 'killed' : `exit ${ended.code}`}, ${took} s`;
     this.workplace.log(`${this.name}$ raftyard ${words.join(' ')}\n${ended.stdout}${ended.stderr}${end}\n`);

@@ -72,6 +72,11 @@ export class ClusterLifecycle {
     for (const [index, machine] of hosts.entries())
       operator.add(index < START.servers ? 'server' : 'client', machine);
     await operator.apply();
+    // The verifier needs an application, and starting that gives the cluster time to settle.
+    await Promise.all([
+      operator.expect(0, 'status', operator.file),
+      operator.expect(0, 'plan', operator.file, '--detailed-exitcode'),
+    ]);
     const [first] = hosts;
     if (first === undefined) throw new Error('the range has no hosts');
     const administrator = new Agent(first, await operator.secret(MANAGEMENT_TOKEN));

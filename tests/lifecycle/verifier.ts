@@ -1,4 +1,4 @@
-/** Verifies that the cluster works for the application, and then that Raftyard reports the same. */
+/** Verifies that Raftyard reports a settled cluster as soon as a command has ended, and then that the cluster works for the application. */
 import type { ClusterStatus } from '../../src/main/engine/types.js';
 import { until } from '../until.js';
 import { Agent, BRIDGE_DNS } from './agent.js';
@@ -8,7 +8,7 @@ import type { Node, Operator } from './operator.js';
 
 /** How long Consul may take to spread a change. It covers one round of the leader's reconciliation, which runs every minute. */
 const SETTLE_MS = 90_000;
-/** How often `status` is asked again because the leader changed while it ran. */
+/** How often `status` and `plan` run again because the leader changed while they ran. */
 const ELECTIONS = 3;
 const ALIVE = 1;
 const FAILED = 4;
@@ -73,6 +73,7 @@ export class Verifier {
   /** @throws Error for the first failed check */
   async judge(): Promise<void> {
     this.#round += 1;
+    await this.#reports();
     await eventually('one leader', () => this.#leader());
     await this.#noOtherAgents();
     await this.application.checkEnvFiles(this.operator.busy);
@@ -80,8 +81,6 @@ export class Verifier {
     await this.#onEachNode('the members', (agent) => this.#members(agent));
     await this.#onEachNode('the token of the agent', (agent) => this.#agentToken(agent));
     await Promise.all([this.#service(), this.#containers()]);
-    const { operator } = this;
-    await Promise.all([this.#status(), operator.expect(0, 'plan', operator.file, '--detailed-exitcode')]);
   }
 
   async #onEachNode(
@@ -229,42 +228,62 @@ export class Verifier {
     });
   }
 
-  /** `status` is retried only if Consul shows an election while it ran. */
-  async #status(): Promise<void> {
+  /** `status` and `plan` must be right the first time. They run again only if Consul shows an election while they ran. */
+  async #reports(): Promise<void> {
+    const { operator } = this;
+    const { computer, file } = operator;
+    const pending = computer.pending;
+    const planning = ['plan', file, '--detailed-exitcode'];
     for (let attempt = 1; ; attempt += 1) {
-      const before = await this.#term();
-      const { code, stdout, stderr } = await this.operator.attempt('status', this.operator.file, '--json');
+      const [before, status, plan] = await Promise.all([
+        this.#term(),
+        operator.attempt('status', file, '--json'),
+        operator.attempt(...planning),
+      ]);
       const after = await this.#term();
-      if (before.term !== after.term && attempt <= ELECTIONS) continue;
-      const status = JSON.parse(stdout === '' ? '{}' : stdout) as Partial<ClusterStatus>;
-      if (code !== 0 || status.healthy !== true)
-        throw new Error(
-          `the cluster works, but status exited with ${code}: ${JSON.stringify(status.problems ?? stdout)} ${stderr}`,
+      if (before > 0 && after > before && attempt <= ELECTIONS) continue;
+      const { problems, datacenters = [] } = JSON.parse(status.stdout || '{}') as Partial<ClusterStatus>;
+      const unannounced = problems?.filter(
+        ({ node = 'dc1' }) => !pending.some((line) => line.includes(node)),
+      );
+      if (unannounced?.length !== 0 || (problems?.length === 0 && status.code !== 0))
+        throw computer.failure(
+          ['status'],
+          `reported what was not pending: ${JSON.stringify(unannounced)}`,
+          status,
         );
-      const [datacenter] = status.datacenters ?? [];
-      expectSame('the leader in status', [datacenter?.leader ?? 'none'], [after.leader]);
+      if (pending.length > 0) return;
+      if (plan.code !== 0) throw computer.failure(planning, `exited with ${plan.code}, not 0`, plan);
+      const [datacenter] = datacenters;
       expectSame(
         'the nodes in status',
         (datacenter?.nodes ?? []).map(
           ({ name, address, role, status, voter }) =>
             `${name} at ${address} ${role} ${status} ${voter === true}`,
         ),
-        this.operator.nodes.map((node) => `${placeOf(node)} ${node.role} alive ${node.role === 'server'}`),
+        operator.nodes.map((node) => `${placeOf(node)} ${node.role} alive ${node.role === 'server'}`),
       );
+      let leader = '';
+      await eventually('one leader', async () => {
+        leader = (await this.#leader()).name;
+      });
+      if ((await this.#term()) === after)
+        expectSame('the leader in status', [datacenter?.leader ?? 'none'], [leader]);
       return;
     }
   }
 
-  /** Returns the leader and its Raft term. */
-  async #term(): Promise<{ leader: string; term: string }> {
-    let found = { leader: '', term: '' };
-    await eventually('one leader', async () => {
-      const { name, machine } = await this.#leader();
-      const { Stats } = await this.application
+  /** Returns the highest Raft term of the servers; 0 if none answers. It does not wait. */
+  async #term(): Promise<number> {
+    const terms = this.operator.withRole('server').map(({ machine }) =>
+      this.application
         .on(machine)
-        .get<{ Stats: { raft: { term: string } } }>('agent/self');
-      found = { leader: name, term: Stats.raft.term };
-    });
-    return found;
+        .get<{ Stats: { raft: { term: string } } }>('agent/self')
+        .then(
+          ({ Stats }) => Number(Stats.raft.term),
+          () => 0,
+        ),
+    );
+    return Math.max(...(await Promise.all(terms)));
   }
 }

@@ -51,7 +51,7 @@ const notesAnswer = list(z.object({ ServiceID: z.string(), Notes: z.string().cat
 
 export interface InstancesApi {
   /** Returns the instances that are registered with this agent. */
-  agentInstances(): Promise<NodeInstance[]>;
+  agentInstances(): Promise<z.output<typeof instance>[]>;
   /** Returns only their IDs and service names. */
   agentServices(): Promise<readonly { readonly id: string; readonly service: string }[]>;
   /** Returns a node's services from the catalog, without `consul` itself; notes of checks not created by Raftyard are left out. */

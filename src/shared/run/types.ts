@@ -1,5 +1,6 @@
 /** Progress events and summary of a run, for the command line and the window. */
 import type { ErrorEnvelope } from '../errors.js';
+import type { Pending } from '../settled/pending.js';
 import type { Message, Text } from '../text/message.js';
 
 export type StepState = 'waiting' | 'running' | 'done' | 'skipped' | 'failed' | 'cancelled';
@@ -30,12 +31,6 @@ export interface ApplicationFinding {
   readonly message: Text;
 }
 
-/** A condition that a cluster had not met when the wait for it ended. */
-export interface Pending {
-  readonly condition: string;
-  readonly message: Message;
-}
-
 export interface ApplySummary {
   readonly result: 'done' | 'partial' | 'failed' | 'cancelled';
   /** Number of steps that changed a host. */
@@ -57,6 +52,8 @@ export interface ApplySummary {
   readonly revokedAgain?: readonly string[];
   /** Local problems that did not stop the run, and how to restore its snapshots. */
   readonly notes?: readonly Text[];
+  /** What had not settled when the wait after the last step ended; absent if everything had. */
+  readonly pending?: readonly Pending[];
   /** Milliseconds from the first container creation until all servers agree on a leader, by datacenter that the run bootstrapped. */
   readonly quorumMs?: Readonly<Record<string, number>>;
   /** The comparison of each changed agent's applications with their earlier state; absent if no running agent was changed. */

@@ -1,5 +1,7 @@
 /** Messages about restores and restore drills. */
+
 import type { Gap } from '../reading.js';
+import { pendingLines } from '../settled/pending.js';
 import { ago, dateTimeText, type Language, type Message, msg } from '../text/index.js';
 import { type CredentialsNote, credentialsText } from './credentials-text.js';
 import { keyCountOf, keyCountText, reasonText, STALE_NOTE } from './label.js';
@@ -102,7 +104,7 @@ export function restoreText(
 /** Describes Consul's data after a restore. */
 export function restoredText(
   { content }: PlannedRestore,
-  { before, found, notes }: Restored,
+  { before, found, notes, pending }: Restored,
 ): readonly Message[] {
   const keys = keyCountOf(content) ?? '?';
   return [
@@ -111,6 +113,7 @@ export function restoredText(
       ? []
       : [msg`Keys in Consul: ${found.keys}; in the snapshot: ${keys}.`, msg`Services: ${found.services}`]),
     ...notes,
+    ...pendingLines(pending),
   ];
 }
 

@@ -1,5 +1,6 @@
 /** Metadata from the archive itself, read while its checksums are verified. */
 import type { Gap } from '../reading.js';
+import type { Pending } from '../settled/pending.js';
 import type { Message } from '../text/index.js';
 export interface SnapshotContent {
   /** Raft index of the last change in it. */
@@ -147,6 +148,8 @@ export interface Restored {
   readonly revokedAgain?: readonly string[];
   /** Data that Consul reports afterwards; null if it could not be read. */
   readonly found: { readonly services: readonly string[]; readonly keys: number } | null;
+  /** What had not settled when the wait after the restore ended; absent if everything had. */
+  readonly pending?: readonly Pending[];
   /** Additional actions taken, and remaining manual steps. */
   readonly notes: readonly Message[];
 }

@@ -11,7 +11,6 @@ import {
   rootScript,
   SHORT_TIMERS,
   statusOf,
-  until,
 } from '../support.js';
 import { lostOf, writingWhile } from '../writing.js';
 
@@ -38,7 +37,7 @@ describe('a cluster without security', () => {
     expect(written.acknowledged.length).toBeGreaterThan(5);
     expect(await lostOf(writer, written)).toEqual([]);
     expect(await changesLeft(topology)).toBe(0);
-    await until('the cluster is healthy', 30_000, async () => (await statusOf(topology)).healthy);
+    expect((await statusOf(topology)).problems).toEqual([]);
   }
 
   beforeAll(async () => {

@@ -199,11 +199,7 @@ describe.each(SHAPES.slice(0, more.MORE ? undefined : 1))(
       expect(await worksInPrimary(admin.secret)).toBe(false);
       expect(await worksInPrimary(made.plain)).toBe(true);
       await until('no stolen token works', 60_000, async () => (await workingTokens()).length === 0);
-      await until(
-        'the plan is empty',
-        60_000,
-        async () => (await bob.unlocked('plan', bob.file, '--detailed-exitcode')).code === 0,
-      );
+      await bob.must('plan', bob.file, '--detailed-exitcode');
     });
 
     it('reports a revoked token that exists again, and revokes it in a recovery', async () => {

@@ -11,6 +11,7 @@ import type { Plan } from '../../../shared/plan/types.js';
 import { applicationWarnings, verifiedLine } from '../../../shared/run/applications.js';
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
 import { tallyText } from '../../../shared/run/tally.js';
+import { pendingLines } from '../../../shared/settled/pending.js';
 import { changesIn, durationText, msg, nameList, type Text } from '../../../shared/text/index.js';
 import type { ApplySummary, ProgressEvent, StepState } from '../../engine/types.js';
 import type { App } from '../app.js';
@@ -260,7 +261,7 @@ export function summaryLines(raw: ApplySummary, steps: Plan['steps'], style: Sty
   if (causes.length > 0) lines.push(say(RETRY_HINT));
   const verified = verifiedLine(raw);
   if (verified !== undefined) lines.push(say(verified));
-  for (const warning of applicationWarnings(raw))
+  for (const warning of [...applicationWarnings(raw), ...pendingLines(raw.pending)])
     lines.push(`${style('yellow', msg`warning:`)} ${say(warning)}`);
   for (const note of new Set(summary.notes)) lines.push(`${style('yellow', msg`note:`)} ${note}`);
   for (const [datacenter, leader] of Object.entries(summary.leader ?? {})) {

@@ -3,12 +3,11 @@
 import type { RaftyardError } from '../../../shared/errors.js';
 import type { Operation as OperationName } from '../../../shared/plan/operation.js';
 import type { NamedRun } from '../../../shared/run/history.js';
-import type { Pending } from '../../../shared/run/types.js';
+import type { Expectation, Pending } from '../../../shared/settled/pending.js';
 import type { Message } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { HostConnector } from '../../host/types.js';
 import type { SecretAccess } from '../secrets/access.js';
-import type { Expectation } from '../settle/index.js';
 import type { KeptSecrets, RunHistory, Site } from '../types.js';
 
 /** The hosts that no other run may change while an operation runs. */

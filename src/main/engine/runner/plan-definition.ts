@@ -6,7 +6,9 @@ import type { LegacyTokens, PlanOptions } from '../../../shared/plan/index.js';
 import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
+import type { Expectation } from '../../../shared/settled/pending.js';
 import type { Message } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
 import type { StepHandlers } from '../apply/context.js';
 import type { SecretAccess } from '../secrets/access.js';
 import type { ClusterSecrets, KeptSecrets, Site } from '../types.js';
@@ -69,6 +71,8 @@ export interface PlanDefinition extends Pick<Operation<Plan, never>, 'route'> {
   readonly steps?: Partial<StepHandlers>;
   /** Plans what is left after a run whose plan could not read everything. */
   remaining?(preflight: (options?: InspectOptions) => Promise<Facts>, secrets: KeptSecrets): Promise<Plan>;
+  /** Returns what to wait for after the last step. Absent if the steps verify everything that they change. */
+  readonly settled?: (topology: Topology, plan: Plan, facts: Facts) => Expectation | undefined;
   /** Returns the notes that follow the summary of a run. */
   notes?(plan: Plan, secrets: KeptSecrets): readonly Message[];
 }

@@ -19,7 +19,7 @@ import type { PlanDefinition } from './plan-definition.js';
 import type { PlannedRun } from './types.js';
 
 export type RunnablePlan = Pick<PlannedRun, 'plan' | 'baseline' | 'needsConfirmation'> &
-  Partial<Pick<PlannedRun, 'request'>>;
+  Partial<Pick<PlannedRun, 'request' | 'facts'>>;
 
 export interface PlanRun<Planned extends RunnablePlan>
   extends Pick<Operation<never, never>, 'secrets'>,
@@ -117,6 +117,7 @@ export function planOperation<Planned extends RunnablePlan>(
       return undefined;
     },
     moreLocks: ({ planned, recorder }) => [...lockedHosts(planned.plan), ...(recorder?.hosts ?? [])],
+    settled: ({ planned: { plan, facts } }) => facts && definition.settled?.(topology, plan, facts),
     history: ({ planned: { plan } }) =>
       plan.steps.some(changesHost)
         ? { operation: definition.describe(plan).operation, kind: plan.kind, plan: plan.id, hosts: [] }
@@ -147,7 +148,7 @@ export function planOperation<Planned extends RunnablePlan>(
         ...(result === 'done' && changed > 0 && request && { request: request.title }),
       };
     },
-    finish: (summary, _pending, { planned, recorder, running }) => {
+    finish: (summary, pending, { planned, recorder, running }) => {
       if (summary === null || running === undefined) return summary;
       const { journal } = running.history;
       const notes = [
@@ -155,7 +156,11 @@ export function planOperation<Planned extends RunnablePlan>(
         ...(definition.notes?.(planned.plan, running.secrets) ?? []),
         ...[journal.failure?.text ?? recorder?.failure ?? []].flat(),
       ];
-      const whole = notes.length === 0 ? summary : { ...summary, notes };
+      const whole = {
+        ...summary,
+        ...(notes.length > 0 && { notes }),
+        ...(pending.length > 0 && { pending }),
+      };
       eventWriter(journal, running.context)({ type: 'summary', summary: whole });
       return whole;
     },

@@ -3,6 +3,7 @@
 import { keepsGossipKeys } from '../../../shared/plan/security/kept-gossip-keys.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { isUnread } from '../../../shared/plan/unread.js';
+import { expectationAfter } from '../../../shared/settled/plan.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { PlanDefinition, PlanInputs } from '../../engine/runner/plan-definition.js';
@@ -33,6 +34,7 @@ export function define(topology: Topology): PlanDefinition {
     plan: (inputs) => withApplicationCheck(topology, inputs, planReset(inputs)),
     revision: {},
     makeSecrets: makeMissingSecrets,
+    settled: expectationAfter,
     remaining: async (preflight, secrets) => {
       const facts = await preflight();
       const again = planReset({ facts, secrets, snapshotAccess: snapshotAccessWith(secrets) });

@@ -2,6 +2,7 @@
 
 import { overlappingTokensOf } from '../../../shared/desired/acl.js';
 import { checkHosts } from '../../../shared/plan/checks/index.js';
+import { expectationAfter } from '../../../shared/settled/plan.js';
 import { msg } from '../../../shared/text/index.js';
 import { applicationNamed } from '../../../shared/topology/applications.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -53,6 +54,7 @@ export function define(topology: Topology, { options }: ApplyRequest): PlanDefin
       if (rotation?.step === 'begin')
         for (const token of overlappingTokensOf(rotation.application)) await secrets.overlapToken(token);
     },
+    settled: expectationAfter,
     remaining: remainingApply(topology, options),
   };
 }

@@ -2,6 +2,7 @@
 
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Exposure } from '../../../shared/plan/security/exposed-access.js';
+import { expectationAfter } from '../../../shared/settled/plan.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { PlanDefinition } from '../../engine/runner/plan-definition.js';
@@ -77,6 +78,7 @@ export function define(topology: Topology, { ca, all }: RotateRequest): PlanDefi
       if (replaced === 'gossip') await secrets.makeNextKey();
       await continueReplacement(secrets, plan, revoke);
     },
+    settled: expectationAfter,
     remaining: remainingApply(topology),
   };
 }

@@ -5,6 +5,7 @@ import type { PlanView } from '../../../shared/ipc/index.js';
 import { applicationWarnings, verifiedLine } from '../../../shared/run/applications.js';
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
 import type { ApplySummary } from '../../../shared/run/types.js';
+import { pendingLines } from '../../../shared/settled/pending.js';
 import { durationText, msg, nameList } from '../../../shared/text/index.js';
 import { planGoingBack } from '../../commands/commands.js';
 import { runDisplayedPlan } from '../../commands/plan-action.js';
@@ -109,6 +110,11 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
         {applicationWarnings(summary).map((warning) => (
           <p key={say(warning)} data-testid="application-warning">
             <strong>{say(warning)}</strong>
+          </p>
+        ))}
+        {pendingLines(summary.pending).map((line) => (
+          <p key={say(line)} data-testid="pending">
+            <strong>{say(line)}</strong>
           </p>
         ))}
         {summary.notes?.map((note) => (
