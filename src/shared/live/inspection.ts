@@ -122,7 +122,7 @@ const certificates = z.object({
 const access = z.object({
   /** Whether the token in the agent's files may update its node. `rejected`: Consul does not know the token. */
   token: z.enum(['works', 'rejected', 'denied', 'none', 'unknown']),
-  /** The IDs of the agent's services that the catalog lacks. Only the reports of earlier releases have them here. */
+  /** The IDs of the agent's services that the catalog lacks; absent if that cannot be read. */
   unregistered: names.optional(),
 });
 

@@ -2,6 +2,7 @@
 import { defined } from '../../../shared/values/defined.js';
 import { consulApi } from '../../consul/client.js';
 import { readCatalog } from './catalog/read.js';
+import { withUnregistered } from './catalog/unregistered.js';
 import { readHistory } from './history/read.js';
 import { inspectSites, type Site } from './inspect/index.js';
 import { readLoad } from './load/read.js';
@@ -19,7 +20,10 @@ export async function takeReadings(round: Round) {
     readHistory(round),
   ]);
   const load = brief ?? (await round.listen?.(round));
-  return { evidence: { ...evidence, ...defined({ paths, catalog, load, history }) }, inspected };
+  return {
+    evidence: { ...evidence, ...defined({ paths, catalog, load, history }) },
+    inspected: { ...inspected, agents: inspected.agents.map((agent) => withUnregistered(agent, catalog)) },
+  };
 }
 
 /** Like {@link takeReadings}, for agents on their hosts. */

@@ -85,9 +85,10 @@ function serviceTokens(c: Case, agent: Agent): Cause | undefined {
       denied.set(id, observed(agent.host, at, text));
     else if (/Synced service|Deregistered service/.test(text)) denied.delete(id);
   }
-  const unregistered =
-    differencesOf(c, agent)?.onlyAtAgent.map(({ id }) => id) ??
-    (seen.access && visibleIn(seen.access)?.unregistered);
+  // The reports of earlier releases have no reading of the catalog.
+  const unregistered = c.evidence.catalog
+    ? differencesOf(c, agent)?.onlyAtAgent.map(({ id }) => id)
+    : seen.access && visibleIn(seen.access)?.unregistered;
   const unsynced = isUnsynced(c, agent);
   const ids = [...denied.keys()].filter(
     (id) => unsynced !== undefined || (unregistered?.includes(id) ?? true),
