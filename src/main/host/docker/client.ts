@@ -8,6 +8,7 @@ import { msg } from '../../../shared/text/index.js';
 import { inTime } from '../../lib/wait.js';
 import { PooledAgent } from '../ssh/pooled-agent.js';
 import type { ExecResult } from '../types.js';
+import { explainFailures, isRefusal } from './failures.js';
 import { guardRequest } from './guard.js';
 
 const PING_MS = 8000;
@@ -130,25 +131,15 @@ async function diagnose(transports: DockerTransports, socketRefused = false): Pr
   });
 }
 
-/** Returns whether SSH works, but sshd could not connect to the socket or `dial-stdio` exited without a response. */
-const isRefusal = (error: Error): boolean =>
-  (error.cause instanceof Error && 'reason' in error.cause) ||
-  ('code' in error && error.code === 'ECONNRESET');
-
-/** Returns a client that reports an engine that has stopped since, instead of its transport's error. */
+/** Returns a client that reports why a request failed, instead of its transport's error. */
 async function diagnosing(agent: DockerAgent, transports: DockerTransports): Promise<Docker> {
   const docker = await client(agent);
   const cause = async (): Promise<RaftyardError | undefined> =>
     (await works(await client(agent))) ? undefined : await diagnose(transports);
-  const dial = docker.modem.dial.bind(docker.modem);
-  docker.modem.dial = (options, callback) =>
-    dial(options, (error, result) => {
-      if (error === null || error === undefined || !isRefusal(error)) callback?.(error, result);
-      else
-        void inTime(PING_MS, cause())
-          .catch(() => undefined)
-          .then((found) => callback?.(found?.code === 'docker-not-running' ? found : error, result));
-    });
+  explainFailures(docker, transports.host, async () => {
+    const found = await inTime(PING_MS, cause()).catch(() => undefined);
+    return found?.code === 'docker-not-running' ? found : undefined;
+  });
   return docker;
 }
 

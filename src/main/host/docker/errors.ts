@@ -3,6 +3,17 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 
+/** The engine did not respond in time. It may only be slow, so the request can be repeated. */
+export class DockerTimeout extends RaftyardError {
+  constructor(host: string, waitedMs: number) {
+    super('timeout', msg`Docker did not respond within ${Math.max(1, Math.round(waitedMs / 1000))} s`, {
+      host,
+      retryable: true,
+      hint: msg`The host may be overloaded. Try again, or see \`journalctl -u docker\`.`,
+    });
+  }
+}
+
 /** Returns the HTTP status of an error from the engine; undefined for any other error. */
 export const dockerStatus = (error: unknown): number | undefined =>
   (error as { readonly statusCode?: number } | null | undefined)?.statusCode;

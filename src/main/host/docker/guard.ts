@@ -3,6 +3,7 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
+import { DockerTimeout } from './errors.js';
 
 /** Lists and inspections of a thousand containers take a tenth of this. */
 const MAX_BYTES = 32 * 1024 * 1024;
@@ -45,15 +46,7 @@ function bound(
     socket.destroy();
   };
   let received = 0;
-  const timer = setTimeout(() => {
-    end(
-      new RaftyardError('timeout', msg`Docker did not respond within ${silenceMs / 1000} s`, {
-        host,
-        retryable: true,
-        hint: msg`See \`journalctl -u docker\` on the host.`,
-      }),
-    );
-  }, silenceMs);
+  const timer = setTimeout(() => end(new DockerTimeout(host, silenceMs)), silenceMs);
   timer.unref();
   const count = (chunk: Buffer): void => {
     received += chunk.length;
