@@ -30,9 +30,10 @@ export async function readStatus(
   docker: Docker,
   id: string,
   workdir: string,
+  timeoutMs = TIMEOUT_MS,
 ): Promise<RegistrarStatus | undefined> {
   const path = registrarPaths(workdir).status;
-  const file = await fileIn(docker, { id, path, limit: STATUS_BYTES, timeoutMs: TIMEOUT_MS });
+  const file = await fileIn(docker, { id, path, limit: STATUS_BYTES, timeoutMs });
   return file instanceof Buffer ? parseRegistrarStatus(file.toString('utf8')) : undefined;
 }
 

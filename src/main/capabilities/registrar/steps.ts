@@ -22,7 +22,7 @@ import type { StepResult } from '../../engine/apply/scheduler.js';
 import { assertRunning, ensureStopped, inspectOrNull } from '../../engine/apply/steps/containers.js';
 import { companionOptions } from '../../engine/apply/steps/create-options.js';
 import { runAsRoot } from '../../engine/apply/steps/files.js';
-import { dockerError, dockerStatus, orNull } from '../../host/docker/errors.js';
+import { dockerError, orNull } from '../../host/docker/errors.js';
 import { jsonAs } from '../../lib/json.js';
 import { readRegistrarProgram } from '../../store/registrar-program.js';
 import { readStatus } from './health.js';
@@ -58,11 +58,8 @@ export async function synchronised(
   const node = context.step.node ?? '';
   const problem = await pollInStep(context, SYNCHRONISED, async () => {
     await assertRunning(context, docker.getContainer(id), name);
-    const status = await readStatus(docker, id, context.topology.workdir).catch((error: unknown) => {
-      // A busy engine can miss the time limit of one read. The next poll reports a lost connection.
-      if (dockerStatus(error) === undefined) return undefined;
-      throw error;
-    });
+    // Docker mounts the container's file system for each read, which takes long on a busy host.
+    const status = await readStatus(docker, id, context.topology.workdir, SYNCHRONISED.withinMs);
     return status?.failure ?? (status?.syncedAt === undefined ? ({ code: 'no-status' } as const) : null);
   });
   if (problem === null) return;

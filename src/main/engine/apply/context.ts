@@ -7,6 +7,7 @@ import type { Step, StepAction, StepKind } from '../../../shared/plan/types.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
+import { DockerTimeout } from '../../host/docker/errors.js';
 import type { HostConnection, HostConnector } from '../../host/types.js';
 import type { ConnectionOf } from '../../host/with-host.js';
 import { type Polling, pollUntil, retry, stopIfAborted } from '../../lib/wait.js';
@@ -84,14 +85,22 @@ export function stopIfCancelled({ signal, connection }: Pick<StepContext, 'signa
   stopIfAborted({ signal, host: connection.host.name });
 }
 
-/** {@link pollUntil} for a step; stops when the run is cancelled. @throws RaftyardError cancelled, with the host */
+/**
+ * {@link pollUntil} for a step; stops when the run is cancelled. If Docker is too slow for one poll, it is asked again while the time lasts.
+ * @throws RaftyardError cancelled, with the host
+ */
 export async function pollInStep<Answer>(
   { signal, connection }: Pick<StepContext, 'signal' | 'connection'>,
   times: Omit<Polling, 'signal' | 'host'>,
   ask: () => Promise<Answer>,
   isGood?: (answer: Answer) => boolean,
 ): Promise<Answer> {
-  return await pollUntil({ ...times, signal, host: connection.host.name }, ask, isGood);
+  const isTransient = (error: unknown): boolean => error instanceof DockerTimeout;
+  const polling = { ...times, signal, host: connection.host.name };
+  const deadline = performance.now() + times.withinMs;
+  return await retry({ ...polling, isTransient }, () =>
+    pollUntil({ ...polling, withinMs: deadline - performance.now() }, ask, isGood),
+  );
 }
 
 /** Retries for a minute while there is no leader or ACLs are not bootstrapped. @throws Consul's last error on timeout */

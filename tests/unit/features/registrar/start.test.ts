@@ -4,6 +4,7 @@ import { pack } from 'tar-stream';
 import { expect, it, vi } from 'vitest';
 import { synchronised } from '../../../../src/main/capabilities/registrar/steps.js';
 import type { StepContext } from '../../../../src/main/engine/apply/context.js';
+import { DockerTimeout } from '../../../../src/main/host/docker/errors.js';
 
 const context = {
   step: { node: 'node1' },
@@ -27,7 +28,7 @@ async function waitAfter(error: Error): Promise<number> {
 }
 
 it('reads the status again if a busy engine did not answer in time', async () => {
-  expect(await waitAfter(new Error('socket hang up'))).toBe(2);
+  expect(await waitAfter(new DockerTimeout('docker01', 30_000))).toBe(2);
 });
 
 it('reports an error that the engine returns', async () => {
