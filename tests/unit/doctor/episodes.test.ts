@@ -130,6 +130,15 @@ describe.each(['1.8.7', '1.16.3'])('Consul %s', (version) => {
     expect(printed(result)[2]).toContain('Raftyard’s restart by ann@laptop: the leader node1 was stopped');
   });
 
+  it.each(['crash-container', 'kill-container'])('calls %s a restart if Raftyard did it', (name) => {
+    const { since, at } = after(name).history;
+    const runs = [{ first: since, last: at, operation: 'restart', who: 'ann@laptop' }];
+    const own = evaluate(after(name, { runs })).history?.episodes.find(({ operation }) => operation);
+    expect([own?.message ?? '', ...(own?.details ?? [])].map(english).join()).toMatch(
+      /^(?!.*killed).*node2 was restarted and was down for \d+ s/,
+    );
+  });
+
   it('prints a troubled day within 16 lines, or mentions it in one, and leaves the health alone', () => {
     const result = evaluate(evidence);
     const { history, ...without } = evidence;
@@ -159,6 +168,56 @@ describe('with changed evidence', () => {
     const text = printed(evaluate(changed)).join('\n');
     expect(text.split(`node1 logged an error 40 times: “${ERROR}`)).toHaveLength(2);
     expect(`${text}${reportText(changed)}`).not.toContain('hunter2');
+  });
+
+  /** Returns the episodes after node1 has logged each line 70 times, in the last minute but one. */
+  function episodesAfter(...texts: string[]): string[] {
+    const first = quiet.history.at + 600_000;
+    const added = texts.map((text, index) => ({
+      first: first + index,
+      last: first + 60_000,
+      count: 70,
+      text,
+    }));
+    const agents = quiet.history.agents.map((agent, index) =>
+      index === 0 ? { ...agent, lines: [...agent.lines, ...added] } : agent,
+    );
+    return messagesOf(evaluate({ ...quiet, history: { ...quiet.history, at: first + 120_000, agents } }));
+  }
+
+  const refusal = (request: string, from: string, error: string): string[] => [
+    `[ERROR] agent.client: RPC failed to server: method=KVS.Apply server=192.0.2.1:8300 error="rpc error making call: ${error}"`,
+    `[ERROR] agent.http: Request error: method=${request} from=${from}:35852 error="rpc error making call: ${error}"`,
+  ];
+  const WRITE = refusal('PUT url=/v1/kv/config/w', '172.17.0.2', 'ACL not found');
+
+  it('makes one episode of the errors and warnings of one polling client, and names it', () => {
+    const warnings = ['db', 'w'].map(
+      (key) =>
+        `[WARN] agent.http: This request used the token query parameter which is deprecated and will be removed in Consul 1.17: logUrl=/v1/kv/config/${key}?token=[hidden]`,
+    );
+    expect(
+      episodesAfter(
+        ...warnings,
+        ...WRITE,
+        ...refusal('GET url=/v1/acl/tokens', '172.17.0.2', 'Permission denied'),
+      ),
+    ).toEqual([expect.stringContaining('from=172.17.0.2')]);
+  });
+
+  it('keeps two clients apart, and an error that no request causes', () => {
+    expect(
+      episodesAfter(ERROR, ...WRITE, ...refusal('GET url=/v1/acl/tokens', '172.17.0.3', 'Permission denied')),
+    ).toHaveLength(3);
+  });
+
+  it('says that the reason of an ended failure is unknown, unless the log has it', () => {
+    const critical = '[WARN] agent: Check is now critical: check=service:shop';
+    const reason = '[WARN] agent: Check TCP connection failed: check=service:shop error="connection refused"';
+    expect(episodesAfter(critical)).toEqual([
+      expect.stringMatching(/failed for 60 s; the reason is unknown/),
+    ]);
+    expect(episodesAfter(reason, critical)).toEqual([expect.stringMatching(/failed for 60 s$/)]);
   });
 
   it('does not blame a boot that preceded the log', () => {

@@ -4,9 +4,9 @@ import { blameLinks } from '../rules/case.js';
 import { type Event, isWithin, overlap, type Past, type Span, seriesOf, spanOf } from './events.js';
 
 /**
- * The process ended: `out-of-memory`, `crash`, `start-failed`, `reboot`, `signal`, `exit`, `stopped`, `vanished` (without a trace), and
- * `started` (only its start is known). It ran on: `paused`, `silent`, `cut-off`, `isolated` (only its own log tells), `unreachable`, `wan`.
- * Unknown: `failed` and `left`.
+ * The process ended: `out-of-memory`, `crash`, `start-failed`, `reboot`, `signal`, `exit`, `stopped`, `vanished` (without a trace),
+ * `started` (only its start is known), and `restarted` (by Raftyard). It ran on: `paused`, `silent`, `cut-off`, `isolated` (only its own log
+ * tells), `unreachable`, `wan`. Unknown: `failed` and `left`.
  */
 export type AbsenceCause =
   | 'out-of-memory'
@@ -18,6 +18,7 @@ export type AbsenceCause =
   | 'stopped'
   | 'vanished'
   | 'started'
+  | 'restarted'
   | 'paused'
   | 'silent'
   | 'cut-off'
@@ -240,6 +241,16 @@ function blamed(past: Past, reports: readonly Report[]): Absence[] {
   return absences;
 }
 
+/** Raftyard kills an agent that would leave the cluster on SIGTERM, and a container that it replaces leaves no record of its end. */
+function asIntended({ runs }: Past, absence: Absence): Absence {
+  const { cause, code, first, ongoing } = absence;
+  const isAbrupt =
+    cause === 'signal' ? code === '9' || code === '15' : ['vanished', 'started'].includes(cause);
+  return isAbrupt && runs.some((run) => isWithin(first, run, 1000))
+    ? { ...absence, cause: ongoing ? 'stopped' : 'restarted' }
+    : absence;
+}
+
 /** Returns the absences in a datacenter, oldest first. */
 export function absencesIn(past: Past): Absence[] {
   const reports = reportsOf(past, ['failed', 'left'], 'joined');
@@ -285,7 +296,7 @@ export function absencesIn(past: Past): Absence[] {
     [...own, ...missed].some(
       (other) => other.first < one.first && isWithin(one.first, other, 0, 2 * RETURN_MS),
     );
-  const local = [...own, ...missed.filter((one) => !isRumor(one))];
+  const local = [...own.map((one) => asIntended(past, one)), ...missed.filter((one) => !isRumor(one))];
   const remote = reportsOf(past, ['wan-failed'], 'wan-joined').filter(
     (one) =>
       !one.to.endsWith(`.${past.datacenter}`) &&

@@ -12,9 +12,9 @@ import {
   type Past,
   pastsOf,
   quoteOf,
-  type Span,
   seriesOf,
   spanOf,
+  spanOfRun,
   totalOf,
   WEIGHT,
 } from './events.js';
@@ -52,16 +52,9 @@ export interface Episode {
 const RECURS_MS = 900_000;
 /** Agents settle within this time after a run. */
 const AFTER_RUN_MS = 10_000;
-/** A run without a result is taken to have lasted this long. */
-const UNFINISHED_MS = 120_000;
 const MAX_QUOTES = 8;
 
 type Placed = Draft & { readonly datacenter: string; readonly run?: OwnRun | undefined };
-
-export const spanOfRun = ({ first, last }: OwnRun, now: number): Span => ({
-  first,
-  last: last ?? Math.min(now, first + UNFINISHED_MS),
-});
 
 /** Longer and more frequent episodes weigh a little more, but never as much as the next kind. */
 const scoreOf = ({ weight, first, last, count, run }: Placed): number =>

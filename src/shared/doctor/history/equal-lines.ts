@@ -20,7 +20,7 @@ export const isOwnProbe = (text: string): boolean =>
 /** Returns what lines have in common that differ only in numbers, or in the key or name that a request was for. */
 export const lineKey = (text: string): string =>
   text
-    .replace(/(\burl="?\/v1\/\w+)\S*/, '$1')
+    .replace(/(\b(?:url|logUrl)="?\/v1\/\w+)\S*/, '$1')
     .replace(/\w+/g, (word) => (/\d/.test(word) ? word.replace(/[\da-f]/g, '') : word))
     .replace(/[^A-Za-z\u0080-\uffff]+|\b[nµm]?s\b/g, '');
 

@@ -22,6 +22,8 @@ const AFTERMATH_MS = 30_000;
 const SETTLING_MS = 20_000;
 /** Equal errors are one episode unless they stay away for this long. */
 const CALM_MS = 900_000;
+/** The requests of one round of a program follow each other within this time. */
+const SAME_ROUND_MS = 2000;
 /** Warnings, and errors that are usually symptoms, are no episode below this number. */
 export const REPEATED = 3;
 
@@ -50,6 +52,9 @@ function formationsOf(past: Past, outages: readonly Draft[]): (Span & { readonly
 
 /** Returns what errors have in common that mean the same. */
 const gistOf = ({ text }: Pick<Event, 'text'>): Message | string => meaningOf(text) ?? lineKey(text);
+
+/** Returns the address from which a refused request came. */
+const callerIn = ({ text }: Event): string | undefined => /Request error:.* from=(\S+):\d+/.exec(text)?.[1];
 
 /** Returns one event for each group of equal lines, with their total count. */
 const foldedByText = (events: readonly Event[]): Event[] =>
@@ -100,7 +105,9 @@ function weightOf({ kind, text }: Event, count: number, ongoing: boolean): numbe
 
 function ofErrors(past: Past, events: readonly [Event, ...Event[]]): Draft[] {
   const [lead = events[0], ...others] = foldedByText(events).sort(
-    (a, b) => Number(b.count >= REPEATED) - Number(a.count >= REPEATED),
+    (a, b) =>
+      Number(b.count >= REPEATED) - Number(a.count >= REPEATED) ||
+      Number(callerIn(b) !== undefined) - Number(callerIn(a) !== undefined),
   );
   const { kind, text } = lead;
   const node = originOf(past, events);
@@ -128,6 +135,34 @@ function ofErrors(past: Past, events: readonly [Event, ...Event[]]): Draft[] {
       quotes: [{ ...lead, isInMessage: true }, ...others],
     },
   ];
+}
+
+/** Returns whether two episodes are about the requests of one caller. Most such lines name no caller, so their times must tell. */
+function shareCaller(a: Draft, b: Draft): boolean {
+  const lines = [...a.quotes, ...b.quotes];
+  return (
+    a.node === b.node &&
+    Math.min(a.count, b.count) >= REPEATED &&
+    Math.max(Math.abs(a.first - b.first), Math.abs(a.last - b.last)) <= SAME_ROUND_MS &&
+    lines.every(({ text }) => /agent\.http:|RPC failed to server/.test(text)) &&
+    new Set(lines.flatMap((line) => callerIn(line) ?? [])).size <= 1
+  );
+}
+
+/** Makes one episode of the different errors and warnings that one program causes in each round of its requests. */
+function byCaller(drafts: readonly Draft[]): Draft[] {
+  const groups: [Draft, ...Draft[]][] = [];
+  for (const draft of drafts.toSorted((a, b) => b.weight - a.weight)) {
+    const group = groups.find((own) => own.every((one) => shareCaller(one, draft)));
+    if (group === undefined) groups.push([draft]);
+    else group.push(draft);
+  }
+  return groups.map((all) => ({
+    ...all[0],
+    ...spanOf(all),
+    count: totalOf(all),
+    details: all.slice(1).map(({ message }) => message),
+  }));
 }
 
 /** Returns the outages with the errors that they caused, and the episodes of the other errors. */
@@ -211,7 +246,7 @@ export function withErrors(past: Past, outages: readonly Draft[]): Draft[] {
   });
   return [
     ...explained,
-    ...own,
+    ...byCaller(own),
     ...seriesOf(symptoms, 4 * AFTERMATH_MS).flatMap((series) => ofErrors(past, series)),
   ];
 }

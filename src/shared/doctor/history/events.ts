@@ -5,7 +5,7 @@ import { type Message, msg } from '../../text/index.js';
 import { addressOf, sameAddress } from '../../values/index.js';
 import { type Agent, type Case, observed, SLACK_MS } from '../rules/case.js';
 import type { Observation } from '../types.js';
-import type { AgentHistory, FoldedLine, HistoryEvidence, ProcessEvent } from './evidence.js';
+import type { AgentHistory, FoldedLine, HistoryEvidence, OwnRun, ProcessEvent } from './evidence.js';
 import { type SignKind, signOf } from './signs.js';
 
 export interface Event extends FoldedLine {
@@ -29,6 +29,8 @@ export interface Past {
   readonly logs: ReadonlyMap<string, AgentHistory>;
   readonly agents: ReadonlyMap<string, Agent>;
   readonly hasLeader: boolean;
+  /** The times of Raftyard's own runs. */
+  readonly runs: readonly Span[];
   /** Returns the events of some kinds, oldest first. */
   of(...kinds: Event['kind'][]): Event[];
   /** Returns the events of one agent, oldest first. */
@@ -119,6 +121,14 @@ function eventsOf({ node, host, lines, events, from }: AgentHistory, agent: Agen
   }));
 }
 
+/** A run without a result is taken to have lasted this long. */
+const UNFINISHED_MS = 120_000;
+
+export const spanOfRun = ({ first, last }: OwnRun, now: number): Span => ({
+  first,
+  last: last ?? Math.min(now, first + UNFINISHED_MS),
+});
+
 export function pastsOf(c: Case, history: HistoryEvidence): Past[] {
   const agents = new Map(c.agents.map((agent) => [agent.node, agent]));
   return [...groupBy(history.agents, ({ datacenter }) => datacenter)].map(([datacenter, logs]): Past => {
@@ -143,6 +153,7 @@ export function pastsOf(c: Case, history: HistoryEvidence): Past[] {
       logs: new Map(logs.map((log) => [log.node, log])),
       agents,
       hasLeader: c.datacenters.find(({ name }) => name === datacenter)?.leader !== null,
+      runs: history.runs.map((run) => spanOfRun(run, history.at)),
       of: (...kinds) => kinds.flatMap((kind) => byKind.get(kind) ?? []).sort((a, b) => a.first - b.first),
       at: (node) => byNode.get(node) ?? [],
       isServer: (node) => servers.some(({ name }) => name === node),

@@ -5,7 +5,8 @@ import type { Skipped } from '../../live/rules/rule.js';
 import { msg } from '../../text/index.js';
 import { defined } from '../../values/defined.js';
 import type { Case, CauseRule } from '../rules/case.js';
-import { type Episode, episodesOf, spanOfRun } from './episodes.js';
+import { type Episode, episodesOf } from './episodes.js';
+import { spanOfRun } from './events.js';
 import type { AgentHistory } from './evidence.js';
 import { repeatingErrors } from './notes.js';
 

@@ -30,7 +30,7 @@ const BRIEF_MS = 15_000;
 /** A member that is back so soon was only slow. */
 const MOMENT_MS = 6000;
 
-const PLANNED: ReadonlySet<AbsenceCause> = new Set(['stopped', 'started', 'left']);
+const PLANNED: ReadonlySet<AbsenceCause> = new Set(['stopped', 'started', 'restarted', 'left']);
 /** These need no error to explain them. */
 const EXPLAINED: ReadonlySet<AbsenceCause> = new Set([
   ...PLANNED,
@@ -71,6 +71,10 @@ function causeText(absence: Absence, who: Message | string): Message {
         ? msg`${who} ended without logging a shutdown, as when it is killed, and was down for ${time}`
         : msg`${who} ended without logging a shutdown, as when it is killed, and was started again`,
     started: msg`${who} was started again, and its log does not show how it had ended`,
+    restarted:
+      absence.last > absence.first
+        ? msg`${who} was restarted and was down for ${time}`
+        : msg`${who} was restarted`,
     paused: msg`${who} was paused for ${time}`,
     silent: msg`${who} froze for ${time}: it neither answered nor logged, as when its process or host is paused or overloaded`,
     'cut-off': msg`${who} was cut off from the other agents for ${time}, while it kept running`,

@@ -82,7 +82,16 @@ function ofCheck(past: Past, failures: readonly [Event, ...Event[]], next: numbe
       : ongoing
         ? msg`${check} has been failing for ${time}`
         : msg`${check} failed for ${time}`;
-  const why = isTtl ? msg`${what}, because its TTL was not renewed in time` : what;
+  const quotes = own
+    .filter((one) => one.kind === 'check-error' && one.subject === id && overlap(one, failed, 1000))
+    .slice(0, 1);
+  // The output of a check that still fails is in a finding. Its next result replaces that output.
+  const isUnexplained = !ongoing && quotes.length === 0;
+  const why = isTtl
+    ? msg`${what}, because its TTL was not renewed in time`
+    : isUnexplained
+      ? msg`${what}; the reason is unknown, because Consul does not log a check’s output`
+      : what;
   return {
     kind: 'check',
     node,
@@ -94,9 +103,7 @@ function ofCheck(past: Past, failures: readonly [Event, ...Event[]], next: numbe
       ? msg`${why}; Consul then deregistered ${reaped.subject} (deregister_critical_service_after)`
       : why,
     details: [],
-    quotes: own
-      .filter((one) => one.kind === 'check-error' && one.subject === id && overlap(one, failed, 1000))
-      .slice(0, 1),
+    quotes,
   };
 }
 
