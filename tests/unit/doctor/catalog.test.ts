@@ -153,6 +153,12 @@ describe.each<[string, [string, Change[], ...string[]][]]>([
         'risk recursors-missing',
       ],
       ['no port', [instance({ port: 0 })], 'risk service-port-missing'],
+      ['no port and a heartbeat', [instance({ port: 0 }), check('passing')], 'risk service-port-missing'],
+      [
+        'no port and a heartbeat, beside an instance with a port',
+        [instance({ port: 0 }), check('passing'), instance({ id: 'shop2' })],
+        'likely fault instance-port-missing',
+      ],
       [
         'no port, unlike another instance',
         [instance({ service: 'web', port: 0 })],

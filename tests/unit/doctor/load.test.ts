@@ -9,6 +9,7 @@ import { parseReport } from '../../../src/shared/doctor/report.js';
 import type { InspectedEvidence } from '../../../src/shared/doctor/types.js';
 import { complete } from '../../../src/shared/reading.js';
 import { english } from '../../../src/shared/text/index.js';
+import { faultsOf } from '../../incidents/verdict.js';
 
 function recorded(name: string): InspectedEvidence {
   const file = `tests/fixtures/doctor-reports/load-${name}.json.br`;
@@ -107,6 +108,32 @@ describe('two healthy servers with other measurements', () => {
     ['rejections that have ended', [agent('node1', [{ overOwnLimit: 90 }, {}])]],
   ] as const)('have no fault for %s', ([, agents]) => {
     expect(evaluate(withLoad(...agents)).health).toBe('healthy');
+  });
+
+  it.for([
+    ['are slow', {}, ['fault reads-slow node2']],
+    ['are blocking queries', { traits: ['blocking'] }, []],
+    ['are too few to tell', { count: 3 }, []],
+    ['are fast', { meanMs: 20 }, []],
+  ] as const)('judge the reads that were heard, which %s', ([, changes, expected]) => {
+    const caller = { address: '127.0.0.1', program: 'shop' };
+    const read = {
+      caller,
+      method: 'GET',
+      text: '/v1/kv/app/*',
+      count: 20,
+      meanMs: 3000,
+      traits: [],
+      ...changes,
+    };
+    const heard = complete({
+      ...{ ms: 10_000, capped: false, total: read.count, checkRuns: 0, rateLimited: 0 },
+      ...{ requests: [read], synced: [], unanswered: [] },
+    });
+    const faults = faultsOf(evaluate(withLoad(agent('node2', [{}], {}, { heard }))));
+    expect(faults.map(({ severity, code, node }) => `${severity} ${code} ${node}`)).toEqual(expected);
+    for (const { message } of faults)
+      expect(english(message)).toMatch(/takes 3(\.0)? s to answer GET \/v1\/kv\/app/);
   });
 
   it('have a first risk that names the node of a tight loop, without listening or waiting', () => {

@@ -131,16 +131,19 @@ function aliasFlaw(c: Case, { id, address, checks }: Instance): Flaw | undefined
   };
 }
 
-function portFlaw({ id }: Instance, siblings: readonly Instance[]): Flaw {
-  const evidence = msg`${id} has the port 0`;
+function portFlaw(instance: Instance, siblings: readonly Instance[]): Flaw {
+  const evidence = msg`${instance.id} has the port 0`;
+  // A script or a heartbeat can also watch a job that takes no connections.
+  const likely = instance.checks.some(({ serviceId }) => serviceId !== '') && !answersCheck(instance);
   if (siblings.some(({ port }) => port > 0))
     return {
       code: 'instance-port-missing',
+      likely,
       message: (service, nodes) =>
         msg`${service} on ${nodes} is registered without a port, unlike its other instances`,
       evidence,
     };
-  // It is only a risk, because a script or a heartbeat can also watch something that takes no connections.
+  // It is only a risk, because nothing shows that applications connect to this service.
   return {
     code: 'service-port-missing',
     message: (service, nodes) =>

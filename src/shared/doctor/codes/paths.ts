@@ -78,7 +78,7 @@ export const PATH_FAULTS = {
   ),
   'instance-blocked': entry(
     msg`Connections to a healthy instance are blocked`,
-    msg`Allow the port in the firewalls of both hosts and between them, and check the route to the address.`,
+    msg`If applications on that host should reach the instance, allow the port in the firewalls of both hosts and between them, and check the route to the address.`,
   ),
 } as const;
 

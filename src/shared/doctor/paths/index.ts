@@ -89,6 +89,9 @@ function messageOf({ trip, service }: Walked, { kind, state, message }: PathHop)
     : msg`${from} cannot resolve ${trip.name}: ${message}`;
 }
 
+/** Unless an application is known to use the name, nothing proves that it should use a forwarder, or get through a firewall. */
+const MAY_BE_INTENDED: readonly PathHop['code'][] = ['dns-bypassed', 'instance-blocked'];
+
 const pathCauses: CauseRule = (c) => {
   const at = c.evidence.paths?.at ?? c.at;
   const all = walked(c).flatMap((path) => problemsOf(c, path).map((hop) => ({ path, hop })));
@@ -136,8 +139,7 @@ const pathCauses: CauseRule = (c) => {
         trip.host !== hop.host &&
         hop.code?.endsWith('-blocked') && { links: [{ from: sender.node, to: agent.node }] }),
       ...(isOfService(hop) && service !== undefined && { service }),
-      // Only the existence of a forwarder suggests that this application should use it.
-      ...((hop.likely || (hop.code === 'dns-bypassed' && trip.dns !== 'named')) && { likely: true }),
+      ...((hop.likely || (MAY_BE_INTENDED.includes(hop.code) && trip.dns !== 'named')) && { likely: true }),
       message: messageOf(path, hop),
       evidence: [
         ...shown
