@@ -42,6 +42,31 @@ describe('a forwarder’s configuration', () => {
       [' 127.0.0.1 8600', 'consul 127.0.0.1 8600', ' 192.0.2.1 53'],
       ['dnssec'],
     ],
+    [
+      'dnsmasq',
+      'server="192.0.2.1" # see /etc/hosts\n  server = /consul/127.0.0.1#8600 # a/b\n  dnssec',
+      [' 192.0.2.1 53', 'consul 127.0.0.1 8600'],
+      ['dnssec'],
+    ],
+    [
+      'unbound',
+      "stub-zone: # name: old\n name: 'consul'\n stub-addr: 192.0.2.1 # stub-addr: 192.0.2.2",
+      ['consul 192.0.2.1 53'],
+      ['no-loopback'],
+    ],
+    [
+      'named',
+      '/* zone "old" {\n forwarders { 192.0.2.2; }; }; */\nzone "consul" { forwarders { # local\n192.0.2.1; }; };',
+      ['consul 192.0.2.1 53'],
+      ['dnssec'],
+    ],
+    ['coredns', 'consul { # was {\n forward . 192.0.2.1 # 192.0.2.2\n}', ['consul 192.0.2.1 53'], []],
+    [
+      'systemd-resolve',
+      'DNS=192.0.2.9\nDNS=\n DNS = 127.0.0.1:8600\nDomains="~consul"',
+      [' 127.0.0.1 8600', 'consul 127.0.0.1 8600'],
+      [],
+    ],
   ])('of %s has its routes and filters (%#)', (name, text, routes, filters) => {
     const found = FORWARDERS[name].parse(text);
     expect(found.routes.map(({ domain, address, port }) => `${domain} ${address} ${port}`)).toEqual(routes);

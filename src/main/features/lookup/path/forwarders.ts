@@ -22,8 +22,12 @@ const words = (text: string): string[] => text.split(/\s+/).filter((word) => wor
 const filters = (found: Partial<Record<Forwarder['filters'][number], boolean>>): Forwarder['filters'] =>
   (['dnssec', 'rebind', 'no-loopback'] as const).filter((key) => found[key]);
 
+/** A `#` within a word is no comment: it precedes a port or a server's name. */
+const withoutComments = (text: string): string => text.replace(/(^|\s)#.*$/gm, '');
+
 function dnsmasq(text: string): Settings {
-  const options = text
+  const options = withoutComments(text)
+    .replaceAll('"', '')
     .replace(/^(-S|--server)\n/gm, 'server=')
     .replace(/^-S/gm, 'server=')
     .replace(/^--/gm, '');
@@ -33,11 +37,15 @@ function dnsmasq(text: string): Settings {
       const domains = parts.length === 1 ? [''] : parts.slice(1, -1);
       return domains.flatMap((domain) => route(domain, parts.at(-1) ?? ''));
     }),
-    filters: filters({ dnssec: /^dnssec\s*$/m.test(options), rebind: /^stop-dns-rebind/m.test(options) }),
+    filters: filters({
+      dnssec: /^\s*dnssec\s*$/m.test(options),
+      rebind: /^\s*stop-dns-rebind/m.test(options),
+    }),
   };
 }
 
-function unbound(text: string): Settings {
+function unbound(written: string): Settings {
+  const text = withoutComments(written).replaceAll("'", '"');
   const zones = text.split(/\b(?:stub|forward)-zone:/).slice(1);
   const routes = zones.flatMap((zone) =>
     all(zone, /(?:stub|forward)-addr:\s*"?([^\s"]+)/g).flatMap((server) =>
@@ -62,7 +70,7 @@ function unbound(text: string): Settings {
 }
 
 function bind(written: string): Settings {
-  const text = written.replace(/\/\/.*$/gm, '');
+  const text = written.replace(/\/\*[\s\S]*?\*\/|(\/\/|#).*$/gm, '');
   return {
     routes: text.split(/(?=\bzone\s+"|\boptions\s*\{)/).flatMap((block) => {
       const [, shared = '53', servers = ''] =
@@ -79,7 +87,7 @@ function bind(written: string): Settings {
 function coreDns(text: string): Settings {
   const routes: Forwarder['routes'][number][] = [];
   let [zones, depth] = [[''], 0];
-  for (const line of text.split('\n')) {
+  for (const line of withoutComments(text).split('\n')) {
     if (depth === 0 && line.includes('{'))
       zones = words(line.slice(0, line.indexOf('{'))).map((zone) =>
         zone.replace(/^dns:\/\/|:\d+,?$|,$/g, ''),
@@ -92,6 +100,12 @@ function coreDns(text: string): Settings {
   return { routes, filters: [] };
 }
 
+/** Returns the words of a systemd setting. Assignments add up, and an empty one resets the list. */
+function listIn(text: string, key: string): string[] {
+  const values = all(text, new RegExp(`^[ \\t]*${key}[ \\t]*=(.*)$`, 'gm'));
+  return values.slice(values.lastIndexOf('') + 1).flatMap((value) => words(value.replaceAll('"', '')));
+}
+
 /** Reads the output of `resolvectl dns` and `resolvectl domain` if there is any, and otherwise the configuration files. */
 function resolved(text: string): Settings {
   const live = [...text.matchAll(/^(dns|domain) (Global|Link \d+)[^:]*:(.*)$/gm)];
@@ -101,8 +115,8 @@ function resolved(text: string): Settings {
     live.length === 0
       ? [
           {
-            servers: all(text, /^DNS=(.*)$/gm).flatMap(words),
-            domains: all(text, /^Domains=(.*)$/gm).flatMap(words),
+            servers: listIn(text, 'DNS'),
+            domains: listIn(text, 'Domains'),
           },
         ]
       : [...new Set(live.map(([, , scope = '']) => scope))].map((scope) => ({
@@ -116,7 +130,7 @@ function resolved(text: string): Settings {
       ),
     ),
     filters: filters({
-      dnssec: /^(yes|true|allow-downgrade)$/.test(all(text, /^DNSSEC=(.*)$/gm).at(-1) ?? ''),
+      dnssec: /^(yes|true|allow-downgrade)$/.test(listIn(text, 'DNSSEC').at(-1) ?? ''),
     }),
   };
 }
