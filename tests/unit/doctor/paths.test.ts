@@ -67,6 +67,12 @@ it('tells why each instance cannot be reached', () => {
   ]);
 });
 
+it('does not state as fact that a firewall rule is a mistake', () => {
+  const blocked = evaluate(evidenceOf('instances')).findings.find(({ code }) => code === 'instance-blocked');
+  expect(english(blocked?.message ?? '')).toContain('a firewall rule blocks it');
+  expect(blocked?.likely).toBe(true);
+});
+
 it.each([
   ['dns-unused', []],
   ['healthy-containers', ['host2/app']],
@@ -84,6 +90,20 @@ it.each([
   const { health, findings } = evaluate(evidenceOf(name));
   expect(health).toBe('healthy');
   expect(findings).toContainEqual(expect.objectContaining({ code, node: 'node2', severity: 'risk' }));
+});
+
+it('finds a working name server whose line in resolv.conf the C library ignores', () => {
+  const { paths, ...rest } = evidenceOf('resolved-host-only');
+  const hosts = paths.hosts.map(({ name, setup }) => ({
+    name,
+    setup: mapReading(setup, ({ resolver, ...host }) => ({
+      ...host,
+      resolver: { ...resolver, ignored: resolver.nameservers },
+    })),
+  }));
+  expect(faultsOf(evaluate({ ...rest, paths: { ...paths, hosts } }))).toMatchObject([
+    { code: 'dns-bypassed', node: 'node2', likely: true },
+  ]);
 });
 
 it('does not blame DNS on a host whose agent is down', () => {

@@ -19,6 +19,7 @@ import {
   routesFor,
 } from './dns-causes.js';
 import type { ContainerSetup, Outcome, ResolverSetup } from './evidence.js';
+import { ignoredLine } from './ignored-line.js';
 import {
   DNS_PORT,
   EMBEDDED_DNS,
@@ -369,7 +370,10 @@ export function followDns(
   };
   const behind = judged.leg?.hops ?? [];
   if (!isEmbedded)
-    return { hops: [{ ...file, ...judged.problem }, ...behind], addresses: addressesIn(judged.leg?.outcome) };
+    return {
+      hops: [{ ...file, ...(judged.problem ?? ignoredLine(app, judged.leg?.to)) }, ...behind],
+      addresses: addressesIn(judged.leg?.outcome),
+    };
   const docker: PathHop = {
     kind: 'forwarder',
     subject: `Docker (${placeText(embedded)})`,

@@ -13,6 +13,8 @@ const listeners = list(z.object({ ...place, protocol, process: optionalName }), 
 /** A resolv.conf, and the entries of /etc/hosts that look like Consul's names. */
 const resolver = z.object({
   nameservers: names,
+  /** Those whose line has a form that glibc does not accept. */
+  ignored: names.exactOptional(),
   search: names,
   ndots: number,
   rotate: flag,

@@ -9,27 +9,19 @@ import {
 } from '../../../../shared/doctor/catalog/evidence.js';
 import { groupBy } from '../../../../shared/group-by.js';
 import { NO_LOGIN } from '../../../../shared/live/evidence.js';
-import {
-  complete,
-  gapOf,
-  mapReading,
-  partial,
-  type Reading,
-  unavailable,
-  visibleIn,
-} from '../../../../shared/reading.js';
+import { complete, gapOf, mapReading, partial, type Reading, visibleIn } from '../../../../shared/reading.js';
 import { SEARCH_PATH } from '../../../../shared/shell/quote.js';
 import { msg } from '../../../../shared/text/index.js';
 import { fields, list, text } from '../../../../shared/topology/lenient.js';
 import { isIpAddress } from '../../../../shared/values/index.js';
 import { attempt } from '../../../consul/reading.js';
-import { readBridges } from '../../../host/docker/bridges.js';
 import { type Sections, sections } from '../../../host/script-sections.js';
 import { imageFolder } from '../../../probes/agent/agent-config.js';
 import { hostPathIn } from '../../../probes/container/mounted-files.js';
 import type { FoundAgent, Machine } from '../inspect/machine.js';
+import type { VisitedMachine } from '../inspect/visit.js';
 import type { ReachedAgent, Round } from '../round.js';
-import { readApiClients } from './api-clients.js';
+import { apiClientsIn } from './api-clients.js';
 
 /**
  * Arguments, in fours: `data` or `config`, the agent's index, a directory on the host, and its name for the agent. Of a file, it prints only the
@@ -105,20 +97,23 @@ function definitionsOf({ files }: FoundAgent, index: number, all: Sections, { fa
   };
 }
 
-export async function readHost(machine: Machine, agents: readonly ReachedAgent[], signal: AbortSignal) {
+export async function readHost(
+  machine: VisitedMachine,
+  agents: readonly ReachedAgent[],
+  signal: AbortSignal,
+) {
   const { connection, facts } = machine;
   const own = agents.flatMap(({ node, found, machine: its }) =>
     its === machine && found ? { node, found } : [],
   );
   const args = own.flatMap(({ found }, index) => argumentsFor(found, index, machine));
-  const [printed, bridges, clients] = await Promise.all([
+  const [printed, { bridges, containers }] = await Promise.all([
     attempt(connection.script(SCRIPT, args, { root: 'if-possible', signal })),
-    facts.docker ? undefined : attempt(readBridges(connection)),
-    facts.docker ? undefined : attempt(readApiClients(machine)),
+    machine.workloads,
   ]);
   const all = mapReading(printed, ({ stdout }) => sections(stdout));
-  const subnets = new Set((bridges && visibleIn(bridges))?.map(({ subnet }) => subnet));
-  const hasDocker = bridges !== undefined && gapOf(bridges)?.code !== 'docker-not-installed';
+  const subnets = new Set(visibleIn(bridges)?.map(({ subnet }) => subnet));
+  const hasDocker = facts.docker === undefined && gapOf(bridges)?.code !== 'docker-not-installed';
   const host: CatalogHost = {
     name: connection.host.name,
     routes: (visibleIn(all)?.get('route') ?? []).flatMap((line) => {
@@ -127,7 +122,7 @@ export async function readHost(machine: Machine, agents: readonly ReachedAgent[]
     }),
     ...(hasDocker && {
       bridges,
-      apiClients: clients && (clients.state === 'complete' ? clients.value : unavailable(clients.gap)),
+      apiClients: mapReading(containers, (all) => apiClientsIn(all, machine)),
     }),
   };
   const definitions = own.map(({ node, found }, index): [string, Reading<Definitions>] => [

@@ -6,6 +6,7 @@ import { attempt } from '../../../consul/reading.js';
 import type { HostConnection } from '../../../host/types.js';
 import { type HostContext, withHosts } from '../../../host/with-host.js';
 import { inTime } from '../../../lib/wait.js';
+import { readWorkloads, type Workloads } from '../../../probes/workloads.js';
 import { isSameMachine, type SurveyedHost, surveyed } from '../../lookup/path/run.js';
 import { type Machine, readMachine } from './machine.js';
 
@@ -13,6 +14,7 @@ import { type Machine, readMachine } from './machine.js';
 const LATE_MS = 3000;
 
 export interface VisitedMachine extends Machine {
+  readonly workloads: Promise<Workloads>;
   /** How it resolves names. That is read beside its agents, because it does not depend on them. Only a machine's first host entry has it. */
   readonly survey: Promise<SurveyedHost> | undefined;
 }
@@ -28,10 +30,11 @@ async function visit(
   signal: AbortSignal,
 ): Promise<VisitedMachine> {
   const machine = readMachine(connection, signal);
-  const survey = isFirst ? surveyed(connection, signal) : undefined;
-  // It fails only when canceled, and nobody awaits it if the machine cannot be read.
-  survey?.catch(() => undefined);
-  return { ...(await machine), survey };
+  const workloads = readWorkloads(connection);
+  const survey = isFirst ? surveyed(connection, signal, workloads) : undefined;
+  // They fail only when canceled, and nobody awaits them if the machine cannot be read.
+  for (const reading of [workloads, survey]) reading?.catch(() => undefined);
+  return { ...(await machine), workloads, survey };
 }
 
 /** Returns the result of `work` on all machines that can be read. It runs a second time if one of them logs in late. */

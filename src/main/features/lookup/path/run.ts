@@ -9,6 +9,7 @@ import type { Host } from '../../../../shared/topology/types.js';
 import { attempt } from '../../../consul/reading.js';
 import type { HostConnection } from '../../../host/types.js';
 import { stopIfAborted } from '../../../lib/wait.js';
+import type { Workloads } from '../../../probes/workloads.js';
 import { type Sender, sendFrom, UNTESTED } from './probes.js';
 import { type Survey, surveyHost } from './survey.js';
 
@@ -62,10 +63,10 @@ export const isSameMachine = (a: Host, b: Host): boolean =>
 export const surveyed = async (
   connection: HostConnection,
   signal: AbortSignal | undefined,
-  container?: string,
+  workloads?: Promise<Workloads>,
 ): Promise<SurveyedHost> => ({
   connection,
-  survey: await attempt(surveyHost(connection, signal, container)),
+  survey: await attempt(surveyHost(connection, signal, workloads)),
 });
 
 async function send(

@@ -11,26 +11,27 @@ import { domainOf } from '../../../../shared/doctor/paths/walk.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { groupBy } from '../../../../shared/group-by.js';
 import { parseLookup } from '../../../../shared/live/index.js';
-import { visibleIn } from '../../../../shared/reading.js';
+import { type Gap, gapOf, visibleIn } from '../../../../shared/reading.js';
 import { SEARCH_PATH } from '../../../../shared/shell/quote.js';
 import { msg } from '../../../../shared/text/index.js';
-import { addressBytes, canonicalNetwork, isIpAddress, isLoopback } from '../../../../shared/values/index.js';
-import { attempt } from '../../../consul/reading.js';
+import { isIpAddress, isLoopback } from '../../../../shared/values/index.js';
 import { parseAddresses, parseListeners } from '../../../engine/preflight/parse.js';
 import { LISTENERS_SCRIPT } from '../../../engine/preflight/script.js';
 import { nameOf } from '../../../host/docker/name.js';
 import { LINES_FUNCTION, type Sections, sections } from '../../../host/script-sections.js';
 import type { HostConnection } from '../../../host/types.js';
-import { forEachAtOnce } from '../../../lib/concurrent.js';
-import { inTime } from '../../../lib/wait.js';
+import { readWorkloads } from '../../../probes/workloads.js';
 import { FORWARDERS, parseRedirects } from './forwarders.js';
 
-const MAX_CONTAINERS = 60;
-const DOCKER_MS = 8000;
+const NO_DOCKER: readonly Gap['code'][] = ['docker-not-installed', 'docker-not-running', 'docker-denied'];
 const RESOLVED_STUB = '127.0.0.53';
 
 /** A name of a service, a node or a query, with what precedes a TLS server name and what follows a setting's key. */
 const MENTION = '([Nn][Aa][Mm][Ee]=)?[A-Za-z0-9_.-]+\\.(service|node|query)\\.[A-Za-z0-9.-]+=?|:8600';
+
+/** glibc skips a name server whose line is indented, or whose address is directly followed by a comment or a carriage return. */
+const IGNORED_LINE =
+  '^[[:blank:]]+nameserver[[:blank:]]|^nameserver[[:blank:]]+[^[:blank:]]+([#;]|[^[:print:][:blank:]])';
 
 const usualFiles = (name: keyof typeof FORWARDERS): string =>
   FORWARDERS[name].files.map((file) => `"$root"${file}`).join(' ');
@@ -60,13 +61,16 @@ command -v ip >/dev/null || hostname -I 2>/dev/null | tr ' ' '\\n' | sed 's/^/pl
 (${LISTENERS_SCRIPT})
 lines rule "$({ iptables -w 1 -t nat -S; iptables -w 1 -S; } 2>/dev/null | grep -E -m 200 -- '--dport 53 |-j (DROP|REJECT)')"
 show daemon . /etc/docker/daemon.json
+files=/etc/resolv.conf
 for pid; do
   [ -r "/proc/$pid/root/etc/resolv.conf" ] || continue
+  files="$files /proc/$pid/root/etc/resolv.conf"
   echo "entered=$pid"
   show "resolver-$pid" "$resolver" "/proc/$pid/root/etc/resolv.conf" "/proc/$pid/root/etc/hosts"
   lines "sockets-$pid" "$(cd "/proc/$pid/net" && grep -sE -m 200 ':0000 (0A|07) ' tcp tcp6 udp udp6)"
   for file in "/proc/$pid/root/lib/"ld-musl-*; do [ -e "$file" ] && echo "musl=$pid"; done
 done
+lines ignored "$(grep -sHE -m 10 '${IGNORED_LINE}' $files)"
 running= files=
 for found in $(grep -sxE '${Object.keys(FORWARDERS).join('|')}|dockerd' /proc/[0-9]*/comm /dev/null); do
   name=\${found#*:} own=\${found%/comm:*}; id=\${own#/proc/}
@@ -147,25 +151,19 @@ export function parseResolver(lines: readonly string[]): ResolverSetup {
   };
 }
 
-type Inspected = Docker.ContainerInspectInfo;
-
-/** Returns the running containers; none if Docker cannot be used. @param wanted is read even on a host with too many */
-async function readContainers(connection: HostConnection, wanted: string | undefined): Promise<Inspected[]> {
-  const docker = visibleIn(await attempt(connection.docker()));
-  if (docker === undefined) return [];
-  const listed = await docker.listContainers();
-  const isWanted = ({ Names }: Docker.ContainerInfo): number => Number(Names.includes(`/${wanted}`));
-  const found: Inspected[] = [];
-  await forEachAtOnce(
-    listed.sort((a, b) => isWanted(b) - isWanted(a)).slice(0, MAX_CONTAINERS),
-    4,
-    async ({ Id }) => {
-      const info = visibleIn(await attempt(docker.getContainer(Id).inspect()));
-      if (info !== undefined && info.State.Pid > 0) found.push(info);
-    },
+/** Returns the resolver of the host, or of the container with this PID. */
+function resolverIn(all: Sections, pid?: string): ResolverSetup {
+  const file = `${pid === undefined ? '' : `/proc/${pid}/root`}/etc/resolv.conf:`;
+  const ignored = (all.get('ignored') ?? []).flatMap(
+    (line) => (line.startsWith(file) && /nameserver\s+([\da-f.:]+)/i.exec(line)?.[1]) || [],
   );
-  return found.sort((a, b) => a.Name.localeCompare(b.Name));
+  return {
+    ...parseResolver(all.get(pid === undefined ? 'resolver' : `resolver-${pid}`) ?? []),
+    ...(ignored.length > 0 && { ignored }),
+  };
 }
+
+type Inspected = Docker.ContainerInspectInfo;
 
 function spaceOf(info: Inspected, all: readonly Inspected[]): string | undefined {
   const [mode, id] = (info.HostConfig.NetworkMode ?? '').split(':');
@@ -203,7 +201,7 @@ function containerSetup(
       })),
     ),
     listeners: isEntered ? parseListeners(sockets) : undefined,
-    resolver: isEntered ? parseResolver(all.get(`resolver-${pid}`) ?? []) : undefined,
+    resolver: isEntered ? resolverIn(all, pid) : undefined,
     ownDns: ((HostConfig.Dns ?? []) as string[]).filter(isIpAddress),
     isMusl: all.get('musl')?.includes(pid) === true,
     isInfrastructure:
@@ -253,11 +251,11 @@ function forwardersIn(all: Sections, containers: readonly Inspected[]): Forwarde
 function hostSetup(
   { host }: HostConnection,
   all: Sections,
-  containers: readonly Inspected[],
+  { containers, bridges }: { readonly containers: readonly Inspected[]; readonly bridges: readonly string[] },
   domains: readonly string[],
 ): HostSetup {
   const forwarders = forwardersIn(all, containers);
-  const resolver = parseResolver(all.get('resolver') ?? []);
+  const resolver = resolverIn(all);
   // With this module, the C library asks systemd-resolved whatever resolv.conf says.
   const usesResolved =
     all.get('resolver')?.some((line) => /^hosts:((?!\bdns\b).)*\bresolve\b/.test(line)) &&
@@ -278,11 +276,8 @@ function hostSetup(
       ...(all.get('addr') ?? []).flatMap((line) => /\sinet (169\.254\.[\d.]+)/.exec(line)?.[1] ?? []),
       ...[host.address, host.advertise].filter((address) => isIpAddress(address) && !isLoopback(address)),
     ],
-    bridges: (all.get('addr') ?? []).flatMap((line) => {
-      const [, network] = /^\d+:\s+(?:docker\w*|br-[0-9a-f]{12})\s+inet\s+(\S+)/.exec(line) ?? [];
-      return (network && networkOf(network)) || [];
-    }),
-    resolver: usesResolved ? { ...resolver, nameservers: [RESOLVED_STUB] } : resolver,
+    bridges,
+    resolver: usesResolved ? { ...resolver, nameservers: [RESOLVED_STUB], ignored: [] } : resolver,
     uses: [...new Set([...mentions.values()].flatMap((lines) => namesIn(lines, domains)))],
     listeners: parseListeners(all),
     forwarders,
@@ -295,15 +290,6 @@ function hostSetup(
   };
 }
 
-/** Returns the network of an interface's address, such as `172.17.0.0/16` for `172.17.0.1/16`. */
-function networkOf(written: string): string | undefined {
-  const [address = '', prefix = '32'] = written.split('/');
-  const bytes = addressBytes(address).map(
-    (byte, index) => byte & (0xff00 >> Math.min(8, Math.max(0, Number(prefix) - 8 * index))),
-  );
-  return canonicalNetwork(`${bytes.join('.')}/${prefix}`);
-}
-
 export interface Survey {
   /** @param domains the agents' DNS domains */
   setup(domains: readonly string[]): HostSetup;
@@ -311,15 +297,24 @@ export interface Survey {
   readonly pids: ReadonlyMap<string, number>;
 }
 
-/** @throws RaftyardError command-failed, timeout, and errors of the connection */
+/** @throws RaftyardError command-failed, docker-failed, timeout, and errors of the connection */
 export async function surveyHost(
   connection: HostConnection,
   signal: AbortSignal | undefined,
-  container?: string,
+  workloads = readWorkloads(connection),
 ): Promise<Survey> {
-  const containers = await inTime(DOCKER_MS, readContainers(connection, container));
-  if (containers === undefined)
-    throw new RaftyardError('timeout', msg`Docker did not list its containers in time`);
+  const read = await workloads;
+  // The host's own path can be followed without Docker, but not while its containers are merely unknown.
+  const [gap] = [read.containers, read.bridges].flatMap((one) =>
+    one.state === 'unavailable' || gapOf(one)?.code === 'timeout' ? (gapOf(one) ?? []) : [],
+  );
+  if (gap !== undefined && !NO_DOCKER.includes(gap.code))
+    throw new RaftyardError(gap.code === 'timeout' ? 'timeout' : 'docker-failed', gap.reason, {
+      host: connection.host.name,
+      hint: gap.hint,
+    });
+  const containers = visibleIn(read.containers) ?? [];
+  const bridges = (visibleIn(read.bridges) ?? []).map(({ subnet }) => subnet);
   const pids = new Map(containers.map((info) => [nameOf(info), info.State.Pid]));
   const { stdout } = await connection.script(SCRIPT, [...pids.values()].map(String), {
     root: 'if-possible',
@@ -327,5 +322,5 @@ export async function surveyHost(
   });
   const all = sections(stdout);
   if (!all.has('done')) throw new RaftyardError('command-failed', msg`the host’s response cannot be read`);
-  return { pids, setup: (domains) => hostSetup(connection, all, containers, domains) };
+  return { pids, setup: (domains) => hostSetup(connection, all, { containers, bridges }, domains) };
 }

@@ -15,6 +15,7 @@ import { attempt } from '../../../consul/reading.js';
 import type { ClusterAccess } from '../../../engine/access/index.js';
 import { type ConnectionOf, withHost, withHosts } from '../../../host/with-host.js';
 import { inTime } from '../../../lib/wait.js';
+import { readWorkloads } from '../../../probes/workloads.js';
 import { agentOfNode, readMachine } from '../../doctor/inspect/machine.js';
 import { type LookupOptions, lookUp } from '../resolve.js';
 import { readDnsAgent, readTarget } from './consul.js';
@@ -84,7 +85,7 @@ async function trace(
   return await withHosts(topology.hosts, context, async (connectionOf) => {
     const connection = await connectionOf(from.host);
     const [survey, own] = await Promise.all([
-      surveyHost(connection, signal, from.container),
+      surveyHost(connection, signal, readWorkloads(connection, from.container)),
       agentsOn(access, connectionOf, host),
     ]);
     if (from.container !== undefined && !survey.pids.has(from.container)) {
