@@ -1,12 +1,9 @@
 /** Checks certificates with Node's own OpenSSL, so that read-only commands do not load the library that creates them. */
+
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { CertificateSpec } from '../../shared/desired/index.js';
-import { renewalWindowMs } from '../../shared/topology/index.js';
+import { BACKDATED_MS, expiresSoon, lifetimeMs, type Validity } from '../../shared/probes/certificate.js';
 
-/** The longest time before its expiry at which a certificate is renewed. */
-export const RENEW_MS = renewalWindowMs(Number.POSITIVE_INFINITY);
-/** Certificates are valid from this long before they are issued, for hosts whose clocks are behind. */
-export const BACKDATED_MS = 3_600_000;
 /** Certificates state their dates in whole seconds. */
 const ROUNDING_MS = 2000;
 
@@ -29,20 +26,22 @@ export interface CertificateOrder extends CertificateSpec {
 /** Reason to renew a certificate: its key, issuer, expiry, lifetime or names, or the certificate cannot be parsed. */
 export type Renewal = 'key' | 'issuer' | 'expiry' | 'lifetime' | 'names' | 'unreadable';
 
-/** Returns the time from a certificate's issue to its expiry, in milliseconds. */
-const lifetimeOf = ({ validFrom, validTo }: X509Certificate): number =>
-  Math.max(0, Date.parse(validTo) - Date.parse(validFrom) - BACKDATED_MS);
+export const validityOf = ({ validFrom, validTo }: X509Certificate): Validity => ({
+  validFrom: Date.parse(validFrom),
+  validTo: Date.parse(validTo),
+});
 
 /**
  * Returns whether Raftyard created a CA, also if only its certificate is left. A user's CA may have the same name and number of days, but is
  * not backdated as well.
  */
 export const isMadeByRaftyard = (ca: X509Certificate): boolean =>
-  ca.subject.startsWith(`CN=${CA_NAME}`) && Math.abs(lifetimeOf(ca) - CA_LIFETIME_MS) <= ROUNDING_MS;
+  ca.subject.startsWith(`CN=${CA_NAME}`) &&
+  Math.abs(lifetimeMs(validityOf(ca)) - CA_LIFETIME_MS) <= ROUNDING_MS;
 
 /** Returns whether a certificate is within its renewal window, or has expired. @param now milliseconds since 1970 */
 export const isDue = (certificate: X509Certificate, now: number): boolean =>
-  Date.parse(certificate.validTo) - now < renewalWindowMs(lifetimeOf(certificate));
+  expiresSoon(validityOf(certificate), now);
 
 /**
  * Returns why a certificate must be renewed; null if it is still valid.
@@ -62,7 +61,7 @@ export function renewalReason(
     // No certificate outlives its CA, so a new one would not last longer than one that ends with it.
     const extendable = Date.parse(certificate.validTo) < Date.parse(issuer.validTo);
     if (extendable && isDue(certificate, now)) return 'expiry';
-    const excess = lifetimeOf(certificate) - spec.lifetimeMs;
+    const excess = lifetimeMs(validityOf(certificate)) - spec.lifetimeMs;
     // A certificate that was issued in the first hour of its CA may be backdated less.
     if (excess > ROUNDING_MS || (extendable && excess < -BACKDATED_MS - ROUNDING_MS)) return 'lifetime';
     const lacks =

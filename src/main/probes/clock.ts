@@ -1,5 +1,19 @@
-/** Measures a host's latency and clock offset from the first output lines of the preflight script. */
-import { clockOffset } from '../engine/preflight/parse.js';
+/** Measures a host's latency and clock offset from the first output lines of a script. */
+
+/** Prints the host's clock. Preflight sends the rest of its script after this answer and prints it again; the faster answer is more accurate. */
+export const CLOCK_SCRIPT = 'echo "clock=$(date +%s%N)"\n';
+
+/**
+ * Returns host clock minus local clock in milliseconds, measured at the middle of the round trip; null if the answer is not a time.
+ *
+ * @param answer output of `date +%s%N`; busybox omits the nanoseconds
+ */
+export function clockOffset(answer: string, sentMs: number, receivedMs: number): number | null {
+  const digits = /^\d{9,20}/.exec(answer.trim())?.[0];
+  if (digits === undefined) return null;
+  const hostMs = digits.length > 12 ? Number(digits) / 1e6 : Number(digits) * 1000 + 500;
+  return Math.round(hostMs - (sentMs + receivedMs) / 2);
+}
 
 export interface ClockFacts {
   /** Round trip of a short command, in milliseconds. */

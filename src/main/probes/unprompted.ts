@@ -1,4 +1,8 @@
+/** Runs the scripts of readers that need root only for some files. */
 import type { HostConnection } from '../host/types.js';
+
+/** Runs a script with its arguments, and returns its output. */
+export type RunScript = (script: string, args: readonly string[]) => Promise<string>;
 
 const TIMEOUT_MS = 10_000;
 
@@ -22,3 +26,11 @@ export async function runUnprompted(
   withoutSudo.add(connection);
   return stdout;
 }
+
+/** @param asRoot uses sudo even if it needs a password; otherwise see {@link runUnprompted} */
+export const scriptRunner =
+  (connection: HostConnection, asRoot = false): RunScript =>
+  async (script, args) =>
+    asRoot
+      ? (await connection.script(script, args, { root: 'if-possible', timeoutMs: TIMEOUT_MS })).stdout
+      : await runUnprompted(connection, script, args);

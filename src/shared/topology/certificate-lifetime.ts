@@ -1,4 +1,4 @@
-/** How long the certificates that Raftyard issues are valid, and when they are renewed. */
+/** How long the certificates that Raftyard issues are valid. */
 import { msg } from '../text/message.js';
 import { durationMs } from '../values/index.js';
 import type { Draft } from './draft.js';
@@ -12,9 +12,6 @@ const DAY_MS = 86_400_000;
 export const certificateLifetimeMs = ({
   certificateLifetime: written = DEFAULT_CERTIFICATE_LIFETIME,
 }: Pick<Topology, 'certificateLifetime'>): number => durationMs(written) ?? 0;
-
-/** Returns how long before its expiry a certificate is renewed, in milliseconds: a third of its lifetime, at most 30 days. */
-export const renewalWindowMs = (lifetimeMs: number): number => Math.min(lifetimeMs / 3, 30 * DAY_MS);
 
 /** A shorter lifetime leaves less than ten days for the apply that renews the certificates. */
 const SHORT_MS = 30 * DAY_MS;

@@ -1,8 +1,5 @@
 /** The topology document: reading with validation, writing, editing with comments kept, creating. */
-export {
-  certificateLifetimeMs,
-  renewalWindowMs,
-} from './certificate-lifetime.js';
+export { certificateLifetimeMs } from './certificate-lifetime.js';
 export {
   allNodes,
   hostOf,

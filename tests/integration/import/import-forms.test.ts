@@ -267,13 +267,14 @@ more.describe('several agents on one machine', () => {
     await gone('tail');
   });
 
-  it('are imported as containers, of which only one publishes its API', async () => {
+  it('are imported as containers, of which only one publishes its API, without one that runs no agent', async () => {
     await clear();
     const agent = `${CONSUL} agent -server -bootstrap-expect 3 -retry-interval 1s -hcl disable_update_check=true`;
     await machine.run(`set -e; docker run -d --name c1 -h c1 -p 127.0.0.1:18500:8500 ${agent} -client 0.0.0.0
       first=$(docker inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' c1)
       docker run -d --name c2 -h c2 ${agent} -retry-join "$first" -client 0.0.0.0
       docker run -d --name c3 -h c3 ${agent} -retry-join "$first"
+      docker run -d --name tools ${CONSUL} sh -c 'while sleep 600; do :; done'
       until docker exec c3 consul kv put a b; do sleep 1; done`);
     // With a token, the recipient of a snapshot is verified.
     writeFileSync(join(folder, 'token'), 'unused', { mode: 0o600 });
@@ -283,6 +284,7 @@ more.describe('several agents on one machine', () => {
       { httpApi: `${topology?.hosts[1]?.advertise}:8500` },
       { unmanaged: { container: 'c3', inside: true } },
     ]);
+    await machine.run('docker rm -fv tools');
     await healthy();
     await cli(0, 'snapshot', 'save', file);
     expect(await cli(0, 'logs', file, 'c3')).toContain('New leader elected');

@@ -665,8 +665,8 @@ describe('several agents on one machine', () => {
 });
 
 describe('import finds agents only', () => {
-  it.each(['connect proxy -sidecar-for web', 'watch -type=key -key=a cat', 'lock a sleep 1'])(
-    'not consul %s',
+  it.each(['connect proxy -sidecar-for web', 'watch -type=key -key=a cat', 'lock a sleep 1', 'sleep 600'])(
+    'not a container that runs %s',
     async (command) => {
       const other = { name: 'other', command: command.split(' '), agent: null };
       const [host] = one({});

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import type { HostConnection } from '../../../src/main/host/types.js';
-import { dependentsOf, listedUnits, readUnit } from '../../../src/main/operations/restart/unit.js';
+import { dependentsOf, listedUnits, readUnit } from '../../../src/main/probes/agent/unit.js';
 import { commandLine, quote } from '../../../src/shared/shell/quote.js';
 
 const RUNNING = 'LoadState=loaded\nActiveState=active';

@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readHostHealth } from '../../../src/main/engine/observe/host-health.js';
-import type { HostConnection } from '../../../src/main/host/types.js';
+import type { ExecOptions, HostConnection } from '../../../src/main/host/types.js';
 import type { HostHealth } from '../../../src/shared/live/survey.js';
 import { complete, gapOf } from '../../../src/shared/reading.js';
 import { english } from '../../../src/shared/text/index.js';
@@ -64,6 +64,10 @@ describe('a host', () => {
       ['data-i=/dev/sda1 64 64 0 100% /srv'],
       ['error host-node1: the disk at /srv is full: no inodes are left'],
     ],
+    [
+      ['data-i=/dev/sda1 64 49 15 77% /srv'],
+      ['error host-node1: the disk at /srv is full: almost no inodes are left'],
+    ],
     [['data-i=/dev/sda1 0 0 0 - /', 'data-i=/dev/sda1 0 0 0 0% /', 'data-k=tmpfs 9000 10 8990 1% /'], []],
   ])('names each full disk once: %j', async (lines, expected) => {
     expect(await hostProblems(answer(0, 5_000_000, ...lines))).toEqual(expected);
@@ -74,6 +78,25 @@ describe('a host', () => {
     expect(english(gapOf(disks)?.reason ?? '')).toBe(
       'only root can read the disk at /var/lib/docker/volumes',
     );
+  });
+
+  it('is read as root only on request, and then shows the disk of an agent’s private directory', async () => {
+    const connection = {
+      host: { ...topology.hosts[0], unmanaged: { form: 'systemd' } },
+      script: async (_: string, __: unknown, { root }: ExecOptions) => ({
+        stdout: answer(0, 5_000_000, ...(root ? ['agent-k=/dev/sdb1 9000 10 8990 1% /srv'] : [])),
+      }),
+    } as unknown as HostConnection;
+    const disksFor = async (asRoot: boolean) =>
+      (
+        await readHostHealth(connection, topology, {
+          savesDaily: false,
+          dataDir: complete('/srv/data'),
+          asRoot,
+        })
+      ).disks;
+    expect(await disksFor(false)).toMatchObject({ state: 'unavailable' });
+    expect(await disksFor(true)).toMatchObject({ value: [{ mount: '/srv', free: 8990 }] });
   });
 
   it('warns about clock skew, low disk space, and failed or old snapshots', async () => {

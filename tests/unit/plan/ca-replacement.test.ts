@@ -9,10 +9,10 @@ import { changesTo, clusterPrefix, contentsOf } from '../../../src/main/engine/s
 import { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
 import { exportRecord, kitState } from '../../../src/main/engine/secrets/kits.js';
 import { merged, restored } from '../../../src/main/engine/secrets/merge.js';
-import { certificatesIn, isTrusted } from '../../../src/main/engine/secrets/supplied.js';
 import type { Change } from '../../../src/main/operations/cluster.js';
 import { continueReplacement } from '../../../src/main/operations/rotate/replacement.js';
 import { chooseSecrets } from '../../../src/main/operations/secrets/reclaim/choose.js';
+import { certificatesIn, isTrusted } from '../../../src/main/probes/certificates/pem.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { desiredNodes, templateOf } from '../../../src/shared/desired/index.js';
 import { suppliedCertificate } from '../../../src/shared/desired/kept-security.js';

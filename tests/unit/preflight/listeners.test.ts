@@ -3,9 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { parseListeners } from '../../../src/main/engine/preflight/parse.js';
-import { LISTENERS_SCRIPT } from '../../../src/main/engine/preflight/script.js';
 import { LINES_FUNCTION, sections } from '../../../src/main/host/script-sections.js';
+import { LISTENERS_SCRIPT, parseListeners } from '../../../src/main/probes/network.js';
 import type { ListenerFacts } from '../../../src/shared/plan/facts.js';
 import { temporaryFolder } from '../../temporary.js';
 

@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { looksLikeConsul } from '../../../src/main/engine/preflight/docker.js';
 import * as parse from '../../../src/main/engine/preflight/parse.js';
 import { parseState } from '../../../src/main/engine/state/state-file.js';
 import { sections } from '../../../src/main/host/script-sections.js';
+import { looksLikeConsul } from '../../../src/main/probes/agent/containers.js';
+import { clockOffset } from '../../../src/main/probes/clock.js';
+import { dockerFreeBytes } from '../../../src/main/probes/disks.js';
+import { parseAddresses, parseListeners, parseSources } from '../../../src/main/probes/network.js';
 
 describe('host output', () => {
   it('is split into sections, and one section cannot spoof another', () => {
@@ -16,9 +19,9 @@ describe('host output', () => {
   });
 
   it('gives the clock offset by the middle of the round trip, with and without nanoseconds', () => {
-    expect(parse.clockOffset('1700000001500000000\n', 1_700_000_000_900, 1_700_000_001_100)).toBe(500);
-    expect(parse.clockOffset('1700000001%N', 1_700_000_001_400, 1_700_000_001_600)).toBe(0);
-    expect(parse.clockOffset('date: bad', 0, 1)).toBeNull();
+    expect(clockOffset('1700000001500000000\n', 1_700_000_000_900, 1_700_000_001_100)).toBe(500);
+    expect(clockOffset('1700000001%N', 1_700_000_001_400, 1_700_000_001_600)).toBe(0);
+    expect(clockOffset('date: bad', 0, 1)).toBeNull();
   });
 
   it('gives addresses without loopback and link-local ones, private ones marked', () => {
@@ -31,7 +34,7 @@ describe('host output', () => {
         'addr=3: eth1    inet6 fd00::7/64 scope global',
       ].join('\n'),
     );
-    expect(parse.parseAddresses(all)).toEqual([
+    expect(parseAddresses(all)).toEqual([
       { interface: 'eth0', address: '198.51.100.7', private: false },
       { interface: 'eth1', address: '10.1.2.3', private: true },
       { interface: 'eth1', address: 'fd00::7', private: true },
@@ -48,7 +51,7 @@ describe('host output', () => {
         'netstat=tcp        0      0 0.0.0.0:8300     0.0.0.0:*    LISTEN      12/consul',
       ].join('\n'),
     );
-    expect(parse.parseListeners(all)).toEqual([
+    expect(parseListeners(all)).toEqual([
       { protocol: 'udp', address: '127.0.0.53', port: 53, process: 'systemd-resolve' },
       { protocol: 'tcp', address: '::', port: 8301, process: 'consul' },
       { protocol: 'tcp', address: '*', port: 8500 },
@@ -65,20 +68,20 @@ describe('host output', () => {
   });
 
   it('gives free bytes and sources', () => {
-    expect(parse.parseDisk('overlay 1000 400 600 40% /')).toBe(600 * 1024);
-    expect(parse.parseDisk(undefined)).toBe(0);
+    expect(dockerFreeBytes(sections('df=overlay 1000 400 600 40% /'))).toBe(600 * 1024);
+    expect(dockerFreeBytes(sections(''))).toBe(0);
     const lines = [
       '10.0.0.2 dev eth0 src 10.0.0.1 uid 0 \\    cache',
       'RTNETLINK answers: unreachable',
       'local 10.0.0.1 dev lo src 10.0.0.1 uid 0 \\    cache <local>',
       'FD00::0:3 from :: dev eth0 proto kernel src fd00::1 metric 256 pref medium',
     ];
-    expect([...parse.parseSources(lines)]).toEqual([
+    expect([...parseSources(lines)]).toEqual([
       ['10.0.0.2', '10.0.0.1'],
       ['10.0.0.1', '10.0.0.1'],
       ['fd00::3', 'fd00::1'],
     ]);
-    expect(parse.parseSources().size).toBe(0);
+    expect(parseSources().size).toBe(0);
   });
 
   it('gives the recorded state only if it is in Raftyard’s format', () => {

@@ -1,7 +1,8 @@
 /** What a container was started with, and what of it comes from the engine or the image. */
 import type Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
-import { dataLocation, unsupportedOptions } from '../../../src/main/probes/container/run-options.js';
+import { dataLocation } from '../../../src/main/probes/container/mounts.js';
+import { unsupportedOptions } from '../../../src/main/probes/container/run-options.js';
 import { IMAGE, inspected } from '../cluster/made-by-hand.js';
 
 type Info = Docker.ContainerInspectInfo;

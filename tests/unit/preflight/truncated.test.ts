@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { preflight } from '../../../src/main/engine/preflight/index.js';
-import { MAX_STATE_BYTES } from '../../../src/main/engine/preflight/script.js';
+import { MAX_STATE_BYTES } from '../../../src/main/engine/state/state-file.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { toJson } from '../../../src/shared/json.js';
 import { threeServers } from '../plan/fixture.js';

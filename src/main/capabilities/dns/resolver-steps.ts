@@ -10,7 +10,6 @@ import {
 } from '../../../shared/capabilities/dns/desired/resolver.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
-import { logOf } from '../../engine/agents/last-log-lines.js';
 import type { Action, GateContext, StepContext } from '../../engine/apply/context.js';
 import type { StepResult } from '../../engine/apply/scheduler.js';
 import { ensureStopped } from '../../engine/apply/steps/containers.js';
@@ -19,6 +18,7 @@ import { runAsRoot } from '../../engine/apply/steps/files.js';
 import { dockerError, orNull } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 import { pollUntil } from '../../lib/wait.js';
+import { logOf } from '../../probes/container/log.js';
 
 /** These waits are not cancelled, because the host must end up with a resolver that works. */
 const READY = { everyMs: 100, withinMs: 30_000 };

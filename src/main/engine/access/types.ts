@@ -48,6 +48,8 @@ export interface ClusterAccess {
   };
   /** The token that reads carry if the cluster has ACLs: Raftyard's own, the document's, or none. */
   readonly token: 'own' | 'given' | 'none';
+  /** Hosts are read as root where sudo allows it, even if that takes a password. By default, a reader never prompts for one. */
+  readonly readsAsRoot?: boolean;
   /** Returns the secrets that Raftyard manages, if this computer has them and they are unlocked. */
   secrets(): Promise<Secrets>;
   /** Returns the datacenters, the default first. */

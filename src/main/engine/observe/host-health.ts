@@ -1,51 +1,49 @@
-/** Reads a host's clock, disks, listeners and records with one script, as the login user. */
+/** Reads a host's clock, disks, listeners and records with one script. */
 
-import { cleanField } from '../../../shared/clean.js';
 import { API_PORT } from '../../../shared/consul/index.js';
 import { snapshotPaths } from '../../../shared/desired/index.js';
 import { statePath } from '../../../shared/desired/paths.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import type { Disk, HostHealth } from '../../../shared/live/survey.js';
+import type { HostHealth } from '../../../shared/live/survey.js';
 import type { ListenerFacts } from '../../../shared/plan/facts.js';
-import {
-  complete,
-  type Gap,
-  gapOf,
-  partial,
-  type Reading,
-  unavailable,
-  visibleIn,
-} from '../../../shared/reading.js';
+import { complete, type Reading, visibleIn } from '../../../shared/reading.js';
+import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { msg } from '../../../shared/text/index.js';
 import { portOf } from '../../../shared/topology/listen.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { addressOf, isLoopback, isUnspecified, sameAddress } from '../../../shared/values/index.js';
-import { type Sections, sections } from '../../host/script-sections.js';
+import { LINES_FUNCTION, sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
-import { clockOffset, parseDisk, parseListeners } from '../preflight/parse.js';
-import { HOST_HEALTH_SCRIPT } from '../preflight/script.js';
+import { CLOCK_SCRIPT, clockOffset } from '../../probes/clock.js';
+import { DISKS_SCRIPT, disksOf, dockerDiskScript, dockerFreeBytes } from '../../probes/disks.js';
+import { LISTENERS_SCRIPT, parseListeners } from '../../probes/network.js';
 import { directoryOf } from '../state/adoption-record.js';
-import { type Identity, parseStateFile } from '../state/state-file.js';
+import { type Identity, PRINT_STATE, parseStateFile } from '../state/state-file.js';
 import { isInDocker } from './containers.js';
 
 /**
- * Arguments: the working directory, the prefix of the cluster's volumes, and an unmanaged agent's data directory. Each may be a file system of its own, as may
- * Docker's data directory. Only root can look inside the latter, so what is mounted there may be hidden.
+ * Prints the clock, the disks, the state file if the user may read it, the result and time of the last daily snapshot, and the listening
+ * sockets. Arguments: the state file, the snapshot unit, the snapshot directory, those of {@link DISKS_SCRIPT}, and the directory of the
+ * adoption record.
  */
-const DISKS_SCRIPT = `root=$(sed -n 's/.*"data-root" *: *"\\([^"]*\\)".*/\\1/p' /etc/docker/daemon.json 2>/dev/null)
-root=\${root:-/var/lib/docker}
-mounted=
-while read -r _ at _; do
-  case $at in "$root/volumes" | "$root/volumes/$2"*) [ -d "$at" ] && mounted="$mounted $at" || echo "hidden=$at" ;; esac
-done 2>/dev/null </proc/self/mounts
-for unit in k i; do
-  df "-P$unit" "$root" "$root/volumes/$2"*/_data $mounted 2>/dev/null | sed "s/^/data-$unit=/"
-  df "-P$unit" "$1" 2>/dev/null | sed "s/^/workdir-$unit=/"
-  case $3 in /*) df "-P$unit" "$3" 2>/dev/null | sed "s/^/agent-$unit=/" ;; esac
-done
+const SCRIPT = `${CLOCK_SCRIPT}${SEARCH_PATH}
+${LINES_FUNCTION}state=$1
+[ ! -r "$state" ] || ${PRINT_STATE}
+${dockerDiskScript()}
+result=$(systemctl show -p Result "$2.service" 2>/dev/null | sed -n 's/^Result=//p')
+[ -z "$result" ] || echo "snapshot=$result"
+if [ "\${result:-success}" != success ]; then stat -c 'snapshots=%Z' -- "$3" 2>/dev/null
+elif [ -r "$3" ]; then
+  # systemd forgets a failure at a reboot, so the newest archive decides. Its name is its time.
+  newest=$(ls -1 -- "$3" | sed -n 's/^\\(20..-..-..\\)T\\(..\\)-\\(..\\)-\\(..\\)Z[.]snap$/\\1 \\2:\\3:\\4/p' | sort | tail -n 1)
+  [ -z "$newest" ] || date -u -d "$newest" +snapshots=%s 2>/dev/null
+# Only root can read the folder; the timer's script gives it the time of the newest archive.
+else stat -c 'snapshots=%Y' -- "$3" 2>/dev/null
+fi
+(${LISTENERS_SCRIPT})
+shift 3
+${DISKS_SCRIPT}[ ! -d "$4" ] || echo adopted=yes
 `;
-
-const SCRIPT = `(\n${HOST_HEALTH_SCRIPT})\nshift 3\n${DISKS_SCRIPT}[ ! -d "$4" ] || echo adopted=yes\n`;
 
 const TIMEOUT_MS = 10_000;
 /** Our record has at most 256 KiB. */
@@ -54,43 +52,14 @@ const MAX_BYTES = 512 * 1024;
 /** Docker's API without TLS. https://docs.docker.com/engine/daemon/remote-access/ */
 const DOCKER_PORT = 2375;
 
-const disksIn = (all: Sections, holds: Disk['holds']): Disk[] =>
-  (['k', 'i'] as const).flatMap((unit) =>
-    (all.get(`${holds}-${unit}`) ?? []).flatMap((line) => {
-      const [, total, free, mount = ''] = / (\d+) +\d+ +(-?\d+) +\d+% +(\/.*)$/.exec(line) ?? [];
-      // Btrfs reports a total of 0 inodes.
-      return Number(total) > 0 ? { mount: cleanField(mount, 200), holds, unit, free: Number(free) } : [];
-    }),
-  );
-
-function hiddenDisk(all: Sections): Gap | undefined {
-  const [mount] = all.get('hidden') ?? [];
-  if (mount === undefined) return undefined;
-  return { cause: 'no-access', reason: msg`only root can read the disk at ${cleanField(mount, 200)}` };
-}
-
-function disksOf(
-  all: Sections,
-  inDocker: boolean,
-  dataDir: Reading<string | undefined>,
-): HostHealth['disks'] {
-  const own = disksIn(all, 'agent');
-  const disks = inDocker ? [...own, ...disksIn(all, 'data'), ...disksIn(all, 'workdir')] : own;
-  const path = visibleIn(dataDir);
-  const gap =
-    path && own.length === 0
-      ? { cause: 'failed' as const, reason: msg`cannot read ${path}` }
-      : (gapOf(dataDir) ?? (inDocker ? hiddenDisk(all) : undefined));
-  if (gap === undefined) return complete(disks);
-  return inDocker ? partial(disks, gap) : unavailable(gap);
-}
-
 interface HealthOptions {
   /** Old snapshots remain on hosts that no longer save any. */
   readonly savesDaily: boolean;
   /** That of an unmanaged agent. */
   readonly dataDir?: Reading<string | undefined> | undefined;
   readonly signal?: AbortSignal;
+  /** Runs the script as root if the login user may use sudo. */
+  readonly asRoot?: boolean | undefined;
   /** Receives the host's record of the cluster, if it has one. */
   readonly onIdentity?: (identity: Identity) => void;
 }
@@ -99,7 +68,7 @@ interface HealthOptions {
 export async function readHostHealth(
   connection: HostConnection,
   topology: Topology,
-  { savesDaily: saves, dataDir = complete(undefined), signal, onIdentity }: HealthOptions,
+  { savesDaily: saves, dataDir = complete(undefined), signal, asRoot, onIdentity }: HealthOptions,
 ): Promise<HostHealth> {
   const own = connection.host;
   const { id, workdir } = topology;
@@ -113,20 +82,26 @@ export async function readHostHealth(
     visibleIn(dataDir) ?? '',
     directoryOf(id),
   ];
-  const sent = Date.now();
+  let sent = Date.now();
   const { stdout } = await connection.script(SCRIPT, args, {
     timeoutMs: TIMEOUT_MS,
     maxBytes: MAX_BYTES,
-    ...(signal === undefined ? {} : { signal }),
+    signal,
+    // The command is sent again after a prompt for the sudo password.
+    ...(asRoot && {
+      root: 'if-possible',
+      onSend: () => {
+        sent = Date.now();
+      },
+    }),
   });
   const received = Date.now();
   const all = sections(stdout);
   const offset = clockOffset(all.get('clock')?.[0] ?? '', sent, received);
-  const disk = all.get('df')?.[0];
   const { state, identity } = parseStateFile(all.get('state')?.[0]);
   if (state?.clusterId === id) onIdentity?.(identity);
   const saved = Number(all.get('snapshots')?.[0]);
-  if (offset === null || disk === undefined)
+  if (offset === null || !all.has('df'))
     throw new RaftyardError('command-failed', msg`the host’s response cannot be read`);
   const isListed = [...(own.listen?.http ?? []), ...(own.listen?.https ?? [])].some(
     (place) => portOf(place) === API_PORT && !isLoopback(addressOf(place)),
@@ -150,7 +125,7 @@ export async function readHostHealth(
     ...(all.has('adopted') && { adopted: true }),
     ...(state?.clusterId === id && state.adopting && { adopting: true }),
     disks: disksOf(all, isInDocker(own), dataDir),
-    vitals: { clockOffsetMs: offset, latencyMs: received - sent, diskFreeBytes: parseDisk(disk) },
+    vitals: { clockOffsetMs: offset, latencyMs: received - sent, diskFreeBytes: dockerFreeBytes(all) },
     gone: state?.clusterId === id ? (state.gone ?? []) : [],
     ...(saves && state?.clusterId === id && state.snapshots === true ? { timerSince: state.updated } : {}),
     ...(!saves || !(saved > 0)

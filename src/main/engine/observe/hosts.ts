@@ -26,16 +26,14 @@ import type { Host, Node } from '../../../shared/topology/types.js';
 import { sameAddress } from '../../../shared/values/index.js';
 import { expiryOf } from '../../consul/certificates.js';
 import type { HostConnection } from '../../host/types.js';
+import { bundleExpiry, certificatesIn } from '../../probes/certificates/pem.js';
 import { readRenewed } from '../../probes/certificates/renewed.js';
-import {
-  type FileReader,
-  hostPath,
-  throughDocker,
-  throughMounts,
-} from '../../probes/container/mounted-files.js';
+import { type FileReader, throughDocker, throughMounts } from '../../probes/container/mounted-files.js';
+import { hostPathIn } from '../../probes/container/mounts.js';
 import { ignoresKeyringFiles, readKeyring } from '../../probes/data-directory/keyring.js';
 import { nodeIdIn } from '../../probes/data-directory/raft-data.js';
-import { runUnprompted } from '../../probes/unprompted.js';
+import { readHostFiles } from '../../probes/host-files.js';
+import { scriptRunner } from '../../probes/unprompted.js';
 import { causesOf } from '../agents/last-log-lines.js';
 import { prepareAgent, prepareTokenChecks } from '../agents/prepare.js';
 import type { NodeLocation } from '../agents/servers.js';
@@ -52,9 +50,6 @@ import { readRejectedTokens, readRevivedTokens, TOKENS_AT_ONCE } from './tokens.
 
 /** The most concurrent requests of a status to a server. */
 const REQUESTS = 8;
-
-/** Never prints a private key, which may be in the same file. */
-const PRINT_CERTIFICATES = `if [ -f "$1" ] && [ -r "$1" ]; then sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' <"$1"; else echo file=unreadable; fi`;
 
 /** A host with its agent. */
 interface Visit extends Round {
@@ -77,24 +72,25 @@ async function readCertificates(visit: Visit): Promise<HostSurvey['certificates'
   if (paths.value.ca === '' && paths.value.certificate === '') return undefined;
   const unread: string[] = [];
   const ends = await observer.on(host.name, signal, async (connection) => {
-    const endsIn = async (path: string): Promise<string[]> => {
-      if (path === '') return [];
+    const onHost = async (path: string) => {
+      const run = scriptRunner(connection, observer.access.readsAsRoot);
+      return (await readHostFiles(run, { certificates: [path] }))?.files.map(({ text }) => text).join('\n');
+    };
+    const endIn = async (path: string, expiry: (pem: string) => string | undefined) => {
+      if (path === '') return undefined;
       const text = isInDocker(host)
         ? await visit.files(connection)(host.unmanaged?.container ?? node.container, path)
-        : path.startsWith('/') && (await runUnprompted(connection, PRINT_CERTIFICATES, [path]));
-      const found = String(text)
-        .split(/(?=-----BEGIN CERTIFICATE)/)
-        .flatMap((one) => expiryOf(one) ?? []);
-      if (found.length === 0 && !(isOwn && node.role === 'client' && text === null)) unread.push(path);
-      return found;
+        : path.startsWith('/') && (await onHost(path));
+      const end = expiry(String(text));
+      if (end === undefined && !(isOwn && node.role === 'client' && text === null)) unread.push(path);
+      return end;
     };
-    const [cas, chain, served] = await Promise.all([
-      endsIn(paths.value.ca),
-      endsIn(paths.value.certificate),
+    const [ca, stored, served] = await Promise.all([
+      endIn(paths.value.ca, bundleExpiry),
+      endIn(paths.value.certificate, (pem) => expiryOf(String(certificatesIn(pem)[0]))),
       node.role === 'server' ? source.link.certificate(connection) : null,
     ]);
-    // A bundle may keep a former CA.
-    return { ca: cas.sort().at(-1), stored: chain[0], served: expiryOf(String(served)) };
+    return { ca, stored, served: expiryOf(String(served)) };
   });
   return ends.state === 'complete' && unread.length > 0
     ? partial(ends.value, { cause: 'failed', reason: msg`cannot read ${unread.sort()}` })
@@ -143,7 +139,7 @@ async function dataDirOf({
   const { id } = observer.access.topology;
   const found = containerOf(listed.value, id, { ...node, ...host.unmanaged });
   if (found === undefined || found.Labels?.[CLUSTER_LABEL] === id) return complete(undefined);
-  return mapReading(await ownPath(), (path) => hostPath([found], found.Id, path));
+  return mapReading(await ownPath(), (path) => hostPathIn(found.Mounts, path));
 }
 
 async function readFormerServers(
@@ -223,7 +219,12 @@ function readStandalone({ observer, signal, host, place }: Visit): Promise<HostS
 async function readOldFiles({ observer, signal, host, node }: Visit): Promise<HostSurvey['oldFiles']> {
   if (host.unmanaged !== undefined) return undefined;
   const read = await observer.on(host.name, signal, (connection) =>
-    readIgnoredChanges(connection, observer.access.topology, node),
+    readIgnoredChanges(
+      connection,
+      observer.access.topology,
+      node,
+      scriptRunner(connection, observer.access.readsAsRoot),
+    ),
   );
   return read.state === 'complete' ? read.value : unavailable(read.gap);
 }
@@ -246,6 +247,7 @@ async function surveyHost(
           savesDaily,
           dataDir: visit && (await dataDirOf(visit)),
           signal: own,
+          asRoot: observer.access.readsAsRoot,
           onIdentity: (identity) => marked.push({ host: host.name, ...identity }),
         }),
       ),

@@ -1,4 +1,5 @@
 /** Finds changes to the files that an agent read before its adoption. */
+
 import { parseAgentCommand } from '../../../shared/consul/index.js';
 import { parent, secretDirectory, tlsPaths } from '../../../shared/desired/index.js';
 import {
@@ -13,11 +14,12 @@ import type { Node, Topology } from '../../../shared/topology/types.js';
 import { orNull } from '../../host/docker/errors.js';
 import { type Sections, sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
+import { agentOptionsOf } from '../../probes/agent/options.js';
 import { unitCommand } from '../../probes/agent/unit-command.js';
 import { configPlaces } from '../../probes/container/mounts.js';
-import { agentOptionsOf } from '../../probes/container/run-options.js';
-import { decoded, readFiles } from '../../probes/old-files.js';
-import { runUnprompted } from '../../probes/unprompted.js';
+import { decoded } from '../../probes/host-files.js';
+import { readFiles } from '../../probes/old-files.js';
+import { scriptRunner } from '../../probes/unprompted.js';
 import { directoryOf, stored } from '../state/adoption-record.js';
 
 const RECORD = `[ -d "$1" ] || exit 0
@@ -66,7 +68,7 @@ export async function readIgnoredChanges(
   connection: HostConnection,
   topology: Topology,
   node: Node,
-  run = (script: string, args: readonly string[]) => runUnprompted(connection, script, args),
+  run = scriptRunner(connection),
 ): Promise<Reading<readonly IgnoredChange[]>> {
   const home = directoryOf(topology.id);
   const saved = sections(await run(RECORD, [home]));

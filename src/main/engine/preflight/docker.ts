@@ -14,12 +14,12 @@ import type { DesiredNode } from '../../../shared/desired/types.js';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
 import type { ContainerFacts, DockerFacts, ImageFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { english, msg } from '../../../shared/text/index.js';
-import { parseImage } from '../../../shared/values/index.js';
 import { dockerStatus, orNull } from '../../host/docker/errors.js';
 import { nameOf } from '../../host/docker/name.js';
 import { manifestDigests } from '../../host/index.js';
 import type { HostConnection } from '../../host/types.js';
 import { inTime } from '../../lib/wait.js';
+import { looksLikeConsul } from '../../probes/agent/containers.js';
 import { eachContainer } from '../../probes/container/each-container.js';
 import type { EngineDefaults } from '../../probes/container/host-options.js';
 import { adoptionFacts, imageOfContainer } from '../../probes/container/run-options.js';
@@ -85,13 +85,6 @@ export function containerFacts(info: Docker.ContainerInspectInfo): ContainerFact
       }))
       .sort((a, b) => a.target.localeCompare(b.target)),
   };
-}
-
-/** Returns whether a listed container runs Consul, judged by the last path segment of its image or by its command. */
-export function looksLikeConsul(image: string, command: string): boolean {
-  return (
-    /(^|\/)consul(-enterprise)?$/.test(parseImage(image).path) || /(^|[\s/"'])consul agent\b/.test(command)
-  );
 }
 
 async function containers(

@@ -30,17 +30,19 @@ import type { ExecResult, HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { pollUntil, stopIfAborted } from '../../lib/wait.js';
 import { certificateOn } from '../../probes/certificates/presented.js';
-import { ClockWatch } from '../../probes/clock.js';
+import { CLOCK_SCRIPT, ClockWatch } from '../../probes/clock.js';
 import { throughMounts } from '../../probes/container/mounted-files.js';
 import { keyringOn } from '../../probes/data-directory/keyring.js';
 import { withLastSeen } from '../../probes/data-directory/last-seen.js';
 import { withRaftData } from '../../probes/data-directory/raft-data.js';
+import { dockerFreeBytes } from '../../probes/disks.js';
+import { parseAddresses, parseListeners, parseSources } from '../../probes/network.js';
 import { INVENTORY_AT_ONCE } from '../acl/inventory.js';
 import { prepareAgent, prepareTokenChecks } from '../agents/prepare.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { type Registry, registryFor } from '../secrets/registry-login.js';
-import { parseStateFile } from '../state/state-file.js';
+import { MAX_STATE_BYTES, parseStateFile } from '../state/state-file.js';
 import type { UseCaseContext } from '../types.js';
 import { withAclFacts } from './acl.js';
 import { AGENT_REQUESTS, agentOn } from './agent.js';
@@ -51,7 +53,7 @@ import { obstacleFacts } from './obstacles.js';
 import * as parse from './parse.js';
 import { withPreviousWorkdir } from './previous-workdir.js';
 import { orUnread, withUnread } from './reads.js';
-import { CLOCK_SCRIPT, DISK_SCRIPT, FIREWALL, MAX_STATE_BYTES, PREFLIGHT_SCRIPT } from './script.js';
+import { DISK_SCRIPT, FIREWALL, PREFLIGHT_SCRIPT } from './script.js';
 
 /** Long, because firewalld's commands are slow on small machines where D-Bus is not available. */
 const PREFLIGHT_MS = 90_000;
@@ -232,8 +234,8 @@ async function hostFacts(
   const scriptValues = all.get('script-value');
   const proven = parse.parseVerifiedImage(first(all, 'proven'));
   const restartDue = parse.parseRestartDue(all.get('restart-due')?.[0]);
-  const addresses = parse.parseAddresses(all);
-  const sources = parse.parseSources(all.get('route'));
+  const addresses = parseAddresses(all);
+  const sources = parseSources(all.get('route'));
   const changeable = first(all, 'workdir-changeable');
   const silent = answer.docker !== undefined && agent.agent === undefined;
   // A former server may have returned to a host that has no node, or another one.
@@ -270,9 +272,9 @@ async function hostFacts(
         return source === undefined ? [] : [[peer.name, source] as const];
       }),
     ),
-    listeners: parse.parseListeners(all),
+    listeners: parseListeners(all),
     firewall: { ...firewall, runtime: shared(firewall.runtime), permanent: shared(firewall.permanent) },
-    diskFreeBytes: parse.parseDisk(disk.get('df')?.[0]),
+    diskFreeBytes: dockerFreeBytes(disk),
     workdir: {
       exists: first(all, 'workdir') === 'yes',
       ...(first(all, 'workdir') === 'not-a-directory' ? { notADirectory: true } : {}),

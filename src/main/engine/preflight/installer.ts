@@ -1,7 +1,9 @@
 /** The part of preflight that examines a host without Docker. */
+
 import { cleanField } from '../../../shared/clean.js';
 import type { InstallerFacts } from '../../../shared/plan/operation-data/install-docker.js';
 import type { Sections } from '../../host/script-sections.js';
+import { parseSpace, printSpace } from '../../probes/disks.js';
 
 /**
  * Prints the first sign of a container engine: Docker, also stopped or without its program, or a running containerd, which Docker's
@@ -29,7 +31,7 @@ export const INSTALLER_SCRIPT = `have docker || {
   for directory in /usr/bin /etc /var/lib /var/cache; do
     [ -w "$directory" ] || echo "installer-read-only=$directory"
   done
-  stat -f -c 'installer-space=%S %f' /usr/bin /var/lib /var/cache
+  ${printSpace('installer-space', '/usr/bin /var/lib /var/cache')}
   if have dpkg && { [ -n "$(ls /var/lib/dpkg/updates)" ] ||
     dpkg-query -W -f '\${db:Status-Abbrev}\\n' | grep -q '^.[HUF]'; }; then echo installer-interrupted=yes; fi
   if [ "$(cat /sys/module/apparmor/parameters/enabled)" = Y ] && ! have apparmor_parser; then echo installer-apparmor=yes; fi
@@ -46,10 +48,7 @@ export function installerFacts(all: Sections): { readonly installer?: InstallerF
     const line = all.get('installer-os')?.find((entry) => entry.startsWith(`${key}=`)) ?? '';
     return cleanField(line.slice(key.length + 1).replaceAll(/["']/g, ''));
   };
-  const free = (all.get('installer-space') ?? []).flatMap((line) => {
-    const found = /^(\d+) (\d+)$/.exec(line);
-    return found === null ? [] : [Number(found[1]) * Number(found[2])];
-  });
+  const free = parseSpace(all.get('installer-space'), 'root').flatMap((space) => space.free ?? []);
   const [engine, repository, readOnly] = [first('engine'), first('repository'), first('read-only')];
   const [conflict, kernel] = [first('conflict'), first('kernel')];
   return {
@@ -66,7 +65,7 @@ export function installerFacts(all: Sections): { readonly installer?: InstallerF
       // A container or a custom kernel has no such package.
       ...(/^[\w.-]+\.el\d[\w.+-]*$/.test(kernel) ? { kernelWithoutModules: kernel } : {}),
       ...(readOnly === '' ? {} : { readOnly }),
-      ...(free.length === 0 ? {} : { freeBytes: Math.min(...free) }),
+      ...(free.length === 0 ? {} : { freeBytes: Math.min(...free) * 1024 }),
       interrupted: first('interrupted') === 'yes',
       needsAppArmor: first('apparmor') === 'yes',
       oldContainers: first('containers') === 'yes',

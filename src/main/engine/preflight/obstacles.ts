@@ -1,14 +1,13 @@
 /** The part of preflight that finds what would keep Raftyard from writing its files. It writes nothing itself. */
+
 import { cleanField } from '../../../shared/clean.js';
 import type { Obstacle, ObstacleFacts } from '../../../shared/plan/obstacle-facts.js';
+import { isDiskFull } from '../../../shared/probes/disk.js';
 import type { Sections } from '../../host/script-sections.js';
+import { parseSpace, printSpace } from '../../probes/disks.js';
 
 /** Programs that write and verify files. Without `sed` or `cat`, preflight itself cannot run. */
 const PROGRAMS = 'base64 chmod head mkdir mktemp mv rm rmdir sha256sum stat tr wc';
-
-/** Raftyard's files are small, and each is first written under a temporary name. */
-const LEAST_BYTES = 256 * 1024;
-const LEAST_INODES = 16;
 
 /**
  * Shell function that checks files. Arguments: how many of the following ones are files, then those. Each is judged by the nearest directory above it that exists. Only root gets an
@@ -33,28 +32,19 @@ export const OBSTACLES_FUNCTION = `look_at_obstacles() (
     fi
   done
   shift "$count"
-  [ $# = 0 ] || stat -f -c 'space=%S %b %f %c %d %n' -- "$@" 2>/dev/null
+  [ $# = 0 ] || ${printSpace('space', '"$@"')}
 )
 `;
 
 const PROBLEMS: readonly Obstacle['problem'][] = ['directory', 'not-a-directory', 'read-only'];
 
-/** Returns the directories whose file system is full. One that reports no total, as Btrfs does for inodes, has no such limit. */
-function fullDirectories(lines: readonly string[]): ReadonlySet<string> {
-  return new Set(
-    lines.flatMap((line) => {
-      const found = /^(\d+) (\d+) (\d+) (\d+) (\d+) (.+)$/.exec(line);
-      if (found === null) return [];
-      const [size = 0, blocks = 0, free = 0, inodes = 0, freeInodes = 0] = found.slice(1, 6).map(Number);
-      const full = (blocks > 0 && size * free < LEAST_BYTES) || (inodes > 0 && freeInodes < LEAST_INODES);
-      return full ? found.slice(6) : [];
-    }),
-  );
-}
-
 /** Parses the output of {@link OBSTACLES_FUNCTION}; a host without problems has neither field. */
 export function obstacleFacts(all: Sections): ObstacleFacts {
-  const full = fullDirectories(all.get('space') ?? []);
+  const full = new Set(
+    parseSpace(all.get('space'), 'root')
+      .filter(isDiskFull)
+      .map(({ path }) => path),
+  );
   const obstacles = (all.get('obstacle') ?? []).flatMap((line): Obstacle[] => {
     const [word, file = '', at = ''] = line.split('\t');
     const problem = word === 'space' && full.has(at) ? 'full' : PROBLEMS.find((known) => known === word);

@@ -16,8 +16,7 @@ import type { FoundFile } from '../../capabilities/contract.js';
 import type { HostConnection } from '../../host/types.js';
 import { CHANGEABLE } from '../../probes/changeable-path.js';
 import { MAIN_PARTS } from '../capabilities.js';
-import { parseState } from '../state/state-file.js';
-import { MAX_STATE_BYTES } from './script.js';
+import { MAX_STATE_BYTES, parseState } from '../state/state-file.js';
 
 /** A host cannot make preflight read more directories than this. */
 const MAX_DIRECTORIES = 4;

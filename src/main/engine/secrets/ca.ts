@@ -5,15 +5,10 @@ import 'reflect-metadata';
 import { createPrivateKey, type KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
 import { RaftyardError } from '../../../shared/errors.js';
-import {
-  BACKDATED_MS,
-  CA_LIFETIME_MS,
-  CA_NAME,
-  type CertificateOrder,
-  type KeyPair,
-  RENEW_MS,
-} from '../../consul/certificates.js';
-import { keyIn, pemBlocks, pkcs8, signerIn } from './supplied.js';
+import { BACKDATED_MS, RENEW_MS } from '../../../shared/probes/certificate.js';
+import { CA_LIFETIME_MS, CA_NAME, type CertificateOrder, type KeyPair } from '../../consul/certificates.js';
+import { pemBlocks } from '../../probes/certificates/pem.js';
+import { keyIn, pkcs8, signerIn } from './supplied.js';
 
 const DAY_MS = 86_400_000;
 

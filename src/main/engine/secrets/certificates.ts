@@ -13,6 +13,7 @@ import { CA_CERTIFICATE_NEXT } from '../../../shared/desired/next-ca.js';
 import { CERTIFICATE_PREFIX, type TlsAgent } from '../../../shared/desired/tls.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { CertificateDates } from '../../../shared/plan/security/certificate-dates.js';
+import { RENEW_MS } from '../../../shared/probes/certificate.js';
 import { msg } from '../../../shared/text/index.js';
 import { certificateLifetimeMs } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -21,19 +22,11 @@ import {
   expiryOf,
   isDue,
   isMadeByRaftyard,
-  RENEW_MS,
   renewalReason,
 } from '../../consul/certificates.js';
 import { sha256 } from '../../lib/sha256.js';
-import {
-  certificatesIn,
-  isTrusted,
-  keyIn,
-  readSupplied,
-  signerIn,
-  suppliedValues,
-  withNamesOf,
-} from './supplied.js';
+import { certificatesIn, isTrusted } from '../../probes/certificates/pem.js';
+import { keyIn, readSupplied, signerIn, suppliedValues, withNamesOf } from './supplied.js';
 
 /** Returns the CA that counts among the trusted ones: the one whose key is stored, else the last to expire. */
 export function caOf({ [CA_CERTIFICATE]: trusted, [CA_KEY]: key = '' }: SecretValues): string | undefined {

@@ -1,24 +1,11 @@
 /** Certificates that Raftyard did not issue: those of an adopted cluster, and those that the user supplies later. */
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+
+import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto';
 import type { CertificateSpec, SecretValues } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { KeyPair } from '../../consul/certificates.js';
-
-/** Returns the PEM blocks whose label ends with `label`. RFC 7468 */
-export const pemBlocks = (text: string, label: string): string[] =>
-  text.match(
-    new RegExp(`-----BEGIN (?:[A-Z0-9 ]+ )?${label}-----[^]*?-----END (?:[A-Z0-9 ]+ )?${label}-----`, 'g'),
-  ) ?? [];
-
-/** Returns the certificates of a PEM text; none if one is damaged. */
-export function certificatesIn(text: string): readonly X509Certificate[] {
-  try {
-    return pemBlocks(text, 'CERTIFICATE').map((block) => new X509Certificate(block));
-  } catch {
-    return [];
-  }
-}
+import { certificatesIn, isTrusted, pemBlocks } from '../../probes/certificates/pem.js';
 
 /** Returns the first private key of a PEM text; undefined if there is none, or it is encrypted. */
 export function keyIn(text: string): KeyObject | undefined {
@@ -37,17 +24,6 @@ export const signerIn = (bundle: string, key: KeyObject | undefined): X509Certif
   certificatesIn(bundle)
     .filter((one) => one.ca && one.checkPrivateKey(key))
     .toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo))[0];
-
-/** Returns whether a certificate leads to a trusted one, through the intermediates that follow it. */
-export function isTrusted(
-  [leaf, ...intermediates]: readonly X509Certificate[],
-  trusted: readonly X509Certificate[],
-): boolean {
-  const signs = (ca: X509Certificate): boolean => leaf?.issuer === ca.subject && leaf.verify(ca.publicKey);
-  if (trusted.some(signs)) return true;
-  const next = intermediates.find(signs);
-  return next !== undefined && isTrusted([next, ...intermediates.filter((one) => one !== next)], trusted);
-}
 
 /** Extended key usages: a server both accepts and opens connections. RFC 5280, section 4.2.1.12. */
 const SERVER_USAGES = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];

@@ -17,6 +17,12 @@ import { lineageSchema, markSchema } from './lineage-formats.js';
 import { replacedFiles, withUnwrittenFiles } from './pending-files.js';
 import { parseRuns } from './recorded-runs.js';
 
+/** Bytes of the state file that the scripts print. */
+export const MAX_STATE_BYTES = 2 * 1024 * 1024;
+
+/** Prints the state file, whose path is in `$state`, as the section `state`. It needs `$newline`. */
+export const PRINT_STATE = `printf %s state= $(head -c ${MAX_STATE_BYTES} -- "$state" | base64) "$newline"`;
+
 const kind = z.enum(['firewalld', 'ufw', 'nftables', 'iptables', 'none']);
 const texts = z.array(z.string());
 const dnsRecord = z.object({

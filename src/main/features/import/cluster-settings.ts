@@ -4,8 +4,8 @@ import { SETTINGS } from '../../../shared/topology/settings.js';
 import { show } from '../../../shared/topology/text.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { durationMs } from '../../../shared/values/index.js';
+import { settingOf } from '../../probes/agent/agent-config.js';
 import { answers, type Described } from './describe.js';
-import { settingOf } from './routes.js';
 
 const AUTOPILOT = {
   cleanupDeadServers: 'autopilot.cleanup_dead_servers',

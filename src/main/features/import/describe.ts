@@ -10,10 +10,11 @@ import {
   isUnspecified,
   sameAddress,
 } from '../../../shared/values/index.js';
+import { settingOf } from '../../probes/agent/agent-config.js';
 import type { RunningAgent } from '../../probes/agent/discovery.js';
-import { dataLocation } from '../../probes/container/run-options.js';
+import { dataLocation } from '../../probes/container/mounts.js';
 import { type AgentAnswers, canBeAsked, type NoAnswer } from './agent.js';
-import { type Route, settingOf, unmanagedOf } from './routes.js';
+import { type Route, unmanagedOf } from './routes.js';
 import type { ImportedConfig } from './settings.js';
 
 /** An agent with its own entry of `hosts`. */

@@ -6,9 +6,9 @@ import { configOf } from '../../../shared/topology/agent-config/keys.js';
 import { newTopology, SETTINGS, serialiseTopology } from '../../../shared/topology/index.js';
 import type { Datacenter, Node, Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
+import { settingOf } from '../../probes/agent/agent-config.js';
 import { clusterSettings } from './cluster-settings.js';
 import type { Described } from './describe.js';
-import { settingOf } from './routes.js';
 import { imageOf } from './settings.js';
 
 /** Consul's packages keep their data in /opt/consul, the default `workdir`. */

@@ -1,10 +1,12 @@
 /** Lists the ways in which a running agent's HTTP API may be reached, and describes the agent for the key `unmanaged`. */
+
 import { posix } from 'node:path';
 import { API_PORT } from '../../../shared/consul/index.js';
-import { text, writtenAt } from '../../../shared/topology/lenient.js';
+import { text } from '../../../shared/topology/lenient.js';
 import type { UnmanagedAgent } from '../../../shared/topology/unmanaged.js';
 import { isIpAddress, isLoopback, isPort, isUnspecified } from '../../../shared/values/index.js';
 import type { Listening } from '../../host/sockets.js';
+import { settingOf } from '../../probes/agent/agent-config.js';
 import type { AgentContainer } from '../../probes/agent/containers.js';
 import type { RunningAgent } from '../../probes/agent/discovery.js';
 
@@ -21,10 +23,6 @@ const OTHER_PORTS = {
   grpc_tls: 8503,
   dns: 8600,
 };
-
-/** Returns the value of the first of these dotted keys that is set. */
-export const settingOf = ({ config }: Pick<RunningAgent, 'config'>, ...keys: string[]): unknown =>
-  keys.map((key) => writtenAt(config, key.split('.'))).find((value) => value !== undefined);
 
 const portOf = (agent: RunningAgent, name: string, usual: number): number =>
   Number(settingOf(agent, `ports.${name}`) ?? usual);

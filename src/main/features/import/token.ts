@@ -2,9 +2,9 @@
 import { msg, type Text } from '../../../shared/text/index.js';
 import type { HostConnection } from '../../host/types.js';
 import { withToken } from '../../operations/adopt/route.js';
+import { settingOf } from '../../probes/agent/agent-config.js';
 import type { RunningAgent } from '../../probes/agent/discovery.js';
 import { answers, type Found } from './describe.js';
-import { settingOf } from './routes.js';
 
 /** The token that was typed for a cluster's address. */
 export interface AddressToken {

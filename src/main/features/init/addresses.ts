@@ -1,17 +1,17 @@
 /** Reads the addresses that hosts could advertise. Changes nothing. */
+
 import PQueue from 'p-queue';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
 import type { InterfaceAddress } from '../../../shared/features/inventory/advertise.js';
 import type { Host } from '../../../shared/topology/types.js';
-import { parseAddresses } from '../../engine/preflight/parse.js';
 import { type HostConnection, withHost } from '../../host/index.js';
-import { sections } from '../../host/script-sections.js';
+import { LINES_FUNCTION, sections } from '../../host/script-sections.js';
 import type { ClusterOperations } from '../../operations/cluster.js';
+import { ADDRESSES_SCRIPT, parseAddresses } from '../../probes/network.js';
 
 const HOSTS_AT_ONCE = 16;
 const SCRIPT = `PATH=$PATH:/usr/sbin:/sbin
-if command -v ip >/dev/null; then ip -o addr show | sed 's/^/addr=/'
-else for address in $(hostname -I); do echo "plain-addr=$address"; done; fi`;
+${LINES_FUNCTION}${ADDRESSES_SCRIPT}`;
 
 /** @throws errors of the connection */
 export const interfaceAddresses = async (connection: HostConnection): Promise<readonly InterfaceAddress[]> =>

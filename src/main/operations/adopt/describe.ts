@@ -8,17 +8,21 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { lossIssue, subjectsOf } from '../../../shared/operations/adopt/losses.js';
 import type { OldAgent } from '../../../shared/plan/adopted/types.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
+import { isDiskFull } from '../../../shared/probes/disk.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { type Node, SECURE_PARTS, SETTINGS, type Topology } from '../../../shared/topology/index.js';
 import { show } from '../../../shared/topology/text.js';
 import { RPC_PORT, reaches, sameAddress } from '../../../shared/values/index.js';
 import type { ConsulApi, Self, Setup } from '../../consul/client.js';
+import { sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
 import type { RunningAgent } from '../../probes/agent/discovery.js';
+import { pathOnHost } from '../../probes/container/mounts.js';
+import { parseSpace, printSpace } from '../../probes/disks.js';
 import { DATA_ENTRIES } from './handover/data.js';
 import { logStoreOf, refuseSplitData } from './handover/log-store.js';
 import { impossible, Refusal } from './handover/refusal.js';
-import { originOf, pathOnHost } from './origin.js';
+import { originOf } from './origin.js';
 import {
   changedFiles,
   publishedListeners,
@@ -35,14 +39,12 @@ const OLDEST = '1.0.0';
 /** For clusters whose usual working directory is the user's: Consul's packages keep their data in /opt/consul. */
 const OTHER_WORKDIR = '/opt/raftyard';
 
-/** Arguments: data directory, working directory, state file. Sizes are in KiB. */
-const DISK = `[ -e "$3" ] || [ ! -e "$2" ] || echo taken
-[ -e "$3" ] && grep -qF "$2/config/" "$3" || [ -z "$(ls -A -- "$2/config" 2>/dev/null)" ] || echo configured
+/** Arguments: data directory, working directory, state file, and Docker's data directory. The size is in KiB. */
+const DISK = `[ -e "$3" ] || [ ! -e "$2" ] || echo taken=
+[ -e "$3" ] && grep -qF "$2/config/" "$3" || [ -z "$(ls -A -- "$2/config" 2>/dev/null)" ] || echo configured=
 cd -- "$1" && [ -d serf ] || exit 0
-echo "size $(du -skLc ${DATA_ENTRIES} 2>/dev/null | tail -n 1)"
-free() { df -Pk -- "$1" | tail -n 1 | tr -s ' ' | cut -d ' ' -f 4; }
-echo "old $(free .)"
-echo "new $(free "$4")"`;
+echo "size=$(du -skLc ${DATA_ENTRIES} 2>/dev/null | tail -n 1)"
+${printSpace('space', '. "$4"')}`;
 
 export interface Inspected {
   readonly node: Node;
@@ -95,21 +97,21 @@ async function checkDisk(
   const { stdout } = await connection.script(DISK, [dataDir, workdir, statePath(workdir), root], {
     root: true,
   });
-  const mib = (name: string): number => Number(new RegExp(`^${name} (\\d+)`, 'm').exec(stdout)?.[1]) / 1024;
-  if (Number.isNaN(mib('size'))) throw impossible(msg`its data is not in ${dataDir} on the host`);
-  const needed = Math.ceil(mib('size') * 2);
-  const free = Math.min(mib('old'), mib('new'));
-  if (Number.isNaN(free))
+  const all = sections(stdout);
+  const needed = Math.ceil((Number.parseInt(all.get('size')?.[0] ?? '', 10) * 2) / 1024);
+  if (Number.isNaN(needed)) throw impossible(msg`its data is not in ${dataDir} on the host`);
+  const disks = parseSpace(all.get('space'), 'agent');
+  if (disks.length < 2)
     throw new RaftyardError('command-failed', msg`cannot read the free space in ${[dataDir, root]}`, {
       host: connection.host.name,
     });
-  if (free < needed)
+  if (disks.some((disk) => isDiskFull(disk) || (disk.free ?? 0) / 1024 < needed))
     throw new Refusal(
       msg`copying its data needs ${needed} MiB of free space in ${[dataDir, root]}`,
       msg`Free up space or inodes there.`,
     );
-  const moves = /^taken$/m.test(stdout) && workdir === SETTINGS.workdir.default;
-  if (!moves && /^configured$/m.test(stdout))
+  const moves = all.has('taken') && workdir === SETTINGS.workdir.default;
+  if (!moves && all.has('configured'))
     throw new Refusal(
       msg`${`${workdir}/config`} already exists and was not created by Raftyard`,
       msg`Move it elsewhere, or choose another working directory in the document.`,

@@ -1,7 +1,3 @@
-/** Finds out how an old agent can be stopped and started again, and where its data is on the host. */
-
-import { posix } from 'node:path';
-import type Docker from 'dockerode';
 import type { Loss } from '../../../shared/operations/adopt/losses.js';
 import { retiredName } from '../../../shared/operations/adopt/steps.js';
 import type { OldAgent, Origin } from '../../../shared/plan/adopted/types.js';
@@ -10,8 +6,8 @@ import { inspectOrNull } from '../../engine/apply/steps/containers.js';
 import type { HostConnection } from '../../host/types.js';
 import { type AgentContainer, supervisorOf } from '../../probes/agent/containers.js';
 import type { RunningAgent } from '../../probes/agent/discovery.js';
+import { readUnit } from '../../probes/agent/unit.js';
 import { imageOfContainer, unsupportedOptions } from '../../probes/container/run-options.js';
-import { readUnit } from '../restart/unit.js';
 import { impossible, Refusal } from './handover/refusal.js';
 
 interface Found {
@@ -26,34 +22,6 @@ const supervised = (name: string): Refusal =>
     msg`${name} runs this agent, and would start it again`,
     msg`Run the agent from its own systemd unit or with a plain docker run, then import it again.`,
   );
-
-/** Docker mounts a volume with a `device` only while its container runs. */
-async function volumeOnHost(docker: Docker, name: string): Promise<string | undefined> {
-  const { Mountpoint, Options } = await docker.getVolume(name).inspect();
-  const { device, o = '' } = Options ?? {};
-  if (device === undefined) return Mountpoint;
-  return /(^|,)r?bind(,|$)/.test(o) && device.startsWith('/') ? device : undefined;
-}
-
-/** Returns the host's path of a directory in a container; undefined if it does not outlive a stop, or the storage driver hides it. */
-export async function pathOnHost(
-  docker: Docker,
-  { Mounts, GraphDriver, HostConfig }: Docker.ContainerInspectInfo,
-  path: string,
-): Promise<string | undefined> {
-  const isIn = (parent: string): boolean => !posix.relative(parent, path).startsWith('..');
-  const [mount] = (Mounts ?? [])
-    .filter(({ Destination }) => isIn(Destination))
-    .sort((a, b) => b.Destination.length - a.Destination.length);
-  if (Object.keys(HostConfig.Tmpfs ?? {}).some(isIn)) return undefined;
-  if (mount !== undefined) {
-    if (mount.Type !== 'bind' && mount.Driver !== 'local') return undefined;
-    const source = mount.Type === 'bind' ? mount.Source : await volumeOnHost(docker, mount.Name ?? '');
-    return source && posix.join(source, posix.relative(mount.Destination, path));
-  }
-  const { UpperDir: layer } = (GraphDriver?.Data ?? {}) as { readonly UpperDir?: string };
-  return layer === undefined ? undefined : posix.join(layer, path);
-}
 
 /** Options whose effect is kept, or that are compared as settings. */
 const KEPT =

@@ -1,4 +1,5 @@
 /** Reads what only a running agent knows: where it listens, and the checks that applications registered. */
+
 import { posix } from 'node:path';
 import { z } from 'zod';
 import { RaftyardError } from '../../../shared/errors.js';
@@ -8,6 +9,7 @@ import { endpoint, isUnspecified, reaches } from '../../../shared/values/index.j
 import type { ConsulApi } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
 import type { RunningAgent } from '../../probes/agent/discovery.js';
+import { valuesOf } from '../../probes/agent/options.js';
 import { type EffectiveSettings, effectiveSettings } from './handover/effective-settings.js';
 
 const addresses = z.array(z.string()).nullable();
@@ -93,7 +95,7 @@ export async function changedFiles(
   if (reaches(version, '1.15.0') === true) return [];
   const paths = [
     ...files.flatMap(({ name }) => (name.startsWith('/') ? name : [])),
-    ...options.flatMap(({ name, value = '' }) => (name === 'config-dir' ? posix.resolve(cwd, value) : [])),
+    ...valuesOf(options, 'config-dir').map((path) => posix.resolve(cwd, path)),
   ];
   const { stdout } = await connection.script(CHANGED_SINCE_START, [String(pid), ...paths], { root: true });
   return stdout.split('\n').filter((path) => path !== '');

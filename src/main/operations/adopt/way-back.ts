@@ -10,7 +10,7 @@ import { allNodes, isSecured, type Node, type Topology } from '../../../shared/t
 import { addressOf } from '../../../shared/values/index.js';
 import { readRevoked } from '../../engine/acl/revoked.js';
 import type { HostConnection } from '../../host/types.js';
-import { listedUnits } from '../restart/unit.js';
+import { listedUnits } from '../../probes/agent/unit.js';
 import { numberedCheck } from './handover/effective-settings.js';
 import { checkOldStart, type OldStart } from './handover/old-start.js';
 import { watchdogReach } from './handover/watchdog.js';

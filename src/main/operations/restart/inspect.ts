@@ -1,4 +1,5 @@
 /** Finds out whether a node's agent would come back from a restart. Used for the plan, and again before the agent stops. */
+
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import { type AgentOption, configuredIdentity, parseAgentCommand } from '../../../shared/consul/index.js';
@@ -15,11 +16,13 @@ import type { AgentConfiguration } from '../../probes/agent/agent-config.js';
 import { statIn } from '../../probes/agent/container-changes.js';
 import { agentContainer, supervisorOf } from '../../probes/agent/containers.js';
 import { type NextStart, nextStartInContainer, nextStartOnHost } from '../../probes/agent/next-start.js';
+import { isDevMode } from '../../probes/agent/options.js';
 import { type AgentProcess, agentProcesses } from '../../probes/agent/processes.js';
+import { dependentsOf, readUnit } from '../../probes/agent/unit.js';
 import { unitCommand } from '../../probes/agent/unit-command.js';
 import { validateAgent } from '../../probes/agent/validate-agent.js';
+import { isOnTmpfs } from '../../probes/container/mounts.js';
 import { CORRECT, requireSameAgent } from './same-agent.js';
-import { dependentsOf, readUnit } from './unit.js';
 
 export interface Inspected extends Pick<Restartable, 'target' | 'running' | 'unchecked'> {
   /** Contains secrets, like `next`. */
@@ -34,7 +37,7 @@ const refusal = ({ host }: HostConnection, reason: Message, hint?: Message): Raf
 const IMPORT_AGAIN = msg`Run the agent from its own systemd unit or with a plain docker run, then import it again.`;
 
 function refuseDevMode(connection: HostConnection, options: readonly AgentOption[]): void {
-  if (options.some(({ name, value = 'true' }) => name === 'dev' && !/^(0|f|false)$/i.test(value)))
+  if (isDevMode(options))
     throw refusal(connection, msg`an agent with -dev keeps its data in memory, and would lose it`);
 }
 
@@ -48,7 +51,7 @@ async function validVersion(...[connection, command]: Parameters<typeof validate
 }
 
 async function ofUnit(connection: HostConnection, place: Place, name: string): Promise<Inspected> {
-  const [unit, processes] = await Promise.all([readUnit(connection, name), agentProcesses(connection)]);
+  const [unit, { processes }] = await Promise.all([readUnit(connection, name), agentProcesses(connection)]);
   if (unit.LoadState !== 'loaded')
     throw refusal(connection, msg`systemd cannot load ${name} (${unit.LoadState})`, CORRECT);
   if (unit.NeedDaemonReload === 'yes')
@@ -91,7 +94,7 @@ async function ofUnit(connection: HostConnection, place: Place, name: string): P
 }
 
 const processIn = async (connection: HostConnection, id: string): Promise<AgentProcess | undefined> =>
-  (await agentProcesses(connection)).find(({ cgroup }) => cgroup.includes(id));
+  (await agentProcesses(connection)).processes.find(({ cgroup }) => cgroup.includes(id));
 
 const requireSameIn = (container: Docker.Container, place: Place, start: NextStart) =>
   requireSameAgent(place, start, async (path) => (await statIn(container, path)) !== null);
@@ -120,11 +123,7 @@ async function ofContainer(connection: HostConnection, place: Place, name: strin
   const start = await nextStartInContainer(connection, info, process?.argv);
   refuseDevMode(connection, start.options);
   const dataDir = posix.resolve(start.cwd, String(start.configuration.config['data_dir']));
-  const inMemory = [
-    ...Object.keys(info.HostConfig.Tmpfs ?? {}),
-    ...(info.Mounts ?? []).flatMap(({ Type, Destination }) => (Type === 'tmpfs' ? Destination : [])),
-  ];
-  if (inMemory.some((path) => !posix.relative(path, dataDir).startsWith('..')))
+  if (isOnTmpfs(info, dataDir))
     throw refusal(connection, msg`its data is on a tmpfs, which a restart empties`);
   const version = await validVersion(connection, { container: info.Id, argv: process?.argv });
   return {

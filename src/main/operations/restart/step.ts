@@ -17,10 +17,11 @@ import type { StepResult } from '../../engine/apply/scheduler.js';
 import { assertRunning } from '../../engine/apply/steps/containers.js';
 import { restartWithoutLeaving } from '../../engine/apply/steps/halt.js';
 import { dockerError } from '../../host/docker/errors.js';
+import { readUnit } from '../../probes/agent/unit.js';
 import { type Inspected, inspectAgent } from './inspect.js';
 import { markRestarted, startDigest } from './progress.js';
 import { tokenProbes } from './tokens.js';
-import { assertUnitRuns, readUnit, restartUnit } from './unit.js';
+import { assertUnitRuns, restartUnit } from './unit.js';
 
 const DEPENDENTS = { everyMs: 500, withinMs: 120_000 };
 

@@ -1,7 +1,7 @@
 /** Reads the configuration of a running agent from its files and options. */
+
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import { extract } from 'tar-stream';
 import { type AgentOption, hasOfficialEntrypoint, imageFamily } from '../../../shared/consul/index.js';
 import { settingsOf } from '../../../shared/consul/option-keys.js';
 import { parseConsulFile } from '../../../shared/topology/agent-config/hcl.js';
@@ -11,10 +11,14 @@ import {
   type ConsulConfig,
   isMapping,
 } from '../../../shared/topology/agent-config/values.js';
+import { writtenAt } from '../../../shared/topology/lenient.js';
 import { show } from '../../../shared/topology/text.js';
-import { dockerStatus } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
+import { entriesIn } from '../container/file-in.js';
+import { IMAGE_CONFIG } from '../container/mounts.js';
+import { readHostFiles } from '../host-files.js';
 import type { AgentContainer } from './containers.js';
+import { configPaths, valuesOf } from './options.js';
 
 /** Docker sends a folder with everything below it, which may be a data directory. */
 const MAX_BYTES = 16 * 1024 * 1024;
@@ -35,45 +39,37 @@ export interface AgentConfiguration {
   readonly unread: readonly string[];
 }
 
+/** Returns the value of the first of these dotted keys that is set. */
+export const settingOf = ({ config }: Pick<AgentConfiguration, 'config'>, ...keys: string[]): unknown =>
+  keys.map((key) => writtenAt(config, key.split('.'))).find((value) => value !== undefined);
+
+const byName = (a: Source, b: Source): number => (a.name < b.name ? -1 : 1);
+
 /** Returns a file, or the configuration files of a folder in Consul's order. A link counts as unreadable. */
 async function sourcesAt(docker: Docker, id: string, path: string, anyName: boolean): Promise<Source[]> {
-  const enough = new AbortController();
-  const abortSignal = AbortSignal.any([enough.signal, AbortSignal.timeout(TIMEOUT_MS)]);
   const sources: Source[] = [];
+  let bytes = 0;
   try {
-    const archive = await docker.getContainer(id).getArchive({ path, abortSignal });
-    const reader = extract();
-    archive.on('error', (error: Error) => reader.destroy(error));
-    archive.pipe(reader);
-    let bytes = 0;
-    for await (const entry of reader) {
-      const { name, type, size = 0 } = entry.header;
+    for await (const { name, type, size, head } of entriesIn(docker, { id, path, timeoutMs: TIMEOUT_MS })) {
       bytes += size + 512;
       if (bytes > MAX_BYTES) return [{ name: path }];
-      const parts: Buffer[] = [];
-      for await (const part of entry) parts.push(part as Buffer);
       if (type === 'directory' || name.split('/').length > 2) continue;
       if (name.includes('/') && !anyName && !/\.(json|hcl)$/.test(name)) continue;
-      const text = type === 'file' ? { text: Buffer.concat(parts).toString('utf8') } : {};
+      const text = type === 'file' ? { text: (await head(size)).toString('utf8') } : {};
       sources.push({ name: posix.join(posix.dirname(path), name), ...text });
     }
-    return sources.sort((a, b) => (a.name < b.name ? -1 : 1));
-  } catch (error) {
-    return dockerStatus(error) === 404 ? [] : [{ name: path }];
-  } finally {
-    enough.abort();
+    return sources.sort(byName);
+  } catch {
+    return [{ name: path }];
   }
 }
 
 /** Returns the folder that the image's entrypoint passes to the agent; that of progrium/consul only if it is the user's. */
 export function imageFolder({ image, info }: AgentContainer): string[] {
-  if (hasOfficialEntrypoint([info.Config.Entrypoint ?? []].flat())) return ['/consul/config'];
+  if (hasOfficialEntrypoint([info.Config.Entrypoint ?? []].flat())) return [IMAGE_CONFIG];
   const { configDir } = imageFamily(image);
   return (info.Mounts ?? []).flatMap(({ Destination }) => (Destination === configDir ? Destination : []));
 }
-
-const valuesOf = (options: readonly AgentOption[], ...names: string[]): string[] =>
-  options.flatMap(({ name, value }) => (names.includes(name) ? (value ?? []) : []));
 
 /** With `-config-format`, Consul reads every file, whatever its extension. */
 const readsAnyName = (options: readonly AgentOption[]): boolean =>
@@ -120,7 +116,7 @@ export async function configOfContainer(
   options: readonly AgentOption[],
   cwd: string,
 ): Promise<AgentConfiguration> {
-  const paths = [...imageFolder(container), ...valuesOf(options, 'config-dir', 'config-file')].map((path) =>
+  const paths = [...imageFolder(container), ...configPaths(options)].map((path) =>
     posix.resolve('/', cwd, path),
   );
   const read = (path: string) => sourcesAt(docker, container.id, path, readsAnyName(options));
@@ -131,31 +127,13 @@ export async function configOfContainer(
   return configurationOf([...(written ? [] : [variable]), ...files], options);
 }
 
-/** $1 a file or folder, $2 `any` to ignore extensions. Prints each file's name and content in base64; `-` for what cannot be read. */
-const READ = `encoded() { base64 | tr -d '\\n'; }
-one() {
-  printf '%s ' "$(printf %s "$1" | encoded)"
-  if [ -f "$1" ] && [ -r "$1" ]; then encoded < "$1"; echo; else echo -; fi
-}
-if [ ! -d "$1" ] || [ ! -r "$1" ] || [ ! -x "$1" ]; then one "$1"; exit 0; fi
-for file in "$1"/* "$1"/.[!.]*; do
-  [ -e "$file" ] || [ -L "$file" ] || continue
-  case $2:$file in any:* | *.json | *.hcl) [ -d "$file" ] || one "$file" ;; esac
-done`;
-
 async function sourcesOnHost(connection: HostConnection, path: string, anyName: boolean): Promise<Source[]> {
-  const { code, stdout, truncated } = await connection.script(READ, [path, anyName ? 'any' : 'known'], {
-    root: 'if-possible',
-    maxBytes: MAX_BYTES,
-  });
-  if (code !== 0 || truncated) return [{ name: path }];
-  const decoded = (text: string): string => Buffer.from(text, 'base64').toString('utf8');
-  return [...stdout.matchAll(/^(\S+) (\S*)$/gm)]
-    .map(([, name = '', text = '']) => ({
-      name: decoded(name),
-      ...(text === '-' ? {} : { text: decoded(text) }),
-    }))
-    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  const found = await readHostFiles(
+    async (script, args) =>
+      (await connection.script(script, args, { root: 'if-possible', maxBytes: MAX_BYTES })).stdout,
+    anyName ? { anyName: [path] } : { config: [path] },
+  );
+  return found?.files.toSorted(byName) ?? [{ name: path }];
 }
 
 /** Returns the configuration of an agent that runs directly on the host. */
@@ -164,7 +142,7 @@ export async function configOfProcess(
   options: readonly AgentOption[],
   cwd: string,
 ): Promise<AgentConfiguration> {
-  const paths = valuesOf(options, 'config-dir', 'config-file').map((path) => posix.resolve('/', cwd, path));
+  const paths = configPaths(options).map((path) => posix.resolve('/', cwd, path));
   const read = (path: string) => sourcesOnHost(connection, path, readsAnyName(options));
   const files = (await Promise.all(paths.map(read))).flat();
   // A file that is also in a given folder is read twice, and its last place counts.

@@ -1,13 +1,16 @@
 /** Copies files that were written into a container, and are therefore not in its image, to another container of that image. */
+
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import { cleanField } from '../../../shared/clean.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { type Message, msg } from '../../../shared/text/index.js';
+import { isWithin } from '../../../shared/topology/runtime.js';
 import { orNull } from '../../host/docker/errors.js';
 import { tarOf } from '../../host/docker/tar.js';
 import type { HostConnection } from '../../host/types.js';
+import { mountAt } from '../container/mounts.js';
 
 /** Docker's kind of change for a deleted file. */
 const DELETED = 2;
@@ -35,8 +38,6 @@ export async function statIn(container: Docker.Container, path: string): Promise
   return JSON.parse(Buffer.from(encoded, 'base64').toString('utf8')) as PathStat;
 }
 
-const isWithin = (path: string, parent: string): boolean => !posix.relative(parent, path).startsWith('..');
-
 const isProgram = (path: string): boolean => path.endsWith('bin/consul');
 
 const isSameFile = (one: PathStat, other: PathStat | null): boolean =>
@@ -61,7 +62,7 @@ export async function copyChanges(
     : [];
   for (const { Path, Kind } of changes) {
     if (Kind === DELETED || !(isProgram(Path) || paths.some((path) => isWithin(Path, path)))) continue;
-    const isMounted = (info.Mounts ?? []).some(({ Destination }) => isWithin(Path, Destination));
+    const isMounted = mountAt(info.Mounts, Path) !== undefined;
     if (isMounted || changes.some((other) => other.Path.startsWith(`${Path}/`))) continue;
     const stat = await statIn(from, Path);
     // With CONSUL_ALLOW_PRIVILEGED_PORTS, the official entrypoint runs setcap on the program, and Docker lists that as a change.

@@ -2,13 +2,14 @@
 
 import type Docker from 'dockerode';
 import { type AgentOption, consulCommand, versionOfImage } from '../../../shared/consul/index.js';
-import { looksLikeConsul } from '../../engine/preflight/docker.js';
+import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
+import { parseImage } from '../../../shared/values/index.js';
 import { dockerStatus } from '../../host/docker/errors.js';
 import { nameOf } from '../../host/docker/name.js';
 import type { HostConnection } from '../../host/types.js';
 import { eachContainer } from '../container/each-container.js';
-import { agentOptionsOf } from '../container/run-options.js';
-import type { AgentProcess } from './processes.js';
+import { agentOptionsOf } from './options.js';
+import type { HostProcesses } from './processes.js';
 
 export interface AgentContainer {
   readonly id: string;
@@ -58,15 +59,35 @@ function localConfig(env: readonly string[]): Readonly<Record<string, unknown>> 
   }
 }
 
-/** Returns whether a container runs a Consul agent, also in images of other names, and not `consul watch`, `consul lock` … */
-export function isAgent(info: Docker.ContainerInspectInfo): boolean {
-  const argv = [info.Path, ...info.Args];
-  const { Env, Image, Labels } = info.Config;
-  const { command } = consulCommand(argv);
-  if (command !== undefined) return command === 'agent';
+/** Returns whether a listed container may run Consul, judged by the last path segment of its image or by its command. */
+export function looksLikeConsul(image: string, command: string): boolean {
   return (
-    looksLikeConsul(Image, argv.join(' ')) ||
-    versionOfImage({ env: Env ?? [], labels: Labels ?? {} }) !== undefined
+    /(^|\/)consul(-enterprise)?$/.test(parseImage(image).path) || /(^|[\s/"'])consul agent\b/.test(command)
+  );
+}
+
+/** Commands that only keep a container alive, for example to have Consul's command line at hand. */
+const IDLE =
+  /^(\S*entrypoint\S* )?(\S*\/)?((ba)?sh -c (exec )?)?(sleep \S+|tail -f \/dev\/null|(ba)?sh|cat)$/;
+/** A container that was restarted less than this long ago may be between two crashes of its agent. */
+const CRASH_LOOP_MS = 60_000;
+
+/**
+ * Returns whether a container is meant to run a Consul agent, also in images of other names, and not `consul watch`, `sleep` …
+ * @param lacksProcess the container runs, and certainly has no agent's process
+ */
+export function isAgent(info: Docker.ContainerInspectInfo, lacksProcess = false): boolean {
+  const { Path, Args, Config, State, RestartCount } = info;
+  const { command } = consulCommand([Path, ...Args]);
+  if (command !== undefined) return command === 'agent';
+  const [line, labels] = [[Path, ...Args].join(' '), Config.Labels ?? {}];
+  const isCrashing =
+    State.Restarting || (RestartCount > 0 && Date.now() - Date.parse(State.StartedAt) < CRASH_LOOP_MS);
+  // `/bin/start` is the entrypoint of progrium/consul.
+  const mayBeStarting = isCrashing || CLUSTER_LABEL in labels || /(^| )(agent|\/bin\/start)( |$)/.test(line);
+  if (IDLE.test(line) || (lacksProcess && !mayBeStarting)) return false;
+  return (
+    looksLikeConsul(Config.Image, line) || versionOfImage({ env: Config.Env ?? [], labels }) !== undefined
   );
 }
 
@@ -92,18 +113,19 @@ export function agentContainer(info: Docker.ContainerInspectInfo): AgentContaine
 
 /**
  * Returns the containers that run a Consul agent.
- * @param processes of agents; they reveal one that a script starts in any image
+ * @param seen the agents' processes, which reveal whether a script has started one, in any image
  * @throws Docker's errors
  */
 export async function agentContainers(
   docker: Docker,
-  processes: readonly AgentProcess[] = [],
+  seen: HostProcesses = { processes: [], isComplete: false },
 ): Promise<AgentContainer[]> {
   const running = await docker.listContainers();
   const found = await eachContainer(running, async ({ Id }) => {
     try {
       const info = await docker.getContainer(Id).inspect();
-      const hasAgent = isAgent(info) || processes.some(({ cgroup }) => cgroup.includes(Id));
+      const hasAgent =
+        seen.processes.some(({ cgroup }) => cgroup.includes(Id)) || isAgent(info, seen.isComplete);
       return info.State.Running && hasAgent ? agentContainer(info) : null;
     } catch (error) {
       // Started with --rm, and gone since.

@@ -1,4 +1,5 @@
 /** Finds every running Consul agent of a host, in any form, without Docker and without calling the agent's API. Changes nothing. */
+
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import {
@@ -13,9 +14,9 @@ import { RaftyardError } from '../../../shared/errors.js';
 import type { UnmanagedAgent } from '../../../shared/topology/unmanaged.js';
 import { runInContainer } from '../../consul/exec-http.js';
 import type { HostConnection } from '../../host/types.js';
-import { usualDataDir } from '../container/run-options.js';
 import { type AgentConfiguration, configOfContainer, configOfProcess } from './agent-config.js';
 import { type AgentContainer, agentContainers } from './containers.js';
+import { isDevMode, usualDataDir } from './options.js';
 import { type AgentProcess, agentProcesses, variablesOf, versionOfProcess } from './processes.js';
 
 /**
@@ -61,11 +62,12 @@ export function identityOf(
   usual: { readonly cwd: string; readonly hostname: string; readonly dataDir?: string },
 ): Pick<RunningAgent, 'nodeName' | 'dataDir' | 'cwd'> {
   const { data_dir: folder = usual.dataDir } = config;
-  const inMemory = options.some((option) => option.name === 'dev' && option.value !== 'false');
   return {
     cwd: usual.cwd,
     nodeName: configuredIdentity(config, usual.hostname).nodeName,
-    ...(typeof folder === 'string' && !inMemory ? { dataDir: posix.resolve('/', usual.cwd, folder) } : {}),
+    ...(typeof folder === 'string' && !isDevMode(options)
+      ? { dataDir: posix.resolve('/', usual.cwd, folder) }
+      : {}),
   };
 }
 
@@ -147,9 +149,10 @@ export async function discoverAgents(
   connection: HostConnection,
   options: DiscoveryOptions = {},
 ): Promise<HostAgents> {
-  const processes = await agentProcesses(connection);
+  const seen = await agentProcesses(connection);
+  const { processes } = seen;
   const docker = await engineOf(connection, processes);
-  const containers = docker === null ? [] : await agentContainers(docker, processes);
+  const containers = docker === null ? [] : await agentContainers(docker, seen);
   const outside = processes.filter(({ cgroup }) => !containers.some(({ id }) => cgroup.includes(id)));
   const agents = await Promise.all([
     ...containers.map((container) =>

@@ -27,8 +27,15 @@ export interface AgentProcess {
   readonly supervisor?: string;
 }
 
+export interface HostProcesses {
+  readonly processes: readonly AgentProcess[];
+  /** False if the host hides the processes of other users (`hidepid`). */
+  readonly isComplete: boolean;
+}
+
 /** Prints `KEY BASE64` lines for each process with the argument `agent`. Source: https://docs.kernel.org/filesystems/proc.html */
 const SCRIPT = `field() { printf '%s %s\\n' "$1" "$(base64 | tr -d '\\n')"; }
+[ ! -r /proc/1/cmdline ] || echo complete
 for file in $(grep -l agent /proc/[0-9]*/cmdline 2>/dev/null); do
   dir=\${file%/cmdline}
   [ "$(tr '\\0' '\\n' < "$file" | sed -n 2p)" = agent ] || continue
@@ -96,7 +103,7 @@ export const variablesOf = (entries: readonly string[]): Readonly<Record<string,
   );
 
 /** Returns the agents' processes, also those in containers. @throws RaftyardError io, and errors of the connection */
-export async function agentProcesses(connection: HostConnection): Promise<AgentProcess[]> {
+export async function agentProcesses(connection: HostConnection): Promise<HostProcesses> {
   const { code, stdout, truncated } = await connection.script(SCRIPT, [], { root: 'if-possible' });
   if (code !== 0 || truncated)
     throw new RaftyardError('io', msg`cannot list the processes of this host`, {
@@ -106,11 +113,12 @@ export async function agentProcesses(connection: HostConnection): Promise<AgentP
     .split(/^process /m)
     .slice(1)
     .flatMap((block) => processOf(block) ?? []);
-  return all.map(({ unit, ...rest }) => {
+  const processes = all.map(({ unit, ...rest }) => {
     if (unit === undefined) return rest;
     const isShared = all.some((other) => other.unit === unit && other.pid !== rest.pid);
     return isShared ? { ...rest, supervisor: unit } : { ...rest, unit };
   });
+  return { processes, isComplete: stdout.startsWith('complete\n') };
 }
 
 /**

@@ -10,20 +10,20 @@ import {
   sameAddress,
 } from '../../../shared/values/index.js';
 import type { ReportedConfig } from '../../consul/reported-config.js';
-import type { FoundAgent } from '../../features/doctor/inspect/machine.js';
-import { settingOf } from '../../features/import/routes.js';
+import { settingOf } from './agent-config.js';
+import type { RunningAgent } from './discovery.js';
 
 /** A cloud provider's entry contains credentials. */
 const withoutCredentials = (entry: string): string => /\bprovider=\w+/.exec(entry)?.[0] ?? entry;
 
 /** Returns whether Docker publishes a container's API beyond loopback. */
-function publishesApi({ container }: FoundAgent): boolean {
+function publishesApi({ container }: RunningAgent): boolean {
   type Bindings = Record<string, readonly { readonly HostIp?: string }[] | null>;
   const bindings = container?.info.HostConfig.PortBindings as Bindings | undefined;
   return bindings?.['8500/tcp']?.some(({ HostIp = '' }) => !isLoopback(HostIp)) ?? false;
 }
 
-export function settingsOf(found: FoundAgent | undefined, reported: ReportedConfig = {}): AgentSettings {
+export function settingsOf(found: RunningAgent | undefined, reported: ReportedConfig = {}): AgentSettings {
   /** The first key is the one that an agent reports. */
   const value = (key: string, ...preferred: string[]): unknown =>
     reported[key] ?? (found && settingOf(found, ...preferred, key));

@@ -5,22 +5,17 @@ import { parseAgentCommand } from '../../../shared/consul/index.js';
 import { KEEP_USER } from '../../../shared/desired/index.js';
 import { quote } from '../../../shared/shell/quote.js';
 import { msg } from '../../../shared/text/index.js';
-import { logOf } from '../../engine/agents/last-log-lines.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { tarOf } from '../../host/docker/tar.js';
 import type { HostConnection } from '../../host/types.js';
 import { pollUntil } from '../../lib/wait.js';
+import { logOf } from '../container/log.js';
 import { configOfContainer, configOfProcess } from './agent-config.js';
 import { copyChanges } from './container-changes.js';
 import { agentContainer } from './containers.js';
 import { containerArgv, isOfficial } from './next-start.js';
-import {
-  type AgentValidation,
-  configPaths,
-  tlsFiles,
-  validationOf,
-  validationScript,
-} from './validation-script.js';
+import { configPaths } from './options.js';
+import { type AgentValidation, tlsFiles, validationOf, validationScript } from './validation-script.js';
 
 /** How an agent starts directly on its host. `argv` and `env` may contain secrets. */
 export interface HostCommand {

@@ -1,4 +1,5 @@
 /** The shell script that checks an agent's program, flags and configuration without starting it, and the meaning of its output. */
+
 import { cleanField } from '../../../shared/clean.js';
 import { type AgentOption, parseAgentCommand, versionOfProgram } from '../../../shared/consul/index.js';
 import { withoutTokens } from '../../../shared/consul/log-tokens.js';
@@ -7,6 +8,7 @@ import { quote } from '../../../shared/shell/quote.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { parseConsulFile } from '../../../shared/topology/agent-config/hcl.js';
 import { type ConsulConfig, isMapping, mergeConfigs } from '../../../shared/topology/agent-config/values.js';
+import { configPaths, valuesOf } from './options.js';
 
 /** `invalid`: the agent would not start. `unknown`: the check itself could not run. `version` is that of the program on disk. */
 export type AgentValidation =
@@ -16,12 +18,6 @@ export type AgentValidation =
 const MAX_CHARACTERS = 600;
 /** No Consul has this flag, so parsing fails here at the latest. It is passed twice, since the last real flag may take one as its value. */
 const LAST_FLAG = '-raftyard-validate';
-
-const valuesOf = (options: readonly AgentOption[], ...names: string[]): string[] =>
-  options.flatMap(({ name, value }) => (names.includes(name) ? (value ?? []) : []));
-
-export const configPaths = (options: readonly AgentOption[]): string[] =>
-  valuesOf(options, 'config-dir', 'config-file');
 
 /** Returns the TLS files that an agent opens at its start. `consul validate` does not open them. */
 export function tlsFiles(config: ConsulConfig): string[] {

@@ -1,23 +1,23 @@
 /** Reads the certificate that another program renews, as the agent sees it and as it serves it. */
+
 import { RaftyardError } from '../../../shared/errors.js';
 import type { RenewedCertificate } from '../../../shared/live/survey.js';
 import { msg } from '../../../shared/text/index.js';
 import { portOf } from '../../../shared/topology/listen.js';
 import type { HostRuntime } from '../../../shared/topology/runtime.js';
 import type { Node } from '../../../shared/topology/types.js';
-import { expiryOf, isDue } from '../../consul/certificates.js';
+import { isDue } from '../../consul/certificates.js';
 import { runInContainer } from '../../consul/exec-http.js';
 import { presentedCertificate } from '../../consul/security.js';
-import { certificatesIn } from '../../engine/secrets/supplied.js';
 import { dockerError } from '../../host/docker/errors.js';
 import { sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
+import { bundleExpiry, CERTIFICATES_FUNCTION, certificatesIn } from './pem.js';
 
 /** Arguments: key, certificate and optionally the CA. Never prints a private key. */
 const READ = `for file do [ -f "$file" ] && (: <"$file") || echo "unreadable=$file"; done
-print() { [ ! -f "$2" ] || sed -n "/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/s/^/$1=/p" "$2"; }
-print certificate "$2"; echo
-print ca "$3"; echo
+${CERTIFICATES_FUNCTION}certificates certificate "$2"
+certificates ca "$3"
 echo end=`;
 
 /** @throws RaftyardError docker-failed, command-failed */
@@ -37,8 +37,8 @@ export async function readRenewed(
   ]);
   const all = sections(stdout);
   if (!all.has('end')) throw new RaftyardError('command-failed', msg`cannot read ${path}`);
-  const chain = (name: string) => certificatesIn((all.get(name) ?? []).join('\n'));
-  const [stored] = chain('certificate');
+  const pem = (name: string): string => (all.get(name) ?? []).join('\n');
+  const [stored] = certificatesIn(pem('certificate'));
   const inUse = served ?? stored;
   return {
     path,
@@ -47,10 +47,6 @@ export async function readRenewed(
     ),
     inUse: inUse && { ends: new Date(inUse.validTo).toISOString(), due: isDue(inUse, Date.now()) },
     outdated: stored !== undefined && stored.fingerprint256 !== inUse?.fingerprint256,
-    // A bundle may keep a former CA.
-    caEnds: chain('ca')
-      .flatMap((one) => expiryOf(String(one)) ?? [])
-      .sort()
-      .at(-1),
+    caEnds: bundleExpiry(pem('ca')),
   };
 }

@@ -4,6 +4,7 @@ import type Docker from 'dockerode';
 import type { HostConnection } from '../../host/types.js';
 import { pause } from '../../lib/wait.js';
 import { fileIn } from './file-in.js';
+import { hostPathIn } from './mounts.js';
 
 const LIMIT = 65_536;
 const TIMEOUT_MS = 10_000;
@@ -25,28 +26,6 @@ const READ = `for file do
   echo ,
 done`;
 
-/** Returns the host's path of a file in a container's innermost mount. */
-export function hostPath(
-  listed: readonly Docker.ContainerInfo[],
-  container: string,
-  path: string,
-): string | undefined {
-  const { Mounts = [] } =
-    listed.find(({ Id, Names }) => Id === container || Names.includes(`/${container}`)) ?? {};
-  return hostPathIn(Mounts, path);
-}
-
-/** Like {@link hostPath}, for the mounts of one container. */
-export function hostPathIn(
-  mounts: readonly { readonly Source: string; readonly Destination: string }[],
-  path: string,
-): string | undefined {
-  const [mount] = mounts
-    .filter(({ Destination }) => `${path}/`.startsWith(`${Destination}/`))
-    .sort((a, b) => b.Destination.length - a.Destination.length);
-  return mount?.Source.startsWith('/') ? mount.Source + path.slice(mount.Destination.length) : undefined;
-}
-
 /** Returns a reader that reads files which are requested together with one command as root, and asks Docker for any that this does not give. */
 export function throughMounts(
   connection: HostConnection,
@@ -61,7 +40,10 @@ export function throughMounts(
     return stdout.split(',').slice(0, -1);
   };
   const fromHost = async (container: string, path: string): Promise<string | undefined> => {
-    const source = hostPath(await containers(), container, path);
+    const found = (await containers()).find(
+      ({ Id, Names }) => Id === container || Names.includes(`/${container}`),
+    );
+    const source = hostPathIn(found?.Mounts, path);
     if (source === undefined) return undefined;
     const paths = batch?.paths ?? [];
     batch ??= { paths, output: readAll(paths) };

@@ -1,16 +1,13 @@
 /** Reads the options of an unmanaged container that a document cannot represent. */
+
 import type Docker from 'dockerode';
-import {
-  type AgentOption,
-  consulCommand,
-  droppedOptions,
-  imageFamily,
-  parseAgentCommand,
-} from '../../../shared/consul/index.js';
+import { droppedOptions } from '../../../shared/consul/index.js';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { ContainerFacts } from '../../../shared/plan/facts.js';
 import { orNull } from '../../host/docker/errors.js';
+import { agentOptionsOf, usualDataDir } from '../agent/options.js';
 import { type EngineDefaults, hostOptions } from './host-options.js';
+import { dataLocation, isAnonymous } from './mounts.js';
 
 type Info = Docker.ContainerInspectInfo;
 type Config = Info['Config'] & {
@@ -22,9 +19,6 @@ type Image = {
   readonly Config: Pick<Config, 'Env' | 'Entrypoint' | 'User' | 'Labels'> &
     Partial<Pick<Config, 'Healthcheck' | 'StopSignal' | 'WorkingDir'>>;
 };
-
-/** Name of a volume that Docker created for a container. */
-const ANONYMOUS = /^[0-9a-f]{64}$/;
 
 const sameWords = (a: readonly string[], b: readonly string[]): boolean => a.join('\n') === b.join('\n');
 const words = (value: string | readonly string[] | null | undefined): readonly string[] =>
@@ -49,10 +43,7 @@ const labels = (info: Info, image: Image | null): string[] =>
 /** Mounts other than the data directory and the volumes that Docker creates for the image. */
 const mounts = (info: Info, dataDir: string): string[] =>
   (info.Mounts ?? [])
-    .filter(
-      ({ Type, Name = '', Destination }) =>
-        Destination !== dataDir && !(Type === 'volume' && ANONYMOUS.test(Name)),
-    )
+    .filter((mount) => mount.Destination !== dataDir && !isAnonymous(mount))
     .map(({ Type, Name, Source, Destination, RW }) =>
       Type === 'tmpfs' ? `--tmpfs ${Destination}` : `-v ${Name ?? Source}:${Destination}${RW ? '' : ':ro'}`,
     );
@@ -95,28 +86,6 @@ function processOptions(config: Config, image: Image | null): string[] {
       : [`--stop-signal ${StopSignal ?? ''}`]),
     ...(StopTimeout === undefined || StopTimeout === null ? [] : [`--stop-timeout ${StopTimeout}`]),
   ];
-}
-
-/** Returns the agent's options in the container's command. */
-export const agentOptionsOf = ({ Path, Args }: Pick<Info, 'Path' | 'Args'>): readonly AgentOption[] =>
-  parseAgentCommand(consulCommand([Path, ...Args]).options);
-
-/** Returns the directory of the agent's data in its container; a configuration file may set another one. */
-export const usualDataDir = (info: Info): string =>
-  agentOptionsOf(info).findLast(({ name }) => name === 'data-dir')?.value ??
-  imageFamily(info.Config.Image).dataDir;
-
-/** Returns the named volume or directory of the host that keeps an agent's data; undefined if the data is lost with the container. */
-export function dataLocation({ Mounts }: Pick<Info, 'Mounts'>, dataDir: string): string | undefined {
-  const [mount] = (Mounts ?? [])
-    .filter(
-      ({ Destination }) =>
-        dataDir === Destination || dataDir.startsWith(`${Destination.replace(/\/$/, '')}/`),
-    )
-    .sort((a, b) => b.Destination.length - a.Destination.length);
-  return mount?.Type === 'tmpfs' || (mount?.Type === 'volume' && ANONYMOUS.test(mount.Name ?? ''))
-    ? undefined
-    : (mount?.Name ?? mount?.Source);
 }
 
 /** Returns what a container inherits from its image; null if the image was removed. */

@@ -125,6 +125,9 @@ async function raftDataIn(docker: Docker, container: ContainerFacts): Promise<bo
 /** A UUID, which Consul creates with the data: https://developer.hashicorp.com/consul/commands/agent#_node_id */
 const NODE_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
+/** Parses the file `node-id`; undefined if it is damaged. */
+export const parseNodeId = (text: string): string | undefined => NODE_ID.exec(text.trim())?.[0].toLowerCase();
+
 /** Returns the ID that a container's data gives to its server; undefined if unknown. */
 export async function nodeIdIn(
   docker: Docker,
@@ -132,8 +135,7 @@ export async function nodeIdIn(
 ): Promise<string | undefined> {
   const path = `${imageFamily(image).dataDir}/node-id`;
   const file = await fileIn(docker, { id, path, limit: 1024, timeoutMs: TIMEOUT_MS }).catch(() => null);
-  const text = file instanceof Buffer ? file.toString('utf8').trim() : '';
-  return NODE_ID.test(text) ? text.toLowerCase() : undefined;
+  return parseNodeId(String(file));
 }
 
 /** Returns the containers with `hasRaftData` and `nodeId` set where they are known. */

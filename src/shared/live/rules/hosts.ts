@@ -1,8 +1,10 @@
 /** Rules on hosts: their logins, containers, disks, clocks and ports. */
+
 import { API_PORT } from '../../consul/ports.js';
 import { groupBy } from '../../group-by.js';
 import { adoptionAdvice } from '../../plan/adopted/unfinished.js';
 import { clockOf, diskOf } from '../../plan/checks/vitals.js';
+import { isDiskFull } from '../../probes/disk.js';
 import { visibleIn } from '../../reading.js';
 import { type Message, msg, sizeText, suggest } from '../../text/index.js';
 import { failureOf, NO_LOGIN, PENDING } from '../evidence.js';
@@ -19,15 +21,17 @@ const STOPPED: Readonly<Record<Exclude<ContainerState, 'running'>, (node: string
   paused: (node) => msg`the container of ${node} is paused`,
 };
 
-/** A file system rejects writes before its last block is used. */
-const FULL_BELOW = { k: 256, i: 1 };
-
 /** It is an error if the agent cannot store its data, even while it still responds. */
-function fullDisk(place: { datacenter: string; host: string }, { mount, holds, unit }: Disk): LiveProblem {
+function fullDisk(
+  place: { datacenter: string; host: string },
+  { mount, holds, unit, free }: Disk,
+): LiveProblem {
   const message =
-    unit === 'i'
-      ? msg`${place.host}: the disk at ${mount} is full: no inodes are left`
-      : msg`${place.host}: the disk at ${mount} is full`;
+    unit === 'k'
+      ? msg`${place.host}: the disk at ${mount} is full`
+      : free === 0
+        ? msg`${place.host}: the disk at ${mount} is full: no inodes are left`
+        : msg`${place.host}: the disk at ${mount} is full: almost no inodes are left`;
   return holds === 'workdir'
     ? problem(
         'disk-filling',
@@ -119,7 +123,9 @@ export const HOST_RULES = [
     needs: ({ health }) => ({ health, disks: visibleIn(health)?.disks ?? PENDING }),
     acceptsPartial: true,
     check: ({ health, disks }, { host, place }) => {
-      const full = disks.filter(({ free, unit }) => free < FULL_BELOW[unit]);
+      const full = disks.filter(({ free, unit }) =>
+        isDiskFull(unit === 'k' ? { free } : { freeInodes: free }),
+      );
       const own = disks.find(({ holds, unit }) => holds === 'agent' && unit === 'k');
       const { problem: low, hint } = diskOf(
         own === undefined ? health.vitals : { diskFreeBytes: own.free * 1024 },

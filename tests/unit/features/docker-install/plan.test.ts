@@ -191,8 +191,8 @@ installer-os=ID=linuxmint
 installer-os=ID_LIKE="ubuntu debian"
 installer-os=VERSION_CODENAME=wilma
 installer-os=UBUNTU_CODENAME=noble
-installer-space=4096 1000
-installer-space=1024 10`;
+installer-space=4096 9000 1000 900 0 0 /usr/bin
+installer-space=1024 9000 10 0 0 0 /var/lib`;
     expect(installerFacts(sections(output)).installer).toMatchObject({
       family: ['linuxmint', 'ubuntu', 'debian'],
       codename: 'noble',

@@ -6,8 +6,8 @@ import { indirectPing, ping, sealed } from '../../../consul/gossip-packets.js';
 import { octal, PROBE_MS, sendProbes } from '../../../host/port-probes.js';
 import type { HostConnection } from '../../../host/types.js';
 import { inTime } from '../../../lib/wait.js';
+import { logOf } from '../../../probes/container/log.js';
 import { keysIn } from '../../../probes/data-directory/keyring.js';
-import { logOf } from '../../agents/last-log-lines.js';
 import { type Action, agentOf, isNotListening, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 

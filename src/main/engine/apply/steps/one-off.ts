@@ -2,7 +2,7 @@
 import type Docker from 'dockerode';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
-import { logOf } from '../../agents/last-log-lines.js';
+import { logOf } from '../../../probes/container/log.js';
 import { pollInStep, type StepContext } from '../context.js';
 
 const ENDED = { everyMs: 100, withinMs: 120_000 };

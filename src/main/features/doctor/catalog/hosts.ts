@@ -17,7 +17,7 @@ import { isIpAddress } from '../../../../shared/values/index.js';
 import { attempt } from '../../../consul/reading.js';
 import { type Sections, sections } from '../../../host/script-sections.js';
 import { imageFolder } from '../../../probes/agent/agent-config.js';
-import { hostPathIn } from '../../../probes/container/mounted-files.js';
+import { hostPathIn } from '../../../probes/container/mounts.js';
 import type { FoundAgent, Machine } from '../inspect/machine.js';
 import type { VisitedMachine } from '../inspect/visit.js';
 import type { ReachedAgent, Round } from '../round.js';

@@ -8,8 +8,8 @@ import { attempt } from '../../../consul/reading.js';
 import { UnknownToken } from '../../../consul/refusals.js';
 import { toCheck, toMember } from '../../../engine/agents/answers.js';
 import { pollUntil } from '../../../lib/wait.js';
+import { settingOf } from '../../../probes/agent/agent-config.js';
 import { readLeader } from '../../../probes/raft.js';
-import { settingOf } from '../../import/routes.js';
 import type { AgentFiles } from './files.js';
 import type { FoundAgent } from './machine.js';
 

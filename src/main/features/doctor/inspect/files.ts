@@ -1,23 +1,23 @@
 /** Reads an agent's process, data directory and certificate files on its host. */
+
 import { posix } from 'node:path';
 import { z } from 'zod';
 import { API_PORT } from '../../../../shared/consul/index.js';
 import type { AgentData, AgentRuntime, AgentSettings } from '../../../../shared/live/inspection.js';
 import { sections } from '../../../host/script-sections.js';
 import { jsonAs } from '../../../lib/json.js';
-import { imageFolder } from '../../../probes/agent/agent-config.js';
-import { hostPathIn } from '../../../probes/container/mounted-files.js';
-import { settingOf } from '../../import/routes.js';
+import { imageFolder, settingOf } from '../../../probes/agent/agent-config.js';
+import { configPaths } from '../../../probes/agent/options.js';
+import { CERTIFICATES_FUNCTION } from '../../../probes/certificates/pem.js';
+import { hostPathIn } from '../../../probes/container/mounts.js';
+import { parseNodeId } from '../../../probes/data-directory/raft-data.js';
+import { parseSpace, printSpace } from '../../../probes/disks.js';
+import { decoded } from '../../../probes/host-files.js';
 import { type FoundAgent, type Machine, startMs } from './machine.js';
 
 /** Arguments: the PID, the data directory, the CA file or directory, the certificate file, the HTTP port as the kernel writes it, and the configuration. Prints no private key. */
 const SCRIPT = `encoded() { [ ! -f "$2" ] || echo "$1=$(head -c 65536 -- "$2" | base64 | tr -d '\\n')"; }
-certificates() {
-  for file in "$2" "$2"/*; do
-    [ ! -f "$file" ] || head -c 1048576 -- "$file" | sed -n "/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/s/^/$1=/p"
-  done
-}
-exec 2>/dev/null
+${CERTIFICATES_FUNCTION}exec 2>/dev/null
 if read -r line <"/proc/$1/stat"; then
   echo "stat=\${line##*) }"
   [ ! -r "/proc/$1/fd" ] || echo "open=$(ls "/proc/$1/fd" | wc -l)"
@@ -28,7 +28,7 @@ fi
 if [ -d "$2" ] && [ -x "$2" ]; then
   echo data=yes
   [ -w "$2" ] || echo unwritable=yes
-  stat -f -c 'space=%a %S %b %d %c' -- "$2"
+  ${printSpace('space', '"$2"')}
   [ -e "$2/raft" ] && [ ! -x "$2/raft" ] || echo stores=listed
   [ ! -e "$2/raft/raft.db" ] || echo boltdb=yes
   [ ! -e "$2/raft/wal" ] || echo wal=yes
@@ -36,8 +36,8 @@ if [ -d "$2" ] && [ -x "$2" ]; then
   encoded keyring "$2/serf/local.keyring"
   encoded tokens "$2/acl-tokens.json"
 fi
-[ -z "$3" ] || certificates ca "$3"
-[ -z "$4" ] || certificates cert "$4"
+certificates ca "$3"
+certificates cert "$4"
 shift 5
 [ $# -eq 0 ] || stat -c changed=%Z -- "$@"
 exit 0`;
@@ -49,15 +49,10 @@ const CONNECTIONS_PER_CLIENT = 200;
 export interface AgentFiles {
   readonly runtime: AgentRuntime;
   /** Absent if the data directory cannot be read. */
-  readonly data?: {
-    readonly nodeId: string | undefined;
+  readonly data?: Omit<AgentData, 'gossipKeys' | 'configuredKey'> & {
     readonly keyring: readonly string[];
     /** The tokens that were set through the API. */
     readonly tokens: Readonly<Record<string, string | undefined>>;
-    readonly raftStores: AgentData['raftStores'];
-    readonly readOnly: boolean;
-    readonly free: number | undefined;
-    readonly freeInodes: number | undefined;
   };
   /** PEM */
   readonly ca: string;
@@ -67,7 +62,7 @@ export interface AgentFiles {
 /** Returns the host's path of an agent's file; undefined if only its container has it. */
 function onHost({ container, cwd }: FoundAgent, path: string): string | undefined {
   const absolute = posix.resolve('/', cwd, path);
-  return container === undefined ? absolute : hostPathIn(container.info.Mounts ?? [], absolute);
+  return container === undefined ? absolute : hostPathIn(container.info.Mounts, absolute);
 }
 
 /** Returns the directory whose files override all others; undefined if a single file is given after it. */
@@ -98,7 +93,7 @@ function exitOf({ container, unit }: FoundAgent): AgentRuntime['exit'] {
   return how === 0 ? undefined : { code, outOfMemory: unit?.['Result'] === 'oom-kill' };
 }
 
-const isAwaited = ({ unit = {} }: FoundAgent): boolean =>
+const awaitsSystemdNotify = ({ unit = {} }: FoundAgent): boolean =>
   unit['Type'] === 'notify' &&
   unit['TimeoutStartUSec'] !== 'infinity' &&
   (unit['SubState'] === 'start' || unit['Result'] === 'timeout');
@@ -127,7 +122,6 @@ export async function readFiles(
     path && pid > 0 && machine.isRoot
       ? `/proc/${pid}/root${posix.resolve('/', found.cwd, path)}`
       : ((path && onHost(found, path)) ?? '');
-  const given = found.options.flatMap(({ name, value }) => (/^config-(dir|file)$/.test(name) && value) || []);
   const files = [...found.files, ...found.unread.map((name) => ({ name, config: {} }))].map(
     ({ name, config }) => ({
       name,
@@ -137,7 +131,9 @@ export async function readFiles(
   );
   const watched = [
     ...files.flatMap(({ path }) => (path ? [path, posix.dirname(path)] : [])),
-    ...[...given, tls.caFile, tls.certFile].flatMap((path) => (path && onHost(found, path)) || []),
+    ...[...configPaths(found.options), tls.caFile, tls.certFile].flatMap(
+      (path) => (path && onHost(found, path)) || [],
+    ),
   ];
   const httpPort = Number(settingOf(found, 'ports.http') ?? API_PORT);
   const perClient = Number(settingOf(found, 'limits.http_max_conns_per_client') ?? CONNECTIONS_PER_CLIENT);
@@ -155,9 +151,8 @@ export async function readFiles(
   );
   const all = sections(stdout);
   const first = (name: string): string | undefined => all.get(name)?.[0];
-  const decoded = (name: string): string => Buffer.from(first(name) ?? '', 'base64').toString('utf8');
   const stat = first('stat')?.split(' ') ?? [];
-  const [blocks = 0, size = 0, total = 0, inodes, totalInodes] = first('space')?.split(' ').map(Number) ?? [];
+  const [space] = parseSpace(all.get('space'), 'agent');
   const [count, limit] = [Number(first('open')), Number(first('limit'))];
   const changed = Math.max(0, ...(all.get('changed') ?? []).map(Number));
   const state = stateOf(found, stat[0]);
@@ -171,7 +166,7 @@ export async function readFiles(
       pid: pid || undefined,
       startedAt: startOf(found, machine, first('stat')),
       exit: state === 'stopped' || state === 'restarting' ? exitOf(found) : undefined,
-      isAwaited: isAwaited(found) || undefined,
+      isAwaited: awaitsSystemdNotify(found) || undefined,
       isDisabled: /^(disabled|masked)/.test(unit?.['UnitFileState'] ?? '') || undefined,
       changedAt: changed > 0 ? changed * 1000 - machine.facts.clockOffsetMs : undefined,
       user: process ? String(process.user.uid) : unit && (unit['User'] || 'root'),
@@ -193,16 +188,15 @@ export async function readFiles(
     },
     ...(all.has('data') && {
       data: {
-        nodeId: /^[0-9a-f-]{36}$/i.exec(decoded('id').trim())?.[0].toLowerCase(),
-        keyring: jsonAs(z.array(z.string()), decoded('keyring')) ?? [],
-        tokens: jsonAs(z.record(z.string(), z.string()), decoded('tokens')) ?? {},
+        nodeId: parseNodeId(decoded(first('id'))),
+        keyring: jsonAs(z.array(z.string()), decoded(first('keyring'))) ?? [],
+        tokens: jsonAs(z.record(z.string(), z.string()), decoded(first('tokens'))) ?? {},
         raftStores: all.has('stores')
           ? (['boltdb', 'wal'] as const).filter((one) => all.has(one))
           : undefined,
         readOnly: machine.isRoot && all.has('unwritable'),
-        free: total > 0 ? Math.floor((blocks * size) / 1024) : undefined,
-        // Btrfs reports a total of 0 inodes.
-        freeInodes: totalInodes ? inodes : undefined,
+        free: space?.free,
+        freeInodes: space?.freeInodes,
       },
     }),
     ca: all.get('ca')?.join('\n') ?? '',

@@ -9,8 +9,6 @@ import { msg } from '../../../../shared/text/index.js';
 import { isIpAddress, isLoopback } from '../../../../shared/values/index.js';
 import { attempt } from '../../../consul/reading.js';
 import type { NodeLocation } from '../../../engine/agents/servers.js';
-import { clockOffset, parseAddresses, parseListeners } from '../../../engine/preflight/parse.js';
-import { CLOCK_SCRIPT, LISTENERS_SCRIPT } from '../../../engine/preflight/script.js';
 import { LINES_FUNCTION, sections } from '../../../host/script-sections.js';
 import type { HostConnection } from '../../../host/types.js';
 import { inTime } from '../../../lib/wait.js';
@@ -22,13 +20,19 @@ import {
   UNITS_SCRIPT,
   type UnitState,
 } from '../../../probes/agent/stopped.js';
+import { CLOCK_SCRIPT, clockOffset } from '../../../probes/clock.js';
+import {
+  ADDRESSES_SCRIPT,
+  LISTENERS_SCRIPT,
+  parseAddresses,
+  parseListeners,
+} from '../../../probes/network.js';
 
 const SCRIPT = `${CLOCK_SCRIPT}${SEARCH_PATH}
 ${LINES_FUNCTION}read -r uptime _ </proc/uptime; echo "uptime=$uptime"
 read -r line </proc/1/stat && echo "init=\${line##*) }"
 read -r name </proc/sys/kernel/hostname; echo "hostname=$name"
-lines addr "$(ip -o addr show 2>/dev/null)"
-command -v ip >/dev/null || hostname -I 2>/dev/null | tr ' ' '\\n' | sed 's/^/plain-addr=/'
+${ADDRESSES_SCRIPT}
 (${LISTENERS_SCRIPT})
 if grep -qsx firewalld /proc/[0-9]*/comm; then echo firewall=firewalld
 elif grep -qsx ENABLED=yes /etc/ufw/ufw.conf; then echo firewall=ufw; fi

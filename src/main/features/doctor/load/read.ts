@@ -15,7 +15,7 @@ import { msg } from '../../../../shared/text/index.js';
 import { apiEndpoint, type ConsulApi } from '../../../consul/client.js';
 import { attempt } from '../../../consul/reading.js';
 import { pause, pollUntil } from '../../../lib/wait.js';
-import { settingOf } from '../../import/routes.js';
+import { settingOf } from '../../../probes/agent/agent-config.js';
 import type { Machine } from '../inspect/machine.js';
 import type { ReachedAgent, Round } from '../round.js';
 import { intervalOf } from './interval.js';

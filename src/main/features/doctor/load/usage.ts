@@ -4,7 +4,7 @@ import type { Usage } from '../../../../shared/doctor/load/evidence.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import { type Sections, sections } from '../../../host/script-sections.js';
-import { settingOf } from '../../import/routes.js';
+import { settingOf } from '../../../probes/agent/agent-config.js';
 import type { FoundAgent, Machine } from '../inspect/machine.js';
 
 /**

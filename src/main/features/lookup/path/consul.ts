@@ -18,8 +18,8 @@ import { text } from '../../../../shared/topology/lenient.js';
 import { suggest } from '../../../../shared/topology/text.js';
 import type { ConsulApi } from '../../../consul/client.js';
 import { attempt } from '../../../consul/reading.js';
+import { settingOf } from '../../../probes/agent/agent-config.js';
 import type { RunningAgent } from '../../../probes/agent/discovery.js';
-import { settingOf } from '../../import/routes.js';
 import { instancesOf } from '../http.js';
 
 /** The most nodes and tags that a message names. */

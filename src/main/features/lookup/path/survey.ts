@@ -15,11 +15,10 @@ import { type Gap, gapOf, visibleIn } from '../../../../shared/reading.js';
 import { SEARCH_PATH } from '../../../../shared/shell/quote.js';
 import { msg } from '../../../../shared/text/index.js';
 import { isIpAddress, isLoopback } from '../../../../shared/values/index.js';
-import { parseAddresses, parseListeners } from '../../../engine/preflight/parse.js';
-import { LISTENERS_SCRIPT } from '../../../engine/preflight/script.js';
 import { nameOf } from '../../../host/docker/name.js';
 import { LINES_FUNCTION, type Sections, sections } from '../../../host/script-sections.js';
 import type { HostConnection } from '../../../host/types.js';
+import { LISTENERS_SCRIPT, parseAddresses, parseListeners } from '../../../probes/network.js';
 import { readWorkloads } from '../../../probes/workloads.js';
 import { FORWARDERS, parseRedirects } from './forwarders.js';
 

@@ -44,7 +44,7 @@ async function savedCommand({ connection, cluster }: Site): Promise<HostCommand 
 /** Returns the old agent's process, if it runs directly on the host. */
 export async function oldProcess({ connection, record }: Site) {
   const { origin } = record.agent;
-  return (await agentProcesses(connection)).find(({ unit, pid }) =>
+  return (await agentProcesses(connection)).processes.find(({ unit, pid }) =>
     origin.form === 'unit' ? unit === origin.unit : origin.form === 'process' && pid === origin.pid,
   );
 }

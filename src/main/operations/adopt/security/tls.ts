@@ -10,7 +10,8 @@ import { msg } from '../../../../shared/text/index.js';
 import type { KeptSettings } from '../../../../shared/topology/kept-security.js';
 import { has } from '../../../../shared/versions/index.js';
 import { expiryOf } from '../../../consul/certificates.js';
-import { certificatesIn, readSupplied, suppliedValues } from '../../../engine/secrets/supplied.js';
+import { readSupplied, suppliedValues } from '../../../engine/secrets/supplied.js';
+import { certificatesIn } from '../../../probes/certificates/pem.js';
 import { cannotKeep, type Inherited, NOT_USED, type Source } from './source.js';
 
 type Protocol = 'internal_rpc' | 'https' | 'grpc';

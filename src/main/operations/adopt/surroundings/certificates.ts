@@ -5,10 +5,10 @@ import { type Message, msg } from '../../../../shared/text/index.js';
 import { type HostRuntime, isValidRuntime } from '../../../../shared/topology/runtime.js';
 import { show } from '../../../../shared/topology/text.js';
 import { runInContainer } from '../../../consul/exec-http.js';
-import { certificatesIn } from '../../../engine/secrets/supplied.js';
 import type { HostConnection } from '../../../host/types.js';
 import type { RunningAgent } from '../../../probes/agent/discovery.js';
-import { mountedPath } from '../../../probes/container/mounts.js';
+import { certificatesIn } from '../../../probes/certificates/pem.js';
+import { hostPathIn } from '../../../probes/container/mounts.js';
 import { Configuration } from '../security/source.js';
 import { filesOf } from '../security/tls.js';
 import { type Carried, type HostPath, isMountable, resolvePaths } from './paths.js';
@@ -35,7 +35,9 @@ export async function carryCertificates(
   const files = filesOf({ config }, 'internal_rpc');
   const inner = [files.ca, files.certificate, files.key].map((path) => path && posix.resolve('/', cwd, path));
   if (inner.every((path) => path === undefined)) return { copied: [] };
-  const paths = inner.map((path) => (path && container ? mountedPath(container.info, path) : path) ?? '');
+  const paths = inner.map(
+    (path) => (path && container ? hostPathIn(container.info.Mounts, path) : path) ?? '',
+  );
   const [caPath = '', certificatePath = '', keyPath = ''] = paths;
   const [ca, certificate, key] = await resolvePaths(connection, paths);
   const copied = [...(ca ? [caPath] : []), ...(certificate ? [certificatePath] : [])];

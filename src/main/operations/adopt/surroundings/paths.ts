@@ -1,10 +1,12 @@
 /** Finds what a container must mount to read a path of its host. */
+
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { Loss } from '../../../../shared/operations/adopt/losses.js';
 import { msg } from '../../../../shared/text/index.js';
 import { type HostRuntime, isValidRuntime } from '../../../../shared/topology/runtime.js';
 import { sections } from '../../../host/script-sections.js';
 import type { HostConnection } from '../../../host/types.js';
+import { CERTIFICATE_LINES } from '../../../probes/certificates/pem.js';
 
 /** One thing that an agent takes from its host. */
 export interface Carried {
@@ -37,7 +39,7 @@ const RESOLVE = `for path do
     find "$at" -mindepth 1 -maxdepth 1 -type l -exec readlink -e {} + | sed 's|\\(.*\\)/.*|entries=\\1|' | sort -u
     find "$at" -prune ! -perm -005
   else
-    sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/s/^/pem=/p; /-END CERTIFICATE-/q' "$at"
+    sed -n '${CERTIFICATE_LINES}s/^/pem=/p; /-END CERTIFICATE-/q' "$at"
     find "$at" -prune ! -perm -004
     find "\${at%/*}/" -prune ! -perm -001
   fi | sed 's|^/|private=/|'

@@ -7,7 +7,7 @@ import { type HostRuntime, isValidRuntime, isWithin } from '../../../../shared/t
 import { show } from '../../../../shared/topology/text.js';
 import { defined } from '../../../../shared/values/defined.js';
 import type { RunningAgent } from '../../../probes/agent/discovery.js';
-import { mountedPath } from '../../../probes/container/mounts.js';
+import { hostPathIn } from '../../../probes/container/mounts.js';
 import { type Carried, isMountable, resolvePaths, type Scripts } from './paths.js';
 
 /** Go reads the first of these that exists, and every file in the directories. */
@@ -95,7 +95,7 @@ export function trustOfContainer(
   const [file, directories] = [namedIn(agent, 'SSL_CERT_FILE'), namedIn(agent, 'SSL_CERT_DIR')];
   const named = [...(file ?? []), ...(directories ?? [])];
   const onHost = (path: string): string | undefined =>
-    STORE.test(path) ? undefined : mountedPath(info, path);
+    STORE.test(path) ? undefined : hostPathIn(info.Mounts, path);
   const moved = (paths?: readonly string[]) => paths?.map((path) => onHost(path) ?? path).join(':');
   const env = defined({ SSL_CERT_FILE: moved(file), SSL_CERT_DIR: moved(directories) });
   const mounts = [
@@ -105,7 +105,7 @@ export function trustOfContainer(
   const added = changed.filter(
     (path) =>
       [...BUNDLES, ...DIRECTORIES, ...named].some((read) => isWithin(path, read)) &&
-      mountedPath(info, path) === undefined &&
+      hostPathIn(info.Mounts, path) === undefined &&
       !changed.some((other) => other.startsWith(`${path}/`)),
   );
   const isValid = isValidRuntime({ env });

@@ -20,14 +20,8 @@ import type { Topology } from '../../../../shared/topology/types.js';
 import { certificatesFor, trustedCas } from '../../../engine/secrets/certificates.js';
 import { GOSSIP_GENERATION } from '../../../engine/secrets/history.js';
 import { withoutNextCa } from '../../../engine/secrets/next-ca.js';
-import {
-  certificatesIn,
-  isTrusted,
-  keyIn,
-  readSupplied,
-  signerIn,
-  suppliedValues,
-} from '../../../engine/secrets/supplied.js';
+import { keyIn, readSupplied, signerIn, suppliedValues } from '../../../engine/secrets/supplied.js';
+import { certificatesIn, isTrusted } from '../../../probes/certificates/pem.js';
 import type { Changes } from '../../../store/secrets/types.js';
 import type { HostSecrets } from './read.js';
 

@@ -1,0 +1,18 @@
+/** When a file system counts as full. Preflight, status, adoption and doctor all use this limit. */
+
+/** A file system rejects writes before its last block is used. */
+const LEAST_KIB = 256;
+/** Consul and Raftyard write each file under a temporary name first, and a Raft snapshot takes several. */
+const LEAST_INODES = 16;
+
+/** A value is absent if the file system has no such limit. */
+export interface FreeSpace {
+  /** KiB */
+  readonly free?: number | undefined;
+  readonly freeInodes?: number | undefined;
+}
+
+export const lacksInodes = ({ freeInodes = LEAST_INODES }: FreeSpace): boolean => freeInodes < LEAST_INODES;
+
+export const isDiskFull = (space: FreeSpace): boolean =>
+  (space.free ?? LEAST_KIB) < LEAST_KIB || lacksInodes(space);
