@@ -74,7 +74,6 @@ export async function canvasPart(folder, rounds) {
   );
   const body = `One datacenter is dragged in a figure eight of 700 by 400 pixels, which needs no new tiles: ${FRAMES} frames in Electron ${version}, without a
 frame rate limit. vis-network ${VIS} shows labeled boxes at the same positions and zoom, without physics or edges.
-The cards are visible ${Math.round(median(opens))} ms after the app starts.
 
 | Frame, 95th percentile, ms | Raftyard | vis-network |
 |---|---|---|

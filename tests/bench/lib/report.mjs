@@ -89,7 +89,7 @@ function machine() {
 const LIFE = {
   baseline: 'parallel `docker run` over new SSH connections, until a leader',
   apply: '**`raftyard apply --yes`** until exit',
-  plan: '`raftyard plan`',
+  plan: '`raftyard plan` of the running cluster',
   again: '**`raftyard apply --yes`** again, without changes',
   stop: 'parallel `docker stop` over new SSH connections',
   destroy: '**`raftyard destroy --yes`** until exit',
