@@ -38,7 +38,9 @@ more.it(
     expect(failure).toContain('no agent token that may update the node node1');
     expect(failure).toContain('no token that may update the health of the service shop-2');
 
-    // What already failed stops nothing.
+    // The host keeps what worked before, until the user accepts the loss. After that, what already failed stops nothing.
+    expect(await story.fail('restart', '--all')).toContain('no agent token that may update the node node1');
+    await story.run(0, 'restart', '--all', '--yes', '--continue-past', 'catalog');
     expect(await story.run(0, 'restart', '--all', '--yes')).toMatch(
       /Not verified on node1: its files have no token/,
     );
