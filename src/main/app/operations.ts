@@ -26,7 +26,7 @@ import { HeldPlans } from '../ipc/held-plans.js';
 import { hostHandlers } from '../ipc/hosts.js';
 import type { Questions } from '../ipc/questions.js';
 import { Tasks, taskHandlers } from '../ipc/tasks.js';
-import { deployHandlers } from '../operations/apply/ipc/index.js';
+import { applyHandlers } from '../operations/apply/ipc/index.js';
 import type { LastOpenedPlan } from '../operations/apply/ipc/saved-plan.js';
 import { ClusterOperations } from '../operations/cluster.js';
 import { keyHandlers } from '../operations/kv/ipc/index.js';
@@ -34,7 +34,7 @@ import { maintenanceHandlers } from '../operations/maintenance/ipc/index.js';
 import { secretHandlers } from '../operations/secrets/ipc/index.js';
 import { snapshotHandlers } from '../operations/snapshot/ipc/index.js';
 import { nodeHandlers } from '../operations/start-stop/ipc/index.js';
-import { operatorToolHandlers } from '../operations/token/ipc/index.js';
+import { tokenHandlers } from '../operations/token/ipc/index.js';
 import { upgradeHandlers } from '../operations/upgrade/ipc/index.js';
 import { preparePracticeHosts } from '../range/index.js';
 import { raftyardHome } from '../store/paths.js';
@@ -117,7 +117,7 @@ function tabOperations(shared: Shared, tab: Tab, questions: Questions, disconnec
   const handlers = {
     ...taskHandlers(tasks),
     ...hostHandlers(cluster, tasks, questions, dialogs, disconnect),
-    ...deployHandlers(cluster, tasks, plans, dialogs, shared.lastOpenedPlan),
+    ...applyHandlers(cluster, tasks, plans, dialogs, shared.lastOpenedPlan),
     ...rehearsalHandlers(cluster, tasks, plans),
     ...imageHandlers(cluster, tasks, plans, dialogs),
     ...upgradeHandlers(cluster, tasks),
@@ -129,7 +129,7 @@ function tabOperations(shared: Shared, tab: Tab, questions: Questions, disconnec
     ...snapshotHandlers(cluster, tasks, dialogs),
     ...applicationHandlers(cluster, tasks),
     ...registrarHandlers(cluster, tasks),
-    ...operatorToolHandlers(cluster, tasks),
+    ...tokenHandlers(cluster, tasks),
     ...rangeHandlers(tasks, dialogs),
     ...new LabSession(tasks, tab).handlers(),
     ...live.handlers(),

@@ -47,19 +47,6 @@ export class ClusterOperations extends ClusterSession {
     return new ClusterOperations({ ...this.caller, ...prompts }, undefined, this.secrets);
   }
 
-  /** Transitional. */
-  async confirmProduction(
-    topology: Topology,
-    effects: readonly import('../../shared/text/index.js').Message[],
-  ): Promise<void> {
-    await runOperation(
-      this,
-      topology,
-      { confirmation: effects, prepare: async () => undefined, run: async () => undefined },
-      { signal: new AbortController().signal },
-    );
-  }
-
   /** Runs an operation that has no plan. @throws RaftyardError cancelled, lock-held; errors of the operation */
   async run<Name extends DirectName>(
     name: Name,

@@ -25,7 +25,6 @@ import { labChannels } from './lab.js';
 import { lookupChannels } from './lookup.js';
 import { maintenanceChannels } from './maintenance.js';
 import { nodeChannels } from './nodes.js';
-import { operatorToolChannels } from './operator-tools.js';
 import { pullChannels } from './pull.js';
 import { rangeChannels } from './range.js';
 import { registrarChannels } from './registrar.js';
@@ -34,6 +33,7 @@ import { secretChannels } from './secrets.js';
 import { snapshotChannels } from './snapshots.js';
 import { statusChannels } from './status.js';
 import { tabChannels } from './tabs.js';
+import { tokenChannels } from './token.js';
 import { upgradeChannels } from './upgrade.js';
 import { watchChannels } from './watch.js';
 
@@ -43,7 +43,7 @@ export const channels = {
   ...applicationChannels,
   ...connectChannels,
   ...consulUiChannels,
-  ...operatorToolChannels,
+  ...tokenChannels,
   ...deployChannels,
   ...doctorChannels,
   ...documentChannels,

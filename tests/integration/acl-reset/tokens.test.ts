@@ -6,7 +6,7 @@ import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type ClusterSecrets, clusterPrefix } from '../../../src/main/engine/index.js';
 import { saveSnapshot } from '../../../src/main/engine/snapshots/save.js';
 import { scrapeCredentials } from '../../../src/main/operations/secrets/prometheus.js';
-import { planRestore, restoreSnapshot } from '../../../src/main/operations/snapshot/restore.js';
+import { planRestore } from '../../../src/main/operations/snapshot/restore.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { readSnapshot } from '../../../src/main/store/snapshots/index.js';
 import { applicationToken } from '../../../src/shared/capabilities/applications/desired/acl.js';
@@ -14,6 +14,7 @@ import { agentToken, MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.
 import { ArchivedCredentials } from '../../../src/shared/snapshots/archived-credentials.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { restoreSnapshot } from '../../on-connections.js';
 import { temporaryFolder } from '../../temporary.js';
 import { secretsIn } from '../secrets.js';
 import { ALL, asking, changesLeft, kinds } from '../secured.js';

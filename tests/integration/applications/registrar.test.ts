@@ -8,7 +8,6 @@ import { askDns } from '../../../src/main/consul/dns.js';
 import type { ClusterSecrets } from '../../../src/main/engine/index.js';
 import { findDrift } from '../../../src/main/features/drift/operations.js';
 import { ClusterOperations } from '../../../src/main/operations/cluster.js';
-import { removeInstance } from '../../../src/main/operations/deregister/definition.js';
 import * as snapshots from '../../../src/main/operations/snapshot/operations.js';
 import { preparePracticeHosts } from '../../../src/main/range/index.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
@@ -281,7 +280,7 @@ describe('a registrar', () => {
     await run('docker02', 'api', '-p 8081:80 -l SERVICE_NAME=api');
     await resolvesTo('api', [`${addressOf('docker02')}:8081`]);
     const request = { node: 'node2', id: 'node2:api:80' };
-    await expect(removeInstance(cluster, topology, request, signal)).rejects.toThrow(
+    await expect(cluster.run('deregister', topology, request, { signal })).rejects.toThrow(
       'the running container api',
     );
     await on('docker02', `docker stop ${registrarName(topology.id)}; docker rm -f api`);
@@ -298,7 +297,7 @@ describe('a registrar', () => {
       registrar: 'stopped',
       stale: [{ id: request.id, reason: 'Its container no longer exists.' }],
     });
-    expect(await removeInstance(cluster, topology, request, signal)).toEqual({ removed: true });
+    expect(await cluster.run('deregister', topology, request, { signal })).toEqual({ removed: true });
     await resolvesTo('api', []);
     await apply();
     expect((await statusOf(topology, secrets)).problems).toEqual([]);
@@ -344,11 +343,16 @@ describe('a registrar', () => {
       await run('docker02', 'late', '-p 8083:80 -l SERVICE_NAME=late');
       await resolvesTo('late', [`${addressOf('docker02')}:8083`]);
       const planned = await snapshots.planRestore(cluster, topology, path, undefined, signal);
-      await snapshots.restore(cluster, topology, planned, {
-        signal,
-        onPart: () => undefined,
-        before: join(folder, 'two.snap'),
-      });
+      await cluster.run(
+        'snapshot-restore',
+        topology,
+        {
+          agreed: planned,
+          onPart: () => undefined,
+          before: join(folder, 'two.snap'),
+        },
+        { signal },
+      );
       await resolvesTo('late', [`${addressOf('docker02')}:8083`]);
       expect(await changesLeft(topology, secrets)).toBe(0);
     },

@@ -2,11 +2,11 @@
 
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { containerOperation } from '../../../src/main/operations/start-stop/definition.js';
 import { rangeTopology } from '../../../src/main/range/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { startOrStop } from '../../on-connections.js';
 import { withFirewalld } from '../../shortcuts.js';
 import { install } from '../packages.js';
 import { afterEarlierSteps, more } from '../steps.js';
@@ -151,13 +151,13 @@ more.describe('a cluster on these hosts', () => {
         strict,
         `mkdir ${lock}; echo '{"who":"ann@desk","since":"noon"}' > ${lock}/holder`,
       );
-      await expect(containerOperation(mine, 'node2', 'stop', context)).rejects.toThrow(
+      await expect(startOrStop(mine, 'node2', 'stop', context)).rejects.toThrow(
         'ann@desk has been changing this host since noon',
       );
       await rootScript(asRoot, strict, `rm -r ${lock}`);
-      await containerOperation(mine, 'node2', 'stop', context);
+      await startOrStop(mine, 'node2', 'stop', context);
       await until('it is seen', 30_000, async () => (await statusOf(mine)).problems.length > 0);
-      await containerOperation(mine, 'node2', 'start', context);
+      await startOrStop(mine, 'node2', 'start', context);
       await until('it is back', 60_000, async () => (await statusOf(mine)).problems.length === 0);
     } finally {
       await context.close();

@@ -9,7 +9,7 @@ import { services } from '../../../src/main/cli/services.js';
 import type { Dialogs } from '../../../src/main/ipc/dialogs.js';
 import { Tasks } from '../../../src/main/ipc/tasks.js';
 import { keyHandlers } from '../../../src/main/operations/kv/ipc/index.js';
-import { readEffect } from '../../../src/main/operations/maintenance/operations.js';
+import { readEffect } from '../../../src/main/operations/maintenance/effect.js';
 import { reaches } from '../../../src/shared/values/index.js';
 import { cli, opened } from '../../by-address.js';
 import { CONSUL_PROGRAM, programVersion } from '../../consul-program.js';

@@ -5,7 +5,7 @@ import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ClusterSecrets } from '../../../src/main/engine/index.js';
 import { saveSnapshot } from '../../../src/main/engine/snapshots/save.js';
 import { downloadSnapshot, findSnapshots } from '../../../src/main/operations/snapshot/on-hosts.js';
-import { planRestore, restoreSnapshot } from '../../../src/main/operations/snapshot/restore.js';
+import { planRestore } from '../../../src/main/operations/snapshot/restore.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { recordOf } from '../../../src/main/store/snapshots/index.js';
 import { snapshotToken } from '../../../src/shared/capabilities/scheduled-snapshots/desired/acl.js';
@@ -13,6 +13,7 @@ import { MANAGEMENT_TOKEN, snapshotPaths } from '../../../src/shared/desired/ind
 import type { SavedSnapshot } from '../../../src/shared/snapshots/index.js';
 import { NOT_SECURED, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { restoreSnapshot } from '../../on-connections.js';
 import { temporaryFolder } from '../../temporary.js';
 import { putKey, readKey } from '../keys.js';
 import { ALL, asking, changesLeft as changesWith, secretsFor } from '../secured.js';

@@ -9,7 +9,6 @@ import {
 import { Keys } from '../../../src/main/operations/kv/changes.js';
 import { readKv, readKvValue } from '../../../src/main/operations/kv/read.js';
 import { restartNode } from '../../../src/main/operations/restart/one-agent.js';
-import { containerOperation } from '../../../src/main/operations/start-stop/definition.js';
 import type { LogLine } from '../../../src/shared/ipc/types.js';
 import type {
   LiveDatacenter,
@@ -21,6 +20,7 @@ import type {
 import { quorumAfterLosing } from '../../../src/shared/live/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { startOrStop } from '../../on-connections.js';
 import {
   applyTo,
   bareHosts,
@@ -238,7 +238,7 @@ describe('a cluster of three servers', () => {
     expect(liveState?.readingFrom['dc1']).not.toBe(old);
 
     const count = seen.events.length;
-    expect(await containerOperation(topology, old, 'start', newContext(topology))).toEqual({ changed: true });
+    expect(await startOrStop(topology, old, 'start', newContext(topology))).toEqual({ changed: true });
     await until('the old one alive', 60_000, whole(seen));
     const later = seen.events.slice(count).map((event) => event.kind);
     expect(later).toContain('container-started');
@@ -308,14 +308,14 @@ describe('a cluster of three servers', () => {
     const shown = seen.snapshots.length;
     const leader = dc(seen).leader ?? '';
     const other = topology.datacenters[0]?.nodes.find((entry) => entry.name !== leader)?.name ?? '';
-    await containerOperation(topology, other, 'stop', newContext(topology));
+    await startOrStop(topology, other, 'stop', newContext(topology));
     expect(seen.requests.length).toBe(asked);
     expect(seen.snapshots.length).toBe(shown);
     seen.watch.resume();
     await until('a new picture', 60_000, () => Promise.resolve(seen.snapshots.length > shown));
     expect(seen.requests.length).toBeGreaterThan(asked);
     await until('the stopped one', 60_000, () => Promise.resolve(node(seen, other).container === 'exited'));
-    await containerOperation(topology, other, 'start', newContext(topology));
+    await startOrStop(topology, other, 'start', newContext(topology));
     await until('all is well again', 60_000, whole(seen));
     await seen.watch.close();
     const end = seen.requests.length;
@@ -421,7 +421,7 @@ describe('one node', () => {
         },
       ],
     };
-    await expect(containerOperation(foreign, 'node1', 'stop', context)).rejects.toMatchObject({
+    await expect(startOrStop(foreign, 'node1', 'stop', context)).rejects.toMatchObject({
       code: 'conflict',
       host: 'docker01',
     });
@@ -431,12 +431,12 @@ describe('one node', () => {
     // The host's state file marks it as adopted, so it belongs to the cluster.
     const record = '/opt/consul/.raftyard/state.json';
     await rootScript(topology, 'docker01', `sed -i '1s/{/{"adopted": true,/' ${record}`);
-    expect(await containerOperation(foreign, 'node1', 'stop', context)).toEqual({ changed: true });
+    expect(await startOrStop(foreign, 'node1', 'stop', context)).toEqual({ changed: true });
     await rootScript(topology, 'docker01', `sed -i '1s/"adopted": true,//' ${record}; docker rm -f foreign`);
-    await expect(containerOperation(topology, 'node9', 'stop', context)).rejects.toMatchObject({
+    await expect(startOrStop(topology, 'node9', 'stop', context)).rejects.toMatchObject({
       code: 'usage',
     });
-    expect(await containerOperation(topology, 'node1', 'start', context)).toEqual({ changed: false });
+    expect(await startOrStop(topology, 'node1', 'start', context)).toEqual({ changed: false });
     await context.close();
   });
 });

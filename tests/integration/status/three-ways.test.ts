@@ -5,7 +5,6 @@ import { type ClusterSecrets, withReadToken } from '../../../src/main/engine/ind
 import { observe } from '../../../src/main/engine/observe/index.js';
 import { readDownServices } from '../../../src/main/features/watch/down-services.js';
 import { watchCluster } from '../../../src/main/features/watch/index.js';
-import { changeInstances } from '../../../src/main/operations/maintenance/instances/change.js';
 import { MANAGEMENT_TOKEN, READ_TOKEN } from '../../../src/shared/desired/index.js';
 import { quorumAfterLosing } from '../../../src/shared/live/index.js';
 import type { InstanceAction } from '../../../src/shared/live/instance-changes.js';
@@ -119,12 +118,11 @@ describe('a secured server and client', LONG, () => {
       const { cluster, topology: document } = way;
       const change = async (action: InstanceAction) =>
         expect(
-          await changeInstances(
-            cluster,
+          await cluster.run(
+            'maintenance-instances',
             document,
-            { action, reason: 'test', instances },
-            signal,
-            () => undefined,
+            { action, reason: 'test', instances, onProgress: () => undefined },
+            { signal },
           ),
         ).toEqual({ changed: 1, failed: [] });
       const down = () =>

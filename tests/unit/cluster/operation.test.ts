@@ -1,11 +1,13 @@
 /** Stopping a node first checks the remaining servers. */
+
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { HostConnector, HttpRequest } from '../../../src/main/host/types.js';
-import { containerOperation } from '../../../src/main/operations/start-stop/definition.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { msg } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';
 import type { Host, Topology } from '../../../src/shared/topology/types.js';
+import { startOrStop } from '../../on-connections.js';
+import { temporaryFolder } from '../../temporary.js';
 import { answer, jsonOf } from '../consul-client/stand-in.js';
 import { StandInEngine } from './stand-in-engine.js';
 
@@ -59,8 +61,9 @@ const connector = {
   }),
 } as unknown as HostConnector;
 
+const journalDir = temporaryFolder('raftyard-journal-');
 const operate = (node: string, operation: 'stop', anyway = false) =>
-  containerOperation(topology, node, operation, { connector }, { anyway });
+  startOrStop(topology, node, operation, { connector, journalDir, holder: 'me@here' }, anyway);
 
 beforeEach(() => {
   engine = new StandInEngine();

@@ -1,4 +1,5 @@
 /** A restore: which hosts receive the archive, and with which tokens they are asked. */
+
 import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -8,7 +9,7 @@ import { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
 import { accessorOf } from '../../../src/main/engine/secrets/tokens.js';
 import type { UseCaseContext } from '../../../src/main/engine/types.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
-import { planRestore, restoreSnapshot } from '../../../src/main/operations/snapshot/restore.js';
+import { planRestore } from '../../../src/main/operations/snapshot/restore.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { readSnapshot } from '../../../src/main/store/snapshots/index.js';
 import { agentToken, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
@@ -16,6 +17,7 @@ import { type ErrorCode, RaftyardError } from '../../../src/shared/errors.js';
 import { ArchivedCredentials } from '../../../src/shared/snapshots/archived-credentials.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { Host, Topology } from '../../../src/shared/topology/types.js';
+import { restoreSnapshot } from '../../on-connections.js';
 import { temporaryFolder } from '../../temporary.js';
 import { answer } from '../consul-client/stand-in.js';
 import { threeServers } from '../plan/fixture.js';

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { nodeLocations } from '../../../src/main/engine/agents/servers.js';
 import { leadersAfter } from '../../../src/main/engine/apply/leaders.js';
 import { planOperation } from '../../../src/main/engine/runner/planned.js';
@@ -12,7 +12,8 @@ import { parseRuns } from '../../../src/main/engine/state/recorded-runs.js';
 import type { Site, UseCaseContext } from '../../../src/main/engine/types.js';
 import { history } from '../../../src/main/features/history/read.js';
 import { define } from '../../../src/main/operations/apply/definition.js';
-import { recordedRestore } from '../../../src/main/operations/snapshot/restore-record.js';
+import * as restoring from '../../../src/main/operations/snapshot/restore.js';
+import { RaftyardError } from '../../../src/shared/errors.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { PlannedOperation } from '../../../src/shared/plan/operation.js';
 import { requestOf } from '../../../src/shared/plan/request/index.js';
@@ -28,6 +29,7 @@ import {
 } from '../../../src/shared/run/history.js';
 import type { PlannedRestore, Restored, SavedSnapshot } from '../../../src/shared/snapshots/index.js';
 import { english, msg } from '../../../src/shared/text/index.js';
+import { restoreSnapshot } from '../../on-connections.js';
 import { temporaryFolder } from '../../temporary.js';
 import { bareFacts, threeServers } from '../plan/fixture.js';
 
@@ -137,16 +139,22 @@ it.each([
     const context: UseCaseContext = {
       journalDir: temporaryFolder('raftyard-journal-'),
       holder: 'ann',
-      connector: { connect: () => Promise.reject(new Error('host is down')), close: async () => undefined },
+      connector: {
+        connect: () => Promise.reject(new RaftyardError('host-unreachable', 'host is down')),
+        close: async () => undefined,
+      },
     };
-    const restore = recordedRestore(async (_topology, _planned, _context, _secrets, { onSend }) => {
-      if (sends) onSend?.({} as SavedSnapshot);
-      if (fails) throw new Error('refused');
-      return {} as Restored;
-    });
+    const spy = vi
+      .spyOn(restoring, 'restoreSnapshot')
+      .mockImplementation(async (_topology, _planned, _context, _secrets, { onSend }) => {
+        if (sends) onSend?.({} as SavedSnapshot);
+        if (fails) throw new Error('refused');
+        return { notes: [] } as unknown as Restored;
+      });
+    onTestFinished(() => spy.mockRestore());
     const planned = { datacenter: 'dc1', record: null } as PlannedRestore;
     const [outcome] = await Promise.allSettled([
-      restore(topology, planned, context, undefined, { onPart: () => undefined }),
+      restoreSnapshot(topology, planned, context, undefined, { onPart: () => undefined }),
     ]);
     expect(outcome.status).toBe(fails ? 'rejected' : 'fulfilled');
     const runs = mergedRuns([new Journal(context.journalDir, topology.id).runs()]);

@@ -3,6 +3,7 @@ import type { Dialogs } from '../../../src/main/ipc/dialogs.js';
 import { Questions, type SecretKeeper } from '../../../src/main/ipc/questions.js';
 import { Tasks } from '../../../src/main/ipc/tasks.js';
 import type { ClusterOperations } from '../../../src/main/operations/cluster.js';
+import type { RequestOf } from '../../../src/main/operations/registry.js';
 import { snapshotHandlers } from '../../../src/main/operations/snapshot/ipc/index.js';
 import * as snapshots from '../../../src/main/operations/snapshot/operations.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
@@ -54,14 +55,14 @@ describe('a task', () => {
       vi
         .spyOn(snapshots, 'planRestore')
         .mockImplementation(async (_cluster, _topology, archive) => ({ archive }) as PlannedRestore),
-      vi.spyOn(snapshots, 'restore').mockImplementation(async (_cluster, _topology, _agreed, { onSend }) => {
-        onSend?.({} as SavedSnapshot);
-        tasks.cancel('restore');
-        throw new RaftyardError('quorum-not-reached', 'no leader');
-      }),
     ];
     for (const spy of spies) onTestFinished(() => spy.mockRestore());
-    const handlers = snapshotHandlers({} as ClusterOperations, tasks, {} as Dialogs);
+    const run = async (_name: string, _topology: unknown, { onSend }: RequestOf<'snapshot-restore'>) => {
+      onSend?.({} as SavedSnapshot);
+      tasks.cancel('restore');
+      throw new RaftyardError('quorum-not-reached', 'no leader');
+    };
+    const handlers = snapshotHandlers({ run } as unknown as ClusterOperations, tasks, {} as Dialogs);
     const text = serialiseTopology(topology);
     await handlers['snapshots:plan-restore']({ task: 'plan', text, name: 'docker01:a.snap' });
     const request = { task: 'restore', archive: '/a.snap', cluster: topology.name, breakLock: false };

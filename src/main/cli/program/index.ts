@@ -14,6 +14,7 @@ import { addImageCommands } from '../../features/images/cli/index.js';
 import { addImportCommand } from '../../features/import/cli/index.js';
 import { addInitCommand } from '../../features/init/cli/index.js';
 import { addLabCommand } from '../../features/lab/cli/index.js';
+import { addLogsCommand } from '../../features/logs/cli/index.js';
 import { addLookupCommand } from '../../features/lookup/cli/index.js';
 import { addPullCommands } from '../../features/pull/cli/index.js';
 import { addRangeCommands } from '../../features/range/cli/index.js';
@@ -21,14 +22,19 @@ import { addRehearseCommand } from '../../features/rehearsal/cli/index.js';
 import { addStatusCommand } from '../../features/status/cli/index.js';
 import { addValidateCommand } from '../../features/validate/cli/index.js';
 import { addWatchCommand } from '../../features/watch/cli/index.js';
+import { addAclResetCommand } from '../../operations/acl-reset/cli/index.js';
 import { addAdoptCommand } from '../../operations/adopt/cli/index.js';
-import { addDeployCommands, addMinQuorumCommand } from '../../operations/apply/cli/index.js';
-import { addOperatorToolCommands } from '../../operations/consul/cli/index.js';
+import { addApplyCommands, addMinQuorumCommand } from '../../operations/apply/cli/index.js';
+import { addConsulCommand } from '../../operations/consul/cli/index.js';
+import { addDestroyCommand } from '../../operations/destroy/cli/index.js';
 import { addKvCommands } from '../../operations/kv/cli/index.js';
 import { addMaintenanceCommand } from '../../operations/maintenance/cli/index.js';
 import { addRecoverCommand } from '../../operations/recover/cli/index.js';
+import { addRestartCommand } from '../../operations/restart/cli/index.js';
+import { addRotateCommand } from '../../operations/rotate/cli/index.js';
 import { addSecretCommands } from '../../operations/secrets/cli/index.js';
 import { addSnapshotCommands } from '../../operations/snapshot/cli/index.js';
+import { addTokenCommand } from '../../operations/token/cli/index.js';
 import { addUpgradeCommand } from '../../operations/upgrade/cli/index.js';
 import type { App, CommonOptions } from '../app.js';
 import { findDocument } from '../find-document.js';
@@ -59,7 +65,8 @@ const GROUPS: readonly (readonly [Message, ...((program: Command, act: Act) => v
     msg`Deployment commands`,
     addInitCommand,
     addValidateCommand,
-    addDeployCommands,
+    addApplyCommands,
+    addDestroyCommand,
     addRehearseCommand,
     addImportCommand,
     addAdoptCommand,
@@ -77,14 +84,17 @@ const GROUPS: readonly (readonly [Message, ...((program: Command, act: Act) => v
   ],
   [
     msg`Maintenance commands`,
-    addOperatorToolCommands,
+    addConsulCommand,
+    addTokenCommand,
+    addLogsCommand,
+    addRestartCommand,
     addKvCommands,
     addMaintenanceCommand,
     addUpgradeCommand,
     addMinQuorumCommand,
   ],
   [msg`Backup and recovery commands`, addSnapshotCommands, addRecoverCommand],
-  [msg`Security commands`, addApplicationCommands, addSecretCommands],
+  [msg`Security commands`, addApplicationCommands, addRotateCommand, addAclResetCommand, addSecretCommands],
   [msg`Image and export commands`, addImageCommands, addExportCommand],
   [msg`Practice commands`, addLabCommand, addRangeCommands],
   [msg`Other commands`],

@@ -28,6 +28,11 @@ export const VERBOSE = [
   '-v, --verbose',
   msg`Show every check, step and command, and host output`.template,
 ] as const;
+export const OVERWRITE = [
+  '--overwrite',
+  msg`Go on although this undoes changes that were applied from another computer; --yes does not cover this`
+    .template,
+] as const;
 export const BREAK_LOCK = [
   '--break-lock',
   msg`Remove locks left on the hosts by another run`.template,

@@ -32,6 +32,12 @@ export const nodeLocations = (topology: Topology): readonly NodeLocation[] =>
     role: node.role,
   }));
 
+/** Returns the names of the hosts that run the servers of a datacenter. */
+export const serverHostsIn = (topology: Topology, datacenter: string): string[] =>
+  nodeLocations(topology).flatMap((node) =>
+    node.role === 'server' && node.datacenter === datacenter ? node.host : [],
+  );
+
 /** Returns the agent's API; uses `docker exec` if sshd refuses TCP forwarding. */
 export function agentApi(connection: HostConnection, container?: string): ConsulApi {
   return consulApi(connection, { container });

@@ -8,7 +8,7 @@ import { HOST_LOCK, lockPath } from '../../../shared/plan/index.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import type { HostConnection } from '../../host/types.js';
 import { jsonAs } from '../../lib/json.js';
-import { holder, isProvenDead, processIdentity, thisProcess } from '../../store/process-identity.js';
+import { isProvenDead, processIdentity, thisProcess } from '../../store/process-identity.js';
 
 /**
  * Arguments: $1 `take` or `free`, $2 our holder, $3 the holder that may be replaced (`any` for every holder), then the locks. A lock is a
@@ -173,32 +173,5 @@ export class HostLock {
         if (!lost || attempt === TRIES) throw error;
       }
     }
-  }
-}
-
-/**
- * Runs `work` while holding the locks of a host. Users who may use Docker but not become root cannot take locks; they wait for those of
- * others.
- * @throws RaftyardError lock-held; what `work` throws
- */
-export async function locked<T>(
-  connection: HostConnection,
-  clusterId: string,
-  why: string,
-  work: () => Promise<T>,
-): Promise<T> {
-  const lock = new HostLock(connection, clusterId, holder(), why);
-  try {
-    await lock.take(false);
-  } catch (error) {
-    if (!(error instanceof RaftyardError) || error.code !== 'sudo-denied') throw error;
-    await lock.refuseHeld();
-    return await work();
-  }
-  try {
-    return await work();
-  } finally {
-    // If the release fails, the next run on this computer takes the lock over.
-    await lock.release().catch(() => undefined);
   }
 }

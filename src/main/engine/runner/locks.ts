@@ -38,14 +38,18 @@ export class HostLocks {
     return this.#taken.has(host) && !this.#refused.has(host);
   }
 
-  /** Locks {@link Locks.hosts} and {@link Locks.unlessDown}. @throws RaftyardError lock-held, sudo-denied, and connection errors */
+  /** Locks the hosts that the operation needs from its start. @throws RaftyardError lock-held, sudo-denied, and connection errors */
   async takeDeclared(): Promise<void> {
-    const { hosts = [], unlessDown = [] } = this.declared;
-    const all = [...new Set([...hosts, ...unlessDown])].sort();
+    const { hosts = [], unlessDown = [], ifReachable = [] } = this.declared;
+    const all = [...new Set([...hosts, ...unlessDown, ...ifReachable])].sort();
     // Of two runs that start together, the one that gets the first lock then gets all the others.
     await this.take(all.slice(0, 1));
     await this.take(all);
-    for (const [host, error] of this.#refused) if (hosts.includes(host) || !DOWN.has(error.code)) throw error;
+    const reached = new Set(this.#leases.map(({ connection }) => connection.host.name));
+    for (const [host, error] of this.#refused) {
+      const isSkipped = ifReachable.includes(host) ? !reached.has(host) : DOWN.has(error.code);
+      if (hosts.includes(host) || !isSkipped) throw error;
+    }
   }
 
   /**

@@ -5,9 +5,9 @@ import type { Operation as OperationName } from '../../../shared/plan/operation.
 import type { NamedRun } from '../../../shared/run/history.js';
 import type { Expectation, Pending } from '../../../shared/settled/pending.js';
 import type { Message } from '../../../shared/text/index.js';
-import type { Topology } from '../../../shared/topology/types.js';
 import type { HostConnector } from '../../host/types.js';
 import type { SecretAccess } from '../secrets/access.js';
+import type { HostsOf } from '../secrets/registry-login.js';
 import type { KeptSecrets, RunHistory, Site } from '../types.js';
 
 /** The hosts that no other run may change while an operation runs. */
@@ -18,6 +18,8 @@ export interface Locks {
   readonly hosts?: readonly string[];
   /** These hosts are skipped if they are down, because no other run can change them either. */
   readonly unlessDown?: readonly string[];
+  /** These hosts are skipped if the login fails for any reason, because the operation must work while they are broken. */
+  readonly ifReachable?: readonly string[];
   /**
    * These hosts are locked when `prepare` first connects to them, so that each is dialed once. If one cannot be locked although no other run
    * holds its lock, the operation decides what that means: see {@link RunSite.unlocked}.
@@ -56,7 +58,7 @@ export interface Operation<Prepared, Result> {
   /** Unlocks the secrets that the operation needs. */
   secrets?(access: SecretAccess): Promise<KeptSecrets>;
   /** Reaches the hosts with the logins of another document, through a connector of the operation's own. */
-  readonly route?: { readonly from: Topology; connector(direct: HostConnector): HostConnector } | undefined;
+  readonly route?: { readonly from: HostsOf; connector(direct: HostConnector): HostConnector } | undefined;
   readonly locks?: Locks | undefined;
   /** Makes the plan or the review while the hosts are locked. It changes nothing. */
   prepare(site: Site): Promise<Prepared>;

@@ -105,13 +105,18 @@ async function restoreInto(
   attempt: number,
 ): Promise<SnapshotContent & Pick<StoredSnapshot, 'consul'>> {
   const planned = await snapshots.planRestore(operations, topology, archive, undefined, signal);
-  await snapshots.restore(operations, topology, planned, {
-    signal,
-    onPart: (title) => onProgress({ title }),
-    before: join(folder, `before-${attempt}.snap`),
-    // The twin has none of the archive's agents, and removing their nodes would remove the services to compare.
-    keepCatalog: true,
-  });
+  await operations.run(
+    'snapshot-restore',
+    topology,
+    {
+      agreed: planned,
+      onPart: (title) => onProgress({ title }),
+      before: join(folder, `before-${attempt}.snap`),
+      // The twin has none of the archive's agents, and removing their nodes would remove the services to compare.
+      keepCatalog: true,
+    },
+    { signal },
+  );
   return await snapshots.save(operations, topology, { out: join(folder, `after-${attempt}.snap`) }, signal);
 }
 

@@ -108,11 +108,16 @@ async function restoreLatest(
           throw error;
         });
       if ('code' in restore) return [msg`the cluster’s data: ${restore.message}`];
-      await snapshots.restore(twin.operations, before, restore, {
-        signal,
-        onPart: (title) => onProgress({ title }),
-        before: join(twin.folder, 'before.snap'),
-      });
+      await twin.operations.run(
+        'snapshot-restore',
+        before,
+        {
+          agreed: restore,
+          onPart: (title) => onProgress({ title }),
+          before: join(twin.folder, 'before.snap'),
+        },
+        { signal },
+      );
       return [
         msg`data that is newer than the snapshot of ${latest.takenAt}`,
         ...leftOut({ ...restore.content, services: {} }),

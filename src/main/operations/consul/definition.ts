@@ -6,7 +6,7 @@ import { API_PORT, TOKEN_HEADER } from '../../../shared/consul/index.js';
 import type { TemporaryToken } from '../../../shared/consul/temporary-token.js';
 import { aclObjects, primaryDatacenter, READ_TOKEN, WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { consulCall } from '../../../shared/operations/consul/consul-arguments.js';
+import type { consulCall } from '../../../shared/operations/consul/consul-arguments.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import { locateNode } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -16,25 +16,24 @@ import { type AgentSelector, queryAgent } from '../../engine/access/ssh.js';
 import { ownContainer, requireManaged } from '../../engine/agents/own-container.js';
 import type { NodeLocation } from '../../engine/agents/servers.js';
 import { verifiedAgent } from '../../engine/agents/verified-agent.js';
-import { OperationRecord } from '../../engine/runner/recorded.js';
+import type { Operation } from '../../engine/runner/operation.js';
 import type { ClusterSecrets } from '../../engine/secrets/index.js';
 import type { UseCaseContext } from '../../engine/types.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { pollUntil } from '../../lib/wait.js';
-import type { ClusterOperations } from '../cluster.js';
 import { createTemporaryToken, GLOBAL_MANAGEMENT, revokeTemporaryToken } from '../token/temporary-token.js';
 import { execConsul, type Streams } from './exec.js';
-import { localFiles } from './local-files.js';
+import type { localFiles } from './local-files.js';
 
-export interface ConsulRequest extends AgentSelector {
-  /** The arguments after `consul`. */
-  readonly args: readonly string[];
+interface ConsulRequest extends AgentSelector {
+  readonly call: ReturnType<typeof consulCall>;
+  /** The arguments after `consul`, with the local files that they name. */
+  readonly files: Awaited<ReturnType<typeof localFiles>>;
   readonly write: boolean;
   /** @param input whether the command may read standard input @param needed whether it certainly does */
   readonly streams: (input: boolean, needed: boolean) => Streams;
   readonly onWarning: (warning: Message) => void;
-  readonly signal: AbortSignal;
 }
 
 /** Limits the damage if the token cannot be revoked when the command ends. */
@@ -51,14 +50,15 @@ interface Agent {
   readonly address: string;
 }
 
-/** Connects to the selected agent, or to a running server, while `use` runs. `use` is never repeated on another server. */
-async function withAgent<T>(
+type FoundAgent = Pick<Agent, 'place' | 'hostNetwork'> & { readonly id: string };
+
+/** Finds the container of the selected agent, or of a running server. The command is never repeated on another server. */
+const findAgent = (
   topology: Topology,
   selector: AgentSelector,
   context: UseCaseContext,
-  use: (agent: Agent) => Promise<T>,
-): Promise<T> {
-  const { place, id, hostNetwork } = await queryAgent(topology, selector, context, async (asked) => {
+): Promise<FoundAgent> =>
+  queryAgent(topology, selector, context, async (asked) => {
     const { info } = await ownContainer(asked.connection, topology, locateNode(topology, asked.name).node);
     if (!info.State.Running)
       throw new RaftyardError('conflict', msg`agent ${asked.name} is not running`, {
@@ -67,6 +67,14 @@ async function withAgent<T>(
       });
     return { place: asked, id: info.Id, hostNetwork: info.HostConfig.NetworkMode === 'host' };
   });
+
+/** Connects to an agent while `use` runs. */
+async function withAgent<T>(
+  topology: Topology,
+  { place, id, hostNetwork }: FoundAgent,
+  context: UseCaseContext,
+  use: (agent: Agent) => Promise<T>,
+): Promise<T> {
   const { host } = locateNode(topology, place.name);
   const { address, port } = hostNetwork ? apiEndpoint(host) : { address: '127.0.0.1', port: API_PORT };
   return await withHost(host, context, async (connection) =>
@@ -131,31 +139,15 @@ function policiesFor(topology: Topology, { role, datacenter }: NodeLocation): re
   return aclObjects(topology).tokens.find(({ secret }) => secret === WRITE_TOKEN)?.policies ?? [];
 }
 
-/** Returns the cluster's secrets, with the token that the command needs; null without ACLs. @throws RaftyardError secrets-needed */
-async function secretsFor(
-  cluster: ClusterOperations,
-  topology: Topology,
-  write: boolean,
-): Promise<ClusterSecrets | null> {
-  if (!topology.secure.acl) return null;
-  const secrets = await cluster.secrets.forQueries(topology);
-  return !write && secrets?.has(READ_TOKEN) === true ? secrets : requireManagementToken(topology, secrets);
-}
-
 /**
- * Runs `consul` in an agent's container. Without `write`, only subcommands that change nothing are run, with the stored read token: that
- * needs no leader. With it, the command gets a token that is revoked afterwards, and the history records the subcommand without arguments.
- * @returns the command's exit code
- * @throws RaftyardError usage, secrets-needed, cancelled, conflict, consul-api, docker-failed, and connection errors
+ * Runs `consul` in an agent's container, and returns its exit code. Without `write`, only subcommands that change nothing are run, with
+ * the stored read token: that needs no leader. With it, the command gets a token that is revoked afterwards, and the history records the
+ * subcommand without arguments. It takes no lock: a command can run for hours, and must work while a failed run holds the locks.
+ * @throws RaftyardError usage, conflict
  */
-export async function runConsul(
-  cluster: ClusterOperations,
-  topology: Topology,
-  request: ConsulRequest,
-): Promise<number> {
-  const { write, signal } = request;
-  const { name, readOnly, readsInput, needsInput } = consulCall(request.args);
-  const { args, copies } = await localFiles(name, request.args, request.onWarning);
+export function define(topology: Topology, request: ConsulRequest): Operation<FoundAgent, number> {
+  const { write, files } = request;
+  const { name, readOnly, readsInput, needsInput } = request.call;
   const command = `consul ${name === '' ? '…' : name}`;
   // Applies with ACLs too: the document may enable them before the cluster enforces them.
   if (!write && !readOnly)
@@ -164,47 +156,43 @@ export async function runConsul(
     });
   const [unmanaged] = canRun('consul', offersOf(topology, request.node)) ? [] : unmanagedNodes(topology);
   if (unmanaged !== undefined) requireManaged(topology, request.node ?? unmanaged);
-  if (write) await cluster.confirmProduction(topology, [msg`This runs ${command} with write access.`]);
-  const secrets = await secretsFor(cluster, topology, write);
-  const streams = request.streams(readsInput, needsInput);
-  return await cluster.connections.use(topology, signal, (context) =>
-    withAgent(topology, request, context, async (agent) => {
-      const { place, container, address } = agent;
-      const run = (token: string | null): Promise<number> =>
-        execConsul(container, {
-          ...streams,
-          args,
-          copies,
-          address,
-          token,
-          host: place.host,
-          signal,
-        });
-      const recorded = async (token: string | null): Promise<number> => {
-        const record = new OperationRecord(topology, context, 'consul', msg`Run ${command} on ${place.name}`);
-        let code: number | undefined;
+  return {
+    confirmation: write ? [msg`This runs ${command} with write access.`] : [],
+    secrets: async (access) => {
+      if (!topology.secure.acl) return null;
+      const secrets = await access.forQueries(topology);
+      return !write && secrets?.has(READ_TOKEN) === true
+        ? secrets
+        : requireManagementToken(topology, secrets);
+    },
+    prepare: ({ context }) => findAgent(topology, request, context),
+    history: ({ place }) =>
+      write
+        ? { operation: 'consul', title: msg`Run ${command} on ${place.name}`, hosts: [place.host] }
+        : undefined,
+    run: (found, { context, secrets }) =>
+      withAgent(topology, found, context, async (agent) => {
+        const { place, container, address } = agent;
+        const { signal } = context;
+        const streams = request.streams(readsInput, needsInput);
+        const run = (token: string | null): Promise<number> =>
+          execConsul(container, { ...streams, ...files, address, token, host: place.host, signal });
+        // An adopted agent may have ACLs of its own, with a token that the document refers to.
+        if (secrets == null) return await run(await givenToken(agent, signal));
+        await verifyAgent(agent, secrets, signal);
+        if (!write) return await run(secrets.token(READ_TOKEN));
+        const params = { policies: policiesFor(topology, place), ttlMs: WRITE_TTL_MS };
+        const { created } = await createTemporaryToken(topology, context, secrets, params);
         try {
-          code = await run(token);
-          return code;
+          await waitUntilAccepted(topology, agent, context, secrets, created);
+          return await run(created.token);
         } finally {
-          await record.endOn(code === 0 ? 'done' : 'failed', [place.host]);
+          if (!(await revokeTemporaryToken(topology, context, secrets, created)))
+            request.onWarning(
+              msg`The command’s token could not be revoked. It expires at ${created.expiresAt}.`,
+            );
         }
-      };
-      // An adopted agent may have ACLs of its own, with a token that the document refers to.
-      if (secrets === null) return await (write ? recorded : run)(await givenToken(agent, signal));
-      await verifyAgent(agent, secrets, signal);
-      if (!write) return await run(secrets.token(READ_TOKEN));
-      const params = { policies: policiesFor(topology, place), ttlMs: WRITE_TTL_MS };
-      const { created } = await createTemporaryToken(topology, context, secrets, params);
-      try {
-        await waitUntilAccepted(topology, agent, context, secrets, created);
-        return await recorded(created.token);
-      } finally {
-        if (!(await revokeTemporaryToken(topology, context, secrets, created)))
-          request.onWarning(
-            msg`The command’s token could not be revoked. It expires at ${created.expiresAt}.`,
-          );
-      }
-    }),
-  );
+      }),
+    outcome: (code) => (code === 0 ? { result: 'done', changed: 1 } : { result: 'failed', changed: 0 }),
+  };
 }

@@ -1,18 +1,18 @@
 /** Removes what the user has declared gone. Time has passed since the diagnosis, so each removal first checks that it has not come back. */
 
-import type { Repair, RepairOperation } from '../../../shared/doctor/repairs/types.js';
-import type { Finding } from '../../../shared/doctor/types.js';
+import { offersOf } from '../../../shared/availability.js';
+import type { RepairOperation } from '../../../shared/doctor/repairs/types.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg } from '../../../shared/text/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
 import { canonicalAddress, endpoint, RPC_PORT } from '../../../shared/values/index.js';
 import { withdraw } from '../../capabilities/registrar/withdraw.js';
 import type { ConsulApi } from '../../consul/client.js';
+import type { ClusterAccess } from '../../engine/access/index.js';
 import { atAgent, type ManagementAccess, openManagement } from '../../engine/access/management.js';
 import { toMember } from '../../engine/agents/answers.js';
-import { OperationRecord } from '../../engine/runner/recorded.js';
-import type { DoctorTarget, Examination } from '../../features/doctor/examine.js';
-import type { ClusterOperations } from '../cluster.js';
-import { refuseDeclared, refuseProvided } from '../deregister/definition.js';
+import type { Operation } from '../../engine/runner/operation.js';
+import { refuseDeclared, refuseProvided } from '../deregister/refusals.js';
 
 type Removal = Extract<
   RepairOperation,
@@ -38,6 +38,7 @@ async function deregister(
   datacenter: string,
   node: string,
   id: string,
+  onChange: () => void,
 ): Promise<void> {
   const { topology, routes, query } = access;
   const isFailing = async (api: ConsulApi): Promise<void> => {
@@ -51,7 +52,10 @@ async function deregister(
       ({ name, status }) => name === node && status === 'alive',
     );
   });
-  if (!isAlive) return await atAgent(access, { datacenter }, (api) => api.deregisterInCatalog(node, id));
+  if (!isAlive) {
+    onChange();
+    return await atAgent(access, { datacenter }, (api) => api.deregisterInCatalog(node, id));
+  }
   if (routes.some((route) => route.node?.name === node)) {
     refuseDeclared(topology, { node, id });
     await query(
@@ -62,18 +66,27 @@ async function deregister(
   await atAgent(access, { datacenter, node }, async (api, name) => {
     // A load balancer can lead to another agent, which may have an instance with the same ID.
     if (name !== node) throw new RaftyardError('conflict', msg`${name} answered instead of ${node}`);
+    onChange();
     await withdraw(api, node, (one) => one.id === id);
   });
 }
 
-async function run(access: ManagementAccess, datacenter: string, removal: Removal): Promise<void> {
+/** @param onChange is called after the checks, before anything is removed */
+async function remove(
+  access: ManagementAccess,
+  datacenter: string,
+  removal: Removal,
+  onChange: () => void,
+): Promise<void> {
   switch (removal.kind) {
     case 'deregister':
-      for (const { node, id } of removal.instances) await deregister(access, datacenter, node, id);
+      for (const { node, id } of removal.instances) await deregister(access, datacenter, node, id, onChange);
       return;
     case 'deregister-node':
+      onChange();
       return await access.manage({ datacenter }, ({ api, place }) => api.deregisterNode(removal.node, place));
     case 'destroy-session':
+      onChange();
       return await access.manage({ datacenter }, async ({ api, place }) => {
         for (const id of removal.sessions) await api.destroySession(id, place);
       });
@@ -82,6 +95,7 @@ async function run(access: ManagementAccess, datacenter: string, removal: Remova
         const members = await membersOf(api, own, datacenter);
         const back = members.find(({ name, status }) => removal.members.includes(name) && status === 'alive');
         if (back !== undefined) throw worksAgain(back.name);
+        onChange();
         for (const name of removal.members) await api.forceLeave(name);
       });
     case 'remove-peer':
@@ -97,38 +111,42 @@ async function run(access: ManagementAccess, datacenter: string, removal: Remova
         if (back !== undefined) throw worksAgain(back.name);
         // Autopilot may have removed one meanwhile.
         const peers = await api.peers();
+        onChange();
         for (const address of removal.addresses) if (peers.includes(address)) await api.removePeer(address);
       });
   }
 }
 
-interface Confirmed {
-  readonly target: DoctorTarget;
-  readonly examination: Examination;
-  readonly finding: Finding;
-  readonly repair: Repair;
+interface RemovalRequest {
+  readonly removal: Removal;
+  readonly title: Message;
+  readonly datacenter: string;
+  /** The hosts of the datacenter's servers that the diagnosis has reached. There are none for a cluster that is known only by its address. */
+  readonly reached: readonly string[];
+  /** Without a document, the topology only describes what was found. The cluster then has no history, and its logins belong to no document. */
+  readonly hasDocument: boolean;
+  /** Opens the cluster in the way that the diagnosis did. */
+  open(work: (access: ClusterAccess) => Promise<void>, signal: AbortSignal): Promise<void>;
 }
 
-/** @throws RaftyardError conflict, blocked, usage, consul-api, secrets-needed, cancelled */
-export async function remove(
-  cluster: ClusterOperations,
-  { target, examination, finding, repair }: Confirmed,
-  removal: Removal,
-  signal: AbortSignal,
-): Promise<void> {
-  await cluster.confirmProduction(examination.topology, [repair.title]);
-  await examination.open(
-    async ({ topology, context, secrets }) =>
-      run(openManagement(topology, context, await secrets()), finding.datacenter, removal),
-    signal,
-  );
-  if (target.kind !== 'document') return;
-  const { topology } = target;
-  const servers = topology.datacenters.flatMap(({ name, nodes }) =>
-    nodes.flatMap(({ role, host }) => (name === finding.datacenter && role === 'server' ? host : [])),
-  );
-  const hosts = examination.evidence.offers.agents ? servers : [];
-  await cluster.connections.use(topology, signal, (context) =>
-    new OperationRecord(topology, context, 'deregister', repair.title).endOn('done', hosts),
-  );
-}
+/** Fails with conflict if the target works again. */
+export const define = (
+  topology: Topology,
+  { removal, title, datacenter, reached, hasDocument, open }: RemovalRequest,
+): Operation<void, void> => ({
+  confirmation: [title],
+  route: hasDocument ? undefined : { from: { hosts: topology.hosts }, connector: (direct) => direct },
+  // Every apply locks the servers' hosts, and an agent that it is replacing looks like one that is gone.
+  locks: { why: `doctor --fix ${topology.name}`, ifReachable: reached, withoutRoot: true },
+  prepare: async () => undefined,
+  // The hosts of agents that Raftyard does not manage store no history.
+  history: () =>
+    hasDocument
+      ? { operation: 'deregister', title, hosts: offersOf(topology).agents ? reached : [], startsLater: true }
+      : undefined,
+  run: (_prepared, { context, history }) =>
+    open(async (opened) => {
+      const access = openManagement(opened.topology, opened.context, await opened.secrets());
+      await remove(access, datacenter, removal, () => history.start());
+    }, context.signal),
+});

@@ -1,13 +1,15 @@
 /** Repairs a finding, for both front ends: prepare it, show it and ask, then run it. */
+
 import { repairOf } from '../../../shared/doctor/repairs/index.js';
 import type { Repair, RepairOperation } from '../../../shared/doctor/repairs/types.js';
 import type { Finding } from '../../../shared/doctor/types.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
+import { nodeLocations } from '../../engine/agents/servers.js';
+import type { RunOptions } from '../../engine/runner/types.js';
 import type { DoctorTarget, Examination } from '../../features/doctor/examine.js';
 import type { Change, ClusterOperations } from '../cluster.js';
 import { operateAgent } from '../start-stop/index.js';
-import { remove } from './definition.js';
 import { saveSides } from './sides.js';
 import { diagnoseAgain, type Repaired, verifyRepair } from './verify.js';
 
@@ -36,6 +38,17 @@ function changeOf(operation: RepairOperation, gone: readonly string[]): Change |
   return undefined;
 }
 
+/** Returns the hosts on which the diagnosis has inspected a server of the datacenter. A host that is gone is not dialed again. */
+function reachedServerHosts({ topology, evidence }: Examination, datacenter: string): string[] {
+  if (topology.connection !== undefined) return [];
+  const servers = nodeLocations(topology).filter(
+    (node) => node.role === 'server' && node.datacenter === datacenter,
+  );
+  return (evidence.inspection?.agents ?? []).flatMap(({ node, host }) =>
+    servers.some(({ name }) => name === node) ? host : [],
+  );
+}
+
 /** Changes nothing. @throws RaftyardError usage if the repair has no operation, or a target is not declared gone */
 export function prepareRepair(request: RepairRequest): PreparedRepair {
   const repair = repairOf(request.finding, request.examination.evidence);
@@ -55,9 +68,13 @@ export function prepareRepair(request: RepairRequest): PreparedRepair {
 export async function runRepair(
   cluster: ClusterOperations,
   prepared: PreparedRepair,
-  { signal, onVerify }: { readonly signal: AbortSignal; readonly onVerify?: () => void },
+  {
+    signal,
+    breakLock,
+    onVerify,
+  }: Pick<RunOptions, 'signal' | 'breakLock'> & { readonly onVerify?: () => void },
 ): Promise<Repaired> {
-  const { examination, finding, repair } = prepared;
+  const { target, examination, finding, repair } = prepared;
   const { operation } = repair;
   switch (operation.kind) {
     case 'apply':
@@ -69,10 +86,29 @@ export async function runRepair(
       return { ...(await diagnoseAgain(cluster, prepared, signal)), snapshots };
     }
     case 'start':
-      await operateAgent(cluster, examination.topology, operation.node, 'start', { signal });
+      await operateAgent(
+        cluster,
+        examination.topology,
+        { node: operation.node, operation: 'start' },
+        { signal, breakLock },
+      );
       break;
-    default:
-      await remove(cluster, prepared, operation, signal);
+    default: {
+      const { datacenter } = finding;
+      const { topology, open } = examination;
+      const request = { removal: operation, title: repair.title, datacenter, open };
+      await cluster.run(
+        'doctor-fix',
+        // The locks are taken with the logins that the user named, which the evidence refers to.
+        target.kind === 'hosts' ? { ...topology, hosts: target.hosts } : topology,
+        {
+          ...request,
+          reached: reachedServerHosts(examination, datacenter),
+          hasDocument: target.kind === 'document',
+        },
+        { signal, breakLock },
+      );
+    }
   }
   onVerify?.();
   return await verifyRepair(cluster, prepared, signal);

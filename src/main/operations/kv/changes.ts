@@ -25,9 +25,9 @@ import { readListed } from '../../engine/access/filtering.js';
 import { type Agent, type ClusterAccess, openCluster } from '../../engine/access/index.js';
 import { otherDatacenter, pathTo } from '../../engine/access/ssh.js';
 import { verifiedAgent } from '../../engine/agents/verified-agent.js';
+import type { ClusterSession } from '../../engine/session.js';
 import { allInOrder } from '../../lib/concurrent.js';
 import { inSlices, stopIfAborted } from '../../lib/wait.js';
-import type { ClusterOperations } from '../cluster.js';
 import { checkNames, type NameCheck } from './rejected-names.js';
 
 /** Folders with all their keys, and single keys, whose names can end with `/`, too. */
@@ -95,7 +95,7 @@ export class Keys {
   readonly #place: { readonly datacenter: string };
 
   constructor(
-    readonly cluster: ClusterOperations,
+    readonly cluster: ClusterSession,
     readonly topology: Topology,
     readonly datacenter: string,
     readonly signal: AbortSignal = new AbortController().signal,

@@ -7,16 +7,16 @@ import type { BucketAccess } from '../../../shared/snapshots/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { isDenied } from '../../consul/reading.js';
+import type { ClusterSession } from '../../engine/session.js';
 import { acceptedCluster } from '../../store/cluster-identities.js';
 import { isOfOtherCluster } from '../../store/snapshots/origin.js';
-import type { ClusterOperations } from '../cluster.js';
 import { completeness, Keys, scopeOf } from './changes.js';
 import { SnapshotReader, type SourceKeys } from './history.js';
 import type { KeySource } from './operation.js';
 
 /** How a front end reaches other clusters and buckets. */
 export interface SourceAccess {
-  open(document: string): Promise<{ readonly cluster: ClusterOperations; readonly topology: Topology }>;
+  open(document: string): Promise<{ readonly cluster: ClusterSession; readonly topology: Topology }>;
   bucket(url: string): BucketAccess;
 }
 
@@ -34,7 +34,7 @@ interface Source {
 
 /** Returns the keys of a datacenter, by default the first. @throws RaftyardError usage */
 export async function keysAt(
-  cluster: ClusterOperations,
+  cluster: ClusterSession,
   topology: Topology,
   wanted: string | undefined,
   signal: AbortSignal,

@@ -143,6 +143,7 @@ async function forgetToken(
  * Enables or disables maintenance mode on the agent that has the node or service, and waits until the servers know
  * (https://developer.hashicorp.com/consul/commands/maint). If it is already on, the reason is replaced; if it was ended by other means,
  * only the token is deleted.
+ * @param onChange is called before the mode is changed
  * @throws RaftyardError usage (no such node or service), secrets-needed, consul-api, and connection errors
  */
 export async function setMaintenance(
@@ -150,6 +151,7 @@ export async function setMaintenance(
   request: MaintenanceRequest,
   context: HostContext,
   secrets: ClusterSecrets | undefined | null,
+  onChange?: () => void,
 ): Promise<MaintenanceDone> {
   const { node, on, reason } = request;
   const asking = withReadToken(context, secrets);
@@ -175,6 +177,7 @@ export async function setMaintenance(
       if (topology.secure.acl && service !== undefined && (await known())) await forget();
       return { changed: false, told: true, ...named };
     }
+    onChange?.();
     const token = await tokenFor(topology, node, service, context, secrets);
     const change = (switchOn: boolean): Promise<void> =>
       queryAgent(topology, { node }, context, (asked) => {

@@ -8,20 +8,20 @@ import type {
   BucketAccess,
   FoundSnapshots,
   PlannedRestore,
-  Restored,
   SavedSnapshot,
   SnapshotRecord,
 } from '../../../shared/snapshots/index.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import type { SecretAccess } from '../../engine/secrets/access.js';
 import { kitNotCopied } from '../../engine/secrets/kits.js';
+import type { ClusterSession } from '../../engine/session.js';
 import { requireKit, type SnapshotRequest, saveSnapshot } from '../../engine/snapshots/save.js';
 import { sealedVault } from '../../store/secrets/vault.js';
 import { Bucket } from '../../store/snapshots/bucket.js';
 import { decrypted } from '../../store/snapshots/encrypted.js';
 import {
   decryptSnapshot,
-  deleteSnapshot,
   encryptionOf,
   findSnapshot,
   keepSnapshot,
@@ -33,12 +33,10 @@ import {
   type SnapshotKeys,
 } from '../../store/snapshots/index.js';
 import { inFolder } from '../../store/snapshots/temporary.js';
-import type { ClusterOperations } from '../cluster.js';
-import { deleteHostSnapshot, downloadSnapshot, findSnapshots, isOnHost } from './on-hosts.js';
-import type { RestoreOptions } from './restore.js';
+import { downloadSnapshot, findSnapshots, isOnHost } from './on-hosts.js';
 
 /** Returns the document, which is required to locate a host. @throws RaftyardError usage */
-function documentOf(wanted: string, topology: Topology | undefined): Topology {
+export function documentOf(wanted: string, topology: Topology | undefined): Topology {
   if (topology !== undefined) return topology;
   throw new RaftyardError('usage', msg`${wanted} is on a host: specify its document with --of FILE`);
 }
@@ -56,7 +54,7 @@ function ownRecord({ id, name }: Topology, archive: string): SnapshotRecord {
 
 /** Saves a snapshot of a datacenter on this computer. @throws RaftyardError secrets-needed, consul-api, io, cancelled … */
 export async function save(
-  cluster: ClusterOperations,
+  cluster: ClusterSession,
   topology: Topology,
   request: SnapshotRequest,
   signal: AbortSignal,
@@ -64,7 +62,7 @@ export async function save(
   const secrets = await cluster.secrets.forQueries(topology);
   const keys = await (request.encrypt
     ? encryptionKeys(cluster, topology)
-    : keysIfUnlocked(cluster, topology, request.onGap));
+    : keysIfUnlocked(cluster.secrets, topology, request.onGap));
   return await cluster.connections.use(topology, signal, (context) =>
     saveSnapshot(topology, { ...request, keys }, context, secrets),
   );
@@ -82,7 +80,7 @@ export interface BackupRequest extends SnapshotRequest {
  * @throws RaftyardError usage; errors of {@link save} and {@link upload}
  */
 export async function backUp(
-  cluster: ClusterOperations,
+  cluster: ClusterSession,
   topology: Topology,
   { keep, access, ...request }: BackupRequest,
   signal: AbortSignal,
@@ -100,7 +98,7 @@ export async function backUp(
 
 /** Returns the snapshots on this computer and on the servers' hosts. @throws RaftyardError io, cancelled */
 export function find(
-  cluster: ClusterOperations,
+  cluster: ClusterSession,
   topology: Topology,
   signal?: AbortSignal,
 ): Promise<FoundSnapshots> {
@@ -113,7 +111,7 @@ export function find(
  * @throws RaftyardError io, conflict, sudo-denied, secrets-needed, cancelled …
  */
 export async function download(
-  cluster: ClusterOperations,
+  cluster: ClusterSession,
   topology: Topology,
   name: string,
   { out, encrypt = false }: Pick<SnapshotRequest, 'out' | 'encrypt'>,
@@ -132,7 +130,7 @@ export async function download(
  * @throws RaftyardError io, usage, sudo-denied, secrets-needed, cancelled …; errors of `use`
  */
 export async function open<T>(
-  cluster: ClusterOperations,
+  cluster: ClusterSession,
   wanted: string,
   topology: Topology | undefined,
   signal: AbortSignal,
@@ -156,7 +154,7 @@ export async function open<T>(
  * @throws RaftyardError usage, secrets-needed, io, cancelled …
  */
 export async function upload(
-  cluster: ClusterOperations,
+  cluster: ClusterSession,
   topology: Topology,
   wanted: string,
   access: BucketAccess,
@@ -190,7 +188,7 @@ export async function inBucket(
  * @throws RaftyardError usage, secrets-needed, conflict, io, cancelled
  */
 export function fromBucket(
-  cluster: ClusterOperations,
+  cluster: ClusterSession,
   topology: Topology,
   name: string,
   { out, access }: Pick<SnapshotRequest, 'out'> & { readonly access: BucketAccess },
@@ -220,27 +218,13 @@ export function placeOf(
   return isOnHost(wanted) ? Promise.resolve(wanted) : findSnapshot(wanted, topology?.id, options);
 }
 
-/** Deletes a snapshot. With a document, a name never means another cluster's. @throws RaftyardError io, usage, sudo-denied, cancelled … */
-export async function remove(
-  cluster: ClusterOperations,
-  wanted: string,
-  topology: Topology | undefined,
-  signal: AbortSignal,
-): Promise<void> {
-  if (!isOnHost(wanted))
-    return await deleteSnapshot(await findSnapshot(wanted, topology?.id, { ownOnly: true }));
-  const known = documentOf(wanted, topology);
-  await cluster.confirmProduction(known, [msg`This deletes a snapshot from its host.`]);
-  await cluster.connections.use(known, signal, (context) => deleteHostSnapshot(known, wanted, context));
-}
-
 /**
  * Verifies that a snapshot can be restored into the cluster. Changes nothing.
  * @param datacenter default: that of the snapshot
  * @throws RaftyardError io, usage, blocked, secrets-needed, cancelled …
  */
 export async function planRestore(
-  cluster: ClusterOperations,
+  cluster: ClusterSession,
   topology: Topology,
   archive: string,
   datacenter: string | undefined,
@@ -253,27 +237,9 @@ export async function planRestore(
   );
 }
 
-/** Restores a confirmed snapshot. @throws RaftyardError lock-held, consul-api, secrets-needed, cancelled … */
-export async function restore(
-  cluster: ClusterOperations,
-  topology: Topology,
-  agreed: PlannedRestore,
-  { signal, ...options }: RestoreOptions & { readonly signal: AbortSignal },
-): Promise<Restored> {
-  const { restoreSnapshot } = await import('./restore.js');
-  const { recordedRestore } = await import('./restore-record.js');
-  const secrets = await cluster.secrets.forQueries(topology);
-  const gaps: Message[] = [];
-  const keys = await keysIfUnlocked(cluster, topology, (note) => gaps.push(note));
-  const restored = await cluster.connections.use(topology, signal, (context) =>
-    recordedRestore(restoreSnapshot)(topology, agreed, context, secrets, { ...options, keys }),
-  );
-  return { ...restored, notes: [...gaps, ...restored.notes] };
-}
-
 /** Returns the seal that decrypts an archive; null if it is not encrypted. @throws RaftyardError secrets-needed, cancelled, io */
 async function sealOf(
-  { secrets }: ClusterOperations,
+  { secrets }: ClusterSession,
   path: string,
   topology?: Topology,
 ): Promise<string | null> {
@@ -287,7 +253,7 @@ async function sealOf(
  * @throws RaftyardError secrets-needed, usage, cancelled, io
  */
 async function encryptionKeys(
-  cluster: ClusterOperations,
+  cluster: ClusterSession,
   topology: Topology,
   original?: string,
 ): Promise<SnapshotKeys> {
@@ -301,13 +267,13 @@ async function encryptionKeys(
 }
 
 /** Returns the keys to store beside an archive. A locked or broken store must stop neither a backup nor a restore. */
-async function keysIfUnlocked(
-  cluster: ClusterOperations,
+export async function keysIfUnlocked(
+  access: SecretAccess,
   topology: Topology,
   onGap: SnapshotRequest['onGap'],
 ): Promise<SnapshotKeys | undefined> {
   try {
-    const secrets = await cluster.secrets.opened(topology);
+    const secrets = await access.opened(topology);
     if (secrets === null)
       onGap?.(kitNotCopied(msg`the cluster’s secrets are locked, or not on this computer`));
     return await secrets?.forSnapshot();

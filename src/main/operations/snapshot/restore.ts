@@ -16,7 +16,6 @@ import { readListed } from '../../engine/access/filtering.js';
 import { type ManagementAccess, type Manager, openManagement } from '../../engine/access/management.js';
 import { compareOrigin } from '../../engine/access/snapshot-origin.js';
 import { errorText } from '../../engine/agents/servers.js';
-import { HostLocks } from '../../engine/runner/locks.js';
 import type { ClusterSecrets } from '../../engine/secrets/index.js';
 import { describeDatacenter } from '../../engine/snapshots/describe.js';
 import { saveSnapshot } from '../../engine/snapshots/save.js';
@@ -35,8 +34,6 @@ const TOKEN_LOST = msg`Your token is not in the snapshot, and is no longer valid
 export interface RestoreOptions extends RepairOptions {
   /** Called when Consul is about to receive the archive: from then on, the restore is not cancelled. */
   readonly onSend?: (before: SavedSnapshot) => void;
-  /** Break a lock left by another holder. */
-  readonly breakLock?: boolean;
   /** File for the snapshot of the present state; absent: a new one in the store. */
   readonly before?: string;
   /** Kept beside the snapshot of the present state. */
@@ -157,90 +154,78 @@ const readData = (cluster: ManagementAccess, datacenter: string): Promise<Restor
   });
 
 /**
- * Replaces the state of a datacenter with that of an archive, after a snapshot of the present one. Where there are hosts, it locks
- * those that are up, so that no apply runs meanwhile, and ends with a {@link repair}.
+ * Replaces the state of a datacenter with that of an archive, after a snapshot of the present one. Where there are hosts, it ends with a
+ * {@link repair}.
  * Once the archive is being sent, the restore is not cancelled any more.
- * @throws RaftyardError lock-held, sudo-denied, secrets-needed, consul-api, cancelled …; quorum-not-reached if no leader follows
+ * @throws RaftyardError secrets-needed, consul-api, cancelled …; quorum-not-reached if no leader follows
  */
 export async function restoreSnapshot(
   topology: Topology,
   planned: PlannedRestore,
   context: UseCaseContext,
   secrets: ClusterSecrets | undefined | null,
-  { onPart, onSend, keys, breakLock = false, keepCatalog = false, before: out }: RestoreOptions,
+  { onPart, onSend, keys, keepCatalog = false, before: out }: RestoreOptions,
 ): Promise<Restored> {
   const { archive, datacenter, to } = planned;
   const { connector } = context;
   const cluster = openManagement(topology, { connector }, secrets);
   const hasUserToken = planned.mayLoseToken !== undefined;
-  const unlessDown = cluster.routes.flatMap(({ node }) => node?.host ?? []);
-  const locks = new HostLocks(
+  onPart(msg`Saving the current state`);
+  const present =
+    cluster.hosts && (await readPresent(openManagement(topology, context, secrets), datacenter));
+  const notes: Message[] = [];
+  const before = await saveSnapshot(
     topology,
+    { datacenter, out, keys, reason: 'before-restore', onGap: (note) => notes.push(note) },
     context,
-    { why: `snapshot restore ${topology.name}`, unlessDown },
-    breakLock,
+    secrets,
   );
-  try {
-    await locks.takeDeclared();
-    onPart(msg`Saving the current state`);
-    const present =
-      cluster.hosts && (await readPresent(openManagement(topology, context, secrets), datacenter));
-    const notes: Message[] = [];
-    const before = await saveSnapshot(
-      topology,
-      { datacenter, out, keys, reason: 'before-restore', onGap: (note) => notes.push(note) },
-      context,
-      secrets,
+  const settle = async (receiver: Manager): Promise<Restored> => {
+    await awaitLeader(cluster, receiver, datacenter);
+    const lost = hasUserToken ? await attempt(isTokenLost(receiver.api)) : null;
+    if (lost?.state === 'unavailable')
+      notes.push(msg`Could not check whether your token is still valid: ${lost.gap.reason}`);
+    const isValid = lost?.state === 'complete' ? !lost.value : null;
+    if (isValid === false) return { before, tokens: false, found: null, notes: [...notes, TOKEN_LOST] };
+    const repaired =
+      present &&
+      (await withHosts(topology.hosts, { connector }, (connectionOf) =>
+        repair(cluster, planned, { ...present, nodes: before.nodes }, connectionOf, {
+          onPart,
+          keepCatalog,
+        }),
+      ));
+    notes.push(...(repaired?.notes ?? []));
+    const revokedAgain = repaired?.revokedAgain ?? [];
+    const restored = { before, tokens: repaired?.tokens ?? isValid, revokedAgain, notes, found: null };
+    if (keepCatalog) return restored;
+    onPart(msg`Verifying the restored data`);
+    // Only for the report: a store with very many keys cannot be listed.
+    const data = await attempt(readData(cluster, datacenter));
+    return data.state === 'complete'
+      ? { ...restored, found: data.value }
+      : { ...restored, notes: [...notes, msg`Could not count the keys: ${data.gap.reason}`] };
+  };
+  const notReady = (cause: unknown): never => {
+    const hint = canApply(cluster)
+      ? msg`Apply the document to repair tokens and node IDs, or to see what repairs them${suggest('apply')}.`
+      : msg`Check the state of the cluster${suggest('status')}.`;
+    throw new RaftyardError(
+      toEnvelope(cause).code,
+      msg`the snapshot is restored, but the cluster is not ready yet: ${errorText(cause)}`,
+      { cause, hint },
     );
-    const settle = async (receiver: Manager): Promise<Restored> => {
-      await awaitLeader(cluster, receiver, datacenter);
-      const lost = hasUserToken ? await attempt(isTokenLost(receiver.api)) : null;
-      if (lost?.state === 'unavailable')
-        notes.push(msg`Could not check whether your token is still valid: ${lost.gap.reason}`);
-      const isValid = lost?.state === 'complete' ? !lost.value : null;
-      if (isValid === false) return { before, tokens: false, found: null, notes: [...notes, TOKEN_LOST] };
-      const repaired =
-        present &&
-        (await withHosts(topology.hosts, { connector }, (connectionOf) =>
-          repair(cluster, planned, { ...present, nodes: before.nodes }, connectionOf, {
-            onPart,
-            keepCatalog,
-          }),
-        ));
-      notes.push(...(repaired?.notes ?? []));
-      const revokedAgain = repaired?.revokedAgain ?? [];
-      const restored = { before, tokens: repaired?.tokens ?? isValid, revokedAgain, notes, found: null };
-      if (keepCatalog) return restored;
-      onPart(msg`Verifying the restored data`);
-      // Only for the report: a store with very many keys cannot be listed.
-      const data = await attempt(readData(cluster, datacenter));
-      return data.state === 'complete'
-        ? { ...restored, found: data.value }
-        : { ...restored, notes: [...notes, msg`Could not count the keys: ${data.gap.reason}`] };
-    };
-    const notReady = (cause: unknown): never => {
-      const hint = canApply(cluster)
-        ? msg`Apply the document to repair tokens and node IDs, or to see what repairs them${suggest('apply')}.`
-        : msg`Check the state of the cluster${suggest('status')}.`;
-      throw new RaftyardError(
-        toEnvelope(cause).code,
-        msg`the snapshot is restored, but the cluster is not ready yet: ${errorText(cause)}`,
-        { cause, hint },
-      );
-    };
-    onPart(msg`Restoring`);
-    const [outcome] = await cluster.manage({ datacenter, node: to?.node }, async (receiver) => {
-      await refuseUnknownHost(receiver.asked.login, to, secrets);
-      stopIfAborted(context);
-      onSend?.(before);
-      // Return an error instead of throwing it: a failed restore must not be retried on another server.
-      return await Promise.allSettled([
-        send(cluster, receiver, archive).then(() => settle(receiver).catch(notReady)),
-      ]);
-    });
-    if (outcome.status === 'rejected') throw outcome.reason;
-    return outcome.value;
-  } finally {
-    await locks.release();
-  }
+  };
+  onPart(msg`Restoring`);
+  const [outcome] = await cluster.manage({ datacenter, node: to?.node }, async (receiver) => {
+    await refuseUnknownHost(receiver.asked.login, to, secrets);
+    stopIfAborted(context);
+    onSend?.(before);
+    // Return an error instead of throwing it: a failed restore must not be retried on another server.
+    return await Promise.allSettled([
+      send(cluster, receiver, archive).then(() => settle(receiver).catch(notReady)),
+    ]);
+  });
+  if (outcome.status === 'rejected') throw outcome.reason;
+  return outcome.value;
 }

@@ -1,4 +1,5 @@
 /** Starts a host's Docker Engine at the user's request. */
+
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
@@ -9,12 +10,11 @@ import { Absent, UnknownToken } from '../../consul/refusals.js';
 import { ownContainer } from '../../engine/agents/own-container.js';
 import { agentApi } from '../../engine/agents/servers.js';
 import { withReadToken } from '../../engine/index.js';
-import { locked } from '../../engine/runner/host-lock.js';
-import { OperationRecord } from '../../engine/runner/recorded.js';
+import type { Operation } from '../../engine/runner/operation.js';
+import type { ClusterSession } from '../../engine/session.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { pollUntil, retry } from '../../lib/wait.js';
-import type { ClusterOperations } from '../cluster.js';
 
 /** A unit that failed too often is not started before it is reset. */
 const START = `if [ ! -d /run/systemd/system ]; then service docker start; exit; fi
@@ -41,27 +41,18 @@ export async function startEngine(connection: HostConnection, signal: AbortSigna
   await retry({ ...RESPONDING, signal, isTransient }, () => connection.docker());
 }
 
-/** Starts Docker, and so the containers that have a restart policy. @throws RaftyardError usage, lock-held, command-failed, and connection errors */
-export async function startDocker(
-  cluster: ClusterOperations,
-  topology: Topology,
-  name: string,
-  signal: AbortSignal,
-): Promise<void> {
+/** Starts Docker, and so the containers that have a restart policy. */
+export function define(topology: Topology, { host: name }: { readonly host: string }): Operation<void, void> {
   const host = topology.hosts.find((one) => one.name === name);
   if (host === undefined) throw new RaftyardError('usage', msg`no host ${show(name)} in the document`);
-  await cluster.connections.use(topology, signal, (context) =>
-    withHost(host, context, (connection) =>
-      locked(connection, topology.id, 'start Docker', async () => {
-        const record = new OperationRecord(topology, context, 'start', msg`Start Docker on ${name}`);
-        await startEngine(connection, signal).catch(async (error: unknown) => {
-          await record.endOnLocked('failed', connection);
-          throw error;
-        });
-        await record.endOnLocked('done', connection);
-      }),
-    ),
-  );
+  return {
+    // Another run may have stopped Docker on purpose, to change its settings.
+    locks: { why: 'start Docker', hosts: [name], withoutRoot: true },
+    prepare: async () => undefined,
+    history: () => ({ operation: 'start', title: msg`Start Docker on ${name}`, hosts: [name] }),
+    run: (_prepared, { context }) =>
+      withHost(host, context, (connection) => startEngine(connection, context.signal)),
+  };
 }
 
 /** Returns whether an agent answers as usual. A server rejects valid tokens until it has caught up, also while autopilot calls it healthy. */
@@ -77,7 +68,7 @@ async function hasRejoined(api: ConsulApi): Promise<boolean> {
 
 /** Gives the agent on a host time to rejoin, if its container runs. The next plan reports an agent that has not. */
 export async function awaitAgentOn(
-  cluster: ClusterOperations,
+  cluster: ClusterSession,
   topology: Topology,
   name: string,
   signal: AbortSignal,

@@ -2,25 +2,19 @@
 
 import { randomUUID } from 'node:crypto';
 import { offersOf } from '../../../shared/availability.js';
-import {
-  type TemporaryToken,
-  TOKEN_TTL,
-  temporaryDescription,
-  tokenWarning,
-} from '../../../shared/consul/temporary-token.js';
+import { type TemporaryToken, temporaryDescription } from '../../../shared/consul/temporary-token.js';
 import { primaryDatacenter } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
+import { TOKEN_TTL } from '../../../shared/operations/token/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
 import { isDenied } from '../../consul/reading.js';
 import { selfIfAllowed } from '../../engine/access/connected-agent.js';
 import { openCluster } from '../../engine/access/index.js';
-import { queryWithManagementToken, requireManagementToken } from '../../engine/access/management.js';
-import { OperationRecord } from '../../engine/runner/recorded.js';
+import { queryWithManagementToken } from '../../engine/access/management.js';
 import type { ClusterSecrets } from '../../engine/secrets/index.js';
 import type { UseCaseContext } from '../../engine/types.js';
-import type { ClusterOperations } from '../cluster.js';
 
 /** Consul's built-in policy that allows everything. */
 export const GLOBAL_MANAGEMENT = 'global-management';
@@ -47,7 +41,7 @@ const withoutAcls = (cluster: string): RaftyardError =>
   });
 
 /** Creates a token with the one that the document refers to. */
-const createWithOwnToken = (topology: Topology, context: UseCaseContext, request: TokenRequest) =>
+export const createWithOwnToken = (topology: Topology, context: UseCaseContext, request: TokenRequest) =>
   openCluster(topology, context).query({}, async ({ api, host }) => {
     const self = await selfIfAllowed(api);
     if (self !== null && self.acl?.enabled !== true) throw withoutAcls(topology.name);
@@ -106,32 +100,4 @@ export function checkTokenRequest(topology: Topology, ttlMs: number): void {
     });
   if (offersOf(topology).agents && !secure.acl && hosts.every(({ token }) => token === undefined))
     throw withoutAcls(name);
-}
-
-/**
- * Creates a management token that expires, and records that in the history. The caller has the user confirm {@link tokenWarning} first.
- * @throws RaftyardError usage, secrets-needed, cancelled, consul-api, and connection errors
- */
-export async function issueManagementToken(
-  cluster: ClusterOperations,
-  topology: Topology,
-  { ttlMs, signal }: { readonly ttlMs: number; readonly signal: AbortSignal },
-): Promise<TemporaryToken> {
-  checkTokenRequest(topology, ttlMs);
-  await cluster.confirmProduction(topology, [tokenWarning(topology.name)]);
-  const secrets = topology.secure.acl
-    ? requireManagementToken(topology, await cluster.secrets.forQueries(topology))
-    : null;
-  return await cluster.connections.use(topology, signal, async (context) => {
-    const request = { policies: [GLOBAL_MANAGEMENT], ttlMs };
-    const { created, host } = await (secrets === null
-      ? createWithOwnToken(topology, context, request)
-      : createTemporaryToken(topology, context, secrets, request));
-    const title = msg`Create the management token ${created.accessor}, valid until ${created.expiresAt}`;
-    await new OperationRecord(topology, context, 'token', title).endOn(
-      'done',
-      secrets === null ? [] : [host],
-    );
-    return created;
-  });
 }

@@ -1,7 +1,8 @@
 import { Button, SegmentedControl } from '@mantine/core';
 import { Copy } from 'lucide-react';
 import { useState } from 'react';
-import { type TemporaryToken, TOKEN_TTL, tokenWarning } from '../../../shared/consul/temporary-token.js';
+import type { TemporaryToken } from '../../../shared/consul/temporary-token.js';
+import { TOKEN_TTL, tokenWarning } from '../../../shared/operations/token/index.js';
 import { dateTimeText, msg } from '../../../shared/text/index.js';
 import { copyText } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';

@@ -17,7 +17,6 @@ import { loadTopology } from '../../../cli/documents.js';
 import { declined, EXIT } from '../../../cli/exit.js';
 import { type Style, table } from '../../../cli/print/style.js';
 import type { VaultOptions } from '../../../cli/vault.js';
-import { removeInstance } from '../../../operations/deregister/definition.js';
 import { listContainers } from '../list.js';
 
 export interface ContainersOptions extends VaultOptions {
@@ -84,7 +83,8 @@ async function deregister(
   if (node === undefined) throw new RaftyardError('usage', msg`--deregister requires --node`);
   app.requireConfirmable(yes, 'containers --deregister');
   if (yes !== true && !(await app.confirm(msg`Deregister ${id} on ${node}?`))) throw declined();
-  const { removed } = await removeInstance(await app.cluster(), topology, { node, id }, app.signal);
+  const cluster = await app.cluster();
+  const { removed } = await cluster.run('deregister', topology, { node, id }, { signal: app.signal });
   if (app.json) app.result<'containers'>({ node, id, removed });
   else app.out.line(removed ? msg`Deregistered ${id} on ${node}.` : msg`${node} has no instance ${id}.`);
   return removed ? EXIT.good : EXIT.failed;

@@ -4,7 +4,6 @@ import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import type { ClusterOperations } from '../../../operations/cluster.js';
-import { removeInstance } from '../../../operations/deregister/definition.js';
 import { listContainers } from '../list.js';
 
 export function registrarHandlers(cluster: ClusterOperations, tasks: Tasks) {
@@ -13,6 +12,6 @@ export function registrarHandlers(cluster: ClusterOperations, tasks: Tasks) {
     'containers:list': ({ task, text }) =>
       tasks.run(task, (signal) => listContainers(cluster, topologyOf(text), { signal, unlock: false })),
     'containers:remove-instance': ({ task, text, node, id }) =>
-      tasks.run(task, (signal) => removeInstance(cluster, topologyOf(text), { node, id }, signal)),
+      tasks.run(task, (signal) => cluster.run('deregister', topologyOf(text), { node, id }, { signal })),
   } satisfies SomeHandlers;
 }

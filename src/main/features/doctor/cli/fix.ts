@@ -69,7 +69,11 @@ async function carryOut(
   const question = msg`Run this repair?`;
   if (change === undefined) {
     if (options.yes !== true && !(await app.confirm(question))) throw declined();
-    return await runRepair(cluster, prepared, { signal, onVerify: () => app.notify(VERIFYING) });
+    return await runRepair(cluster, prepared, {
+      signal,
+      breakLock: options.breakLock,
+      onVerify: () => app.notify(VERIFYING),
+    });
   }
   const applied = await runChange(app, examination.topology, options, {
     change,

@@ -1,4 +1,4 @@
-/** Defines `raftyard plan`, `raftyard apply`, `raftyard destroy`, `raftyard min-quorum`. */
+/** Defines `raftyard plan`, `raftyard apply` and `raftyard min-quorum`. */
 import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
 import { documentArgument } from '../../../cli/program/document.js';
@@ -15,6 +15,7 @@ import {
   KEEP_DATA,
   lazily,
   NO_SNAPSHOT,
+  OVERWRITE,
   VERBOSE,
   vaultOptions,
   WITHOUT_LEADER,
@@ -23,19 +24,14 @@ import {
 
 const LIMIT = ['--limit <host...>', msg`Check and change only the servers and these hosts`.template] as const;
 
-const OVERWRITE = [
-  '--overwrite',
-  msg`Go on although this undoes changes that were applied from another computer; --yes does not cover this`
-    .template,
-] as const;
 const START_EMPTY = [
   '--start-empty <datacenter>',
   msg`Start this datacenter without data although its former servers cannot be checked; repeatable`.template,
   (name: string, names: readonly string[] = []): string[] => [...names, name],
 ] as const;
 
-/** Adds `plan`, `apply`, `destroy` to the program. */
-export function addDeployCommands(program: Command, act: Act): void {
+/** Adds `plan` and `apply` to the program. */
+export function addApplyCommands(program: Command, act: Act): void {
   vaultOptions(program.command('plan'))
     .description(msg`Check the hosts and show what apply would change`.template)
     .addArgument(documentArgument())
@@ -73,18 +69,6 @@ export function addDeployCommands(program: Command, act: Act): void {
     .option(...VERBOSE)
     .option(...JSON_LINES)
     .action(lazily(act, async () => (await import('./apply.js')).apply));
-  vaultOptions(program.command('destroy'))
-    .description(msg`Remove everything that Raftyard created on the hosts`.template)
-    .addArgument(documentArgument('<file>'))
-    .option('--keep-data', msg`Keep the data volumes`.template)
-    .option(...OVERWRITE)
-    .option(...NO_SNAPSHOT)
-    .option(...DRY_RUN)
-    .option(...YES)
-    .option(...BREAK_LOCK)
-    .option(...VERBOSE)
-    .option(...JSON_LINES)
-    .action(lazily(act, async () => (await import('../../destroy/cli/destroy.js')).destroy));
 }
 
 /** Adds `min-quorum` to the program. */

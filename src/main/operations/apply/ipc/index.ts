@@ -16,7 +16,7 @@ import { prepareAdoption } from '../../adopt/prepare.js';
 import type { Change, ClusterOperations, PlannedChange } from '../../cluster.js';
 import { isSavable, type LastOpenedPlan, PlanFiles } from './saved-plan.js';
 
-export function deployHandlers(
+export function applyHandlers(
   cluster: ClusterOperations,
   tasks: Tasks,
   plans: HeldPlans,

@@ -15,7 +15,7 @@ import { planEdit, planOperation, planRest, refuseOddName, type TitledPlan } fro
 import { refuseRejected } from '../rejected-names.js';
 import { changesOf, reviewOf, risksOf } from '../review.js';
 import { findUnfinished, forget, isUnfinished, unfinished } from '../unfinished.js';
-import { confirmLosses, writePlan } from '../write.js';
+import { writePlan } from '../write.js';
 import {
   folderFrom,
   incomplete,
@@ -31,7 +31,6 @@ import { changeLines } from './print.js';
 /** @throws RaftyardError usage, blocked, cancelled */
 async function confirm(
   app: App,
-  keys: Keys,
   plan: TitledPlan,
   review: KeyReview,
   { yes, anyway }: KvOptions,
@@ -44,14 +43,16 @@ async function confirm(
       hint: msg`Nothing was written. Use --anyway to accept this; --yes does not cover it.`,
     });
   if (yes !== true && !(await app.confirm(msg`Change these keys?`))) throw declined();
-  await confirmLosses(keys, plan);
 }
 
 async function write(app: App, keys: Keys, plan: TitledPlan, total: number): Promise<void> {
   try {
-    await writePlan(keys, plan, (_some, done) =>
-      app.err.setLive([app.errStyle.say(msg`${done} of ${total} changes written`)]),
-    );
+    await writePlan(await app.cluster(), {
+      keys,
+      plan,
+      onWritten: (_some, done) =>
+        app.err.setLive([app.errStyle.say(msg`${done} of ${total} changes written`)]),
+    });
   } finally {
     app.err.setLive([]);
     if (plan.operation !== undefined && isUnfinished(keys, plan.operation))
@@ -82,7 +83,7 @@ async function carryOut(app: App, keys: Keys, plan: TitledPlan, options: KvOptio
   const isAccepted = options.allowPartial === true || (written && changes.length > 0 && options.yes !== true);
   if (plan.gap !== undefined && plan.gap.cause !== 'unsupported' && !isAccepted) throw incomplete(plan.gap);
   for (const warning of warnings) app.note(warning);
-  if (written && changes.length > 0) await confirm(app, keys, plan, review, options);
+  if (written && changes.length > 0) await confirm(app, plan, review, options);
   if (written) await write(app, keys, plan, changes.length);
   if (app.json)
     app.event({

@@ -29,7 +29,7 @@ import { reviewOf } from '../review.js';
 import { searchKeys } from '../search.js';
 import type { SourceAccess } from '../sources.js';
 import { findUnfinished, forget, unfinished } from '../unfinished.js';
-import { confirmLosses, writePlan } from '../write.js';
+import { writePlan } from '../write.js';
 
 const MAX_EDITS = 100;
 const MAX_PLANS = 4;
@@ -201,20 +201,25 @@ export function keyHandlers(
         if (untilFor(topology) === null)
           throw new RaftyardError('usage', msg`keys are read-only: allow changes first`);
         const keys = new Keys(cluster, topology, datacenter, signal);
-        await confirmLosses(keys, plan);
-        held = held.filter((one) => one.id !== id);
         const note = tasks.note(task);
         const changes: KeyChange[] = [];
         let confirmed = 0;
         try {
-          await writePlan(keys, plan, (some, done) => {
-            confirmed = done;
-            changes.push(...some);
-            note({
-              title: plan.title,
-              detail: msg`${done} of ${all.length} changes written`,
-              progress: done / all.length,
-            });
+          await writePlan(cluster, {
+            keys,
+            plan,
+            onBegin: () => {
+              held = held.filter((one) => one.id !== id);
+            },
+            onWritten: (some, done) => {
+              confirmed = done;
+              changes.push(...some);
+              note({
+                title: plan.title,
+                detail: msg`${done} of ${all.length} changes written`,
+                progress: done / all.length,
+              });
+            },
           });
         } finally {
           if (changes.length > 0)

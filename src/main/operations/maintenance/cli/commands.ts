@@ -6,7 +6,8 @@ import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
 import { declined, EXIT } from '../../../cli/exit.js';
 import type { VaultOptions } from '../../../cli/vault.js';
-import { changeMaintenance, readEffect } from '../operations.js';
+import { readEffect } from '../effect.js';
+import type { MaintenanceDone } from '../mode.js';
 
 export interface MaintenanceOptions extends VaultOptions {
   readonly node: string;
@@ -41,9 +42,9 @@ export async function maintenance(app: App, file: string, options: MaintenanceOp
       if (!(await app.confirm(msg`Continue?`))) throw declined();
     }
   }
-  const done: Awaited<ReturnType<typeof changeMaintenance>> = dryRun
+  const done: MaintenanceDone = dryRun
     ? { changed: false, told: false }
-    : await changeMaintenance(cluster, topology, { node, service, on, reason }, signal);
+    : await cluster.run('maintenance', topology, { node, service, on, reason }, { signal });
   if (app.json) app.result<'maintenance'>({ node, on, ...(on ? { reason } : {}), ...done });
   else if (dryRun) app.notifyUnchanged();
   else app.out.line(outcome(done.service === undefined ? node : msg`${done.service} on ${node}`, on, done));

@@ -5,9 +5,8 @@ import type { Topology } from '../../../../shared/topology/types.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import type { ClusterOperations } from '../../cluster.js';
-import { changeInstances } from '../instances/change.js';
+import { readEffect } from '../effect.js';
 import { readMeta, reviewInstances } from '../instances/review.js';
-import { changeMaintenance, readEffect } from '../operations.js';
 
 export function maintenanceHandlers(cluster: ClusterOperations, tasks: Tasks, watched: () => Topology) {
   return {
@@ -16,7 +15,7 @@ export function maintenanceHandlers(cluster: ClusterOperations, tasks: Tasks, wa
         cluster.open(watched(), (access) => readEffect(access, target), { signal, unlock: false }),
       ),
     'live:maintenance': ({ task, ...request }) =>
-      tasks.run(task, (signal) => changeMaintenance(cluster, watched(), request, signal)),
+      tasks.run(task, (signal) => cluster.run('maintenance', watched(), request, { signal })),
     'live:instance-meta': ({ task, instance }) =>
       tasks.run(task, (signal) =>
         cluster.open(watched(), (access) => readMeta(access, instance), { signal, unlock: false }),
@@ -29,7 +28,9 @@ export function maintenanceHandlers(cluster: ClusterOperations, tasks: Tasks, wa
       const [note, total] = [tasks.note(task), request.instances.length];
       const onProgress = (done: number): void =>
         note({ title: msg`${done} of ${total}`, progress: done / total });
-      return tasks.run(task, (signal) => changeInstances(cluster, watched(), request, signal, onProgress));
+      return tasks.run(task, (signal) =>
+        cluster.run('maintenance-instances', watched(), { ...request, onProgress }, { signal }),
+      );
     },
   } satisfies SomeHandlers;
 }

@@ -1,68 +1,18 @@
-/** Commands for the keys of clusters. */
-import type { Argument, Command } from 'commander';
-import { type Message, msg } from '../../../../shared/text/index.js';
+/** Defines the commands under `raftyard secrets`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
 import { documentArgument } from '../../../cli/program/document.js';
 import {
   type Act,
-  BREAK_LOCK,
-  CONTINUE_PAST,
   DRY_RUN,
   FORCE,
-  JSON_LINES,
   JSON_OPTION,
   kitOptions,
   lazily,
-  VERBOSE,
   vaultOptions,
-  YES,
 } from '../../../cli/program/options.js';
 
-type Change = typeof import('../../rotate/cli/rotate.js').rotate;
-
 export function addSecretCommands(program: Command, act: Act): void {
-  const change = (
-    name: string,
-    document: Argument,
-    description: Message,
-    load: () => Promise<Change>,
-  ): Command =>
-    vaultOptions(program.command(name))
-      .description(description.template)
-      .addArgument(document)
-      .option(...DRY_RUN)
-      .option(...YES)
-      .option(...CONTINUE_PAST)
-      .option(...BREAK_LOCK)
-      .option(...VERBOSE)
-      .option(...JSON_LINES)
-      .action(lazily(act, load));
-  change(
-    'rotate',
-    documentArgument(),
-    msg`Rotate the gossip key without restarting agents, or replace the CA or all secrets`,
-    async () => (await import('../../rotate/cli/rotate.js')).rotate,
-  )
-    .option('--ca', msg`Replace the CA and all certificates instead, with a rolling restart`.template)
-    .option(
-      '--all',
-      msg`Replace the passphrase, all tokens, the gossip key and the CA, after a leak`.template,
-    )
-    .option(
-      '--revoke <token>',
-      msg`With --all, also revoke tokens that Raftyard did not create: an accessor ID, privileged or all (repeatable)`
-        .template,
-      (token: string, earlier: readonly string[] = []): string[] => [...earlier, token],
-    )
-    .option(
-      '--new-passphrase-file <file>',
-      msg`With --all, a file containing the new passphrase; must be readable only by you`.template,
-    );
-  change(
-    'acl-reset',
-    documentArgument('<file>'),
-    msg`Create new tokens if the management token is lost`,
-    async () => (await import('../../acl-reset/cli/acl-reset.js')).resetAcl,
-  );
   const secrets = program
     .command('secrets')
     .description(msg`Manage the cluster secrets that Raftyard created`.template);

@@ -33,6 +33,8 @@ export function secretHandlers(cluster: ClusterOperations, tasks: Tasks, dialogs
     const paths = await dialogs.openCa();
     return paths && (await Promise.all(paths.slice(0, MAX_FILES).map(readSmall)));
   };
+  const replaceSecrets = (topology: Topology, replace: () => Promise<void>): Promise<void> =>
+    cluster.run('secrets-replace', topology, { replace }, { signal: new AbortController().signal });
   return {
     'secrets:kit': async ({ text }) => {
       const topology = topologyOf(text);
@@ -64,10 +66,7 @@ export function secretHandlers(cluster: ClusterOperations, tasks: Tasks, dialogs
           hint: msg`Close this dialog, and begin again.`,
         });
       const { reclaim } = reviewed;
-      await cluster.confirmProduction(topologyOf(text), [
-        msg`This replaces the cluster’s secrets on this computer.`,
-      ]);
-      await reclaim.keep();
+      await replaceSecrets(topologyOf(text), () => reclaim.keep());
       reviewed = null;
     },
     'secrets:review-replacement': ({ task, text }) =>
@@ -85,14 +84,16 @@ export function secretHandlers(cluster: ClusterOperations, tasks: Tasks, dialogs
     },
     'secrets:restore': async ({ text, replace = false }) => {
       const topology = topologyOf(text);
-      if (replace) {
-        if (chosenKit === null) throw new RaftyardError('usage', msg`choose a recovery kit first`);
-        await cluster.confirmProduction(topology, [
-          msg`This replaces the cluster’s secrets on this computer.`,
-        ]);
-      } else chosenKit = await dialogs.openKit();
-      if (chosenKit === null) return null;
-      return { secrets: await secrets.restore(chosenKit, { force: replace, cluster: topology.id }) };
+      if (!replace) chosenKit = await dialogs.openKit();
+      else if (chosenKit === null) throw new RaftyardError('usage', msg`choose a recovery kit first`);
+      const kit = chosenKit;
+      if (kit === null) return null;
+      let count = 0;
+      const restore = async (): Promise<void> => {
+        count = await secrets.restore(kit, { force: replace, cluster: topology.id });
+      };
+      await (replace ? replaceSecrets(topology, restore) : restore());
+      return { secrets: count };
     },
     'secrets:certificates': async ({ text, createCa = false }) => {
       const topology = topologyOf(text);

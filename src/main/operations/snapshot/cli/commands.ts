@@ -18,6 +18,7 @@ import { declined, EXIT } from '../../../cli/exit.js';
 import { table } from '../../../cli/print/style.js';
 import { hasVaultPassphrase, type VaultOptions } from '../../../cli/vault.js';
 import { kitOf, readSnapshot, recordOf } from '../../../store/snapshots/index.js';
+import { removeSnapshot } from '../delete/index.js';
 import * as snapshots from '../operations.js';
 
 export interface SaveOptions extends VaultOptions {
@@ -285,7 +286,7 @@ export async function deleteSnapshots(
     if (!(await app.confirm(paths.length === 1 ? msg`Delete this snapshot?` : msg`Delete these snapshots?`)))
       throw declined();
   }
-  for (const path of paths) await snapshots.remove(cluster, path, topology, app.signal);
+  for (const path of paths) await removeSnapshot(cluster, path, topology, app.signal);
   if (app.json) app.result<'snapshot delete'>({ deleted: paths });
   else for (const path of paths) app.out.line(msg`Deleted ${path}`);
   return EXIT.good;

@@ -54,15 +54,19 @@ export async function restoreSnapshot(
     }
     await cluster.connections.verifyCluster(topology, signal);
     await confirm(app, topology, options.replace);
-    const restored = await snapshots.restore(cluster, topology, planned, {
-      signal,
-      breakLock: options.breakLock === true,
-      onPart: (what) => app.notify(msg`${what}…`),
-      onSend: ({ path }) => {
-        app.err.line(msg`The current state is saved in ${path}`);
-        app.completing = true;
+    const restored = await cluster.run(
+      'snapshot-restore',
+      topology,
+      {
+        agreed: planned,
+        onPart: (what) => app.notify(msg`${what}…`),
+        onSend: ({ path }) => {
+          app.err.line(msg`The current state is saved in ${path}`);
+          app.completing = true;
+        },
       },
-    });
+      { signal, breakLock: options.breakLock },
+    );
     app.completing = false;
     const { before, found, revokedAgain = [] } = restored;
     if (app.json) {

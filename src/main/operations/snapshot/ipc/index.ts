@@ -18,6 +18,7 @@ import type { Tasks } from '../../../ipc/tasks.js';
 import { targetOf } from '../../../store/cluster-identities.js';
 import { listCountedSnapshots, listSnapshots, readSnapshot } from '../../../store/snapshots/index.js';
 import type { ClusterOperations } from '../../cluster.js';
+import { removeSnapshot } from '../delete/index.js';
 import { isOnHost } from '../on-hosts.js';
 import * as snapshots from '../operations.js';
 
@@ -106,7 +107,7 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialo
     'snapshots:delete': (asked) =>
       onSnapshot(
         { ...asked, file: undefined },
-        async (topology, place, signal) => void (await snapshots.remove(cluster, place, topology, signal)),
+        async (topology, place, signal) => void (await removeSnapshot(cluster, place, topology, signal)),
       ),
     'snapshots:save': ({ task, text, toFile, ...request }) =>
       tasks.run(task, async (signal) => {
@@ -146,11 +147,15 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialo
         const { topology, place, planned } = held;
         const note = tasks.note(task);
         return await snapshots.open(cluster, place, topology, signal, (opened) =>
-          snapshots.restore(
-            cluster,
+          cluster.run(
+            'snapshot-restore',
             topology,
-            { ...planned, archive: opened },
-            { signal, breakLock, onPart: (title) => note({ title }), onSend: () => tasks.complete(task) },
+            {
+              agreed: { ...planned, archive: opened },
+              onPart: (title) => note({ title }),
+              onSend: () => tasks.complete(task),
+            },
+            { signal, breakLock },
           ),
         );
       }),

@@ -1,4 +1,4 @@
-/** Request handlers for starting, stopping and restarting agents. */
+/** Request handlers for the actions on a node: start, stop, restart, the transfer of leadership, and Start Docker. */
 
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { Plan } from '../../../../shared/plan/types.js';
@@ -10,9 +10,9 @@ import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import type { ClusterOperations } from '../../cluster.js';
 import { mayUpgrade, restartNode } from '../../restart/one-agent.js';
-import { awaitAgentOn, startDocker } from '../../start-docker/definition.js';
-import { SAFE_TO_STOP_MS } from '../definition.js';
-import { operateAgent, transferLeader } from '../index.js';
+import { awaitAgentOn } from '../../start-docker/definition.js';
+import { SAFE_TO_STOP_MS } from '../gate.js';
+import { operateAgent } from '../index.js';
 
 async function refuseUpgrade(plan: Plan): Promise<void> {
   if (mayUpgrade(plan))
@@ -26,7 +26,7 @@ export function nodeHandlers(cluster: ClusterOperations, tasks: Tasks, watched: 
     'live:operate': ({ task, node, operation, anyway = false }) =>
       tasks.run(task, async (signal) => {
         if (operation !== 'restart') {
-          await operateAgent(cluster, watched(), node, operation, { signal, anyway });
+          await operateAgent(cluster, watched(), { node, operation, anyway }, { signal });
           return undefined;
         }
         // The restart of an imported agent may need the confirmations of its plan.
@@ -41,11 +41,11 @@ export function nodeHandlers(cluster: ClusterOperations, tasks: Tasks, watched: 
     'cluster:start-docker': ({ task, text, host, awaitAgent }) =>
       tasks.run(task, async (signal) => {
         const topology = topologyOf(text);
-        await startDocker(cluster, topology, host, signal);
+        await cluster.run('start-docker', topology, { host }, { signal });
         if (awaitAgent) await awaitAgentOn(cluster, topology, host, signal);
         return undefined;
       }),
     'live:transfer-leadership': ({ task, node }) =>
-      tasks.run(task, (signal) => transferLeader(cluster, watched(), node, signal)),
+      tasks.run(task, (signal) => cluster.run('leadership', watched(), { node }, { signal })),
   } satisfies SomeHandlers;
 }

@@ -1,28 +1,14 @@
-/** Maintenance mode of nodes and services. */
+/** Reads what maintenance mode would remove from lookups. */
 
 import { type MaintenanceEffect, maintenanceEffect } from '../../../shared/live/index.js';
 import { type Reading, unavailable } from '../../../shared/reading.js';
-import { type Message, msg } from '../../../shared/text/index.js';
-import { locateNode } from '../../../shared/topology/index.js';
-import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
 import type { HealthEntry } from '../../consul/lookup.js';
 import { gapFrom } from '../../consul/reading.js';
 import { readListed } from '../../engine/access/filtering.js';
 import type { ClusterAccess } from '../../engine/access/index.js';
-import { OperationRecord } from '../../engine/runner/recorded.js';
 import { forEachAtOnce } from '../../lib/concurrent.js';
-import type { ClusterOperations } from '../cluster.js';
-import { type MaintenanceDone, type MaintenanceRequest, setMaintenance } from './mode.js';
-
-/** Describes a change of maintenance mode. The reason is left out: it is free text, and the state file is readable by all users. */
-function maintenanceTitle({ node, service, on }: MaintenanceRequest): Message {
-  if (service === undefined)
-    return on ? msg`Enable maintenance mode on ${node}` : msg`Disable maintenance mode on ${node}`;
-  return on
-    ? msg`Enable maintenance mode for ${service} on ${node}`
-    : msg`Disable maintenance mode for ${service} on ${node}`;
-}
+import type { MaintenanceRequest } from './mode.js';
 
 type Target = Pick<MaintenanceRequest, 'node' | 'service'>;
 
@@ -49,19 +35,3 @@ export const readEffect = (access: ClusterAccess, target: Target): Promise<Readi
       ),
     )
     .catch((error: unknown) => unavailable(gapFrom(error)));
-
-/** Enables or disables maintenance mode for a node or service. @throws RaftyardError secrets-needed, cancelled … */
-export async function changeMaintenance(
-  cluster: ClusterOperations,
-  topology: Topology,
-  request: MaintenanceRequest,
-  signal: AbortSignal,
-): Promise<MaintenanceDone> {
-  const secrets = await cluster.secrets.forQueries(topology);
-  return await cluster.connections.use(topology, signal, async (context) => {
-    const record = new OperationRecord(topology, context, 'maintenance', maintenanceTitle(request));
-    const done = await setMaintenance(topology, request, context, secrets);
-    if (done.changed) await record.endOn('done', [locateNode(topology, request.node).host.name]);
-    return done;
-  });
-}

@@ -4,7 +4,7 @@ import type { TemporaryToken } from '../consul/temporary-token.js';
 import { ask } from './channel.js';
 import { documentText, task } from './fields.js';
 
-export const operatorToolChannels = {
+export const tokenChannels = {
   /** Creates a management token that expires. The window asks for confirmation first. */
   'token:create': ask(
     z.strictObject({ task, text: documentText, ttlMs: z.number().int().positive() }),

@@ -1,0 +1,22 @@
+/** Defines `raftyard logs`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
+import { type Act, integerOption, JSON_LINES, lazily } from '../../../cli/program/options.js';
+
+export function addLogsCommand(program: Command, act: Act): void {
+  program
+    .command('logs')
+    .description(msg`Print the logs of one agent or all agents`.template)
+    .addArgument(documentArgument())
+    .argument('[node]', msg`Node name (default: all nodes)`.template)
+    .option('-f, --follow', msg`Follow the log output, including across agent restarts`.template)
+    .option(
+      '-n, --tail <lines>',
+      msg`Number of recent lines to show per node`.template,
+      integerOption('--tail', 0, 100_000),
+      100,
+    )
+    .option(...JSON_LINES)
+    .action(lazily(act, async () => (await import('./commands.js')).logs));
+}

@@ -1,0 +1,42 @@
+/** Defines `raftyard restart`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
+import {
+  type Act,
+  BREAK_LOCK,
+  CONTINUE_PAST,
+  DRY_RUN,
+  lazily,
+  NO_SNAPSHOT,
+  VERBOSE,
+  vaultOptions,
+  YES,
+} from '../../../cli/program/options.js';
+
+export function addRestartCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('restart'))
+    .description(
+      msg`Restart one agent or all in turn when quorum allows, and verify their applications`.template,
+    )
+    .addArgument(documentArgument())
+    .argument('[node]', msg`Node name`.template)
+    .option('--all', msg`Restart every agent: servers first with the leader last, then clients`.template)
+    .option('--from-start', msg`With --all, also restart the agents that an unfinished run has done`.template)
+    .option(...DRY_RUN)
+    .option(
+      '--restart-dependents',
+      msg`Let systemd stop or restart the units that depend on an agent; --yes does not cover this`.template,
+    )
+    .option(
+      '--anyway',
+      msg`Restart a server even if the cluster would lose quorum; --yes does not cover this`.template,
+    )
+    .option(...NO_SNAPSHOT)
+    .option(...YES)
+    .option(...CONTINUE_PAST)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option('--json', msg`Print JSON; with --all, one event per line`.template)
+    .action(lazily(act, async () => (await import('./restart.js')).restart));
+}

@@ -1,0 +1,45 @@
+/** Defines `raftyard rotate`. */
+import type { Command } from 'commander';
+import { msg } from '../../../../shared/text/index.js';
+import { documentArgument } from '../../../cli/program/document.js';
+import {
+  type Act,
+  BREAK_LOCK,
+  CONTINUE_PAST,
+  DRY_RUN,
+  JSON_LINES,
+  lazily,
+  VERBOSE,
+  vaultOptions,
+  YES,
+} from '../../../cli/program/options.js';
+
+export function addRotateCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('rotate'))
+    .description(
+      msg`Rotate the gossip key without restarting agents, or replace the CA or all secrets`.template,
+    )
+    .addArgument(documentArgument())
+    .option(...DRY_RUN)
+    .option(...YES)
+    .option(...CONTINUE_PAST)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option(...JSON_LINES)
+    .option('--ca', msg`Replace the CA and all certificates instead, with a rolling restart`.template)
+    .option(
+      '--all',
+      msg`Replace the passphrase, all tokens, the gossip key and the CA, after a leak`.template,
+    )
+    .option(
+      '--revoke <token>',
+      msg`With --all, also revoke tokens that Raftyard did not create: an accessor ID, privileged or all (repeatable)`
+        .template,
+      (token: string, earlier: readonly string[] = []): string[] => [...earlier, token],
+    )
+    .option(
+      '--new-passphrase-file <file>',
+      msg`With --all, a file containing the new passphrase; must be readable only by you`.template,
+    )
+    .action(lazily(act, async () => (await import('./rotate.js')).rotate));
+}
