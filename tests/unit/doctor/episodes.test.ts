@@ -200,6 +200,7 @@ describe('with changed evidence', () => {
       episodesAfter(
         ...warnings,
         ...WRITE,
+        '[WARN] agent: Service registration blocked by ACLs: service=shop',
         ...refusal('GET url=/v1/acl/tokens', '172.17.0.2', 'Permission denied'),
       ),
     ).toEqual([expect.stringContaining('from=172.17.0.2')]);

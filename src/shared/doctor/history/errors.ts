@@ -137,15 +137,14 @@ function ofErrors(past: Past, events: readonly [Event, ...Event[]]): Draft[] {
   ];
 }
 
-/** Returns whether two episodes are about the requests of one caller. Most such lines name no caller, so their times must tell. */
-function shareCaller(a: Draft, b: Draft): boolean {
-  const lines = [...a.quotes, ...b.quotes];
+/** Returns whether the main lines of two episodes are about the requests of one caller. Some name no caller, so their times must tell. */
+function shareCaller({ quotes: [a] }: Draft, { quotes: [b] }: Draft): boolean {
+  if (a === undefined || b === undefined) return false;
   return (
     a.node === b.node &&
-    Math.min(a.count, b.count) >= REPEATED &&
     Math.max(Math.abs(a.first - b.first), Math.abs(a.last - b.last)) <= SAME_ROUND_MS &&
-    lines.every(({ text }) => /agent\.http:|RPC failed to server/.test(text)) &&
-    new Set(lines.flatMap((line) => callerIn(line) ?? [])).size <= 1
+    [a, b].every(({ count, text }) => count >= REPEATED && /agent\.http:|RPC failed to server/.test(text)) &&
+    new Set([a, b].flatMap((line) => callerIn(line) ?? [])).size <= 1
   );
 }
 
@@ -162,6 +161,7 @@ function byCaller(drafts: readonly Draft[]): Draft[] {
     ...spanOf(all),
     count: totalOf(all),
     details: all.slice(1).map(({ message }) => message),
+    quotes: all.flatMap(({ quotes }) => quotes),
   }));
 }
 
