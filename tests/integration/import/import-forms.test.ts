@@ -284,8 +284,18 @@ more.describe('several agents on one machine', () => {
       { httpApi: `${topology?.hosts[1]?.advertise}:8500` },
       { unmanaged: { container: 'c3', inside: true } },
     ]);
-    await machine.run('docker rm -fv tools');
     await healthy();
+    // The volumes are in Docker's data directory, which this user can read only through sudo.
+    const login = importArguments([machine]).map((word) => word.replace('root@', 'op@'));
+    const report = join(folder, 'report.json');
+    await raftyard('doctor', ...login, '--accept-new-host-keys', '--report', report);
+    const disks = { health: { value: { disks: { state: 'complete' } } } };
+    expect(JSON.parse(readFileSync(report, 'utf8')).evidence.survey.hosts).toMatchObject([
+      disks,
+      disks,
+      disks,
+    ]);
+    await machine.run('docker rm -fv tools');
     await cli(0, 'snapshot', 'save', file);
     expect(await cli(0, 'logs', file, 'c3')).toContain('New leader elected');
     await cli(1, 'destroy', file, '--yes');

@@ -90,7 +90,7 @@ async function examineAddress(
 async function examineDocument(access: ClusterAccess, options: ExamineOptions): Promise<InspectedEvidence> {
   const { topology, routes, context } = access;
   if (topology.connection !== undefined) return await examineAddress(access, topology.connection, options);
-  const observed = observe(access, { timeoutMs: options.timeoutMs });
+  const observed = observe({ ...access, readsAsRoot: true }, { timeoutMs: options.timeoutMs });
   const [{ hosts, result }] = await Promise.all([
     visitMachines(
       routes.map(({ via }) => via),
@@ -138,7 +138,7 @@ function openDescribed(described: Described, hosts: readonly Host[], context: Ho
     },
     close: async () => undefined,
   };
-  return openCluster(topology, { ...context, connector });
+  return { ...openCluster(topology, { ...context, connector }), readsAsRoot: true };
 }
 
 async function examineHosts(

@@ -1,6 +1,8 @@
 /** Risks of a cluster that works. */
+
 import { groupBy } from '../../group-by.js';
 import type { AgentSettings } from '../../live/inspection.js';
+import { expiresSoon } from '../../probes/certificate.js';
 import { visibleIn } from '../../reading.js';
 import { type Message, msg } from '../../text/index.js';
 import type { RiskCode } from '../codes.js';
@@ -18,8 +20,6 @@ import {
 } from './case.js';
 import { linksOf, portTests, testsSeen } from './network.js';
 import { neededBy } from './tls.js';
-
-const MONTH_MS = 30 * 24 * 3_600_000;
 
 /** Returns one risk for all agents of a datacenter that have it. */
 const shared =
@@ -149,11 +149,7 @@ export const RISK_RULES: readonly CauseRule[] = [
     'certificate-ends',
     (agent) => {
       const now = agent.seen.certificates.at;
-      // A short-lived certificate is renewed by a program, late in its life.
-      const ending = neededBy(agent).find(
-        ({ validFrom, validTo }) =>
-          validTo > now && validTo - now < Math.min(MONTH_MS, (validTo - validFrom) / 5),
-      );
+      const ending = neededBy(agent).find((one) => one.validTo > now && expiresSoon(one, now));
       return ending && msg`${ending.subject} expires at ${new Date(ending.validTo).toISOString()}`;
     },
     (nodes) => msg`a certificate of ${nodes} expires soon`,

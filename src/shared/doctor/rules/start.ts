@@ -1,6 +1,8 @@
 /** Why an agent does not run. */
+
 import { startFailureIn } from '../../consul/log-causes.js';
 import type { LogEntry } from '../../live/inspection.js';
+import { isDiskFull, lacksInodes } from '../../probes/disk.js';
 import { visibleIn } from '../../reading.js';
 import { type Message, msg } from '../../text/index.js';
 import { addressOf, parseEndpoint } from '../../values/index.js';
@@ -45,9 +47,8 @@ function fatalLines({ seen, runtime }: Agent): LogEntry[] {
   return after.slice(0, Math.min(end < 0 ? after.length : end, MORE_LINES));
 }
 
-/** A file system rejects writes before its last block is used. */
 const isFull = ({ data }: Agent): boolean | undefined =>
-  data?.free === undefined ? undefined : data.free < 256 || data.freeInodes === 0;
+  data?.free === undefined ? undefined : isDiskFull(data);
 
 function diskCause(c: Case, agent: Agent): Cause | undefined {
   const { node, data, runtime } = agent;
@@ -73,7 +74,14 @@ function diskCause(c: Case, agent: Agent): Cause | undefined {
     code: 'disk-full',
     message: msg`${node} cannot store its data: the disk of ${path} is full`,
     evidence: [
-      saw(agent, data?.freeInodes === 0 ? msg`no inodes are free` : msg`${data?.free ?? 0} KiB are free`),
+      saw(
+        agent,
+        data?.freeInodes === 0
+          ? msg`no inodes are free`
+          : lacksInodes(data ?? {})
+            ? msg`almost no inodes are free`
+            : msg`${data?.free ?? 0} KiB are free`,
+      ),
       ...quoted(agent, /no space left/),
     ],
     explains,

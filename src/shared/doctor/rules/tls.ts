@@ -118,7 +118,7 @@ function trust(c: Case, pool: readonly Configured[]): Cause[] {
 const matches = (pattern: string, name: string): boolean =>
   [name, name.replace(/^[^.]+/, '*')].includes(pattern.toLowerCase());
 
-function fitness(c: Case, agent: Configured, pool: readonly Configured[]): Cause | undefined {
+function checkCertificateUse(c: Case, agent: Configured, pool: readonly Configured[]): Cause | undefined {
   const { node, isServer, settings } = agent;
   const own = certificatesOf(agent)?.own;
   if (own === undefined) return undefined;
@@ -202,7 +202,7 @@ export const TLS_RULES: readonly CauseRule[] = [
       pool.some((agent) => isTroubled(c, agent) || quoted(agent, TLS_ERROR).length > 0)
         ? [
             ...trust(c, pool),
-            ...pool.map((agent) => fitness(c, agent, pool)),
+            ...pool.map((agent) => checkCertificateUse(c, agent, pool)),
             ...settingsGap(c, pool),
           ].filter((cause, index, all) => all.findIndex((other) => other?.node === cause?.node) === index)
         : [],

@@ -20,7 +20,7 @@ const MAX_MEMBERS = 200;
 const MAX_CHECKS = 500;
 const MOVES = { everyMs: 200, withinMs: 4000, withoutLogMs: 800 };
 
-export async function askAgent(apiOf: ApiOf) {
+export async function readAgentView(apiOf: ApiOf) {
   const api = apiOf();
   const [leader, peers, members, checks, reported] = await Promise.all([
     attempt(readLeader(api)),

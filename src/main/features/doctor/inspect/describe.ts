@@ -78,25 +78,6 @@ async function candidateOf(
   };
 }
 
-/** A container of Consul's image may only keep its command line at hand. */
-const isIdle = ({ container }: FoundAgent): boolean =>
-  container !== undefined &&
-  /^(\S*entrypoint\S* )?(\S*\/)?(sleep \S+|tail -f \/dev\/null|(ba)?sh|cat)$/.test(
-    [container.info.Path, ...container.info.Args].join(' '),
-  );
-
-/** A running container of Consul's image may run another program. Only root sees for certain that it has no agent's process. */
-const runsOtherProgram = (
-  { isRoot }: Machine,
-  { pid, process, container, cluster, argv }: FoundAgent,
-): boolean =>
-  isRoot &&
-  pid > 0 &&
-  process === undefined &&
-  cluster === undefined &&
-  container?.info.RestartCount === 0 &&
-  !/\bagent\b|\/bin\/start\b/.test(argv.join(' '));
-
 const isStarted = ({ found: { pid, container, unit } }: Candidate): boolean =>
   pid > 0 ||
   container?.info.State.Restarting === true ||
@@ -147,9 +128,7 @@ export async function describeMachines(
 ): Promise<Described> {
   const found = await Promise.all(
     machines.flatMap((machine) =>
-      machine.agents
-        .filter((agent) => !isIdle(agent) && !runsOtherProgram(machine, agent))
-        .map((agent) => candidateOf(machine, agent, signal, withinMs)),
+      machine.agents.map((agent) => candidateOf(machine, agent, signal, withinMs)),
     ),
   );
   const members = found.flatMap((one) => one.members);

@@ -14,7 +14,7 @@ import { settingOf } from '../../../probes/agent/agent-config.js';
 import { settingsOf } from '../../../probes/agent/settings.js';
 import { certificateReader } from '../../../probes/certificates/describe.js';
 import { unmanagedOf } from '../../import/routes.js';
-import { type ApiOf, askAgent, readAccess, readMoves } from './api.js';
+import { type ApiOf, readAccess, readAgentView, readMoves } from './api.js';
 import { inspectDatacenter } from './datacenter.js';
 import { readFiles } from './files.js';
 import { listenToLog, readLog } from './log.js';
@@ -40,7 +40,7 @@ async function readSite({ node, machine, connection, found }: Site, signal: Abor
   const apiOf: ApiOf = (options) =>
     consulApi(connection, { container: node.container, signal, timeoutMs, ...options });
   const [asked, files, stored] = await Promise.all([
-    askAgent(apiOf),
+    readAgentView(apiOf),
     found ? attempt(readFiles(machine, found, settingsOf(found), signal)) : NOT_FOUND,
     found
       ? readLog(
@@ -168,7 +168,7 @@ export async function inspectAddress(
   timeoutMs: number,
 ): Promise<Readings> {
   const apiOf: ApiOf = (options) => consulApi(connection, { signal, timeoutMs, ...options });
-  const [{ reported, ...views }, { evidence, isSick }] = await Promise.all([askAgent(apiOf), observed]);
+  const [{ reported, ...views }, { evidence, isSick }] = await Promise.all([readAgentView(apiOf), observed]);
   const settings = mapReading(reported, (config) => settingsOf(undefined, config));
   const node = visibleIn(settings)?.nodeName ?? evidence.survey.agents[0]?.node ?? connection.host.name;
   const unheard: Reading<never> = visibleIn(reported) ? NO_LOGIN : PENDING;
