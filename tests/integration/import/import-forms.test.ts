@@ -138,7 +138,7 @@ describe('a systemd server with ACLs that accepts only HTTPS with client certifi
     );
     expect(await kv('shop/price?raw')).toBe('saved');
     expect(JSON.parse(await kv('?keys'))).toEqual(['shop/price']);
-    await healthy();
+    await cli(0, 'status', file);
   });
 
   it('warns before a restore that ends the token, and says so afterwards', async () => {

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { askDns } from '../../../src/main/consul/dns.js';
 import type { ClusterSecrets } from '../../../src/main/engine/index.js';
 import { saveSnapshot } from '../../../src/main/engine/snapshots/save.js';
 import { downloadSnapshot, findSnapshots } from '../../../src/main/operations/snapshot/on-hosts.js';
@@ -86,22 +87,24 @@ describe('a cluster without ACLs', () => {
     expect(await restore(topology, before)).toMatchObject({ found: { keys: 2 } });
   }, 120_000);
 
-  it('is restored onto all-new machines, and its agents register again', async () => {
+  it('is restored onto all-new machines, and returns once DNS has the running services', async () => {
     await bareHosts(topology);
     expect((await applyTo(topology)).summary.result).toBe('done');
-    const { before, found } = await restore(topology, saved);
-    expect(found?.keys).toBe(1);
-    const now = new Set(before.nodes.map(({ id }) => id));
-    // The leader compares members and catalog once a minute, and only then registers the service consul.
-    await until('all have registered', 90_000, () =>
-      asking(topology, 'docker01', null, async (api) => {
-        const ids = (await api.catalogNodes()).map(({ id }) => id);
-        const { value: services } = await api.catalogServices();
-        return 'consul' in services && ids.length === 3 && ids.every((id) => now.has(id));
-      }),
-    );
+    // The snapshot lacks this service. It has no check, so `status` cannot see that the catalog has lost it.
+    await onFirst('docker exec consul01 consul services register -name fresh -address 192.0.2.7 -port 80');
+    const { before, found, pending } = await restore(topology, saved);
+    expect({ keys: found?.keys, pending }).toEqual({ keys: 1, pending: undefined });
+    await asking(topology, 'docker01', null, async (api, connection) => {
+      const { dns } = await api.self();
+      const resolve = async (service: string) =>
+        (await askDns(connection, dns, `${service}.service.consul`, 'A')).answers.map(({ data }) => data);
+      expect(await resolve('fresh')).toEqual(['192.0.2.7']);
+      expect(await resolve('consul')).toHaveLength(3);
+      const ids = (nodes: readonly { readonly id: string }[]) => nodes.map(({ id }) => id).sort();
+      expect(ids(await api.catalogNodes())).toEqual(ids(before.nodes));
+    });
     expect((await statusOf(topology)).problems).toEqual([]);
-  }, 300_000);
+  }, 420_000);
 
   it('is saved by its hosts every day, until it is destroyed', async () => {
     const { unit, folder } = snapshotPaths(topology.id, topology.workdir);

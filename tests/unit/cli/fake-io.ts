@@ -6,6 +6,7 @@ import type { RangeServices, Services } from '../../../src/main/cli/services.js'
 import * as apply from '../../../src/main/engine/apply/index.js';
 import * as preflight from '../../../src/main/engine/preflight/index.js';
 import { HostLocks } from '../../../src/main/engine/runner/locks.js';
+import * as settling from '../../../src/main/engine/settle/index.js';
 import * as save from '../../../src/main/engine/snapshots/save.js';
 import type { UseCaseContext } from '../../../src/main/engine/types.js';
 import * as history from '../../../src/main/features/history/read.js';
@@ -105,6 +106,7 @@ const MODULES = {
   deleteHostSnapshot: onHosts,
   planRestore: restore,
   restoreSnapshot: restore,
+  expectSettled: settling,
 };
 
 export type Fakes = {
@@ -134,7 +136,7 @@ function withoutLocks(): void {
 
 /** Services of which only the given ones may be called. The functions are replaced from the first use until the end of the test. */
 export function fakeServices(cluster: Partial<Fakes> = {}, range: Partial<RangeServices> = {}): Services {
-  const fakes = only(Object.keys(MODULES), cluster);
+  const fakes = only(Object.keys(MODULES), { expectSettled: async () => async () => [], ...cluster });
   return {
     cluster: async (caller) => {
       for (const [name, fake] of Object.entries(fakes)) {

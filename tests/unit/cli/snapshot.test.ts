@@ -11,6 +11,7 @@ import {
   newSnapshotPath,
   readSnapshot,
 } from '../../../src/main/store/snapshots/index.js';
+import type { Pending } from '../../../src/shared/settled/pending.js';
 import type { Restored, SavedSnapshot, StoredSnapshot } from '../../../src/shared/snapshots/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import { temporaryFolder } from '../../temporary.js';
@@ -37,6 +38,7 @@ const deleted: string[] = [];
 const restores: string[] = [];
 /** Called when Consul receives the archive. */
 let onArchive = (): void => undefined;
+let pending: readonly Pending[] = [];
 const services = fakeServices({
   createConnector: () => ({
     connect: () => Promise.reject(new Error('no host here')),
@@ -56,6 +58,7 @@ const services = fakeServices({
     to: { node: 'consul01', host: 'docker01', address: '192.0.2.1', hostKey: 'SHA256:key' },
     oldCredentials: OLD,
   }),
+  expectSettled: async () => async () => pending,
   restoreSnapshot: async (_topology, { archive }, { signal }, _secrets, { onSend }) => {
     restores.push(archive);
     onSend?.({ path: '/before.snap' } as SavedSnapshot);
@@ -67,6 +70,7 @@ const services = fakeServices({
 });
 beforeEach(() => {
   restores.length = 0;
+  pending = [];
   onArchive = () => undefined;
 });
 
@@ -81,6 +85,17 @@ describe('raftyard snapshot restore', () => {
     expect(io.out.join('')).toContain('Keys in Consul: 40; in the snapshot: 40.');
     expect(io.out.join('')).toContain('/before.snap');
     expect(io.errors.join('')).toContain('docker01 (192.0.2.1, host key SHA256:key)');
+  });
+
+  it('lists what is still pending, as text and as JSON, and succeeds', async () => {
+    pending = [{ condition: 'catalog', datacenter: 'dc1', node: 'node2', message: 'web is outdated' }];
+    const confirmed = ['--replace', topology.name];
+    expect(await restore(fakeIo(), ...confirmed)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('Still pending: web is outdated'),
+    });
+    const { code, stdout } = await restore(fakeIo(), ...confirmed, '--json');
+    expect([code, JSON.parse(stdout)]).toMatchObject([0, { type: 'restored', pending }]);
   });
 
   it('names old credentials in a preview, as text and as JSON', async () => {

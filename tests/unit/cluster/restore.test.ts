@@ -164,7 +164,10 @@ describe('the archive of a restore', () => {
     const secrets = await heldBy(...has);
     const restored = await plan(secured, secrets)
       .then((planned) =>
-        restoreSnapshot(secured, planned, hosts.context(secured), secrets, { onPart: () => undefined }),
+        restoreSnapshot(secured, planned, hosts.context(secured), secrets, {
+          skipWait: true,
+          onPart: () => undefined,
+        }),
       )
       .catch(String);
     expect(hosts.sent).toEqual(sent);
@@ -177,7 +180,10 @@ describe('the archive of a restore', () => {
     expect(planned.to).toMatchObject({ host: 'docker01', hostKey: 'SHA256:first' });
     hosts.hostKey = 'SHA256:another';
     const restore = () =>
-      restoreSnapshot(plain, planned, hosts.context(plain), undefined, { onPart: () => undefined });
+      restoreSnapshot(plain, planned, hosts.context(plain), undefined, {
+        skipWait: true,
+        onPart: () => undefined,
+      });
     await expect(restore()).rejects.toMatchObject({ code: 'host-key-changed' });
     expect(hosts.sent).toEqual([]);
   });
@@ -217,7 +223,10 @@ describe('the old credentials in an archive', () => {
 
 describe('a restore', () => {
   const restore = async () =>
-    restoreSnapshot(plain, await plan(plain), hosts.context(plain), undefined, { onPart: () => undefined });
+    restoreSnapshot(plain, await plan(plain), hosts.context(plain), undefined, {
+      skipWait: true,
+      onPart: () => undefined,
+    });
 
   it('changes nothing while a host that is up cannot be locked', async () => {
     hosts.unlocked.set('docker03', 'sudo-denied');
@@ -234,6 +243,7 @@ describe('a restore', () => {
       const planned = await plan(plain);
       hosts.onArchive = () => abort.abort(new RaftyardError('cancelled', 'cancelled'));
       return await restoreSnapshot(plain, planned, hosts.context(plain, abort.signal), undefined, {
+        skipWait: true,
         onPart: (what) => {
           if (english(what) === cancelAt) hosts.onArchive();
         },
@@ -247,6 +257,7 @@ describe('a restore', () => {
 
   const restoreSecured = async (secrets: ClusterSecrets) =>
     restoreSnapshot(secured, await plan(secured, secrets), hosts.context(secured), secrets, {
+      skipWait: true,
       onPart: () => undefined,
     });
 
@@ -344,7 +355,7 @@ describe('a restore', () => {
       await plan(withClient),
       hosts.context(withClient),
       undefined,
-      { onPart: () => undefined },
+      { skipWait: true, onPart: () => undefined },
     );
     expect(notes.map((note) => english(note))).toEqual([
       expect.stringMatching(/^Autopilot now has the snapshot’s settings.*500/),

@@ -154,7 +154,7 @@ it.each([
     onTestFinished(() => spy.mockRestore());
     const planned = { datacenter: 'dc1', record: null } as PlannedRestore;
     const [outcome] = await Promise.allSettled([
-      restoreSnapshot(topology, planned, context, undefined, { onPart: () => undefined }),
+      restoreSnapshot(topology, planned, context, undefined, { skipWait: true, onPart: () => undefined }),
     ]);
     expect(outcome.status).toBe(fails ? 'rejected' : 'fulfilled');
     const runs = mergedRuns([new Journal(context.journalDir, topology.id).runs()]);

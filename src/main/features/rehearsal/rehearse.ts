@@ -113,6 +113,7 @@ async function restoreLatest(
         before,
         {
           agreed: restore,
+          skipWait: true,
           onPart: (title) => onProgress({ title }),
           before: join(twin.folder, 'before.snap'),
         },

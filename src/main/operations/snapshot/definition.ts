@@ -1,5 +1,6 @@
 /** `raftyard snapshot restore` replaces the state of a datacenter with that of a snapshot. */
 
+import { ALL_CONDITIONS } from '../../../shared/settled/pending.js';
 import type { PlannedRestore, Restored } from '../../../shared/snapshots/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { utcText } from '../../../shared/text/locale.js';
@@ -12,7 +13,14 @@ import { type RestoreOptions, restoreSnapshot } from './restore.js';
 interface RestoreRequest extends Omit<RestoreOptions, 'keys'> {
   /** The front ends ask for the name of every cluster, so the runner does not ask again. */
   readonly agreed: PlannedRestore;
+  /** The restore ends without waiting for the catalog, as on a twin, which has none of the snapshot's services. */
+  readonly skipWait?: boolean;
+  /** Called when the restore is complete and only waits for the cluster. Cancelling is harmless from then on. */
+  readonly onWait?: () => void;
 }
+
+/** An agent that cannot be asked to synchronize does so by itself within two minutes. */
+const SETTLED_WITHIN_MS = 150_000;
 
 const titleOf = ({ datacenter, record }: PlannedRestore): Message =>
   record === null
@@ -21,7 +29,7 @@ const titleOf = ({ datacenter, record }: PlannedRestore): Message =>
 
 export function define(
   topology: Topology,
-  { agreed, ...options }: RestoreRequest,
+  { agreed, skipWait, onWait, ...options }: RestoreRequest,
 ): Operation<void, Restored> {
   const gaps: Message[] = [];
   let keys: RestoreOptions['keys'];
@@ -35,6 +43,18 @@ export function define(
     },
     locks: { why: `snapshot restore ${topology.name}`, unlessDown },
     prepare: async () => undefined,
+    settled: () =>
+      skipWait || options.keepCatalog
+        ? undefined
+        : {
+            datacenters: [agreed.datacenter],
+            conditions: ALL_CONDITIONS,
+            withinMs: SETTLED_WITHIN_MS,
+            onWait: () => {
+              options.onPart(msg`Waiting until the catalog and DNS describe the running services`);
+              onWait?.();
+            },
+          },
     history: () => ({
       operation: 'restore',
       title: titleOf(agreed),
@@ -51,6 +71,10 @@ export function define(
           options.onSend?.(before);
         },
       }),
-    finish: (restored) => ({ ...restored, notes: [...gaps, ...restored.notes] }),
+    finish: (restored, pending) => ({
+      ...restored,
+      notes: [...gaps, ...restored.notes],
+      ...(pending.length > 0 && { pending }),
+    }),
   };
 }

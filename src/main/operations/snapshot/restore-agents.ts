@@ -5,6 +5,7 @@ import { hooks } from '../../../shared/capabilities/contract/index.js';
 import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { SERF } from '../../../shared/live/index.js';
+import { whyNoLeader } from '../../../shared/settled/conditions.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { ConsulApi, Member, OtherDatacenter } from '../../consul/client.js';
 import { agentApi, errorText, type NodeLocation } from '../../engine/agents/servers.js';
@@ -16,6 +17,7 @@ import { MAIN_PARTS } from '../../engine/capabilities.js';
 import type { ClusterSecrets } from '../../engine/secrets/index.js';
 import type { HostConnection } from '../../host/types.js';
 import type { ConnectionOf } from '../../host/with-host.js';
+import { askServer } from '../../probes/raft.js';
 
 const AT_ONCE = 8;
 
@@ -44,8 +46,8 @@ async function restart(connection: HostConnection, node: NodeLocation, signal: A
   if (!(await container.inspect()).State.Running) return;
   await restartWithoutLeaving(connection, container, true);
   await retryUntilReady({ connection, signal }, async () => {
-    if ((await agentApi(connection, node.container).leader()) === '')
-      throw new RaftyardError('consul-api', msg`the servers have no leader`, { retryable: true });
+    const reason = whyNoLeader([await askServer(node, async () => connection)]);
+    if (reason !== null) throw new RaftyardError('consul-api', reason, { retryable: true });
   });
 }
 

@@ -22,6 +22,7 @@ import { saveSnapshot } from '../../engine/snapshots/save.js';
 import type { UseCaseContext } from '../../engine/types.js';
 import { withHosts } from '../../host/with-host.js';
 import { pollUntil, stopIfAborted } from '../../lib/wait.js';
+import { readLeader } from '../../probes/raft.js';
 import { readSnapshot, recordOf, type SnapshotKeys } from '../../store/snapshots/index.js';
 import { readOldCredentials } from './restore-credentials.js';
 import { type RepairOptions, readPresent, refuseUnknownHost, repair } from './restore-repair.js';
@@ -116,7 +117,7 @@ async function send(
 
 /** Waits for a leader. It first asks the agent that received the archive, because finding another can take a token that is gone. */
 async function awaitLeader(cluster: ManagementAccess, receiver: Manager, datacenter: string): Promise<void> {
-  const ask = ({ asked, place }: Manager): Promise<string> => asked.api.leader(place);
+  const ask = ({ asked, place }: Manager): Promise<string> => readLeader(asked.api, place);
   const read = async (): Promise<string> =>
     visibleIn(await attempt(ask(receiver))) ||
     (visibleIn(await attempt(cluster.manage({ datacenter }, ask))) ?? '');

@@ -5,16 +5,10 @@ import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import { show } from '../../../shared/topology/text.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { ConsulApi } from '../../consul/client.js';
-import { Absent, UnknownToken } from '../../consul/refusals.js';
-import { ownContainer } from '../../engine/agents/own-container.js';
-import { agentApi } from '../../engine/agents/servers.js';
-import { withReadToken } from '../../engine/index.js';
 import type { Operation } from '../../engine/runner/operation.js';
-import type { ClusterSession } from '../../engine/session.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
-import { pollUntil, retry } from '../../lib/wait.js';
+import { retry } from '../../lib/wait.js';
 
 /** A unit that failed too often is not started before it is reset. */
 const START = `if [ ! -d /run/systemd/system ]; then service docker start; exit; fi
@@ -24,7 +18,7 @@ systemctl reset-failed $unit 2>/dev/null
 systemctl start $unit`;
 const START_MS = 120_000;
 const RESPONDING = { everyMs: 250, withinMs: 15_000, attempts: 5 };
-const REJOINING = { everyMs: 500, withinMs: 30_000 };
+const REJOIN_MS = 30_000;
 
 /** Starts the engine, and waits until it responds. */
 export async function startEngine(connection: HostConnection, signal: AbortSignal): Promise<void> {
@@ -41,47 +35,31 @@ export async function startEngine(connection: HostConnection, signal: AbortSigna
   await retry({ ...RESPONDING, signal, isTransient }, () => connection.docker());
 }
 
+interface StartRequest {
+  readonly host: string;
+  /** Gives the host's agent time to rejoin. The next plan reports an agent that has not. */
+  readonly awaitAgent?: boolean;
+}
+
 /** Starts Docker, and so the containers that have a restart policy. */
-export function define(topology: Topology, { host: name }: { readonly host: string }): Operation<void, void> {
+export function define(topology: Topology, { host: name, awaitAgent }: StartRequest): Operation<void, void> {
   const host = topology.hosts.find((one) => one.name === name);
   if (host === undefined) throw new RaftyardError('usage', msg`no host ${show(name)} in the document`);
+  const awaited = awaitAgent ? allNodes(topology).find((place) => place.host.name === name) : undefined;
   return {
+    secrets: async (access) => awaited && (await access.forQueries(topology).catch(() => null)),
     // Another run may have stopped Docker on purpose, to change its settings.
     locks: { why: 'start Docker', hosts: [name], withoutRoot: true },
     prepare: async () => undefined,
+    settled: () =>
+      awaited && {
+        datacenters: [awaited.datacenter.name],
+        conditions: ['leader', 'members', 'tokens'],
+        withinMs: REJOIN_MS,
+        nodes: { changed: [awaited.node.name] },
+      },
     history: () => ({ operation: 'start', title: msg`Start Docker on ${name}`, hosts: [name] }),
     run: (_prepared, { context }) =>
       withHost(host, context, (connection) => startEngine(connection, context.signal)),
   };
-}
-
-/** Returns whether an agent answers as usual. A server rejects valid tokens until it has caught up, also while autopilot calls it healthy. */
-async function hasRejoined(api: ConsulApi): Promise<boolean> {
-  try {
-    if ((await api.leader()) === '') return false;
-    await api.self();
-    return true;
-  } catch (error) {
-    return error instanceof Absent && !(error instanceof UnknownToken);
-  }
-}
-
-/** Gives the agent on a host time to rejoin, if its container runs. The next plan reports an agent that has not. */
-export async function awaitAgentOn(
-  cluster: ClusterSession,
-  topology: Topology,
-  name: string,
-  signal: AbortSignal,
-): Promise<void> {
-  const place = allNodes(topology).find(({ host }) => host.name === name);
-  if (place === undefined) return;
-  const secrets = await cluster.secrets.forQueries(topology).catch(() => null);
-  await cluster.connections.use(topology, signal, (context) =>
-    withHost(place.host, withReadToken(context, secrets), async (connection) => {
-      const own = await ownContainer(connection, topology, place.node).catch(() => null);
-      if (own?.info.State.Running !== true) return;
-      const api = agentApi(connection, place.node.container);
-      await pollUntil({ ...REJOINING, signal }, () => hasRejoined(api), Boolean);
-    }),
-  );
 }

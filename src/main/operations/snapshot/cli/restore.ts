@@ -64,11 +64,14 @@ export async function restoreSnapshot(
           app.err.line(msg`The current state is saved in ${path}`);
           app.completing = true;
         },
+        onWait: () => {
+          app.completing = false;
+        },
       },
       { signal, breakLock: options.breakLock },
     );
     app.completing = false;
-    const { before, found, revokedAgain = [] } = restored;
+    const { before, found, pending, revokedAgain = [] } = restored;
     if (app.json) {
       app.event({
         type: 'restored',
@@ -77,6 +80,7 @@ export async function restoreSnapshot(
         found,
         oldCredentials,
         revokedAgain,
+        ...(pending && { pending }),
       });
       for (const note of restored.notes) app.note(note);
     } else for (const line of restoredText(planned, restored)) app.out.line(line);

@@ -10,7 +10,6 @@ import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import type { ClusterOperations } from '../../cluster.js';
 import { mayUpgrade, restartNode } from '../../restart/one-agent.js';
-import { awaitAgentOn } from '../../start-docker/definition.js';
 import { SAFE_TO_STOP_MS } from '../gate.js';
 import { operateAgent } from '../index.js';
 
@@ -40,9 +39,7 @@ export function nodeHandlers(cluster: ClusterOperations, tasks: Tasks, watched: 
       }),
     'cluster:start-docker': ({ task, text, host, awaitAgent }) =>
       tasks.run(task, async (signal) => {
-        const topology = topologyOf(text);
-        await cluster.run('start-docker', topology, { host }, { signal });
-        if (awaitAgent) await awaitAgentOn(cluster, topology, host, signal);
+        await cluster.run('start-docker', topologyOf(text), { host, awaitAgent }, { signal });
         return undefined;
       }),
     'live:transfer-leadership': ({ task, node }) =>
