@@ -1,14 +1,14 @@
 /** Channels for service instances. */
 import { z } from 'zod';
 import type { ErrorEnvelope } from '../errors.js';
-import { INSTANCE_ACTIONS, type InstanceName, type InstancesReview } from '../live/instance-changes.js';
+import type { InstanceAction, InstanceName, InstancesReview } from '../live/instance-changes.js';
 import { ask } from './channel.js';
 import { name, path, task } from './fields.js';
 
 const MAX_INSTANCES = 1_000_000;
 
 const instance = z.strictObject({ datacenter: name, service: path, node: name, id: path });
-const action = z.enum(INSTANCE_ACTIONS);
+const action = z.enum(['start-maintenance', 'end-maintenance', 'deregister'] satisfies InstanceAction[]);
 const listOf = <T extends z.ZodType>(item: T) => z.array(item).min(1).max(MAX_INSTANCES).readonly();
 
 export interface InstancesChanged {

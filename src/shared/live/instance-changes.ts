@@ -4,8 +4,7 @@ import { RPC_PORT } from '../values/index.js';
 import { SERF } from './lookup.js';
 import { isMaintenanceCheck } from './maintenance.js';
 
-export const INSTANCE_ACTIONS = ['start-maintenance', 'end-maintenance', 'deregister'] as const;
-export type InstanceAction = (typeof INSTANCE_ACTIONS)[number];
+export type InstanceAction = 'start-maintenance' | 'end-maintenance' | 'deregister';
 
 export interface InstanceName {
   readonly datacenter: string;
