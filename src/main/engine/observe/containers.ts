@@ -2,10 +2,8 @@
 import type Docker from 'dockerode';
 import type { LogCause } from '../../../shared/consul/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
-import { RaftyardError } from '../../../shared/errors.js';
 import type { ObservedContainer } from '../../../shared/live/evidence.js';
 import type { ContainerState } from '../../../shared/live/index.js';
-import { msg } from '../../../shared/text/index.js';
 import type { Host, Node, Topology } from '../../../shared/topology/types.js';
 import type { HostConnection } from '../../host/types.js';
 import { whyExited } from '../agents/last-log-lines.js';
@@ -18,13 +16,8 @@ export const isInDocker = ({ unmanaged }: Host): boolean => (unmanaged?.form ?? 
 /** Returns all containers of a host. @throws Docker's errors, and those of the connection */
 export async function containersOn(connection: HostConnection): Promise<readonly Docker.ContainerInfo[]> {
   const docker = await connection.docker();
-  // Its channel does not detect a partitioned host.
-  const abortSignal = AbortSignal.timeout(TIMEOUT_MS);
-  return await docker.listContainers({ all: true, abortSignal }).catch((error: unknown) => {
-    throw abortSignal.aborted
-      ? new RaftyardError('timeout', msg`Docker did not respond within ${TIMEOUT_MS / 1000} s`)
-      : error;
-  });
+  // Docker's channel does not detect a partitioned host.
+  return await docker.listContainers({ all: true, abortSignal: AbortSignal.timeout(TIMEOUT_MS) });
 }
 
 /** Returns the running containers of a cluster's servers. */
