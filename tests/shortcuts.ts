@@ -12,7 +12,7 @@ export const shortcuts = {
 };
 
 /**
- * Call at the top of a test file that has several servers and stops no leader. With the range's multiplier, a leader steps down after 500 ms
+ * Call at the top of a test file that has several servers and stops no leader, or that plans the restart of two servers. With the range's multiplier, a leader steps down after 500 ms
  * without an answer, which happens on a busy machine.
  */
 export function withSteadyLeader(): void {

@@ -8,7 +8,7 @@ import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { agentToken, MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
-import { withFirewalld } from '../../shortcuts.js';
+import { withFirewalld, withSteadyLeader } from '../../shortcuts.js';
 import { givenConsul } from '../given.js';
 import { ALL, asking, changesLeft as secretChangesLeft, secretsFor, withEast } from '../secured.js';
 import { afterEarlierSteps, more } from '../steps.js';
@@ -26,6 +26,7 @@ import {
 import { lostOf, writingWhile } from '../writing.js';
 
 withFirewalld();
+withSteadyLeader();
 
 more.describe('five servers', () => {
   beforeEach(afterEarlierSteps);

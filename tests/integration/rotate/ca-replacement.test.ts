@@ -10,6 +10,7 @@ import { english } from '../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { issue, newAuthority } from '../../incidents/certificates.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { Computer } from '../computer.js';
 import { putKey } from '../keys.js';
 import { canCallRpc } from '../rpc-call.js';
@@ -26,6 +27,8 @@ import {
   statusOf,
 } from '../support.js';
 import { ONE_ELECTION_MS, writingWhile } from '../writing.js';
+
+withSteadyLeader();
 
 const ROTATE: Change = { kind: 'rotate', ca: true };
 const FILES = '/opt/consul/.secret/agent';
