@@ -272,7 +272,8 @@ more.describe('several agents on one machine', () => {
     const agent = `${CONSUL} agent -server -bootstrap-expect 3 -retry-interval 1s -hcl disable_update_check=true`;
     await machine.run(`set -e; docker run -d --name c1 -h c1 -p 127.0.0.1:18500:8500 ${agent} -client 0.0.0.0
       first=$(docker inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' c1)
-      docker run -d --name c2 -h c2 ${agent} -retry-join "$first" -client 0.0.0.0
+      mkdir -m 700 /srv/agents; mkdir -m 777 /srv/agents/data
+      docker run -d --name c2 -h c2 -v /srv/agents/data:/consul/data ${agent} -retry-join "$first" -client 0.0.0.0
       docker run -d --name c3 -h c3 ${agent} -retry-join "$first"
       docker run -d --name tools ${CONSUL} sh -c 'while sleep 600; do :; done'
       until docker exec c3 consul kv put a b; do sleep 1; done`);
@@ -285,7 +286,7 @@ more.describe('several agents on one machine', () => {
       { unmanaged: { container: 'c3', inside: true } },
     ]);
     await healthy();
-    // The volumes are in Docker's data directory, which this user can read only through sudo.
+    // The data of c2 is in a directory that this user can enter only through sudo.
     const login = importArguments([machine]).map((word) => word.replace('root@', 'op@'));
     const report = join(folder, 'report.json');
     await raftyard('doctor', ...login, '--accept-new-host-keys', '--report', report);
