@@ -171,16 +171,14 @@ function covers(
 
 /**
  * Returns what an operation still waits for, with one entry for each node and condition, and whether waiting longer can change that.
- * @param before the faults that existed before the change. They are ignored, except that no datacenter is settled without a leader.
+ * @param before the faults that existed before the change, which are ignored
  */
 export function stillPending(
   now: readonly Unmet[],
   expectation: Expectation,
   before: readonly Unmet[] = [],
 ): { readonly pending: Pending[]; readonly isOver: boolean } {
-  const known = new Set(
-    before.flatMap(({ key, node, condition }) => (node === undefined && condition === 'leader' ? [] : key)),
-  );
+  const known = new Set(before.map(({ key }) => key));
   const open = now.filter((one) => covers(expectation, one) && !known.has(one.key));
   const lasting = open.filter(({ lasts }) => lasts === true);
   const isExplained = (one: Unmet): boolean =>

@@ -123,11 +123,9 @@ describe('the wait', () => {
     expect(waitsFor(settled)).toEqual([]);
   });
 
-  it('ignores a problem that existed before, but not a missing leader', () => {
+  it('ignores a problem that existed before', () => {
     expect(waitsFor(down, {}, down)).toEqual([]);
-    expect(waitsFor(leaderless, {}, leaderless)).toEqual([
-      'leader: dc1 has no leader: Consul rejects writes',
-    ]);
+    expect(waitsFor(down, {}, settled)).toEqual(['members: node4 is not alive in the LAN gossip pool']);
   });
 
   it('covers only the declared conditions, datacenters and nodes', () => {
