@@ -11,7 +11,7 @@ export function addConsulCommand(program: Command, act: Act): void {
     .addArgument(documentArgument())
     .argument(
       '<args...>',
-      msg`Arguments for consul, after --. The command runs in the agent’s container, so paths refer to that container. Pass local files on standard input, as in "kv import - < keys.json"`
+      msg`Arguments for consul, after --. The command runs in the agent’s container. Local files that it reads, such as @app.yml, are copied there`
         .template,
     )
     .option('--write', msg`Allow changes using a temporary token; recorded in the history`.template)
