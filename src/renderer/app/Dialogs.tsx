@@ -1,20 +1,28 @@
+import { AdoptionDialog } from '../features/adopt/AdoptionDialog.js';
 import { ConnectDialogs } from '../features/connect/index.js';
+import { DestroyDialog } from '../features/destroy/DestroyDialog.js';
 import { DoctorDialogs } from '../features/doctor/index.js';
 import { HostDialogs } from '../features/hosts/index.js';
 import { QuestionDialogs } from '../features/hosts/QuestionDialogs.js';
 import { Palette } from '../features/palette/index.js';
-import { DestroyDialog } from '../features/plan/DestroyDialog.js';
 import { PullDialogs } from '../features/pull/index.js';
+import { ReplaceAllDialog } from '../features/rotate/ReplaceAllDialog.js';
+import { ReclaimDialog } from '../features/secrets/ReclaimDialog.js';
 import { SettingsDialogs } from '../features/settings/index.js';
+import { UpgradeDialog } from '../features/upgrade/UpgradeDialog.js';
 import { WelcomeDialogs } from '../features/welcome/index.js';
+import { usePageDialog } from '../stores/pages.js';
+import { useUi } from '../stores/ui.js';
 import { MaintenanceDialog } from '../ui/MaintenanceForm.js';
 import { NodeActionDialog } from '../ui/NodeActionDialog.js';
-import { UpgradeDialog } from '../ui/UpgradeDialog.js';
 import { FileChangedDialog } from './FileChangedDialog.js';
 import { RunningDialog } from './RunningDialog.js';
 
 /** Mounts the dialogs that belong to no page. Each one renders only while it is open. */
 export function Dialogs() {
+  const adopting = useUi((state) => state.dialog?.kind === 'adoption');
+  const reclaiming = usePageDialog('reclaim') !== null;
+  const replacing = usePageDialog('replace-all') !== null;
   return (
     <>
       <WelcomeDialogs />
@@ -22,6 +30,9 @@ export function Dialogs() {
       <RunningDialog />
       <HostDialogs />
       <ConnectDialogs />
+      {adopting && <AdoptionDialog />}
+      {reclaiming && <ReclaimDialog />}
+      {replacing && <ReplaceAllDialog />}
       <DoctorDialogs />
       <PullDialogs />
       <DestroyDialog />

@@ -23,9 +23,7 @@ import { ApplicationDialog } from './ApplicationDialog.js';
 import styles from './applications.module.css';
 import { ClusterKeys, CreateCaDialog, PrometheusTokenDialog, ReplaceKeysDialog } from './ClusterKeys.js';
 import { errorsOf, writtenApplications } from './form.js';
-import { ReclaimDialog } from './ReclaimDialog.js';
 import { RemoveDialog } from './RemoveDialog.js';
-import { ReplaceAllDialog } from './ReplaceAllDialog.js';
 import { TokenDialog } from './TokenDialog.js';
 
 /** Shows who can use the cluster: the document's applications, temporary tokens for operators, and the cluster's own keys. */
@@ -41,16 +39,12 @@ export function AccessView() {
   const conflict = usePageDialog('replace-keys')?.conflict;
   const editable = useCan('apply');
   const creatingCa = usePageDialog('create-ca') !== null;
-  const reclaiming = usePageDialog('reclaim') !== null;
-  const replacing = usePageDialog('replace-all') !== null;
   if (topology !== undefined)
     return (
       <>
         {editable ? <Access key={topology.id} topology={topology} open={open} /> : <NotManaged />}
         {open === 'token' && <TokenDialog cluster={topology.name} onClose={closeDialog} />}
         {conflict !== undefined && <ReplaceKeysDialog conflict={conflict} onClose={closeDialog} />}
-        {reclaiming && <ReclaimDialog />}
-        {replacing && <ReplaceAllDialog />}
         {creatingCa && <CreateCaDialog onClose={closeDialog} />}
       </>
     );

@@ -9,7 +9,7 @@ import { useRun } from '../../stores/run.js';
 import { closeDialog } from '../../stores/ui.js';
 import { DialogButtons, Form, FormDialog } from '../../ui/dialogs.js';
 import { PathInput } from '../../ui/PathInput.js';
-import styles from './connect.module.css';
+import styles from './adopt.module.css';
 
 const STAGES = [
   [

@@ -1,14 +1,14 @@
 import { Button, Group, Select, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
-import { msg } from '../../shared/text/index.js';
-import { showUpgrade, useUpgradeDialog } from '../commands/upgrade.js';
-import { useSay } from '../i18n/index.js';
-import { useDocument } from '../stores/document.js';
-import { useLive } from '../stores/live.js';
-import { useRun } from '../stores/run.js';
-import { ActionButton } from './buttons.js';
-import { Dialog } from './dialogs.js';
-import { releaseNotes, releaseSentences, upgradeTargets } from './releases.js';
+import { msg } from '../../../shared/text/index.js';
+import { showUpgrade, useUpgradeDialog } from '../../commands/upgrade.js';
+import { useSay } from '../../i18n/index.js';
+import { useDocument } from '../../stores/document.js';
+import { useLive } from '../../stores/live.js';
+import { useRun } from '../../stores/run.js';
+import { ActionButton } from '../../ui/buttons.js';
+import { Dialog } from '../../ui/dialogs.js';
+import { releaseNotes, releaseSentences, upgradeTargets } from '../../ui/releases.js';
 
 const close = (): void => useUpgradeDialog.setState({ opened: false });
 

@@ -6,7 +6,7 @@ import { documentName, useDocument } from '../../stores/document.js';
 import { useRun } from '../../stores/run.js';
 import { closeDialog, useUi } from '../../stores/ui.js';
 import { Dialog, DialogButtons, Form } from '../../ui/dialogs.js';
-import styles from './plan.module.css';
+import styles from './destroy.module.css';
 
 /** Lists what will be lost and requires the cluster's name as confirmation. The plan is shown before anything is destroyed. */
 export function DestroyDialog() {
