@@ -1,8 +1,10 @@
 /** `doctor --fix` and the commands that `doctor` prints, on real agents. `npm run incidents` covers the other repairs. */
+
 import { randomBytes, randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Repair, RepairStep } from '../../../src/shared/doctor/repairs/types.js';
 import type { Finding } from '../../../src/shared/doctor/types.js';
+import { HOST_LOCK } from '../../../src/shared/plan/index.js';
 import type { Rendered } from '../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import { formed, importArguments, machinesOf, removeAgents } from '../../foreign/hosts.js';
@@ -51,6 +53,33 @@ const isHealthy = (...target: string[]) =>
     if (code !== 0) throw new Error(text);
     return true;
   });
+
+/** Registers a stale instance at the server, and removes it once another run has released the lock of the server's host. */
+async function removeAfterLock(target: readonly string[], ...options: string[]): Promise<void> {
+  for (const [ID, Status] of [
+    ['web-old', 'critical'],
+    ['web-new', 'passing'],
+  ]) {
+    const service = JSON.stringify({ ID, Name: 'web', Port: 8500, Check: { TTL: '1h', Status } });
+    await first.run(`curl -sf -X PUT -d '${service}' 127.0.0.1:8500/v1/agent/service/register`);
+  }
+  const services = () => first.run('curl -sf 127.0.0.1:8500/v1/agent/services');
+  await findingOf('zombie-instance', ...target);
+  await first.run(`mkdir ${HOST_LOCK}; echo '{"who":"ann@desk","since":"noon"}' >${HOST_LOCK}/holder`);
+  const refused = await fix(target, '--gone', 'web-old', ...options).finally(() =>
+    first.run(`rm -r ${HOST_LOCK}`),
+  );
+  expect(refused).toMatchObject({
+    code: 1,
+    text: expect.stringContaining('ann@desk has been changing this host'),
+  });
+  expect(await services()).toContain('web-old');
+  expect((await fix(target, '--gone', 'web-old', ...options)).text).toContain('Repaired');
+  expect(await services()).not.toContain('web-old');
+  await first.run(
+    `test ! -e ${HOST_LOCK} && curl -sf -X PUT 127.0.0.1:8500/v1/agent/service/deregister/web-new`,
+  );
+}
 
 afterAll(() => removeAgents([first, second]));
 
@@ -108,6 +137,7 @@ describe('agents under systemd', LONG, () => {
     await follow(repair?.steps);
     await formed([first]);
     expect(await first.run('consul kv get kept; ls /opt/consul/before-repair-*')).toBe('yes\nraft');
+    await removeAfterLock(target);
     const { history } = JSON.parse(
       (await computer.run('doctor', ...target, '--since', '1h', '--json')).stdout,
     );
@@ -185,6 +215,11 @@ more.describe('a managed production cluster', LONG, () => {
       expect((await computer.run('doctor', ...given, '--since', '1h')).text).toMatch(
         /Raftyard’s restart by .*node2/,
       );
+  });
+
+  it('removes an instance only while no other run holds the lock, and records that', async () => {
+    await removeAfterLock(target, ...named);
+    expect((await computer.run('history', computer.file)).text).toContain('web-old');
   });
 
   it('resets the stale keyring of a client with an apply, once the cluster is named', async () => {

@@ -1,13 +1,11 @@
 /** Locks on fake hosts: what is locked when, and what a run may do meanwhile. */
-import { execFile as execFileWithCallback, spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { HostLock } from '../../../src/main/engine/runner/host-lock.js';
 import type { UseCaseContext } from '../../../src/main/engine/types.js';
-import type { ExecResult, HostConnection, HostConnector } from '../../../src/main/host/types.js';
 import { thisProcess } from '../../../src/main/store/process-identity.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { HOST_LOCK, lockPath, planApply } from '../../../src/shared/plan/index.js';
@@ -15,78 +13,15 @@ import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { bareFacts, threeServers } from '../plan/fixture.js';
+import { LockHosts } from './lock-hosts.js';
 import { runPlan } from './run-plan.js';
 
-const execFile = promisify(execFileWithCallback);
 const topology = threeServers();
 const NAMES = topology.hosts.map((host) => host.name);
 /** Changes nothing, so that no step runs. */
 const empty: Plan = { ...planApply(topology, bareFacts(topology)), steps: [], issues: [] };
 
-/** Hosts that know nothing but locks: each has a folder in place of /run, in which the real script runs. */
-class Hosts {
-  /** What happened, in order: `lock docker01`, `look docker01`, `free docker01`. */
-  readonly log: string[] = [];
-  readonly unreachable = new Set<string>();
-  readonly dials = new Map<string, number>();
-  /** Number of upcoming responses that are lost. */
-  lost = 0;
-  open = 0;
-  /** Shell functions that replace programs of the hosts. */
-  programs = '';
-  readonly #folder = temporaryFolder('raftyard-run-');
-
-  get connector(): HostConnector {
-    return {
-      connect: async (host) => {
-        this.dials.set(host.name, (this.dials.get(host.name) ?? 0) + 1);
-        if (this.unreachable.has(host.name))
-          throw new RaftyardError('host-unreachable', 'nobody there', { host: host.name });
-        this.open += 1;
-        return { connection: this.connection(host.name), release: () => this.#released() };
-      },
-      close: async () => undefined,
-    };
-  }
-
-  /** Locks that are held, `docker01/raftyard-host.lock`. */
-  get locked(): readonly string[] {
-    return NAMES.flatMap((name) => readdirSync(this.run(name)).map((lock) => `${name}/${lock}`));
-  }
-
-  run(name: string): string {
-    const folder = join(this.#folder, name);
-    mkdirSync(folder, { recursive: true });
-    return folder;
-  }
-
-  /** Locks a host as an earlier Raftyard does, or as this one. */
-  hold(name: string, holder: object, lock = lockPath(topology.id)): void {
-    const path = lock.replace('/run', this.run(name));
-    mkdirSync(path, { recursive: true });
-    writeFileSync(join(path, 'holder'), JSON.stringify(holder));
-  }
-
-  #released(): void {
-    this.open -= 1;
-  }
-
-  connection(name: string): HostConnection {
-    const script = async (text: string, args: readonly string[]): Promise<ExecResult> => {
-      const local = args.map((arg) => (arg.startsWith('/run/') ? arg.replace('/run', this.run(name)) : arg));
-      const { stdout } = await execFile('sh', ['-c', this.programs + text, 'sh', ...local]);
-      if (stdout.startsWith('taken')) this.log.push(`${args[0] === 'free' ? 'free' : 'lock'} ${name}`);
-      if (this.lost > 0) {
-        this.lost -= 1;
-        throw new RaftyardError('connection-lost', 'the connection was lost', { retryable: true });
-      }
-      return { code: 0, stdout, stderr: '', truncated: false, as: 'root' };
-    };
-    return { host: { name }, script } as unknown as HostConnection;
-  }
-}
-
-const contextOf = (hosts: Hosts, signal?: AbortSignal): UseCaseContext => ({
+const contextOf = (hosts: LockHosts, signal?: AbortSignal): UseCaseContext => ({
   connector: hosts.connector,
   journalDir: temporaryFolder('raftyard-locks-'),
   holder: 'me@here',
@@ -95,7 +30,7 @@ const contextOf = (hosts: Hosts, signal?: AbortSignal): UseCaseContext => ({
 
 /** Inspects every host like preflight: an unreachable host does not fail the others. */
 const look =
-  (hosts: Hosts, plan: Plan) =>
+  (hosts: LockHosts, plan: Plan) =>
   async ({ connector }: UseCaseContext): Promise<{ readonly plan: Plan }> => {
     await Promise.all(
       topology.hosts.map(async (host) => {
@@ -114,7 +49,7 @@ const begin = async () => true;
 
 describe('a run under the lock', () => {
   it('locks each host before inspecting it, and releases every lock', async () => {
-    const hosts = new Hosts();
+    const hosts = new LockHosts();
     const summary = await runPlan(topology, contextOf(hosts), { plan: look(hosts, empty), begin });
     expect(summary?.result).toBe('done');
     for (const name of NAMES) {
@@ -125,7 +60,7 @@ describe('a run under the lock', () => {
   });
 
   it('changes no host if someone else holds a lock, and names the holder', async () => {
-    const hosts = new Hosts();
+    const hosts = new LockHosts();
     hosts.hold('docker02', someone);
     const begun: Plan[] = [];
     const run = runPlan(topology, contextOf(hosts), {
@@ -150,7 +85,7 @@ describe('a run under the lock', () => {
   });
 
   it('makes no extra connection attempt to an unreachable host', async () => {
-    const hosts = new Hosts();
+    const hosts = new LockHosts();
     hosts.unreachable.add('docker03');
     await runPlan(topology, contextOf(hosts), { plan: look(hosts, empty), begin });
     expect(hosts.dials.get('docker03')).toBe(1);
@@ -159,7 +94,7 @@ describe('a run under the lock', () => {
   });
 
   it('runs only the confirmed plan, and locks the servers for it', async () => {
-    const hosts = new Hosts();
+    const hosts = new LockHosts();
     const agreed = planApply(topology, bareFacts(topology));
     const only = { ...agreed, steps: agreed.steps.filter((step) => step.host === 'docker01') };
     const run = runPlan(topology, contextOf(hosts), {
@@ -177,7 +112,7 @@ describe('a run under the lock', () => {
   });
 
   it('releases the locks when cancelled during inspection, or when there is nothing to run', async () => {
-    const hosts = new Hosts();
+    const hosts = new LockHosts();
     const controller = new AbortController();
     const run = runPlan(topology, contextOf(hosts, controller.signal), {
       plan: async (context) => {
@@ -198,13 +133,13 @@ describe('a run under the lock', () => {
 });
 
 describe('the lock of a host', () => {
-  const lockOf = (hosts: Hosts, who: string, cluster = topology.id) =>
+  const lockOf = (hosts: LockHosts, who: string, cluster = topology.id) =>
     new HostLock(hosts.connection('docker01'), cluster, who, 'rotate shop');
   const gone = { ...thisProcess(), pid: spawnSync('true').pid };
   const left = { who: 'me@here', computer: hostname(), pid: gone.pid, since: '2026-01-01', nonce: 'n' };
 
   it('is taken over by exactly one contender, and only from a process that is proven dead', async () => {
-    const hosts = new Hosts();
+    const hosts = new LockHosts();
     hosts.hold('docker01', { ...left, process: gone });
     hosts.hold('docker01', { ...left, process: gone }, HOST_LOCK);
     const takers = Array.from({ length: 6 }, (_, at) => lockOf(hosts, `taker ${at}`));
@@ -220,7 +155,7 @@ describe('the lock of a host', () => {
       { ...left, process: elsewhere },
       { ...left, nonce: undefined },
     ]) {
-      const hosts = new Hosts();
+      const hosts = new LockHosts();
       hosts.hold('docker01', holder);
       await expect(lockOf(hosts, 'me').take(false)).rejects.toMatchObject({ code: 'lock-held' });
       // The other locks that were taken are released.
@@ -229,7 +164,7 @@ describe('the lock of a host', () => {
   });
 
   it('is released only by its holder', async () => {
-    const hosts = new Hosts();
+    const hosts = new LockHosts();
     const [first, second] = [lockOf(hosts, 'first'), lockOf(hosts, 'second')];
     await first.take(false);
     await second.take(true);
@@ -242,7 +177,7 @@ describe('the lock of a host', () => {
   });
 
   it('covers every cluster on that host', async () => {
-    const hosts = new Hosts();
+    const hosts = new LockHosts();
     const other = lockOf(hosts, 'ann', '11111111-0000-4000-8000-000000000000');
     await other.take(false);
     await expect(lockOf(hosts, 'me').take(false)).rejects.toThrow('ann has been changing this host');
@@ -250,7 +185,7 @@ describe('the lock of a host', () => {
   });
 
   it('is acquired if only the response was lost, and reusable if this process failed to release it', async () => {
-    const hosts = new Hosts();
+    const hosts = new LockHosts();
     const lock = lockOf(hosts, 'first');
     hosts.lost = 2;
     await lock.take(false);
@@ -269,7 +204,7 @@ describe('the lock of a host', () => {
 
 describe('a journal that cannot be written', () => {
   it('is reported once, and does not stop the run', async () => {
-    const hosts = new Hosts();
+    const hosts = new LockHosts();
     const context = contextOf(hosts);
     symlinkSync('/dev/full', join(context.journalDir, `${topology.id}.jsonl`));
     const summary = await runPlan(topology, context, { plan: look(hosts, empty), begin });
@@ -282,11 +217,12 @@ describe('a journal that cannot be written', () => {
 });
 
 describe('a mkdir that reports success to every caller', () => {
-  const lockOn = (hosts: Hosts, who: string) => new HostLock(hosts.connection('docker01'), topology.id, who);
+  const lockOn = (hosts: LockHosts, who: string) =>
+    new HostLock(hosts.connection('docker01'), topology.id, who);
   const MKDIR = 'mkdir() { command mkdir -p "$@"; }\n';
 
   it('gives the lock to one of several runs', async () => {
-    const hosts = new Hosts();
+    const hosts = new LockHosts();
     hosts.programs = MKDIR;
     const results = await Promise.all(
       ['a', 'b', 'c', 'd'].map((who) =>
@@ -302,7 +238,7 @@ describe('a mkdir that reports success to every caller', () => {
   });
 
   it('waits for an earlier version that is taking the lock', async () => {
-    const hosts = new Hosts();
+    const hosts = new LockHosts();
     const lock = lockPath(topology.id).replace('/run', hosts.run('docker01'));
     mkdirSync(`${lock}.next`);
     // The earlier version finishes during the first pause.
@@ -311,7 +247,7 @@ describe('a mkdir that reports success to every caller', () => {
   });
 
   it('keeps an earlier version waiting while it reads the holder', async () => {
-    const hosts = new Hosts();
+    const hosts = new LockHosts();
     hosts.programs = `${MKDIR}cat() { mkdir "$lock.next" || : > "$lock.waited"; }\n`;
     await lockOn(hosts, 'a').take(false);
     expect(hosts.locked).toContain('docker01/raftyard-host.lock.waited');
