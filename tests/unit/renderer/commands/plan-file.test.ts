@@ -7,7 +7,7 @@ import { tabHandlers } from '../../../../src/main/app/tab-handlers.js';
 import type { Dialogs } from '../../../../src/main/ipc/dialogs.js';
 import { HeldPlans } from '../../../../src/main/ipc/held-plans.js';
 import { Tasks } from '../../../../src/main/ipc/tasks.js';
-import { deployHandlers } from '../../../../src/main/operations/apply/ipc/index.js';
+import { applyHandlers } from '../../../../src/main/operations/apply/ipc/index.js';
 import { showRequested } from '../../../../src/renderer/commands/files.js';
 import { useToasts } from '../../../../src/renderer/commands/notify.js';
 import { openSavedPlan, savePlan } from '../../../../src/renderer/commands/plan-file.js';
@@ -48,7 +48,7 @@ beforeEach(async () => {
   });
   const dialogs: Partial<Dialogs> = { openPlan: async () => saved, saveAs: async () => saved, openArchive };
   const handlers: Record<string, (request: never) => unknown> = {
-    ...deployHandlers(cluster, new Tasks({ send: () => undefined }), new HeldPlans(), dialogs as Dialogs),
+    ...applyHandlers(cluster, new Tasks({ send: () => undefined }), new HeldPlans(), dialogs as Dialogs),
     'document:open': tabHandlers(
       {} as Tab,
       {

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Dialogs } from '../../../../src/main/ipc/dialogs.js';
 import { HeldPlans } from '../../../../src/main/ipc/held-plans.js';
 import { Tasks } from '../../../../src/main/ipc/tasks.js';
-import { deployHandlers } from '../../../../src/main/operations/apply/ipc/index.js';
+import { applyHandlers } from '../../../../src/main/operations/apply/ipc/index.js';
 import { snapshotHandlers } from '../../../../src/main/operations/snapshot/ipc/index.js';
 import { upgradeHandlers } from '../../../../src/main/operations/upgrade/ipc/index.js';
 import {
@@ -40,7 +40,7 @@ beforeEach(async () => {
   });
   const tasks = new Tasks({ send: () => undefined });
   const handlers: Record<string, (request: never) => unknown> = {
-    ...deployHandlers(cluster, tasks, new HeldPlans(), {} as Dialogs),
+    ...applyHandlers(cluster, tasks, new HeldPlans(), {} as Dialogs),
     ...upgradeHandlers(cluster, tasks),
     ...snapshotHandlers(cluster, tasks, {} as Dialogs),
     'document:save': ({ path }: { readonly path: string }) => {
