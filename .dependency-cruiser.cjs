@@ -236,7 +236,7 @@ module.exports = {
       ],
     ),
     only('operation-list', '^src/main/operations/[^/]+\\.ts', [
-      '^src/main/operations/(registry|[^/]+/definition)',
+      '^src/main/operations/(registry|.+/definition)',
       '^src/main/engine/',
       '^src/shared/',
     ]),
