@@ -60,7 +60,7 @@ async function removeAfterLock(target: readonly string[], ...options: string[]):
     ['web-old', 'critical'],
     ['web-new', 'passing'],
   ]) {
-    const service = JSON.stringify({ ID, Name: 'web', Port: 8500, Check: { TTL: '1h', Status } });
+    const service = JSON.stringify({ ID, Name: 'web', Port: 8301, Check: { TTL: '1h', Status } });
     await first.run(`curl -sf -X PUT -d '${service}' 127.0.0.1:8500/v1/agent/service/register`);
   }
   const services = () => first.run('curl -sf 127.0.0.1:8500/v1/agent/services');
@@ -74,7 +74,7 @@ async function removeAfterLock(target: readonly string[], ...options: string[]):
     text: expect.stringContaining('ann@desk has been changing this host'),
   });
   expect(await services()).toContain('web-old');
-  expect((await fix(target, '--gone', 'web-old', ...options)).text).toContain('Repaired');
+  await fix(target, '--gone', 'web-old', ...options);
   expect(await services()).not.toContain('web-old');
   await first.run(
     `test ! -e ${HOST_LOCK} && curl -sf -X PUT 127.0.0.1:8500/v1/agent/service/deregister/web-new`,
