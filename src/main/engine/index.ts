@@ -6,6 +6,6 @@ export { refuseNewHolders, refuseOpenApi, refuseOtherName } from './runner/conse
 export { requireTls } from './secrets/access.js';
 export { ClusterSecrets, clusterPrefix } from './secrets/index.js';
 export { withReadToken } from './secrets/tokens.js';
-export type { AskOptions, Caller, ClusterSession } from './session.js';
+export type { AskOptions, Caller } from './session.js';
 export { Journal } from './state/journal.js';
 export * from './types.js';

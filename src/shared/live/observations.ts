@@ -103,7 +103,5 @@ export const wan = z.object({ datacenter: name, coordinates });
 export type ObservedMember = z.output<typeof member>;
 export type ObservedRaftServer = z.output<typeof raftServer>;
 export type ObservedRaft = z.output<typeof raft>;
-export type ObservedAgent = z.output<typeof self>;
 export type ObservedCheck = z.output<typeof check>;
 export type ObservedInstance = z.output<typeof instance>;
-export type ObservedWan = z.output<typeof wan>;
