@@ -57,9 +57,11 @@ export const addressCommandsPart = (hosts, image, rounds) =>
         await consul('watch', '-type=checks');
       },
     );
-    const body = `One server of Consul ${version} runs on loopback, without ACLs. Its keys have small JSON values, which make an archive of ${Math.round(statSync(path('consul.snap')).size / 1000)} kB.
-Each service has one check. For \`status\`, Consul runs \`members\`, \`operator raft list-peers\` and \`watch -type=checks\` one after another. The programs
-take turns for ${rounds} rounds, and the times include their start. Load average at the end: ${loadavg()[0].toFixed(1)}.
+    const body = `This benchmark compares two Raftyard commands with Consul's own CLI. Both programs connect to the HTTP address of one Consul ${version} server, which runs
+on the same computer without ACLs. The server's keys have small JSON values, and its snapshot is ${Math.round(statSync(path('consul.snap')).size / 1000)} kB in size. Each service has one health check.
+
+As the equivalent of \`raftyard status\`, Consul's CLI runs \`members\`, \`operator raft list-peers\` and \`watch -type=checks\` one after another. The two
+programs take turns for ${rounds} rounds, and the times include each program's startup. The load average was ${loadavg()[0].toFixed(1)} at the end.
 
 | Median, ms | Raftyard | Consul |
 |---|---|---|

@@ -63,8 +63,13 @@ export async function backgroundPart(hosts, text, rounds) {
   const lines = rows.map(
     ({ count, percent, mb }) => `| ${count} | ${percent.toFixed(2)} | ${mb.toFixed(0)} |`,
   );
-  const body = `Three apps (Electron ${version}) watch copies of a healthy three-server cluster for ${ms / 60_000} minutes, starting a minute after launch. Memory
-is the PSS of all processes at the end. The first watch also loads the host code and the tray.
+  const body = `The *background watch* lets the app monitor clusters from the system tray. In this benchmark, three instances of the app (Electron ${version}) run at the
+same time, and each watches a different number of clusters. Every watched cluster is a copy of the same document, which describes a healthy cluster of
+three servers.
+
+The benchmark measures CPU use for ${ms / 60_000} minutes, beginning one minute after the apps start. The memory is the proportional set size (PSS) of all of an
+app's processes at the end. The first watched cluster needs more memory than each further one, because the app then also loads the tray icon and its
+code for connecting to hosts.
 
 | Clusters | Share of a core, % | Memory, MB |
 |---|---|---|

@@ -55,8 +55,9 @@ export async function doctorPart(hosts, text, rounds) {
   const silent = await whileSilent(hosts.range, hosts.list.slice(2, 4), () =>
     compare(rounds, run('doctor', 1), run('status', 1)),
   );
-  const body = `Three servers and two clients of Consul ${version}, with ${5 * SERVICES_PER_NODE} services. The commands take turns for ${rounds} rounds, and the times include their start. The
-silent hosts, of one server and one client, are frozen. Load average at the end: ${loadavg()[0].toFixed(1)}.
+  const body = `This benchmark runs \`raftyard doctor\` and \`raftyard status\` on a Consul ${version} cluster with three servers, two clients and ${5 * SERVICES_PER_NODE} services. The two
+commands take turns for ${rounds} rounds, and the times include each command's startup. For the second row, the benchmark freezes the hosts of one server and
+one client, so that connections to them hang without an answer. The load average was ${loadavg()[0].toFixed(1)} at the end.
 
 | Median, s | \`doctor\` | \`status\` |
 |---|---|---|

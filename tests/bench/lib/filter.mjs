@@ -75,8 +75,9 @@ export async function filterPart(folder, rounds) {
   } finally {
     cluster.close();
   }
-  const body = `Three searches are typed in a new app (Electron ${version}) for each of ${rounds} rounds, on a mock of Consul ${RECORDED} with 1,000 nodes.
-Load average at the end: ${loadavg()[0].toFixed(1)}.
+  const body = `This benchmark types three searches into the app's Services page, and measures the longest time for which the window does not respond. The app
+(Electron ${version}) is started anew for each of ${rounds} rounds, and is connected to a mock of Consul ${RECORDED} with 1,000 nodes. For the first row, nothing
+changes in the cluster. For the second row, the mock changes the status of one health check every second. The load average was ${loadavg()[0].toFixed(1)} at the end.
 
 | Longest pause, median in ms | Page | Page or main process |
 |---|---|---|

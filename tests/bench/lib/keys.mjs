@@ -175,9 +175,13 @@ export async function keysPart(hosts, text, rounds) {
     listBlocked: 'longest pause while a search lists all keys',
     selectBlocked: 'longest pause while they are selected',
   };
-  const body = `Consul ${consul} has ${KEYS.toLocaleString('en')} small JSON values in ${FOLDERS} folders. The app (Electron ${version}) connects by address, through an SSH
-tunnel to a practice host, and is started anew for each of ${rounds} rounds. The baselines are plain requests from Node through the same tunnel.
-Load average at the end: ${loadavg()[0].toFixed(1)}.
+  const body = `This benchmark measures the app's Key/value page on a Consul ${consul} server that stores ${KEYS.toLocaleString('en')} small JSON values in ${FOLDERS} folders. The app (Electron
+${version}) connects to Consul's HTTP address through an SSH tunnel to a practice host, and is started anew for each of ${rounds} rounds. In each round, the
+benchmark opens the page, reviews a move of all keys to another folder, searches the values, and then lists and selects all keys.
+
+The rows marked "baseline" show how long a plain Node program takes to read or search the same data, which it requests through the same tunnel. The
+time of the search includes the moment for which the app waits in case you type more. The row "longest pause of the page or the main process" also
+refers to that search. The load average was ${loadavg()[0].toFixed(1)} at the end.
 
 | Median | ms |
 |---|---|

@@ -85,9 +85,12 @@ export async function latencyPart(hosts, text, rounds) {
       trips: Math.round((delayed - without) / ROUND_TRIP_MS),
     };
   });
-  const body = `Three servers with gossip encryption, TLS, ACLs and firewalld, as root with a key file; ${rounds} rounds. \`destroy\` includes its snapshot.
-The playbook runs once each way, and deploys them without security. A relay adds ${ROUND_TRIP_MS} ms to each round trip, except TCP's handshake.
-Round trips are the added time ÷ ${ROUND_TRIP_MS} ms, which omits those that overlap with other work.
+  const body = `This benchmark measures how much longer the commands take when the hosts are far away. A relay in front of the hosts' SSH ports adds ${ROUND_TRIP_MS} ms to each
+network round trip, except to the TCP handshake. The cluster has three servers with gossip encryption, TLS and ACLs, on hosts that run firewalld.
+Raftyard logs in as root with a key file, and each command is measured in ${rounds} rounds. The time of \`destroy\` includes the snapshot that it saves first.
+
+The Ansible playbook that \`raftyard export\` writes deploys the same servers without security. It runs only once with the delay and once without. The
+last column estimates the number of round trips by dividing the added time by ${ROUND_TRIP_MS} ms, so it does not count round trips that overlap with other work.
 
 | Command | Without latency, s | At ${ROUND_TRIP_MS} ms, s | Round trips |
 |---|---|---|---|

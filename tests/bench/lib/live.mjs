@@ -197,9 +197,11 @@ export async function leaderPart(hosts, text, rounds) {
   const verdicts = [
     within('killed leader on the screen, 95th percentile', at('shown', 0.95), TARGET_MS, 'ms'),
   ];
-  const body = `The leader's container is killed ${kills} times (Consul ${consul}, Electron ${version}). An observer polls each server every ${POLL_MS} ms. The clock starts at
-the last response in which the first survivor to notice still reported the leader. A host that vanishes silently is not measured.
+  const body = `This benchmark measures how soon the app shows that a cluster has lost its leader. It kills the leader's container ${kills} times, with Consul ${consul} and
+Electron ${version}. Meanwhile, a separate program asks each server every ${POLL_MS} ms which server is the leader, to find the surviving server that notices the
+loss first. The measured time begins at the last answer in which that server still named the old leader. The benchmark does not cover a host that
+disappears without closing its connections.
 
-The canvas shows the loss after ${at('shown', 0.5)} ms, or ${at('shown', 0.95)} ms at the 95th percentile.`;
+The app's diagram of the cluster shows the loss after a median of ${at('shown', 0.5)} ms, and after ${at('shown', 0.95)} ms at the 95th percentile.`;
   return section('leader', 'Showing a lost leader', verdicts, body);
 }

@@ -72,8 +72,12 @@ export async function canvasPart(folder, rounds) {
   const rows = Object.entries(VIEWS).map(([view, title]) =>
     row([title, ...[own, vis].map((runs) => ms(median(of(runs, view))))]),
   );
-  const body = `One datacenter is dragged in a figure eight of 700 by 400 pixels, which needs no new tiles: ${FRAMES} frames in Electron ${version}, without a
-frame rate limit. vis-network ${VIS} shows labeled boxes at the same positions and zoom, without physics or edges.
+  const body = `The *canvas* is the app's diagram of a cluster. This benchmark opens one datacenter of 1,000 nodes, drags the view in a figure eight of 700 by 400
+pixels, and measures how long each frame takes. Raftyard draws a large diagram in square tiles, and this drag is short enough that it needs no new
+tiles. The drag lasts ${FRAMES} frames in Electron ${version}, with the frame rate limit turned off.
+
+For comparison, the graph library vis-network ${VIS} draws labeled boxes at the same positions and zoom level, without physics simulation or edges.
+Both are measured at the zoom level at which Raftyard opens the document, and again with all nodes in view.
 
 | Frame, 95th percentile, ms | Raftyard | vis-network |
 |---|---|---|
@@ -132,8 +136,13 @@ export async function nodesPart(folder, rounds) {
   for (const [name, time] of blocked) console.log(`${name}: blocked for ${ms(time)} ms`);
   const shown = ['validate', 'open', 'pan'];
   const longest = Math.max(...blocked.map(([, time]) => time));
-  const body = `Times in milliseconds. Validate, layout and plan are computation only, with generated host facts, in up to ${rounds} rounds. Open is one app
-start. Frame is the 95th percentile of one drag. The chart omits the largest plans.
+  const body = `This benchmark measures how Raftyard slows down as a document gets more nodes. All times are in milliseconds. The column "validate" shows how long
+Raftyard takes to read and check the document's text. The column "open" shows the time from starting the app until it displays the nodes, measured
+once. The column "frame of a pan" shows the 95th percentile of the time per frame while the diagram is dragged, at the slower of two zoom levels.
+
+The chart also shows how long Raftyard takes to lay out the diagram and to compute a plan, but omits the plans of the largest documents. Validation,
+layout and planning are each measured in up to ${rounds} rounds. Their times include only computation, because the benchmark generates the facts about the
+hosts instead of connecting to any.
 
 ${row(['nodes', ...shown.map((cost) => COSTS[cost])])}
 |---|${'---|'.repeat(shown.length)}
@@ -141,7 +150,8 @@ ${rows.map((one) => row(['size', ...shown].map((column) => ms(one[column])))).jo
 
 ![${title}](${PICTURE})
 
-With 5,000 nodes, the slowest of ${blocked.length} kinds of edit blocks the window for ${ms(longest)} ms: the longest pause of its event loop in the next four seconds.`;
+The benchmark also makes ${blocked.length} kinds of edit, such as renaming a node, in the document with 5,000 nodes. The slowest kind keeps the window from responding
+for ${ms(longest)} ms. That figure is the longest pause of the window's event loop in the four seconds after the edit.`;
   const verdicts = [
     within('frame of 5,000 nodes, 95th percentile', rows.at(-1).pan, 50, 'ms', 1),
     within('window blocked by an edit of 5,000 nodes', longest, 100, 'ms'),

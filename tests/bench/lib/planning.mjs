@@ -63,8 +63,12 @@ export async function planningPart(folder, rounds, sizes = SIZES) {
       })),
     });
   for (const { name, size, cpu } of rows) console.log(`${name}, ${size} hosts: ${s(cpu)} s of CPU time`);
-  const body = `The first plan of a fully secured cluster with firewalld, from generated host facts: the plan, its host checks, and the grouping of its
-steps for display. Each of the ${rounds} rounds is a new process; memory is its peak.
+  const body = `This benchmark computes the plan for deploying a new cluster with gossip encryption, TLS and ACLs on hosts that run firewalld. It connects to no host,
+and generates the facts about the hosts instead. The time includes computing the plan, checking those facts, and grouping the plan's steps for
+display. Each of the ${rounds} rounds runs in a new process, and the table shows that process's peak memory.
+
+In the rows marked "networks", the document sets \`networks\`, so each firewall allows whole networks. In the other rows, each firewall gets rules for
+the individual hosts of the cluster.
 
 | Firewall | Hosts | Time, s | Memory, MB |
 |---|---|---|---|

@@ -209,16 +209,22 @@ function report({ programs, wipes, idle, versions, loads }) {
     within('idle: Raft writes for services and checks', idle.writes, 0, 'writes'),
   ];
   const cells = (values) => [median(values), p95(values)].map((ms) => ms.toFixed(0)).join(' | ');
-  const body = `The time from Docker's \`start\` or first \`kill\` event until a blocking query on the server returns the change, for ${registrar.start.length} containers that ignore
-SIGTERM and are killed after 1 s. They run on a secured client of Consul ${versions.consul}, with Docker Engine ${versions.docker} and Node ${versions.node}.
-\`--registrator FILE\` adds a build of registrator, which runs directly on the host. Load average: ${loads[0].toFixed(1)} before, ${loads[1].toFixed(1)} after.
+  const body = `The *registrar* is the container that Raftyard runs on each host to register that host's containers as Consul services. This benchmark starts and
+stops ${registrar.start.length} containers, and measures how soon Consul's catalog shows each change. The time begins at Docker's \`start\` event, or at its first \`kill\`
+event for a stop. It ends when a blocking query, which waits on the Consul server for a change, returns that change. The containers ignore SIGTERM, so
+Docker kills them 1 s after it has asked them to stop.
+
+The containers run on the host of a Consul ${versions.consul} client in a secured cluster. That host has Docker Engine ${versions.docker}, and the registrar
+runs on Node ${versions.node}. To measure gliderlabs/registrator as well, pass its binary with \`--registrator FILE\`; the benchmark runs it directly on the
+host. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)} after it.
 
 | Program | Start: median, ms | p95 | Stop: median, ms | p95 |
 |---|---|---|---|---|
 ${programs.map(({ title, start, stop }) => `| ${title} | ${cells(start)} | ${cells(stop)} |`).join('\n')}
 
-After an agent starts with empty data, its ${FLEET} containers are in the catalog again in ${withRange(wipes)} s. Idle with them for ${IDLE_SECONDS} s, the registrar
-uses ${idle.mb.toFixed(1)} MB and ${idle.percent.toFixed(2)}% of a core, and causes ${idle.writes} Raft writes.`;
+The benchmark also deletes the data of an agent whose host runs ${FLEET} registered containers. After that agent starts again, it takes ${withRange(wipes)} s
+until all the containers are back in the catalog. While those containers then run unchanged for ${IDLE_SECONDS} s, the registrar uses ${idle.mb.toFixed(1)} MB of memory and ${idle.percent.toFixed(2)}%
+of one core, and causes ${idle.writes} writes to the servers' Raft log.`;
   return section('registrar', 'Registering containers', verdicts, body);
 }
 

@@ -138,21 +138,28 @@ export function deploySection({ rounds, results, versions }, speed) {
   const lives = Object.entries(LIFE).map(
     ([what, title]) => `| ${title} | ${withRange(speed.lives.map((life) => life[what]))} |`,
   );
-  const body = `Consul ${versions.consul}, Docker Engine ${versions.docker}, ansible-core ${versions.ansible} with pipelining; ${rounds} rounds on clean hosts that have the image.
-firewalld runs, and only Raftyard's time includes opening the ports.
+  const body = `This benchmark deploys three Consul servers on clean hosts that already have the Consul image, and runs for ${rounds} rounds. It uses Consul ${versions.consul}, Docker
+Engine ${versions.docker}, and ansible-core ${versions.ansible} with SSH pipelining turned on.
+
+The first table shows how long Raftyard's commands take from start to exit, beside plain Docker commands that start and stop the same containers. The
+hosts run firewalld. The time of \`raftyard apply\` includes opening Consul's ports in that firewall, whereas the ports are already open when
+\`docker run\` is timed.
 
 | Whole command | Time, s |
 |---|---|
 ${lives.join('\n')}
 
-Time to quorum runs from the creation of the first container until all agents report the same leader, with firewalld stopped. In the classic
-style of the first two, a server that starts too early waits 30 s to retry its join, which is most of Ansible's time.
+The next table shows the *time to quorum*, which starts when the first container is created and ends when all agents report the same leader. For this
+measurement, firewalld is stopped. The first two methods use the classic bootstrap style, in which the other servers join the first one. If one of
+them starts before the first server is ready, it waits 30 s before it tries to join again. That wait is most of Ansible's time.
 
 | Method | Time to quorum, s |
 |---|---|
 ${rows.join('\n')}
 
-\`raftyard plan\`, including host checks, is compared with \`ansible -m setup -f 50\`. The addresses share the three hosts, and both log in anew.
+The last table compares \`raftyard plan\`, which checks every host and then computes a plan, with \`ansible -m setup -f 50\`, which gathers facts about
+the same hosts. To simulate more hosts, the benchmark gives the three hosts extra IP addresses, and both programs treat each address as a separate
+host. Both programs open new SSH connections in every run. The last column shows the peak memory of Raftyard.
 
 ${preflightTable(speed.looks)}`;
   return section('deploy', 'Deploying three servers', judge(results, speed), body);

@@ -114,16 +114,22 @@ function report({ paths, without, withResolver, updates, resolver, consul, loads
     `| ${title} | ${median(times).toFixed(2)} | ${p95(times).toFixed(2)} |`;
   const failureRow = (title, byLibrary) =>
     `| ${title} | ${byLibrary.map((lookups) => `${failedLookups(lookups).length} of ${lookups.length}`).join(' | ')} |`;
-  const body = `Three servers and a client of Consul ${consul} run without security, with CoreDNS ${resolver.version} and an upstream name server on one of their hosts. A service
-is healthy on two hosts. On the client's host, a Go program looks up its A and AAAA records ${direct.times.length} times by each path in turn. Afterwards, the
-resolver uses ${resolver.mb.toFixed(0)} MB of resident memory. Load average: ${loads[0].toFixed(1)} before, ${loads[1].toFixed(1)} after.
+  const body = `The *resolver* is a CoreDNS container that Raftyard can run on each host to answer the DNS queries of that host's containers. This benchmark uses
+CoreDNS ${resolver.version}, and a Consul ${consul} cluster of three servers and one client without security. One of the hosts also runs the upstream name server,
+which gets the queries for names outside Consul. A service named \`web\` has healthy instances on two hosts.
+
+On the client's host, a Go program looks up the service's A and AAAA records in each of the three ways that the table lists. It alternates between
+them, and uses each ${direct.times.length} times. Afterwards, the resolver uses ${resolver.mb.toFixed(0)} MB of resident memory. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)} after
+it.
 
 | Asking | Median, ms | p95 |
 |---|---|---|
 ${paths.map(timeRow).join('\n')}
 
-\`raftyard apply\` then recreates every agent, ${updates === 1 ? 'once' : `${updates} times`} with each setting. Meanwhile, containers on each host's default bridge call \`getaddrinfo\` for
-\`${WEB}\` every 100 ms. Without the resolver, musl also fails while no agent restarts, because it takes the upstream's answer if that comes first.
+The second table counts the lookups that fail while \`raftyard apply\` replaces the container of every agent. The benchmark runs that update ${updates === 1 ? 'once' : `${updates} times`}
+without the resolver and ${updates === 1 ? 'once' : `${updates} times`} with it. Meanwhile, containers on the default Docker bridge of each host call \`getaddrinfo\` for \`${WEB}\`
+every 100 ms, with the C libraries glibc and musl. Without the resolver, lookups with musl also fail while no agent is restarting, because musl uses
+the upstream name server's answer if it arrives before Consul's.
 
 | Failed lookups | ${WATCHED_LIBRARIES.join(' | ')} |
 |---|---|---|

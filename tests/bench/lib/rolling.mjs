@@ -266,7 +266,8 @@ export function rollingSection(measured) {
 |---|---|---|---|---|
 ${[...rows(measured.servers, 0), ...rows(measured.all, CLIENTS)].join('\n')}
 
-All methods together lost ${total(runs, 'lost')} acknowledged writes. With clients, Raftyard lost ${total(own, 'lostLocks')} locks, and waited ${s(median(each(own, 'waited')))} s for applications.`;
+Across all runs of all methods, ${total(runs, 'lost')} writes were lost after Consul had acknowledged them.
+In Raftyard's runs with clients, the clients lost ${total(own, 'lostLocks')} locks, and Raftyard waited ${s(median(each(own, 'waited')))} s for the applications to work again.`;
   return section(
     'rolling --consul FILE',
     `Rolling updates on Consul ${measured.consul}`,

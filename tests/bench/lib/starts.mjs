@@ -90,14 +90,17 @@ export async function startPart(folder, rounds) {
   const windowRows = Object.entries(windows).map(
     ([name, { times, mb }]) => `| ${WINDOWS[name].title} | ${s(median(times))} | ${median(mb).toFixed(0)} |`,
   );
-  const body = `Whole commands, ${count} runs each, without \`NODE_EXTRA_CA_CERTS\`:
+  const body = `The first table shows how long each command takes from its start to its exit, as the median of ${count} runs. For comparison, it includes Node with an empty
+program, and Node with only the two libraries that \`raftyard validate\` needs. The commands run without the environment variable \`NODE_EXTRA_CA_CERTS\`,
+because loading the certificates that it names takes longer than the rest of Node's startup.
 
 | Command | Time, ms |
 |---|---|
 ${commandRows.join('\n')}
 
-From process start until the content is painted: unpackaged Electron ${version}, ${count} runs after ${UNCACHED} that fill the code cache. Memory is the
-proportional set size (PSS) of all processes a second later.
+The second table shows the time from the start of the desktop app until its window has drawn its content. The app runs unpackaged, on Electron ${version}.
+Each window is measured in ${count} runs, after ${UNCACHED} runs that only fill Electron's cache of compiled code. The memory is the proportional set size (PSS) of
+all the app's processes, one second after the content appears.
 
 | Window | Time, s | Memory, MB |
 |---|---|---|
