@@ -22,6 +22,8 @@ export type ProgressEvent =
       readonly ms?: number;
     }
   | { readonly type: 'output'; readonly step: string; readonly host: string; readonly text: string }
+  /** All steps have ended, and the cluster has not settled yet. */
+  | { readonly type: 'settling' }
   | { readonly type: 'summary'; readonly summary: ApplySummary };
 
 export interface ApplicationFinding {

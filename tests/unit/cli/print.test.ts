@@ -165,6 +165,17 @@ describe('progress on a terminal', () => {
     expect(written.at(-1)).toBe(`\r\x1b[2K${'\x1b[A\x1b[2K'.repeat(3)}`);
   });
 
+  it('says that it waits for the cluster after the last step', () => {
+    const written: string[] = [];
+    const screen = new Screen(
+      { write: (text) => void written.push(text), written: async () => null, isTTY: false, columns: 80 },
+      false,
+      plain,
+    );
+    new ApplyProgress(screen, plain, plan, false).on({ type: 'settling' });
+    expect(written.join('')).toBe('waiting   The cluster has not settled yet\n');
+  });
+
   it('writes plain lines without a terminal, with reminders for slow steps', () => {
     const written: string[] = [];
     const screen = new Screen(

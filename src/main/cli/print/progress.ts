@@ -84,6 +84,8 @@ export class ApplyProgress {
 
   on(event: ProgressEvent): void {
     if (event.type === 'step') this.#step(event);
+    if (event.type === 'settling')
+      this.screen.line(`${this.#state(STATE.waiting)} ${this.#line(msg`The cluster has not settled yet`)}`);
     if (event.type === 'output' && this.verbose)
       for (const line of event.text.trimEnd().split('\n'))
         this.screen.line(this.style('dim', `         ${this.#host(event.host)}  | ${oneLine(clean(line))}`));

@@ -13,7 +13,7 @@ import { eventWriter } from '../apply/events.js';
 import { applyPlan } from '../apply/index.js';
 import { lockedHosts } from '../apply/run-end.js';
 import { LineageRecorder } from '../lineage/recorder.js';
-import type { ApplyOptions, ApplySummary, RunHistory, Site } from '../types.js';
+import type { ApplyOptions, ApplySummary, ProgressEvent, RunHistory, Site } from '../types.js';
 import type { Operation } from './operation.js';
 import type { PlanDefinition } from './plan-definition.js';
 import type { PlannedRun } from './types.js';
@@ -39,6 +39,11 @@ interface Prepared<Planned> {
   readonly recorder: LineageRecorder | undefined;
   /** Set when the steps begin to run. */
   running?: Site & { readonly history: RunHistory };
+}
+
+/** Sends an event that follows the last step. */
+function report({ running }: Prepared<unknown>, event: ProgressEvent): void {
+  if (running !== undefined) eventWriter(running.history.journal, running.context)(event);
 }
 
 /** Refuses a plan with blockers or conflicts. @throws RaftyardError blocked, conflict */
@@ -117,7 +122,11 @@ export function planOperation<Planned extends RunnablePlan>(
       return undefined;
     },
     moreLocks: ({ planned, recorder }) => [...lockedHosts(planned.plan), ...(recorder?.hosts ?? [])],
-    settled: ({ planned: { plan, facts } }) => facts && definition.settled?.(topology, plan, facts),
+    settled: (prepared) => {
+      const { plan, facts } = prepared.planned;
+      const expectation = facts && definition.settled?.(topology, plan, facts);
+      return expectation && { ...expectation, onWait: () => report(prepared, { type: 'settling' }) };
+    },
     history: ({ planned: { plan } }) =>
       plan.steps.some(changesHost)
         ? { operation: definition.describe(plan).operation, kind: plan.kind, plan: plan.id, hosts: [] }
@@ -148,7 +157,8 @@ export function planOperation<Planned extends RunnablePlan>(
         ...(result === 'done' && changed > 0 && request && { request: request.title }),
       };
     },
-    finish: (summary, pending, { planned, recorder, running }) => {
+    finish: (summary, pending, prepared) => {
+      const { planned, recorder, running } = prepared;
       if (summary === null || running === undefined) return summary;
       const { journal } = running.history;
       const notes = [
@@ -161,7 +171,7 @@ export function planOperation<Planned extends RunnablePlan>(
         ...(notes.length > 0 && { notes }),
         ...(pending.length > 0 && { pending }),
       };
-      eventWriter(journal, running.context)({ type: 'summary', summary: whole });
+      report(prepared, { type: 'summary', summary: whole });
       return whole;
     },
   };
