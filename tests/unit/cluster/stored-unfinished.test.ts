@@ -1,4 +1,7 @@
 /** Work that release 1836d1a4 left unfinished when it was killed: this version reads its records whole, and continues it. */
+
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { BaselineFile } from '../../../src/main/engine/apply/applications/kept.js';
@@ -8,6 +11,7 @@ import type { HostConnection } from '../../../src/main/host/types.js';
 import { wasRestarted } from '../../../src/main/operations/restart/progress.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { blockingIssues } from '../../../src/shared/plan/index.js';
+import { temporaryFolder } from '../../temporary.js';
 import { recordedCluster } from '../plan/recorded.js';
 import { planChange } from './definitions.js';
 import { digestsIn, expectWholeState, PASSPHRASE, storedBy } from './stored-by.js';
@@ -43,22 +47,23 @@ describe.each(['tokens', 'rest'])(`rotate --all of ${RELEASE}, killed at the sta
 describe(`restart --all of ${RELEASE}, killed after the server`, () => {
   const { topology } = recordedCluster('restart', 'unchanged', RELEASE);
   const id = topology.id.slice(0, 8);
-  const base64 = (plain: string): string => Buffer.from(plain).toString('base64');
 
+  /** The script that reads the configuration runs in a local shell, on a copy of the working directory. */
   function isDone(config: string): Promise<boolean> {
-    const directory = `${topology.workdir}/config`;
-    const printed = new Map([
-      [`/run/raftyard-restarted-${id}-docker01`, text('restart/mark')],
-      [directory, `${base64(`${directory}/raftyard.json`)} ${base64(config)}\n`],
-    ]);
+    const workdir = temporaryFolder('raftyard-restart-');
+    mkdirSync(join(workdir, 'config'));
+    writeFileSync(join(workdir, 'config', 'raftyard.json'), config);
     const server = {
       host: { name: 'docker01' },
-      script: async (_script: string, [path = '']: string[]) => ({
+      script: async (script: string, args: string[]) => ({
         code: 0,
-        stdout: printed.get(path) ?? '',
+        stdout:
+          args[0] === `/run/raftyard-restarted-${id}-docker01`
+            ? text('restart/mark')
+            : execFileSync('sh', ['-c', script, 'sh', ...args], { encoding: 'utf8' }),
       }),
     } as unknown as HostConnection;
-    return wasRestarted(server, topology, {
+    return wasRestarted(server, { ...topology, workdir }, {
       target: { form: 'container', name: 'consul01', dependents: [] },
     });
   }

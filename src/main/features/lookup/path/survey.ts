@@ -18,7 +18,12 @@ import { isIpAddress, isLoopback } from '../../../../shared/values/index.js';
 import { nameOf } from '../../../host/docker/name.js';
 import { LINES_FUNCTION, type Sections, sections } from '../../../host/script-sections.js';
 import type { HostConnection } from '../../../host/types.js';
-import { LISTENERS_SCRIPT, parseAddresses, parseListeners } from '../../../probes/network.js';
+import {
+  ADDRESSES_SCRIPT,
+  LISTENERS_SCRIPT,
+  parseAddresses,
+  parseListeners,
+} from '../../../probes/network.js';
 import { readWorkloads } from '../../../probes/workloads.js';
 import { FORWARDERS, parseRedirects } from './forwarders.js';
 
@@ -55,8 +60,7 @@ ${Object.keys(FORWARDERS)
 }
 resolver='^[[:space:]]*(nameserver|search|domain|options)[[:space:]]|^[0-9a-f].*\\.(service|node|query)\\.'
 show resolver "$resolver|^hosts:" /etc/resolv.conf /etc/hosts /etc/nsswitch.conf
-lines addr "$(ip -o addr show 2>/dev/null)"
-command -v ip >/dev/null || hostname -I 2>/dev/null | tr ' ' '\\n' | sed 's/^/plain-addr=/'
+${ADDRESSES_SCRIPT}
 (${LISTENERS_SCRIPT})
 lines rule "$({ iptables -w 1 -t nat -S; iptables -w 1 -S; } 2>/dev/null | grep -E -m 200 -- '--dport 53 |-j (DROP|REJECT)')"
 show daemon . /etc/docker/daemon.json
