@@ -40,9 +40,9 @@ test('status and snapshot save load neither the planner nor the libraries for ho
       .map((name) => join('dist/main/bundled', name))
       .map((map) => [map.replace(/\.map$/, ''), JSON.parse(read(map)).sources]),
   );
-  const entry = /(status|snapshots)\/cli\/commands\.ts|cluster\/operations\/index\.ts/;
+  const entry = /(status|snapshot)\/cli\/commands\.ts|operations\/cluster\.ts/;
   const heavy =
-    /plan\/(plan|capabilities)\.ts|cluster\/(preflight|apply)\/index\.ts|\/(ssh2|dockerode|tar-stream)\//;
+    /plan\/(plan|capabilities)\.ts|engine\/(preflight|apply)\/index\.ts|\/(ssh2|dockerode|tar-stream)\//;
   const entries = [...sources].filter(([, names]) => names.some((name) => entry.test(name)));
   const loaded = entries.flatMap(([chunk]) => loadedBy(chunk)).flatMap((chunk) => sources.get(chunk) ?? []);
   expect(entries).toHaveLength(3);
