@@ -6,15 +6,14 @@ export { SCRIPT_VALUES } from './host/earlier-script.js';
 export type { ArchiveKnown } from './host/image.js';
 export { uploadPath } from './host/steps.js';
 export { isStillValid } from './identity.js';
+export { HOST_LOCK, lockPath } from './lock-paths.js';
 export type { PlanOptions } from './options.js';
 export { needsName, outlineOf } from './outline.js';
 export {
   blockingIssues,
   changeCount,
-  HOST_LOCK,
   isConverged,
   isOmission,
-  lockPath,
   nothingPlanned,
   planApply,
   withIssue,

@@ -8,6 +8,7 @@ import { draftOf } from './first-draft.js';
 import { ADOPTED_STAYS } from './host/issues.js';
 import { documentDigestOf, planId } from './identity.js';
 import type { IssueCode } from './issue-codes.js';
+import { lockPath } from './lock-paths.js';
 import { whileUnmanaged } from './not-managed.js';
 import type { PlanOptions } from './options.js';
 import { APPLY } from './phases.js';
@@ -17,14 +18,6 @@ import { changesHost } from './step-kinds.js';
 import { changesOnlyServices, waitingForReached, withoutStoppedDocker } from './stopped-docker.js';
 import type { Plan, PlanIssue } from './types.js';
 import { isUnread } from './unread.js';
-
-/** Returns the path of a cluster's lock on a host. /run is emptied by a reboot, so a lock never outlives the boot in which it was taken. */
-export function lockPath(clusterId: string): string {
-  return `/run/raftyard-${clusterId.slice(0, 8)}.lock`;
-}
-
-/** Lock for host-wide changes (firewall, engine, resolver), since two clusters may share a host. */
-export const HOST_LOCK = '/run/raftyard-host.lock';
 
 /**
  * Plans the steps from the hosts' current state to the state in the document. Pure: the same document and the same facts give the same plan

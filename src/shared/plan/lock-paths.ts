@@ -1,0 +1,9 @@
+/** The paths of the locks on a host. */
+
+/** Returns the path of a cluster's lock on a host. /run is emptied by a reboot, so a lock never outlives the boot in which it was taken. */
+export function lockPath(clusterId: string): string {
+  return `/run/raftyard-${clusterId.slice(0, 8)}.lock`;
+}
+
+/** Lock for host-wide changes (firewall, engine, resolver), since two clusters may share a host. */
+export const HOST_LOCK = '/run/raftyard-host.lock';
