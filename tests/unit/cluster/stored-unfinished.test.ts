@@ -63,9 +63,13 @@ describe(`restart --all of ${RELEASE}, killed after the server`, () => {
             : execFileSync('sh', ['-c', script, 'sh', ...args], { encoding: 'utf8' }),
       }),
     } as unknown as HostConnection;
-    return wasRestarted(server, { ...topology, workdir }, {
-      target: { form: 'container', name: 'consul01', dependents: [] },
-    });
+    return wasRestarted(
+      server,
+      { ...topology, workdir },
+      {
+        target: { form: 'container', name: 'consul01', dependents: [] },
+      },
+    );
   }
 
   it('is not repeated on the server, unless its configuration has changed', async () => {
