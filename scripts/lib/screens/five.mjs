@@ -55,7 +55,7 @@ async function connect(ui, topology) {
   await ui.part('connect').click();
   await ui
     .part('health')
-    .getByText(/(leader|领导者).*node/)
+    .getByText(/leader.*node/i)
     .waitFor();
 }
 
@@ -176,7 +176,7 @@ async function keep(ui, shoot, topology) {
   await ui.page.getByRole('switch').click();
   await ui
     .part('known-cluster')
-    .getByText(/Leader|领导者/)
+    .getByText(/Leader/)
     .waitFor();
   await ui.page.getByRole('alert').waitFor({ state: 'detached' });
   await shoot('watched');

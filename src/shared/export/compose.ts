@@ -173,7 +173,7 @@ function hostReadme(node: DesiredNode): string[] {
     ...(node.secret === undefined
       ? []
       : [
-          `The agent starts only if the ${code('secrets')} service confirms that the secret file is complete. If it does not start, see ${code('docker compose logs secrets')}. 仅当 ${code('secrets')} 服务确认机密文件完整后，agent 才会启动。`,
+          `The agent starts only if the ${code('secrets')} service confirms that the secret file is complete. If it does not start, see ${code('docker compose logs secrets')}. 仅当 ${code('secrets')} 服务确认凭据文件完整后，agent 才会启动。`,
         ]),
     ...restartNote(node),
     ...(node.role === 'server'

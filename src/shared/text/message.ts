@@ -72,8 +72,23 @@ export function render(text: Text, catalogue?: Catalogue): string {
     if (typeof value === 'number') return String(value);
     return isList(value) ? value.map(wordsOf).join(separator) : render(value, catalogue);
   };
-  return template.replace(/\{(\d+)\}/g, (_, index: string) => wordsOf(text.values[Number(index)]));
+  const filled = template.replace(/\{(\d+)\}/g, (_, index: string) => {
+    const value = text.values[Number(index)];
+    return catalogue !== undefined && isTranslated(value)
+      ? `${EDGE}${wordsOf(value)}${EDGE}`
+      : wordsOf(value);
+  });
+  return catalogue === undefined ? filled : filled.replace(SPACE_AT_EDGE, '').replaceAll(EDGE, '');
 }
+
+/** A noncharacter, which marks both ends of a nested message while it is inserted. */
+const EDGE = '\ufdd0';
+const CHINESE = '[\\p{Script=Han}，。；：？、（）]';
+/** Chinese templates have spaces around their placeholders, which suit names and numbers but not Chinese words. */
+const SPACE_AT_EDGE = new RegExp(`(?<=${CHINESE})(?:${EDGE} ${EDGE}?| ${EDGE})(?=${CHINESE})`, 'gu');
+
+const isTranslated = (value: MessageValue | undefined): boolean =>
+  value !== undefined && (isList(value) ? value.some(isTranslated) : isMessage(value));
 
 /** Returns whether a value of a message is a list of values. */
 export const isList = (value: MessageValue): value is readonly MessageValue[] => Array.isArray(value);

@@ -89,11 +89,11 @@ describe('in Chinese', () => {
       1,
       /部分完成.*: 3 项变更[\s\S]*错误:.*已取消 \(docker02\) — 请重新生成计划。/,
     ],
-    [['status', document], 1, /shop: 不健康[\s\S]*没有领导者[\s\S]*维护中：disk/],
+    [['status', document], 1, /shop: 不健康[\s\S]*没有 Leader[\s\S]*维护中：disk/],
     [['validate', document], 0, /有效, 0 个错误, \d+ 个警告/],
     [['validate', wrong], 65, / 错误 [\s\S]*无效/],
     [['apply', document], 64, /错误: apply 需要确认，但当前不是交互式终端 — 请用 --yes 事先确认。/],
-    [['aply', document], 64, /错误: 未知命令 aply — 您是不是想输入 apply？/],
+    [['aply', document], 64, /错误: 未知命令 aply — 你是不是想输入 apply？/],
     [['apply', '--help'], 0, /用法: raftyard apply[\s\S]*全局选项:/],
   ])('%j prints no untranslated message', async (argv, code, expected) => {
     const ran = await raftyard(['--lang', 'zh', ...argv], fakeIo(), services());

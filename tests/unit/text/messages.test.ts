@@ -83,6 +83,34 @@ describe('messages', () => {
     expect(english(msg`Plan ${'{#verb}'}`)).toBe('Plan {#verb}');
   });
 
+  it('have no space between Chinese words, but keep it beside names', () => {
+    const catalogue = new Map([
+      ['{0} on {1}', '{1} 上的 {0}'],
+      ['catalog sync', '服务目录同步'],
+      ['Done.', '完成。'],
+    ]);
+    const sync = msg`catalog sync`;
+    const texts = [
+      msg`${sync} on ${'node1'}`,
+      msg`${[sync, 'DNS']} on ${sync}`,
+      msg`${'商店'} on ${'node1'}`,
+      msg`${msg`Done.`} ${msg`Done.`}`,
+    ];
+    expect(renderMessages(texts, catalogue)).toEqual([
+      'node1 上的服务目录同步',
+      '服务目录同步上的服务目录同步、DNS',
+      'node1 上的 商店',
+      '完成。完成。',
+    ]);
+  });
+
+  it('use the Chinese terms that operators use', () => {
+    const textbook = /领导者|跟随者|法定人数|机密|套接字|您/;
+    expect(
+      zh.filter(([template, words]) => !template.endsWith('{#synonyms}') && textbook.test(words)),
+    ).toEqual([]);
+  });
+
   it('ignore emphasis in plain text', () => {
     expect(english(msg`${strong('node1')} joined`)).toBe('node1 joined');
   });

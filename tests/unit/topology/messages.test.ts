@@ -20,7 +20,7 @@ describe('the message of a finding', () => {
     ]);
     expect(both(spoil([...NODES, 2], undefined), 'few-servers')).toEqual([
       '"dc1" has 2 servers: the cluster stops if one fails; with 3 it tolerates one failure',
-      '“dc1”只有 2 台 server，任一台故障集群即停止；3 台可容忍 1 台故障',
+      '“dc1”只有 2 台 server，任一台故障集群即停止；3 台允许 1 台故障',
     ]);
     expect(both(spoil(['raftMultiplier'], 20), 'out-of-range')).toEqual([
       'must be at most 10',

@@ -57,7 +57,7 @@ function hostReadme(node: DesiredNode): string[] {
     ...(secret === undefined
       ? []
       : [
-          `Give a service manager the whole last command: ${code(entrypointPath(secret))} keeps the agent from starting unsecured if its secret file is incomplete. 请在服务管理器中使用完整的最后一条命令：机密文件不完整时，该脚本会阻止 agent 在无保护的状态下启动。`,
+          `Give a service manager the whole last command: ${code(entrypointPath(secret))} keeps the agent from starting unsecured if its secret file is incomplete. 请在服务管理器中使用完整的最后一条命令：凭据文件不完整时，该脚本会阻止 agent 在无保护的状态下启动。`,
         ]),
     ...(rest.length === 0
       ? []

@@ -37,7 +37,7 @@ function missingMetrics({ nodes }: ExportInput): string[] {
   if (version === undefined) return [];
   const { fixed } = WITHOUT_LIBRARY_METRICS;
   return [
-    `Consul ${plainText(version)} reports no metrics of its Raft library; ${fixed} does. Until you upgrade, the panel “Last contact” stays empty, and \`ConsulServerUnhealthy\` reports slow followers instead of \`ConsulSlowFollowers\`. 此版本的 Consul 不提供 Raft 库的指标（${fixed} 已修复）。升级之前，“Last contact” 面板没有数据，跟随者响应缓慢时触发的是 \`ConsulServerUnhealthy\`，而不是 \`ConsulSlowFollowers\`。`,
+    `Consul ${plainText(version)} reports no metrics of its Raft library; ${fixed} does. Until you upgrade, the panel “Last contact” stays empty, and \`ConsulServerUnhealthy\` reports slow followers instead of \`ConsulSlowFollowers\`. 此版本的 Consul 不提供 Raft 库的指标（${fixed} 已修复）。升级之前，“Last contact” 面板没有数据，Follower 响应缓慢时触发的是 \`ConsulServerUnhealthy\`，而不是 \`ConsulSlowFollowers\`。`,
   ];
 }
 
