@@ -54,7 +54,9 @@ const applying = planOperation(topology, 'apply', define(topology, { options: {}
 /** Starts the record of a run of the plan, as the runner does. */
 function startRecord(journalDir: string, operation: PlannedOperation = 'apply'): RunRecord {
   const site = { topology, context: { journalDir, holder: 'ann' }, secrets: undefined } as Site;
-  return new RunRecord(site, { operation, plan: plan.id, hosts: [] }, { holds: () => true });
+  const record = new RunRecord(site, { operation, plan: plan.id, hosts: [] }, { holds: () => true });
+  record.start();
+  return record;
 }
 
 const afterSteps = (steps: readonly Step[]) => progressAfter(plan, new Set(steps.map(({ id }) => id)));

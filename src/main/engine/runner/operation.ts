@@ -66,13 +66,13 @@ export interface Operation<Prepared, Result> {
   begin?(prepared: Prepared, site: Site): Promise<{ readonly ended: Result } | undefined>;
   /** The hosts to lock that only `prepare` could determine. They are treated like {@link Locks.whenInspected}. */
   moreLocks?(prepared: Prepared): readonly string[];
-  /** The conditions to wait for after `run`. A small operation declares none. */
-  settled?(prepared: Prepared): Expectation | undefined;
   /** Returns undefined for a run that is not part of the history. */
   history?(prepared: Prepared): HistoryEntry | undefined;
+  /** The conditions to wait for after `run`. A small operation declares none. */
+  settled?(prepared: Prepared, site: RunSite): Expectation | undefined;
   run(prepared: Prepared, site: RunSite): Promise<Result>;
   /** Describes a result for the history. By default, a run that returns is done and has made one change. */
   outcome?(result: Result, prepared: Prepared): Outcome;
   /** Completes the result once it is recorded. `pending` lists the conditions that were not met in time. */
-  finish?(result: Result, pending: readonly Pending[], prepared: Prepared): Result;
+  finish?(result: Result, pending: readonly Pending[], prepared: Prepared, site: RunSite): Result;
 }

@@ -13,8 +13,8 @@ import { eventWriter } from '../apply/events.js';
 import { applyPlan } from '../apply/index.js';
 import { lockedHosts } from '../apply/run-end.js';
 import { LineageRecorder } from '../lineage/recorder.js';
-import type { ApplyOptions, ApplySummary, ProgressEvent, RunHistory, Site } from '../types.js';
-import type { Operation } from './operation.js';
+import type { ApplyOptions, ApplySummary, ProgressEvent, Site } from '../types.js';
+import type { Operation, RunSite } from './operation.js';
 import type { PlanDefinition } from './plan-definition.js';
 import type { PlannedRun } from './types.js';
 
@@ -37,14 +37,11 @@ export interface PlanRun<Planned extends RunnablePlan>
 interface Prepared<Planned> {
   readonly planned: Planned;
   readonly recorder: LineageRecorder | undefined;
-  /** Set when the steps begin to run. */
-  running?: Site & { readonly history: RunHistory };
 }
 
 /** Sends an event that follows the last step. */
-function report({ running }: Prepared<unknown>, event: ProgressEvent): void {
-  if (running !== undefined) eventWriter(running.history.journal, running.context)(event);
-}
+const report = ({ history, context }: RunSite, event: ProgressEvent): void =>
+  eventWriter(history.journal, context)(event);
 
 /** Refuses a plan with blockers or conflicts. @throws RaftyardError blocked, conflict */
 function refuseBlocked(plan: Plan): void {
@@ -122,20 +119,17 @@ export function planOperation<Planned extends RunnablePlan>(
       return undefined;
     },
     moreLocks: ({ planned, recorder }) => [...lockedHosts(planned.plan), ...(recorder?.hosts ?? [])],
-    settled: (prepared) => {
-      const { plan, facts } = prepared.planned;
+    settled: ({ planned: { plan, facts } }, site) => {
       const expectation = facts && definition.settled?.(topology, plan, facts);
-      return expectation && { ...expectation, onWait: () => report(prepared, { type: 'settling' }) };
+      return expectation && { ...expectation, onWait: () => report(site, { type: 'settling' }) };
     },
     history: ({ planned: { plan } }) =>
       plan.steps.some(changesHost)
         ? { operation: definition.describe(plan).operation, kind: plan.kind, plan: plan.id, hosts: [] }
         : undefined,
-    run: (prepared, site) => {
-      const { planned, recorder } = prepared;
+    run: ({ planned, recorder }, site) => {
       const { context, secrets, history, unlocked } = site;
       const { planAgain } = run;
-      prepared.running = site;
       return applyPlan(topology, planned.plan, context, {
         imageArchive,
         continuePast,
@@ -157,13 +151,12 @@ export function planOperation<Planned extends RunnablePlan>(
         ...(result === 'done' && changed > 0 && request && { request: request.title }),
       };
     },
-    finish: (summary, pending, prepared) => {
-      const { planned, recorder, running } = prepared;
-      if (summary === null || running === undefined) return summary;
-      const { journal } = running.history;
+    finish: (summary, pending, { planned, recorder }, site) => {
+      if (summary === null) return summary;
+      const { journal } = site.history;
       const notes = [
         ...(summary.notes ?? []),
-        ...(definition.notes?.(planned.plan, running.secrets) ?? []),
+        ...(definition.notes?.(planned.plan, site.secrets) ?? []),
         ...[journal.failure?.text ?? recorder?.failure ?? []].flat(),
       ];
       const whole = {
@@ -171,7 +164,7 @@ export function planOperation<Planned extends RunnablePlan>(
         ...(notes.length > 0 && { notes }),
         ...(pending.length > 0 && { pending }),
       };
-      report(prepared, { type: 'summary', summary: whole });
+      report(site, { type: 'summary', summary: whole });
       return whole;
     },
   };

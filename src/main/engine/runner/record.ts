@@ -20,7 +20,7 @@ export class RunRecord implements RunHistory {
   readonly #isRecorded: boolean;
   #hosts: readonly string[];
   #run: NamedRun;
-  #state: 'waiting' | 'started' | 'ended' = 'waiting';
+  #hasStarted = false;
   #store: ((run: NamedRun) => Promise<void>) | undefined;
 
   /** @param entry undefined for a run that is not part of the history */
@@ -44,7 +44,6 @@ export class RunRecord implements RunHistory {
       ...recordedTitles(title === undefined ? [] : [title]),
       agents: 0,
     };
-    if (entry?.startsLater !== true) this.start();
   }
 
   get run(): NamedRun {
@@ -52,8 +51,8 @@ export class RunRecord implements RunHistory {
   }
 
   start(): void {
-    if (this.#state !== 'waiting' || !this.#isRecorded) return;
-    this.#state = 'started';
+    if (this.#hasStarted || !this.#isRecorded) return;
+    this.#hasStarted = true;
     this.journal.run(this.#run);
   }
 
@@ -62,7 +61,7 @@ export class RunRecord implements RunHistory {
     this.#hosts = hosts;
     this.#run = { ...before, ...progress };
     const isFirstAgent = before.agents === 0 && this.#run.agents !== 0;
-    if (this.#state === 'started' && (isFirstAgent || this.#run.what.join() !== before.what.join()))
+    if (this.#hasStarted && (isFirstAgent || this.#run.what.join() !== before.what.join()))
       this.journal.progress(this.#run);
   }
 
@@ -70,19 +69,16 @@ export class RunRecord implements RunHistory {
     this.#store = store;
   }
 
-  /** Records the result. Later calls do nothing. */
+  /** Records the result. */
   async end({ request, ...result }: Outcome): Promise<void> {
-    if (this.#state === 'ended') return;
-    const wasStarted = this.#state === 'started';
-    this.#state = 'ended';
     const run = {
       ...this.#run,
       ...(request && { request }),
       end: { at: new Date().toISOString(), ...result },
     };
-    if (wasStarted) this.journal.run(run);
+    if (this.#hasStarted) this.journal.run(run);
     if (this.#store !== undefined) await this.#store(run);
-    else if (wasStarted) await this.#storeOnHosts(run);
+    else if (this.#hasStarted) await this.#storeOnHosts(run);
   }
 
   /** A host that the run has not locked is locked for the write. */

@@ -44,29 +44,27 @@ export const connect = <T>(
 async function runRecorded<Prepared, Result>(
   operation: Operation<Prepared, Result>,
   prepared: Prepared,
-  site: Site,
+  connected: Site,
   locks: HostLocks,
 ): Promise<Result> {
-  const expectation = operation.settled?.(prepared);
+  const entry = operation.history?.(prepared);
+  const record = new RunRecord(connected, entry, locks);
+  const site = { ...connected, history: record, unlocked: locks.refused };
+  const expectation = operation.settled?.(prepared, site);
   const settled =
     expectation && (await (await import('../settle/index.js')).expectSettled(site, expectation));
-  const record = new RunRecord(site, operation.history?.(prepared), locks);
+  if (entry?.startsLater !== true) record.start();
   let result: Result;
   try {
-    result = await operation.run(prepared, { ...site, history: record, unlocked: locks.refused });
+    result = await operation.run(prepared, site);
   } catch (error) {
     await record.end({ result: toEnvelope(error).code === 'cancelled' ? 'cancelled' : 'failed', changed: 0 });
     throw error;
   }
   const outcome = operation.outcome?.(result, prepared) ?? { result: 'done', changed: 1 };
-  try {
-    const pending = outcome.result === 'done' && settled !== undefined ? await settled() : [];
-    await record.end(outcome);
-    return operation.finish === undefined ? result : operation.finish(result, pending, prepared);
-  } finally {
-    // The change has been made, even if the wait failed.
-    await record.end(outcome);
-  }
+  const pending = outcome.result === 'done' && settled !== undefined ? await settled() : [];
+  await record.end(outcome);
+  return operation.finish === undefined ? result : operation.finish(result, pending, prepared, site);
 }
 
 /**
