@@ -157,18 +157,16 @@ export async function waitUntilSafeToLeave(
   );
 }
 
-/**
- * Waits as {@link waitUntilSafeToStop} does, then transfers leadership if this server is the leader.
- * @throws RaftyardError quorum-not-reached
- */
-export async function prepareToStop(
-  context: GateContext,
-  node: string,
-  withinMs?: number,
-): Promise<StateBeforeStop> {
+/** Waits until a server is safe to stop, and then takes it out of service. @throws RaftyardError quorum-not-reached */
+export async function prepareToStop(context: GateContext, node: string): Promise<StateBeforeStop> {
+  await waitUntilSafeToStop(context, node);
+  return await stepDown(context, node);
+}
+
+/** Notes the state of a server that is safe to stop, and transfers leadership if it is the leader. */
+export async function stepDown(context: GateContext, node: string): Promise<StateBeforeStop> {
   const place = context.nodes.get(node);
   if (place?.role !== 'server') return { index: null };
-  await waitUntilSafeToStop(context, node, withinMs);
   const api = agentApi(context.connection, place.container);
   const self = api.self();
   // With more servers, another one is the leader while this one starts.
@@ -300,7 +298,7 @@ export async function waitForServersHealthy(context: GateContext, node: string):
  * either of two servers, but not of both.
  */
 export async function oneServerAtATime<T>(
-  { apply }: Pick<GateContext, 'apply'>,
+  { apply }: { readonly apply: Pick<GateContext['apply'], 'restartQueues'> },
   datacenter: string,
   work: () => Promise<T>,
 ): Promise<T> {

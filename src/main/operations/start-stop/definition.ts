@@ -5,7 +5,7 @@ import { msg } from '../../../shared/text/index.js';
 import { locateNode } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { ownContainer, requireManaged } from '../../engine/agents/own-container.js';
-import { prepareToStop, waitUntilSafeToStop } from '../../engine/apply/gate.js';
+import { stepDown, waitUntilSafeToStop } from '../../engine/apply/gate.js';
 import { asOverridable } from '../../engine/apply/overridable.js';
 import type { Operation } from '../../engine/runner/operation.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
@@ -50,7 +50,7 @@ export function define(
     history: () => ({ operation, title, hosts: [host] }),
     run: ({ Id, State }, site) =>
       withGate(site, host, async (gate) => {
-        if (needsQuorum) await prepareToStop(gate, node, SAFE_TO_STOP_MS).catch(asOverridable);
+        if (needsQuorum) await stepDown(gate, node);
         stopIfAborted({ signal: gate.signal, host });
         const container = (await gate.connection.docker()).getContainer(Id);
         try {

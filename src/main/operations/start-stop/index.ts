@@ -1,14 +1,14 @@
 /** Queues the stops of servers, so that the second of two waits for the first instead of failing on its locks. */
 
-import PQueue from 'p-queue';
 import type { Topology } from '../../../shared/topology/types.js';
+import { oneServerAtATime } from '../../engine/apply/gate.js';
 import type { RunOptions } from '../../engine/runner/types.js';
 import type { ClusterOperations } from '../cluster.js';
 import type { AgentRequest } from './definition.js';
 import { serverNamed } from './gate.js';
 
 /** The stops that this process has requested, by cluster and datacenter. */
-const stops = new Map<string, PQueue>();
+const stops = { apply: { restartQueues: new Map() } };
 
 /** Starts or stops a node's agent. @throws RaftyardError lock-held, blocked, usage, conflict, docker-failed, and connection errors */
 export async function operateAgent(
@@ -20,8 +20,5 @@ export async function operateAgent(
   const run = () => cluster.run('start-stop', topology, request, options);
   const server = serverNamed(topology, request.node);
   if (request.operation === 'start' || request.anyway === true || server === undefined) return await run();
-  const key = `${topology.id}/${server.datacenter}`;
-  const queue = stops.get(key) ?? new PQueue({ concurrency: 1 });
-  stops.set(key, queue);
-  return await queue.add(run);
+  return await oneServerAtATime(stops, `${topology.id}/${server.datacenter}`, run);
 }
