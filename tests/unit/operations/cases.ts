@@ -3,17 +3,22 @@
 import { vi } from 'vitest';
 import { openCluster } from '../../../src/main/engine/access/index.js';
 import * as inspecting from '../../../src/main/engine/preflight/index.js';
+import * as diagnosing from '../../../src/main/features/doctor/diagnose.js';
+import * as adopting from '../../../src/main/operations/adopt/prepare.js';
 import type { Adoption } from '../../../src/main/operations/adopt/types.js';
 import type { KeyWrite } from '../../../src/main/operations/kv/definition.js';
 import * as review from '../../../src/main/operations/maintenance/instances/review.js';
 import type { OPERATIONS, RequestOf } from '../../../src/main/operations/registry.js';
 import * as restarting from '../../../src/main/operations/restart/preflight.js';
 import * as onHosts from '../../../src/main/operations/snapshot/on-hosts.js';
+import { evaluate } from '../../../src/shared/doctor/index.js';
+import { parseReport } from '../../../src/shared/doctor/report.js';
 import { consulCall } from '../../../src/shared/operations/consul/consul-arguments.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { PlannedRestore } from '../../../src/shared/snapshots/index.js';
 import { msg } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { recordings } from '../../incidents/recordings.js';
 import { appliedFacts, bareFacts, threeServers } from '../plan/fixture.js';
 import { REAL } from '../store/real-snapshot.js';
 import type { RefusingCluster } from './stand-ins.js';
@@ -58,10 +63,12 @@ export const CASES: { readonly [N in Name]: Case<RequestOf<N>> } = {
         hosts: {},
         issues: [],
       };
+      vi.spyOn(adopting, 'prepareAdoption').mockResolvedValue(adoption);
       return { adoption, options: {} };
     },
     locks: true,
     recordedAs: 'adoption',
+    command: ['adopt', 'FILE'],
   },
   apply: { request: () => ({ options: {} }), locks: true, recordedAs: 'apply', command: ['apply', 'FILE'] },
   consul: {
@@ -92,16 +99,27 @@ export const CASES: { readonly [N in Name]: Case<RequestOf<N>> } = {
     command: ['destroy', 'FILE', '--no-snapshot'],
   },
   'doctor-fix': {
-    request: ({ topology, connector }) => ({
-      removal: { kind: 'deregister-node', node: 'gone' },
-      title: msg`Deregister ${'gone'}`,
-      datacenter: 'dc1',
-      reached: topology.hosts.map(({ name }) => name),
-      hasDocument: true,
-      open: (work) => work(openCluster(topology, { connector })),
-    }),
+    request: ({ topology, connector }) => {
+      const open: diagnosing.ClusterDiagnosis['open'] = (work) => work(openCluster(topology, { connector }));
+      const [recorded] =
+        recordings()
+          .find(({ name }) => name === 'client-deleted')
+          ?.read() ?? [];
+      const { evidence, mutes } = parseReport(JSON.stringify(recorded?.report), 'client-deleted');
+      const diagnosis = { topology, evidence, mutes, open, result: evaluate(evidence) };
+      vi.spyOn(diagnosing, 'diagnoseCluster').mockResolvedValue(diagnosis);
+      return {
+        removal: { kind: 'deregister-node', node: 'gone' },
+        title: msg`Deregister ${'gone'}`,
+        datacenter: 'dc1',
+        reached: topology.hosts.map(({ name }) => name),
+        hasDocument: true,
+        open: (work) => open(work, new AbortController().signal),
+      };
+    },
     locks: true,
     recordedAs: 'deregister',
+    command: ['doctor', 'FILE', '--fix', '--gone', 'node2'],
   },
   'install-docker': { request: () => ({}), locks: true, recordedAs: 'docker-install' },
   kv: {

@@ -148,7 +148,7 @@ describe.each(Object.keys(CASES) as Name[])('%s', (name) => {
       });
       // The plans of some commands are blocked, because the stand-in preflight finds no agents.
       expect([0, 1], stderr).toContain(code);
-      expect(stderr).not.toContain('error:');
+      expect(stderr).not.toMatch(/error:|had no effect/);
       expectUntouched(cluster);
     });
 });
