@@ -1,4 +1,4 @@
-/** The examples in the help. */
+/** The examples and summaries in the help. */
 import { type Message, msg } from '../../shared/text/index.js';
 
 /** The arguments of one example for each command, by the command's words. */
@@ -13,17 +13,11 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
   adopt: 'shop.raftyard --dry-run',
   pull: 'shop.raftyard',
   'new-id': 'staging.raftyard',
-  status: 'shop.raftyard',
-  doctor: '--host root@10.0.0.1 --host root@10.0.0.2',
-  watch: 'shop.raftyard --until-problem',
-  drift: 'shop.raftyard',
-  history: 'shop.raftyard',
-  lookup: 'shop.raftyard web',
   containers: 'shop.raftyard --node node2',
-  consul: 'shop.raftyard -- members',
-  token: 'shop.raftyard --ttl 15m',
-  logs: 'shop.raftyard node2 --follow',
-  restart: 'shop.raftyard --all',
+  lookup: 'shop.raftyard web',
+  'app env': 'shop.raftyard billing',
+  'app check': 'shop.raftyard billing',
+  'app rotate': 'shop.raftyard billing',
   'kv list': 'shop.raftyard config/',
   'kv get': 'shop.raftyard config/web',
   'kv export': 'shop.raftyard config/',
@@ -38,6 +32,15 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
   'kv restore': 'shop.raftyard config/ --snapshot shop.snap',
   'kv sync': 'shop.raftyard config/ --from staging.raftyard',
   'kv resume': 'shop.raftyard',
+  status: 'shop.raftyard',
+  doctor: '--host root@10.0.0.1 --host root@10.0.0.2',
+  logs: 'shop.raftyard node2 --follow',
+  watch: 'shop.raftyard --until-problem',
+  drift: 'shop.raftyard',
+  history: 'shop.raftyard',
+  consul: 'shop.raftyard -- members',
+  token: 'shop.raftyard --ttl 15m',
+  restart: 'shop.raftyard --all',
   maintenance: 'shop.raftyard --node node2 --on --reason reboot',
   upgrade: 'shop.raftyard --to 1.21.4 --dry-run',
   'min-quorum': 'shop.raftyard',
@@ -51,9 +54,6 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
   'snapshot drill': 'shop.raftyard',
   'snapshot delete': 'shop.snap',
   recover: 'shop.raftyard --gone node2 node3',
-  'app env': 'shop.raftyard billing',
-  'app check': 'shop.raftyard billing',
-  'app rotate': 'shop.raftyard billing',
   rotate: 'shop.raftyard',
   'acl-reset': 'shop.raftyard',
   'secrets kit': 'shop.raftyard --out shop.kit',
@@ -82,10 +82,41 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
 export const exampleOf = (command: string): string | undefined =>
   command in EXAMPLES ? `raftyard ${command} ${EXAMPLES[command]}`.trimEnd() : undefined;
 
-/** What a newcomer needs first: a task, and the commands whose examples do it. */
+/** What a newcomer needs first: a task, and the commands that do it. */
 export const FIRST_STEPS: readonly (readonly [Message, ...string[]])[] = [
-  [msg`Create a cluster on three hosts`, 'init', 'apply'],
-  [msg`Connect to a cluster that you already run`, 'import'],
-  [msg`Check a cluster, and find a service`, 'status', 'lookup'],
-  [msg`Find the cause of a problem`, 'doctor'],
+  [
+    msg`Create a cluster with service discovery on three hosts`,
+    'raftyard init 10.0.0.1 10.0.0.2 10.0.0.3 --discovery --out shop.raftyard',
+    'raftyard apply shop.raftyard',
+  ],
+  [
+    msg`On any host, start a container that others reach at web.service.consul:8080`,
+    'docker run -d -p 8080:80 -l SERVICE_NAME=web -l SERVICE_CHECK_HTTP=/ nginx',
+  ],
+  [
+    msg`Diagnose a cluster that you already run, without changing it`,
+    'raftyard doctor --address http://127.0.0.1:8500',
+  ],
 ];
+
+/** The commands of daily use, each with a summary of one line. Only `help --all` lists the others. */
+export const DAILY: Readonly<Record<string, Message>> = {
+  init: msg`Create a cluster’s document from a list of hosts`,
+  plan: msg`Check the hosts and show what apply would change`,
+  apply: msg`Apply the document to the hosts`,
+  destroy: msg`Remove everything that Raftyard created on the hosts`,
+  import: msg`Create a document for a cluster that you already run`,
+  containers: msg`Show which containers are registered, and why others are not`,
+  lookup: msg`Resolve a service’s name as an application would`,
+  app: msg`Print, test or rotate an application’s access to Consul`,
+  kv: msg`Read and write the keys that configure applications`,
+  status: msg`Show whether the cluster is healthy`,
+  doctor: msg`Find the cause of a problem`,
+  logs: msg`Print the logs of one agent or all agents`,
+  watch: msg`Watch clusters and report problems as they occur and resolve`,
+  consul: msg`Run the Consul CLI against the cluster`,
+  restart: msg`Restart one agent, or all agents in turn`,
+  maintenance: msg`Take a node or service out of DNS, or put it back`,
+  upgrade: msg`Upgrade Consul to another version`,
+  snapshot: msg`Back up and restore the cluster’s data`,
+};

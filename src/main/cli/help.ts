@@ -1,10 +1,12 @@
 /** Arranges Commander's help, and translates it and the parse errors, which Commander creates in English only. */
 import { type Command, type CommanderError, Help, type HelpConfiguration, type Option } from 'commander';
 import { RaftyardError } from '../../shared/errors.js';
+import { groupBy } from '../../shared/group-by.js';
 import { type Message, msg } from '../../shared/text/index.js';
-import { exampleOf, FIRST_STEPS } from './examples.js';
+import { DAILY, exampleOf, FIRST_STEPS } from './examples.js';
 import { type Style, width, wrap } from './print/style.js';
 import { isWidespread } from './program/common-options.js';
+import { globalOptionsOf } from './program/global-options.js';
 
 /** Below this number of columns, descriptions are not wrapped, as in Commander. */
 const MIN_COLUMNS = 40;
@@ -20,19 +22,34 @@ const TITLES: Readonly<Record<string, Message>> = {
   '[command]': msg`[command]`,
 };
 
+export const EXIT_CODES = msg`Exit codes: 0 success, 1 failure or partial failure, 2 changes or warnings (drift, --detailed-exitcode), 64 usage error, 65 invalid topology, 130 cancelled.`;
+const DEFAULT_FILE = msg`[file] defaults to RAFTYARD_DOCUMENT, or else the only .raftyard file in this directory.`;
+const ACCEPTED = msg`Every command accepts these options, and also --json, --yes, --verbose and the --vault options.`;
+const MORE_HELP = msg`For a command’s options, run raftyard COMMAND --help. For all commands, the global options and the exit codes, run raftyard help --all.`;
+
 const wordsOf = (command: Command): string[] =>
   command.parent === null ? [] : [...wordsOf(command.parent), command.name()];
 
 /** Returns the paragraphs that follow a command's description. */
 function exampleParagraphs(command: Command, { say }: Style): string[] {
   if (command.parent === null) {
-    const tasks = FIRST_STEPS.map(([task, ...commands]) =>
-      [`  # ${say(task)}`, ...commands.map((name) => `  ${exampleOf(name)}`)].join('\n'),
-    );
+    const tasks = FIRST_STEPS.map(([task, ...lines]) => `  ${[`# ${say(task)}`, ...lines].join('\n  ')}`);
     return [`${say(msg`Get started:`)}\n${tasks.join('\n\n')}`];
   }
   const example = exampleOf(wordsOf(command).join(' '));
   return example === undefined ? [] : [`${say(msg`Example:`)}\n  ${example}`];
+}
+
+/** Returns the commands of daily use, with one paragraph for each group. */
+function dailyParagraphs(program: Command, helper: Help, { say }: Style): string[] {
+  const daily = program.commands.filter((command) => command.name() in DAILY);
+  const longest = Math.max(...daily.map((command) => command.name().length));
+  return [...groupBy(daily, (command) => command.helpGroup())].map(([title, commands]) =>
+    [
+      helper.styleTitle(title),
+      ...commands.map((one) => helper.formatItem(one.name(), longest, say(DAILY[one.name()] ?? ''), helper)),
+    ].join('\n'),
+  );
 }
 
 /** Returns the help configuration. Descriptions are message templates, which are the keys of their translations. */
@@ -53,14 +70,23 @@ export function helpIn(style: Style): HelpConfiguration {
   return {
     showGlobalOptions: true,
     formatHelp(command, helper) {
-      const [usage, description, ...lists] = Help.prototype.formatHelp
-        .call(helper, command, helper)
-        .trimEnd()
-        .split('\n\n');
+      const full = Help.prototype.formatHelp.call(helper, command, helper).trimEnd();
+      const [usage, description, ...lists] = full.split('\n\n');
+      const page = (paragraphs: readonly string[], notes: readonly Message[]): string =>
+        `${[
+          usage,
+          description,
+          ...exampleParagraphs(command, style),
+          ...paragraphs,
+          ...notes.map((note) => helper.boxWrap(say(note), helper.helpWidth ?? 80)),
+        ].join('\n\n')}\n`;
+      if (command.parent !== null) return page(lists, full.includes('[file') ? [DEFAULT_FILE] : []);
+      // Commander's help command parses no options, and leaves them among the program's arguments.
+      if (!command.args.includes('--all')) return page(dailyParagraphs(command, helper, style), [MORE_HELP]);
       // The program's options come after its commands.
-      const ordered = command.parent === null ? [...lists.slice(1), ...lists.slice(0, 1)] : lists;
-      return `${[usage, description, ...exampleParagraphs(command, style), ...ordered].join('\n\n')}\n`;
+      return page([...lists.slice(1), ...lists.slice(0, 1)], [ACCEPTED, DEFAULT_FILE, EXIT_CODES]);
     },
+    visibleGlobalOptions: (command) => globalOptionsOf(command, wordsOf(command).join(' ')),
     visibleOptions(command) {
       const rank = (option: Option): number => Number(isWidespread(option));
       return Help.prototype.visibleOptions.call(this, command).toSorted((a, b) => rank(a) - rank(b));

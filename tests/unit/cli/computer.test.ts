@@ -13,14 +13,7 @@ describe('completion', () => {
     ['--lang en snapshot d', ['download', 'drill', 'delete']],
     [
       'apply shop.raftyard --a',
-      [
-        '--adopt',
-        '--accept-new-host-keys',
-        '--allow-secret-references',
-        '--allow-plain-http',
-        '--allow-unverified-agents',
-        '--accept-new-cluster',
-      ],
+      ['--adopt', '--accept-new-host-keys', '--allow-secret-references', '--allow-unverified-agents'],
     ],
     ['export shop.raftyard --format c', ['compose', 'config']],
     ['completion z', ['zsh']],
@@ -35,16 +28,17 @@ describe('completion', () => {
 it.each(['en', 'zh'])(
   'lists every command in a group, in the help and the manual page: %s',
   async (language) => {
-    const { stdout: help } = await raftyard(['--lang', language, '--help']);
+    const { stdout: help } = await raftyard(['--lang', language, 'help', '--all']);
     const { stdout: page } = await raftyard(['--lang', language, 'man']);
     // The first title is that of the examples, and the last that of the options.
     const groups = [...help.matchAll(/^(\S.*):\n {2}(\S+)/gm)].slice(1, -1);
     expect(groups.map(([, , first]) => first)).toEqual([
       'init',
+      'containers',
       'status',
       'consul',
       'snapshot',
-      'app',
+      'rotate',
       'fetch-image',
       'lab',
       'completion',

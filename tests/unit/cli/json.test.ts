@@ -34,7 +34,7 @@ it.each([{}, { page: 1 }, { page: '', more: 1 }, { shell: 'zsh', script: '' }])(
 
 it('keeps its exit codes, and names each in the help', async () => {
   expect(EXIT).toEqual({ good: 0, failed: 1, changes: 2, usage: 64, invalid: 65, cancelled: 130 });
-  const { stdout } = await raftyard(['--help']);
+  const { stdout } = await raftyard(['help', '--all']);
   expect(stdout.split('Exit codes')[1]?.match(/\d+/g)?.map(Number)).toEqual(Object.values(EXIT));
 });
 
@@ -66,7 +66,7 @@ describe.each(COMMANDS)('%j', (words, command) => {
 });
 
 it.each(['en', 'zh'])('fits all help into 80 columns: %s', async (language) => {
-  for (const words of [[], ...COMMANDS.map(([name]) => name)]) {
+  for (const words of [['help', '--all'], ...COMMANDS.map(([name]) => name)]) {
     const { stdout } = await raftyard(['--lang', language, ...words, '--help']);
     expect(stdout.split('\n').filter((line) => width(line) > 80)).toEqual([]);
   }

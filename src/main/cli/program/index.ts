@@ -38,10 +38,10 @@ import { addTokenCommand } from '../../operations/token/cli/index.js';
 import { addUpgradeCommand } from '../../operations/upgrade/cli/index.js';
 import type { App, CommonOptions } from '../app.js';
 import { findDocument } from '../find-document.js';
-import { helpIn } from '../help.js';
+import { EXIT_CODES, helpIn } from '../help.js';
 import type { Io } from '../io.js';
 import { LANGUAGES } from '../language.js';
-import { type Style, wrap } from '../print/style.js';
+import type { Style } from '../print/style.js';
 import { acceptCommonOptions } from './common-options.js';
 import { supplyDocument } from './document.js';
 import { type Act, JSON_OPTION } from './options.js';
@@ -53,11 +53,10 @@ export type Perform = (
   operation?: Operation,
 ) => Promise<void>;
 
-const EXIT_CODES = msg`Exit codes: 0 success, 1 failure or partial failure, 2 changes or warnings (drift, --detailed-exitcode), 64 usage error, 65 invalid topology, 130 cancelled.`;
-
-const DEFAULTS = msg`[file] defaults to RAFTYARD_DOCUMENT, or else the only .raftyard file in this directory. Every command accepts --json, --yes, --verbose and the --vault options.`;
-
-const HELP_COMMAND = ['help [command]', msg`Show help for a command`.template] as const;
+const HELP_COMMAND = [
+  'help [command]',
+  msg`Show help for a command, or list all commands with --all`.template,
+] as const;
 
 /** The commands of all features, in the groups and the order of the help. */
 const GROUPS: readonly (readonly [Message, ...((program: Command, act: Act) => void)[]])[] = [
@@ -72,29 +71,27 @@ const GROUPS: readonly (readonly [Message, ...((program: Command, act: Act) => v
     addAdoptCommand,
     addPullCommands,
   ],
+  [msg`Application commands`, addContainersCommand, addLookupCommand, addApplicationCommands, addKvCommands],
   [
     msg`Monitoring commands`,
     addStatusCommand,
     addDoctorCommand,
+    addLogsCommand,
     addWatchCommand,
     addDriftCommand,
     addHistoryCommand,
-    addLookupCommand,
-    addContainersCommand,
   ],
   [
     msg`Maintenance commands`,
     addConsulCommand,
     addTokenCommand,
-    addLogsCommand,
     addRestartCommand,
-    addKvCommands,
     addMaintenanceCommand,
     addUpgradeCommand,
     addMinQuorumCommand,
   ],
   [msg`Backup and recovery commands`, addSnapshotCommands, addRecoverCommand],
-  [msg`Security commands`, addApplicationCommands, addRotateCommand, addAclResetCommand, addSecretCommands],
+  [msg`Security commands`, addRotateCommand, addAclResetCommand, addSecretCommands],
   [msg`Image and export commands`, addImageCommands, addExportCommand],
   [msg`Practice commands`, addLabCommand, addRangeCommands],
   [msg`Other commands`],
@@ -135,7 +132,7 @@ const runnable = (command: Command): Command[] =>
 export function buildProgram(io: Io, style: Style, perform: Perform, version: string): Command {
   const program = new Command('raftyard')
     .description(
-      msg`Deploy and manage HashiCorp Consul clusters on Docker hosts over SSH, from one topology document.`
+      msg`Raftyard lets the containers on your hosts find each other by name. It deploys and operates HashiCorp Consul on Docker hosts over SSH, from one document.`
         .template,
     )
     .version(version, '-V, --version', msg`Show the version`.template)
@@ -191,9 +188,7 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
       getErrHasColors: () => false,
     })
     .configureHelp(helpIn(style))
-    .showSuggestionAfterError()
-    .addHelpText('afterAll', () => `\n${wrap(style.say(DEFAULTS), io.stdout.columns)}`)
-    .addHelpText('after', () => `\n${wrap(style.say(EXIT_CODES), io.stdout.columns)}`);
+    .showSuggestionAfterError();
   let operation: Operation | undefined;
   program.hook('preAction', (_program, command) => {
     const group = command.parent === program ? '' : `${command.parent?.name()} `;
