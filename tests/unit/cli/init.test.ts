@@ -97,6 +97,17 @@ describe('init', () => {
     expect(stderr).toContain('--servers is ignored');
   });
 
+  it.each(['role', 'roles'])(
+    'says that it chose the servers if it understands no value under %s',
+    async (header) => {
+      const list = join(folder, 'roles.csv');
+      writeFileSync(list, `name,ip,${header}\na,10.0.0.1,web\nb,10.0.0.2,db\n`);
+      expect((await raftyard(['init', '--hosts-from', list, '--servers', '1', '--json'])).stderr).toContain(
+        'roles (web, db) name no Consul server, so its first hosts became servers: a.',
+      );
+    },
+  );
+
   it('names the lines that it does not understand, and writes nothing', async () => {
     const [list, out] = [join(folder, 'hosts.txt'), join(folder, 'none.raftyard')];
     writeFileSync(list, '10.0.0.1\n10.0.0.300\n');

@@ -248,4 +248,16 @@ describe('tables', () => {
     expect(files.map(decodeText)).toEqual(files.map(() => '主机,IP'));
     expect(() => decodeText(Buffer.from('PK\x03\x04'))).toThrow('workbook');
   });
+
+  it.each(['10.0.0.2\u00001', '10.0.0.\u000021'])('names the line of the NUL byte in %j', (address) => {
+    expect(problems(decodeText(Buffer.from(`name,ip\r\na,10.0.0.1\r\nb,${address}\r\n`)))).toEqual([
+      '3 error',
+    ]);
+  });
+
+  it.each([1, 2, 511])('ignores %i NUL bytes at the end', (count) => {
+    expect(hosts(decodeText(Buffer.from(`name,ip\na,10.0.0.1\n${'\0'.repeat(count)}`)))).toEqual([
+      'a 10.0.0.1',
+    ]);
+  });
 });

@@ -1,5 +1,7 @@
 /** The same machines give the same hosts in every format. */
 import { describe, expect, it } from 'vitest';
+import { parseHostList } from '../../../src/shared/features/inventory/index.js';
+import { rolesOf } from '../../../src/shared/features/inventory/new-document.js';
 import { hosts, output, said } from './read.js';
 
 type Machine = readonly [name: string, ip: string, variables?: Record<string, string | boolean>];
@@ -75,6 +77,25 @@ describe.each(Object.entries(WITH_VARIABLES))('variables in %s', (_, write) => {
     [{ consul_agent_mode: 'client' }, 'client'],
   ])('reads %j, also for a load balancer', (variables, expected) => {
     expect(hosts(write(['lb', '10.0.0.1', variables]))).toEqual([`lb 10.0.0.1 ${expected}`]);
+  });
+
+  const withRoles = (...roles: string[]): string =>
+    write(...roles.map((role, i): Machine => [`h${i}`, `10.0.0.${i + 1}`, { role }]));
+
+  it.each([
+    ['web web web consul', 'client client client server'],
+    ['worker worker Master master', 'client client server server'],
+    ['master consul', 'client server'],
+    ['master server', 'client server'],
+    ['db web/server', 'client server'],
+    ['web consul consul consul consul', 'client server server server client'],
+  ])('gives hosts with the roles %s the roles %s', (given, expected) => {
+    expect(rolesOf(parseHostList(withRoles(...given.split(' '))).hosts).join(' ')).toBe(expected);
+  });
+
+  it('says that the meaning of master is a guess, unlike that of consul', () => {
+    expect(said(withRoles('worker', 'master'))).toMatch(/^warning took the role "master" to mean [^\n]*$/);
+    expect(said(withRoles('web', 'consul'))).toBe('');
   });
 
   it('names what it cannot use', () => {

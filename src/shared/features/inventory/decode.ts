@@ -10,10 +10,12 @@ export function decodeText(bytes: Uint8Array): string {
     throw new RaftyardError('usage', msg`this file is a workbook, not text`, {
       hint: msg`Save the sheet as CSV.`,
     });
-  const zero = bytes.indexOf(0);
-  if (start === 0xfffe || (start !== 0xfeff && zero % 2 === 1))
+  // In UTF-16, every other byte of ASCII text is zero. A few stray zeros, or padding at the end, do not make a file UTF-16.
+  const oddZeros = bytes.reduce((sum, byte, at) => (byte === 0 ? sum + (at % 2 === 1 ? 1 : -1) : sum), 0);
+  const isWide = Math.abs(oddZeros) > Math.max(1, bytes.length / 8);
+  if (start === 0xfffe || (start !== 0xfeff && isWide && oddZeros > 0))
     return new TextDecoder('utf-16le').decode(bytes);
-  if (start === 0xfeff || zero >= 0) return new TextDecoder('utf-16be').decode(bytes);
+  if (start === 0xfeff || isWide) return new TextDecoder('utf-16be').decode(bytes);
   for (const encoding of ['utf-8', 'gb18030']) {
     try {
       return new TextDecoder(encoding, { fatal: true }).decode(bytes);

@@ -27,8 +27,9 @@ export interface Entry {
   readonly groups?: readonly string[];
   /** The groups that list it directly. */
   readonly ownGroups?: readonly string[];
-  /** Readers leave these two to the rules that all formats share. */
+  /** Readers leave these three to the rules that all formats share. */
   readonly role?: Role | undefined;
+  readonly otherRole?: string | undefined;
   readonly datacenter?: string | undefined;
   /** Whether the list has such a password. Its value is never kept. */
   readonly hasPassword?: boolean;

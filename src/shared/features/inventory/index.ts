@@ -34,6 +34,8 @@ export interface ListedHost extends HostFields {
   /** False if the list has only an IP address, and `name` was generated. */
   readonly isNamed: boolean;
   readonly role?: Role;
+  /** A role in the list that means nothing for Consul, if the host has no other. */
+  readonly otherRole?: string;
   readonly datacenter?: string;
 }
 
@@ -57,6 +59,12 @@ const NOT_A_HOST =
 
 function readItems(given: string): Item[] {
   if (given.length > MAX_TEXT) return [error(1, msg`the list is larger than 4 MiB`)];
+  // Zeros at the end are padding. One within the text may stand for a lost character, or join two values when it is dropped.
+  const zero = given.indexOf('\0');
+  if (zero >= 0 && /[^\s\0]/.test(given.slice(zero))) {
+    const line = given.slice(0, zero).split(/\r\n?|\n/).length;
+    return [error(line, msg`this line contains a NUL byte; remove it, or save the list again as plain text`)];
+  }
   // NFKC turns full-width digits and punctuation and non-breaking spaces into plain ones.
   const text = clean(given.replace(/\r\n?/g, '\n'))
     .normalize('NFKC')
@@ -141,6 +149,7 @@ function fieldsOf({
   port,
   identity,
   role,
+  otherRole,
   datacenter,
   hasPassword,
   hasSudoPassword,
@@ -154,7 +163,7 @@ function fieldsOf({
     ...defined({ identity }),
     ...(hasPassword ? { password: 'prompt' } : {}),
     ...(hasSudoPassword ? { sudoPassword: 'prompt' } : {}),
-    ...defined({ role, datacenter }),
+    ...defined({ role, otherRole, datacenter }),
   };
 }
 

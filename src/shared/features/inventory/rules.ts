@@ -37,6 +37,8 @@ export const STOPPED =
 
 /** If there is such a group, the servers are among its hosts. */
 const CONSUL_GROUP = /^consul([_-]?(cluster|instances|nodes|hosts))?$/i;
+/** The same holds for the first of these roles that a host has. The second is only a guess: such hosts lead some other system. */
+const SERVER_HOST_ROLES = [/^consul$/i, /^(masters?|managers?|control[ _-]?plane|(主|管理|控制)节点)$/i];
 const JUMP = /^(bastion(host)?|jump(host|box|server)?|跳板机|堡垒机)s?$/;
 const NETWORK =
   /^([anes]?lb|load|(load)?balancer|vip|nat|gateway|gw|router|nameserver|netmask|mask|cidr|broadcast|网关|负载均衡)s?$/;
@@ -93,20 +95,28 @@ function flagRole(value: string, whenOn: Role, whenOff?: Role): Role | undefined
   return /^(false|no|n|off|0|否)$/i.test(value) ? whenOff : undefined;
 }
 
-function statedRole(line: number, variables: Variables, problems: ListProblem[]): Role | undefined {
+const strongest = (roles: readonly (Role | undefined)[]): Role | undefined =>
+  (['server', 'client'] as const).find((role) => roles.includes(role));
+
+/** Returns the items of a value such as `control-plane,master`. */
+const itemsOf = (value: string): string[] => value.split(/[,;/|+、]/).map((item) => item.trim());
+
+/** Returns the values that are given as roles, whether or not they mean something for Consul. */
+const roleValues = (variables: Variables): string[] =>
+  variables.flatMap(([key, value]) =>
+    ROLE_KEY.test(key) || SERVER_FLAG.test(key) || key === 'roles' ? value : [],
+  );
+
+function statedRole(variables: Variables): Role | undefined {
   for (const [key, value] of variables) {
     const isFlag = SERVER_FLAG.test(key) || (key === 'server' && !/\d/.test(value));
-    const named = ROLE_KEY.test(key) || LOOSE_ROLE_KEY.test(key) ? roleOf(value) : undefined;
+    const named = ROLE_KEY.test(key) || LOOSE_ROLE_KEY.test(key) ? itemsOf(value).map(roleOf) : [];
     const role = isFlag
       ? flagRole(value, 'server', 'client')
       : CLIENT_FLAG.test(key)
         ? flagRole(value, 'client')
-        : named;
+        : strongest(named);
     if (role !== undefined) return role;
-    if (ROLE_KEY.test(key) || SERVER_FLAG.test(key))
-      problems.push(
-        warning(line, msg`ignored the role "${show(value)}", which is neither server nor client`),
-      );
   }
   return undefined;
 }
@@ -156,6 +166,19 @@ export function nodeRules(all: readonly Entry[], isChosen: boolean): (entry: Ent
   const roleOfGroup = impliedRoles(allGroups);
   const roleOfName = impliedRoles(all.map(labelOf));
   const hasConsulGroup = allGroups.some((group) => CONSUL_GROUP.test(group));
+  const usable = all
+    .map((entry) => ({ entry, variables: variablesOf(entry) }))
+    .filter(({ entry, variables }) => unusable('', entry, variables) === undefined);
+  const namesServers = usable.some(({ entry, variables }) =>
+    [statedRole(variables), roleOfName(labelOf(entry)), ...(entry.groups ?? []).map(roleOfGroup)].includes(
+      'server',
+    ),
+  );
+  const allRoles = usable.flatMap(({ variables }) => roleValues(variables).flatMap(itemsOf));
+  const serverHostRole =
+    hasConsulGroup || namesServers
+      ? undefined
+      : SERVER_HOST_ROLES.find((pattern) => allRoles.some((role) => pattern.test(role)));
   const hops = new Set(
     all.flatMap(({ jump = '' }) => jump.split(/[\s,="']+/).flatMap((hop) => parseLogin(hop)?.address ?? [])),
   );
@@ -167,12 +190,11 @@ export function nodeRules(all: readonly Entry[], isChosen: boolean): (entry: Ent
     if (reason !== undefined) return [warning(line, reason)];
 
     const problems: ListProblem[] = [];
-    const implied = groups.map(roleOfGroup);
-    const stated =
-      statedRole(line, variables, problems) ??
-      (['server', 'client'] as const).find((one) => implied.includes(one));
+    const stated = statedRole(variables) ?? strongest(groups.map(roleOfGroup));
     const guessed = stated === undefined ? roleOfName(labelOf(entry)) : undefined;
-    const isMember = groups.some((group) => CONSUL_GROUP.test(group));
+    const written = roleValues(variables);
+    const leading = written.flatMap(itemsOf).find((role) => serverHostRole?.test(role));
+    const isMember = leading !== undefined || groups.some((group) => CONSUL_GROUP.test(group));
     const isOther =
       hops.has(name ?? '') ||
       hops.has(address.replace(/^.*@/, '')) ||
@@ -195,7 +217,15 @@ export function nodeRules(all: readonly Entry[], isChosen: boolean): (entry: Ent
           msg`the jump host was not copied; set ssh.jump in the document, or ProxyJump in ~/.ssh/config`,
         ),
       );
-    const role = stated ?? guessed ?? (hasConsulGroup && !isMember ? 'client' : undefined);
-    return [{ ...entry, role, datacenter: datacenterOf(entry, variables, problems) }, ...problems];
+    if (leading !== undefined && stated === undefined && serverHostRole !== SERVER_HOST_ROLES[0])
+      problems.push(warning(line, msg`took the role "${show(leading)}" to mean a host for a Consul server`));
+    const isOutside = (hasConsulGroup || serverHostRole !== undefined) && !isMember;
+    const role = stated ?? guessed ?? (isOutside ? 'client' : undefined);
+    const otherRole = role === undefined && leading === undefined ? written[0] : undefined;
+    if (otherRole !== undefined)
+      problems.push(
+        warning(line, msg`ignored the role "${show(otherRole)}", which is neither server nor client`),
+      );
+    return [{ ...entry, role, otherRole, datacenter: datacenterOf(entry, variables, problems) }, ...problems];
   };
 }

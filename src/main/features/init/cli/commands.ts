@@ -9,9 +9,10 @@ import {
   rolesOf,
 } from '../../../../shared/features/inventory/new-document.js';
 import { groupBy } from '../../../../shared/group-by.js';
-import { type Message, msg, plural } from '../../../../shared/text/index.js';
+import { firstOf, type Message, msg, plural } from '../../../../shared/text/index.js';
 import { SECRET_VALUE } from '../../../../shared/topology/fields.js';
 import { readTopology } from '../../../../shared/topology/index.js';
+import { show } from '../../../../shared/topology/text.js';
 import { defined } from '../../../../shared/values/defined.js';
 import type { App } from '../../../cli/app.js';
 import { writeNew } from '../../../cli/documents.js';
@@ -39,12 +40,21 @@ export interface InitOptions {
 function countServers(app: App, hosts: readonly ListedHost[], wanted: number | undefined): number {
   const datacenters = groupBy(hosts, datacenterOf);
   const counts = [...datacenters].map(([name, members]) => {
-    const servers = rolesOf(members, wanted).filter((role) => role === 'server').length;
+    const roles = rolesOf(members, wanted);
+    const chosen = members.filter((_, index) => roles[index] === 'server');
+    const servers = chosen.length;
     const refuse = (message: Message) =>
       new RaftyardError('usage', datacenters.size > 1 ? msg`${name}: ${message}` : message);
     if (servers === 0) throw refuse(msg`the list has only clients; add a server`);
     if (wanted !== undefined && servers !== wanted && !members.some(({ role }) => role === 'server'))
       throw refuse(msg`--servers is ${wanted}, but only ${servers} of the hosts can be servers`);
+    const others = [...new Set(members.flatMap(({ otherRole }) => otherRole ?? []))].map((role) =>
+      show(role),
+    );
+    if (others.length > 0 && servers < members.length && chosen.every(({ role }) => role === undefined))
+      app.note(
+        msg`The list’s roles (${firstOf(others, 5)}) name no Consul server, so its first hosts became servers: ${chosen.map((host) => host.name)}. To choose others, give them the role server.`,
+      );
     return servers;
   });
   if (counts.some((count) => count !== (wanted ?? count)))
