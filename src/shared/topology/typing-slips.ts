@@ -1,38 +1,44 @@
 /** Documents as people type and paste them: spellings that are accepted, and invisible causes of errors. */
 import { z } from 'zod';
 import { type Message, msg } from '../text/message.js';
-import { type Fields, fields, list } from './lenient.js';
+import { consulConfig } from './agent-config/values.js';
+import { isFields } from './lenient.js';
 import type { Finding } from './report.js';
-import { SETTINGS } from './settings.js';
+import { documentSchema } from './schema.js';
 
-const CHOICES = Object.entries(SETTINGS).flatMap(([key, { schema }]) =>
-  schema instanceof z.ZodEnum ? [[key, schema.options] as const] : [],
-);
+/** The ports in Consul's own configuration. Its other values are passed on as written, because their types are not known here. */
+const CONSUL_PORTS = z.object({ ports: z.record(z.string(), z.int()) });
 
-function chooseCase(mapping: Fields, key: string, choices: readonly unknown[]): void {
-  const written = mapping[key];
-  if (typeof written === 'string' && choices.includes(written.toLowerCase()))
-    Object.assign(mapping, { [key]: written.toLowerCase() });
+/** Returns the schema of the value under a key; undefined if there is none. */
+function schemaUnder(schema: unknown, key: string): unknown {
+  if (schema instanceof z.ZodObject) return Object.hasOwn(schema.shape, key) ? schema.shape[key] : undefined;
+  if (!(schema instanceof z.ZodRecord)) return undefined;
+  return schema.valueType === consulConfig.valueType ? schemaUnder(CONSUL_PORTS, key) : schema.valueType;
 }
 
-function unquote(mapping: Fields, key: string): void {
-  const written = mapping[key];
-  if (typeof written === 'string' && /^[1-9]\d{0,4}$/.test(written))
-    Object.assign(mapping, { [key]: Number(written) });
+function respelled(text: string, schema: unknown): string | number {
+  if (schema instanceof z.ZodEnum)
+    return schema.options.includes(text.toLowerCase()) ? text.toLowerCase() : text;
+  const isNumeric = schema instanceof z.ZodNumber || schema instanceof z.ZodLiteral;
+  return isNumeric && /^(0|[1-9]\d{0,14})$/.test(text) ? Number(text) : text;
 }
 
-/** Corrects freshly parsed values in place: the case of choices (`role: Server`), and quoted numbers (`raftyard: "1"`). */
-export function acceptSpellings(value: unknown): unknown {
-  const top = fields(value);
-  unquote(top, 'raftyard');
-  for (const [key, choices] of CHOICES) chooseCase(top, key, choices);
-  const datacenters = list(top['datacenters']).map(fields);
-  for (const { nodes } of datacenters)
-    for (const node of list(nodes)) chooseCase(fields(node), 'role', ['server', 'client']);
-  for (const owner of [top, ...list(top['hosts']), ...datacenters.flatMap(({ clients }) => list(clients))])
-    unquote(fields(fields(owner)['ssh']), 'port');
+function accepted(value: unknown, schema: unknown): unknown {
+  if (schema === undefined) return value;
+  if (schema instanceof z.ZodOptional || schema instanceof z.ZodExactOptional)
+    return accepted(value, schema.unwrap());
+  if (schema instanceof z.ZodPipe) return accepted(accepted(value, schema.in), schema.out);
+  if (typeof value === 'string') return respelled(value, schema);
+  if (Array.isArray(value))
+    return schema instanceof z.ZodArray ? value.map((item) => accepted(item, schema.element)) : value;
+  if (isFields(value))
+    for (const key of Object.keys(value))
+      Reflect.set(value, key, accepted(value[key], schemaUnder(schema, key)));
   return value;
 }
+
+/** Corrects freshly parsed values in place, wherever the schema has a choice (`role: Server`) or a number (`port: "8080"`). */
+export const acceptSpellings = (value: unknown): unknown => accepted(value, documentSchema);
 
 /** Each pattern ends at the character to blame. */
 const CAUSES: readonly (readonly [RegExp, Message])[] = [

@@ -55,7 +55,7 @@ const refused: readonly Case[] = [
   [['raftMultiplier'], 0, 'out-of-range'],
   [['raftMultiplier'], 11, 'out-of-range'],
   [['raftMultiplier'], 1.5, 'wrong-type'],
-  [['raftMultiplier'], '1', 'wrong-type'],
+  [['raftMultiplier'], 'one', 'wrong-type'],
   [['agentOptions'], ['log-level=debug'], 'bad-option'],
   [['agentOptions'], ['-log-level debug'], 'bad-option'],
   [['agentOptions'], ['--'], 'bad-option'],

@@ -106,7 +106,7 @@ describe('the JSON Schema', () => {
     [['registerContainers'], { service: ['web'] }],
     [['datacenters'], []],
     [[...NODE, 'role'], 'leader'],
-    [[...NODE, 'services'], [{ name: 'web', port: '80' }]],
+    [[...NODE, 'services'], [{ name: 'web', port: 'http' }]],
     [['hosts', 0, 'address'], undefined],
     [['hosts', 0, 'ssh', 'password'], 'hunter2'],
   ])('rejects %j: %j, as Raftyard does', (path, value) => {

@@ -107,6 +107,32 @@ describe('documents as people type them', () => {
     expect(read(TEXT.replaceAll(usual, typed))).toEqual(read(TEXT));
   });
 
+  it('reads a quoted number wherever a number belongs, and leaves text alone', () => {
+    const written = (quote: string): string =>
+      `${TEXT}raftMultiplier: #2#
+autopilot: { maxTrailingLogs: #500# }
+config: { ports: { grpc: #8502# }, node_meta: { rack: "7" } }
+`
+        .replace('ssh: { port: 22 }', 'runtime: { openFiles: #4096# }')
+        .replace(
+          'ssh: { user: edge }',
+          `services:
+          - name: web
+            port: #8080#
+            tags: ["1"]
+            meta: { port: "80" }
+            weights: { passing: #3#, warning: #0# }
+            tagged_addresses: { wan: { address: 192.0.2.1, port: #80# } }
+            checks: [{ ttl: 10s, failures_before_critical: #2# }]`,
+        )
+        .replaceAll('#', quote);
+    const quoted = read(written('"'));
+    expect(quoted).toEqual(read(written('')));
+    expect(allNodes(quoted).at(-1)?.node.services).toMatchObject([
+      { port: 8080, tags: ['1'], meta: { port: '80' } },
+    ]);
+  });
+
   it.each([
     [`\`\`\`yaml\n${TEXT}\`\`\`\n`, 1, 'Markdown'],
     [TEXT.replace('    nodes', '\u00a0\u00a0\u00a0\u00a0nodes'), 8, 'non-breaking'],
