@@ -44,11 +44,20 @@ function hostLines({
   ];
 }
 
+/** For keys whose type the question does not name. */
+const ALL_KEYS = 'cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -';
+
+const compareLines = (commands: readonly string[], { say }: Style): string[] => [
+  say(msg`To compare a fingerprint, run this on the host itself:`),
+  ...commands.map((command) => `  ${command}`),
+];
+
 /** Returns the local secrets that a document requests, by host, to show before the prompt. */
 export function consentLines(question: ConsentQuestion, style: Style): string[] {
   return [
     style.say(headOf(question)),
     ...question.hosts.flatMap((host) => hostLines(host).map((line) => `  ${style.say(line)}`)),
+    ...(question.hosts.some(({ unknown }) => unknown) ? compareLines([ALL_KEYS], style) : []),
   ];
 }
 
@@ -66,7 +75,6 @@ export function hostKeyLines(keys: readonly HostKeyQuestion[], style: Style): st
       ),
     ),
     ...table(rows).map((row) => `  ${row}`),
-    style.say(msg`To compare a fingerprint, run this on the host itself:`),
-    ...compareCommands(keys).map((command) => `  ${command}`),
+    ...compareLines(compareCommands(keys), style),
   ];
 }
