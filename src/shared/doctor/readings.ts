@@ -6,6 +6,7 @@ import type { Skipped } from '../live/rules/rule.js';
 import type { LiveProblem } from '../live/types.js';
 import { gapOf, type Reading } from '../reading.js';
 import { type Message, msg } from '../text/index.js';
+import { copyOf } from '../text/message.js';
 import { catalogGaps } from './catalog/index.js';
 import { historyGaps } from './history/index.js';
 import { loadGaps } from './load/index.js';
@@ -57,7 +58,9 @@ export function uncheckedIn(c: Case, declared: ReadonlySet<string>): LiveProblem
       problem(
         'unchecked',
         { datacenter: '', host },
-        msg`${host}: ${gapOf(facts)?.reason ?? msg`no agent was found`}`,
+        copyOf(msg`${host}: ${gapOf(facts)?.reason ?? msg`no agent was found`}`, {
+          isUnreadable: facts.state !== 'complete',
+        }),
       ),
     ),
   ];

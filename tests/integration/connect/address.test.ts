@@ -102,7 +102,7 @@ it('connects with the variables of Consul’s CLI alone', async () => {
   expect(readFileSync(file, 'utf8')).not.toContain(management);
   const { code, stdout } = await cli(['status', file]);
   expect(stdout).toMatch(/^dc1@127.0.0.1:\d+: healthy.*node1 +server +\S+ +alive +voter +leader/s);
-  expect([code, stdout]).toEqual([0, expect.stringMatching(/^Not checked: .*no host login/m)]);
+  expect([code, stdout]).toEqual([0, expect.stringMatching(/^Not checked: .* \(see --verbose\)$/m)]);
   expect((await cli(['lookup', file, 'web'])).stdout).toMatch(/DNS is unavailable.*✓ external +web/s);
   expect((await cli(['lookup', file, 'web', '--min-healthy', '1'])).code).toBe(0);
 });
@@ -148,11 +148,13 @@ it('does not call a cluster healthy whose failing service ACLs hide', async () =
   const denied = await tokenWith(
     `${READ_NODES} service_prefix "" { policy = "read" } service "web" { policy = "deny" }`,
   );
-  expect((await cli(['status', await connect(denied)])).stdout).toMatch(
+  expect((await cli(['status', await connect(denied), '--verbose'])).stdout).toMatch(
     reaches(programVersion(), '1.11.0') ? /: health unknown.*A deny rule hides/s : /a deny rule could hide/,
   );
   // The agent's default token reads the catalog, but not Raft.
-  expect((await cli(['status', await connect(null)])).stdout).toMatch(/: unhealthy.*operator = "read"/s);
+  expect((await cli(['status', await connect(null), '--verbose'])).stdout).toMatch(
+    /: unhealthy.*operator = "read"/s,
+  );
 });
 
 it('gives the app its live state, keys, metrics, log and the requests of Consul’s UI', async () => {
@@ -192,9 +194,9 @@ it('saves, verifies and restores a snapshot, and reports a token that the restor
   const restore = (document: string) =>
     cli(['snapshot', 'restore', document, archive, '--replace', `dc1@127.0.0.1:${balancer.port}`]);
   await put('kv/price', { cents: 1 });
-  expect((await cli(['status', file])).stdout).toContain('has saved none');
+  expect((await cli(['status', file, '--verbose'])).stdout).toContain('has saved none');
   expect(await cli(['snapshot', 'save', file, '--out', archive])).toMatchObject({ code: 0 });
-  expect((await cli(['status', file])).stdout).not.toContain('has saved none');
+  expect((await cli(['status', file, '--verbose'])).stdout).not.toContain('has saved none');
   expect(await cli(['snapshot', 'verify', archive])).toMatchObject({ code: 0 });
   await put('kv/price', { cents: 2 });
   const restored = await restore(file);

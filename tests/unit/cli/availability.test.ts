@@ -210,11 +210,11 @@ describe('status', () => {
     );
   });
 
-  it('prints all gaps in one line, each once', async () => {
+  it('prints each gap once with --verbose', async () => {
     const disks = problem('unchecked', place, msg`disks: no host login`);
     const tokens = problem('unchecked', place, msg`tokens: locked`, msg`Unlock it.`);
-    expect((await run('managed', 'status FILE', [disks, tokens, disks])).output).toContain(
-      '\nNot checked: disks: no host login; tokens: locked\n    Unlock it.\n',
+    expect((await run('managed', 'status FILE --verbose', [disks, tokens, disks])).output).toContain(
+      '\nNot checked:\n  disks: no host login\n  tokens: locked\n  Unlock it.\n',
     );
   });
 });

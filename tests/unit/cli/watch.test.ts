@@ -23,7 +23,10 @@ const services = fakeServices({
   watchAlerts: async ({ name }, context, onAlert) => {
     const began =
       name === 'ill' ? [problem('node-failed', { datacenter: 'dc1' }, msg`${HOSTILE} has failed`)] : [];
-    onAlert({ healthy: began.length === 0, began, ended: [] });
+    onAlert({ healthy: began.length === 0, began, ended: [] }, [
+      ...began,
+      problem('unchecked', { datacenter: 'dc1' }, msg`${'disks'}: ${'timeout'}`),
+    ]);
     for (;;) await pause(60_000, context);
   },
 });
@@ -50,5 +53,6 @@ describe.skipIf(process.platform === 'win32')('raftyard watch', () => {
     await expect.poll(() => io.errors.join('').match(/exit code 3/g)?.length, { timeout: 60_000 }).toBe(2);
     io.interrupt();
     expect(await ran).toMatchObject({ code: 130, stdout: expect.stringContaining('ill: unhealthy') });
+    expect(io.out.join('')).toContain('well: healthy\n  Not checked: disks (see --verbose)\n');
   });
 });

@@ -206,7 +206,7 @@ describe('a Consul 0.5.2 cluster', () => {
     const body = JSON.stringify([{ ...disk, ServiceID: '', ServiceName: '' }]);
     const checks = (host: string) => (host === 'docker03' ? { status: 200, headers: {}, body } : undefined);
     expect(wordsOf(await statusOf({ leader: '192.0.2.3', checks }))).toEqual([
-      'check disk on node1 is critical: full',
+      'the check “disk” on node1 is critical: full',
     ]);
   });
 

@@ -40,7 +40,7 @@ const FIRST: Readonly<Record<string, string>> = {
   'first/e05-client-stalled': 'node3 was paused',
   'second/a01-resolved-stays-on-other-server': 'systemd-resolved on host2 sends web.service.consul to',
   'second/a02-dnsmasq-forwards-only-datacenter': 'dnsmasq on host2 does not forward the domain consul',
-  'second/a03-node-warning-hides-service': 'the check mem warns on node2',
+  'second/a03-node-warning-hides-service': 'the check “mem” warns on node2',
   'second/a04-address-of-virtual-adapter': 'an address of host2 that host1 cannot reach',
   'second/a05-default-token-replaces-anonymous': 'the requests without a token that node2 answers',
   'second/a06-registered-without-port': 'catalog-api on node2 is registered without a port',

@@ -14,7 +14,7 @@ import { NewChecks } from '../../../shared/live/new-checks.js';
 import { lastSaved } from '../../../shared/live/rules/backups.js';
 import { gapsOver } from '../../../shared/live/rules/index.js';
 import { liveStateSteps } from '../../../shared/live/state.js';
-import type { LiveState } from '../../../shared/live/types.js';
+import type { LiveProblem, LiveState } from '../../../shared/live/types.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type AccessContext, type AgentRoute, openCluster } from '../../engine/access/index.js';
@@ -143,7 +143,7 @@ class Heartbeat {
 export async function watchAlerts(
   topology: Topology,
   context: AccessContext,
-  onAlert: (alert: Alert) => void,
+  onAlert: (alert: Alert, current: readonly LiveProblem[]) => void,
   { alerts = new Alerts(), onSummary }: BackgroundWatchOptions = {},
 ): Promise<never> {
   const { signal = new AbortController().signal } = context;
@@ -187,7 +187,7 @@ export async function watchAlerts(
         liveState,
         evidence,
       );
-      if (alert !== null) onAlert(alert);
+      if (alert !== null) onAlert(alert, liveState.problems);
     }
   } finally {
     for (const heartbeat of heartbeats) heartbeat.close();

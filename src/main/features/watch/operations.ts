@@ -10,7 +10,7 @@ import { type BackgroundWatchOptions, watchAlerts } from './background.js';
 export const watchProblems = (
   cluster: ClusterOperations,
   topology: Topology,
-  onAlert: (alert: Alert) => void,
+  onAlert: Parameters<typeof watchAlerts>[2],
   signal: AbortSignal,
 ): Promise<never> =>
   cluster.ask(topology, (context) => watchAlerts(topology, context, onAlert), { signal, orAnonymous: true });

@@ -60,8 +60,8 @@ function withheld(c: Case, instance: Instance, siblings: readonly Instance[]): F
     code: isStrict ? 'service-unavailable' : 'service-withheld',
     message: (service, nodes) =>
       isStrict
-        ? msg`DNS finds no instance of ${service}: the check ${warning.name} warns on ${nodes}, and dns_config.only_passing is on`
-        : msg`lookups with ?passing find no instance of ${service}: the check ${warning.name} warns on ${nodes}`,
+        ? msg`DNS finds no instance of ${service}: the check “${warning.name}” warns on ${nodes}, and dns_config.only_passing is on`
+        : msg`lookups with ?passing find no instance of ${service}: the check “${warning.name}” warns on ${nodes}`,
     evidence: `${warning.name}: ${warning.output.split('\n')[0]}`,
     next: msg`Correct what the check warns of. An HTTP check warns at the status 429, and a script at the exit code 1.`,
   };

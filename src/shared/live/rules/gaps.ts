@@ -3,6 +3,7 @@
 import { groupBy } from '../../group-by.js';
 import { UNLOCK_OR_HOSTS } from '../../plan/security/lost.js';
 import { english, msg, namesOr, suggest } from '../../text/index.js';
+import { copyOf, type Message } from '../../text/message.js';
 import { problem } from '../problems.js';
 import type { LiveProblem } from '../types.js';
 import type { Cluster, Skipped } from './rule.js';
@@ -46,6 +47,12 @@ function unknownHealth(
 const firstOfEach = <T>(items: readonly T[], key: (item: T) => string): T[] =>
   [...groupBy(items, key).values()].map(([first]) => first);
 
+/** The message of an `unchecked` note. Its first value is what was not checked, or a message that begins with that. */
+export interface GapMessage extends Message {
+  /** The reading was attempted and failed, as opposed to one that this Consul or this access does not offer. */
+  readonly isUnreadable?: boolean;
+}
+
 /** Returns one note for the rules that were skipped for the same reason. */
 function noteOn(group: readonly [Skipped, ...Skipped[]]): LiveProblem {
   const [{ gap, place }] = group;
@@ -59,11 +66,12 @@ function noteOn(group: readonly [Skipped, ...Skipped[]]): LiveProblem {
   const names = namesOf('host').length > 0 ? namesOf('host') : namesOf('node');
   const what =
     names.length === 0 ? subjects : msg`${subjects} on ${namesOr(names, msg`${names.length} hosts`)}`;
+  const isUnreadable = ['failed', 'denied', 'filtered'].includes(gap.cause);
   // The hint of a failure is already with its problem, if it has one.
   return problem(
     'unchecked',
     { datacenter: place.datacenter },
-    msg`${what}: ${gap.reason}`,
+    copyOf(msg`${what}: ${gap.reason}`, { isUnreadable }),
     gap.cause === 'no-access' ? gap.hint : undefined,
   );
 }

@@ -22,7 +22,7 @@ function checkProblem(datacenter: string, check: ObservedCheck): LiveProblem[] {
   if (serviceId === '')
     return id === SERF || isMaintenanceCheck(id)
       ? []
-      : [problem('check-critical', place, because(msg`check ${name} on ${node} is critical`, detail))];
+      : [problem('check-critical', place, because(msg`the check “${name}” on ${node} is critical`, detail))];
   const which = serviceId === service ? service : `${service} (${serviceId})`;
   const reason = maintenanceOf([check]);
   return [

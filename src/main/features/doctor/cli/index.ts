@@ -79,7 +79,7 @@ export function addDoctorCommand(program: Command, act: Act): void {
     .option(...DRY_RUN)
     .option(...YES)
     .option(...BREAK_LOCK)
-    .option('-v, --verbose', msg`Show all symptoms and evidence`.template)
+    .option('-v, --verbose', msg`Show all symptoms and evidence, and why something was not checked`.template)
     .option(...JSON_OPTION);
   command.action((file: string | undefined, options: DoctorOptions) =>
     act(options, async (app) => (await import('./commands.js')).doctor(app, file, options)),

@@ -3,9 +3,9 @@ import { oneLine } from '../../../../shared/clean.js';
 import type { DoctorResult } from '../../../../shared/doctor/result.js';
 import type { Finding, Note, Observation } from '../../../../shared/doctor/types.js';
 import { groupBy } from '../../../../shared/group-by.js';
-import { notCheckedHints } from '../../../../shared/live/remedies.js';
 import { exactTimeText, msg, plural, timeText } from '../../../../shared/text/index.js';
 import type { Style } from '../../../cli/print/style.js';
+import { notCheckedLines } from '../../status/cli/not-checked.js';
 import { healthText } from '../../status/cli/print.js';
 import { historyLines } from './history-lines.js';
 import { loadLines } from './load-lines.js';
@@ -18,7 +18,7 @@ export interface PrintOptions {
 }
 
 /** Without `--verbose`. */
-const SHOWN = { evidence: 4, symptoms: 3, risks: 3, unchecked: 8, characters: 300 };
+const SHOWN = { evidence: 4, symptoms: 3, risks: 3, characters: 300 };
 const DAY_MS = 86_400_000;
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
@@ -93,20 +93,7 @@ export function resultLines(result: DoctorResult, style: Style, options: PrintOp
     muted === 0
       ? []
       : [say(plural(muted, msg`The document mutes 1 risk.`, msg`The document mutes ${muted} risks.`))],
-    unchecked.length === 0
-      ? []
-      : [
-          say(msg`Not checked:`),
-          ...indented([
-            ...folded(
-              unchecked.map(({ message }) => say(message)),
-              SHOWN.unchecked,
-              style,
-              options,
-            ),
-            ...say(notCheckedHints(unchecked)),
-          ]),
-        ],
+    notCheckedLines(unchecked, style, options.verbose),
   ];
   // A message may quote a log or a check, whose second line could imitate a step.
   return paragraphs

@@ -32,7 +32,9 @@ export async function status(app: App, file: string, { detailedExitcode }: Statu
     ...(kit !== null && { kit }),
   };
   if (app.json) app.result<'status'>(found);
-  else for (const line of [...statusLines(found, app.style), ...kitLines(kit, app.style)]) app.out.line(line);
+  else
+    for (const line of [...statusLines(found, app.style, app.options.verbose), ...kitLines(kit, app.style)])
+      app.out.line(line);
   if (!app.json && hasOnlySymptoms(found.problems))
     for (const line of ['', doctorAdvice(app, [file])]) app.out.line(line);
   if (!found.healthy) return EXIT.failed;

@@ -1,11 +1,11 @@
 /** Formats the status of a cluster as a table. Consul's own terms (server, voter, leader, alive) are not translated. */
 
 import { isHealthUnknown, type LiveProblem } from '../../../../shared/live/index.js';
-import { notCheckedHints, notCheckedText } from '../../../../shared/live/remedies.js';
 import { causeOf, dateText, groupSimilar, msg, type Text } from '../../../../shared/text/index.js';
 import { similarLines } from '../../../cli/print/findings.js';
 import { type Style, table } from '../../../cli/print/style.js';
 import type { ClusterStatus, NodeStatus } from '../../../engine/types.js';
+import { notCheckedLines } from './not-checked.js';
 import { adviceLines } from './remedies.js';
 
 const GOOD = new Set<NodeStatus['status']>(['alive']);
@@ -15,14 +15,16 @@ function voter(node: NodeStatus): string {
   return node.voter === null ? 'voter?' : node.voter ? 'voter' : 'no voter';
 }
 
-/** Returns the encryption of a node's traffic: `gossip+TLS encrypted until Nov 23, 2027`, `clear`. */
+/** Returns the encryption of a node's traffic: `gossip+TLS encrypted, certificate expires Nov 23, 2027`, `unencrypted`. */
 function security({ security: has }: NodeStatus, { language }: Style): Text {
   if (has === undefined) return '';
   const parts = [...(has.gossip ? ['gossip'] : []), ...(has.tls ? ['TLS'] : [])].join('+');
   if (parts === '') return msg`unencrypted`;
-  return has.certificateEnds === undefined
-    ? msg`${parts} encrypted`
-    : msg`${parts} encrypted until ${dateText(has.certificateEnds, language)}`;
+  if (has.certificateEnds === undefined) return msg`${parts} encrypted`;
+  const date = dateText(has.certificateEnds, language);
+  return new Date(has.certificateEnds).getTime() < Date.now()
+    ? msg`${parts} encrypted, certificate expired ${date}`
+    : msg`${parts} encrypted, certificate expires ${date}`;
 }
 
 /** Returns the maintenance state: `in maintenance: disk change` */
@@ -50,7 +52,7 @@ export function healthText(healthy: boolean, unknown: boolean, style: Style): st
 }
 
 /** Returns every datacenter with its nodes, services in maintenance, and the problems. */
-export function statusLines(raw: ClusterStatus, style: Style): string[] {
+export function statusLines(raw: ClusterStatus, style: Style, verbose = false): string[] {
   const { say } = style;
   const status = say(raw);
   const health = healthText(status.healthy, isHealthUnknown(raw), style);
@@ -94,8 +96,6 @@ export function statusLines(raw: ClusterStatus, style: Style): string[] {
     style('yellow', msg`note:`),
     raw.notes.filter(({ code }) => code === 'dns-musl'),
   );
-  const gaps = raw.notes.filter(({ code }) => code === 'unchecked');
-  if (gaps.length > 0)
-    lines.push('', say(notCheckedText(gaps)), ...notCheckedHints(gaps).map((hint) => `    ${say(hint)}`));
-  return lines;
+  const gaps = notCheckedLines(raw.notes, style, verbose);
+  return gaps.length === 0 ? lines : [...lines, '', ...gaps];
 }

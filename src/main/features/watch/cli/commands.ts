@@ -13,6 +13,7 @@ import { loadTopology } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
 import { type Style, styleIn } from '../../../cli/print/style.js';
 import type { VaultOptions } from '../../../cli/vault.js';
+import { notCheckedLines } from '../../status/cli/not-checked.js';
 import { healthText } from '../../status/cli/print.js';
 import { adviceLines, adviser } from '../../status/cli/remedies.js';
 import { watchProblems } from '../operations.js';
@@ -85,8 +86,8 @@ export async function watch(
   const over = new AbortController();
   const signal = AbortSignal.any([app.signal, over.signal]);
   const commands = new PQueue({ concurrency: 1 });
-  const emit = (change: Change): void => {
-    const [first, ...more] = linesOf(change, app.style);
+  const emit = (change: Change, gaps: readonly string[]): void => {
+    const [first, ...more] = [...linesOf(change, app.style), ...gaps.map((line) => `  ${line}`)];
     if (app.json) app.event(change);
     else
       for (const line of [`${app.style('dim', `${change.at.slice(0, 19)}Z`)} ${first}`, ...more])
@@ -96,11 +97,14 @@ export async function watch(
   };
   const watches = documents.map(({ file, topology }) => {
     let open: readonly LiveProblem[] = [];
-    const onAlert = (alert: Alert): void => {
+    const onAlert = (alert: Alert, current: readonly LiveProblem[]): void => {
       const ended = new Set(alert.ended.map(keyOf));
       open = [...open.filter((one) => !ended.has(keyOf(one))), ...alert.began];
       const began = alert.began.map(adviser(file, topology, open));
-      emit({ type: 'change', at: new Date().toISOString(), file, cluster: topology.name, ...alert, began });
+      emit(
+        { type: 'change', at: new Date().toISOString(), file, cluster: topology.name, ...alert, began },
+        notCheckedLines(current, app.style, app.options.verbose === true),
+      );
     };
     return watchProblems(cluster, topology, onAlert, signal);
   });

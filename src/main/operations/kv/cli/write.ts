@@ -1,7 +1,7 @@
 /** `raftyard kv put|copy|move|delete|import|restore|sync|resume` */
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { RaftyardError } from '../../../../shared/errors.js';
+import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
 import { changeKind } from '../../../../shared/live/index.js';
 import type { KeyReview } from '../../../../shared/live/key-operations.js';
 import { lastPart } from '../../../../shared/live/key-paths.js';
@@ -117,6 +117,27 @@ async function withPipeRisk(plan: TitledPlan, input: string): Promise<TitledPlan
   return { ...plan, risks: [risk, ...(plan.risks ?? [])] };
 }
 
+/** Reads the file of `kv put`. `consul kv put` takes the value itself in its place, or `@file`. @throws RaftyardError io */
+async function readValue(file: string): Promise<Buffer> {
+  try {
+    return await readBytes(file);
+  } catch (cause) {
+    if (
+      await stat(file).then(
+        (found) => !found.isDirectory(),
+        () => false,
+      )
+    )
+      throw cause;
+    throw new RaftyardError('io', toEnvelope(cause).message, {
+      cause,
+      hint: file.startsWith('@')
+        ? msg`Name the file without the @.`
+        : msg`The last argument is a file that contains the value. To give the value itself, pipe it in: printf %s VALUE | raftyard kv put KEY - --yes`,
+    });
+  }
+}
+
 export async function put(
   app: App,
   file: string,
@@ -125,7 +146,7 @@ export async function put(
   options: KvOptions,
 ): Promise<number> {
   const key = keyFrom(word);
-  const bytes = await readBytes(input, input === '-' ? app.io.raw.stdin() : undefined);
+  const bytes = input === '-' ? await readBytes(input, app.io.raw.stdin()) : await readValue(input);
   const keys = await keysOf(app, file, options, [word]);
   await refuseOddName(keys, key);
   const plan = await planEdit(keys, { key, after: { base64: bytes.toString('base64') } });
