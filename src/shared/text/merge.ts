@@ -16,12 +16,38 @@ export const patternOf = ({ text, own }: NamedText): string =>
 /** Created on first use: creating it takes longer than everything else in `raftyard --help`. */
 let collator: Intl.Collator | undefined;
 const MAX_NAMED = 3;
+const MAX_PARTS = 6;
 
-/** Formats names for a message: all of them if there are few, otherwise the first and the last. */
-export function nameList(names: readonly string[], most = MAX_NAMED): MessageValue {
+/** Returns whether a name has the next number after another one, as node10 after node9. */
+function follows(name: string, previous: string): boolean {
+  const [a, b] = [previous, name].map((one) => /^(|.*\D)(\d+)(\D*)$/.exec(one));
+  return a != null && b != null && a[1] === b[1] && a[3] === b[3] && Number(a[2]) + 1 === Number(b[2]);
+}
+
+/**
+ * Formats names for a message. Beyond `most` names, consecutively numbered ones become a range, such as `node1 … node5`.
+ * @param parts the number of names and ranges after which the others are counted
+ */
+export function nameList(
+  names: readonly string[],
+  most = MAX_NAMED,
+  parts = Math.max(most, MAX_PARTS),
+): MessageValue {
   collator ??= new Intl.Collator('en', { numeric: true });
   const sorted = [...new Set(names)].sort(collator.compare);
-  return sorted.length <= most ? sorted : `${sorted[0]} … ${sorted.at(-1)}`;
+  if (sorted.length <= most) return sorted;
+  const runs: string[][] = [];
+  for (const name of sorted) {
+    const run = runs.at(-1);
+    if (run !== undefined && follows(name, run.at(-1) ?? '')) run.push(name);
+    else runs.push([name]);
+  }
+  const all = runs.flatMap((run) => (run.length > MAX_NAMED ? [run] : run.map((name) => [name])));
+  const shown = all
+    .slice(0, parts)
+    .map((run) => (run.length > 1 ? `${run[0]} … ${run.at(-1)}` : `${run[0]}`));
+  const rest = all.slice(parts).flat().length;
+  return rest === 0 ? shown : [...shown, msg`${rest} more`];
 }
 
 /** Merges texts with the same pattern into one that lists their names, as `nameList` does. */
