@@ -16,10 +16,10 @@ export function doctorAdvice({ options }: App, words: readonly string[]): Messag
 
 export const sickCluster = (advice: Message): Message => msg`the cluster is unhealthy. ${advice}`;
 
-/** Returns a handler that prints the advice before an error with one of these codes. */
+/** Returns a handler that prints the advice after an error with one of these codes. */
 export const adviseOn =
   (app: App, advice: Message, ...codes: RaftyardError['code'][]) =>
   (error: unknown): never => {
-    if (error instanceof RaftyardError && codes.includes(error.code)) app.note(advice);
+    if (error instanceof RaftyardError && codes.includes(error.code)) app.noteLast(advice);
     throw error;
   };

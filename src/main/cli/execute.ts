@@ -34,6 +34,11 @@ export function showPlan(app: App, planned: PlannedChange, verbose: boolean): vo
   if (!app.json) for (const line of planLines(planned, app.style, detailOf(app, verbose))) app.out.line(line);
   // With --json, the plan's issues are still shown on standard error, next to the question.
   else for (const line of issueLines(plan.issues, app.errStyle)) app.err.line(line);
+  for (const { severity, code, message, hint } of plan.issues) {
+    if (severity === 'note') continue;
+    app.markTold(message, code);
+    if (hint !== undefined) app.markTold(hint, code);
+  }
   if (rehearsal !== undefined) app.note(verdictOf(rehearsal));
 }
 

@@ -314,7 +314,7 @@ more.describe('an archive', () => {
       archive,
     );
     expect(refused.code).toBe(1);
-    expect(refused.stderr).toContain('the image is pinned');
+    expect(refused.stdout + refused.stderr).toContain('the image is pinned');
     expect(await rootScript(topology, 'docker02', `${IMAGES} || true`)).toBe('');
   });
 

@@ -82,7 +82,7 @@ async function carryOut(
     hasNothingToDo: ({ changes, applicable }) => applicable && changes === 0,
   }).catch((error: unknown) => {
     if (!(error instanceof RaftyardError) || error.code !== 'blocked') throw error;
-    app.err.line(error.text);
+    app.err.line(app.untold(error.text));
     return undefined;
   });
   if (applied === null) return undefined;
