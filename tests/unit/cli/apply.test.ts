@@ -1,4 +1,5 @@
 /** `raftyard apply`: confirmation, output and interruptions. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream, writeFileSync } from 'node:fs';
@@ -7,7 +8,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { output } from '../../../src/main/cli/terminal.js';
 import type { ApplySummary, UseCaseContext } from '../../../src/main/engine/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
-import type { Facts } from '../../../src/shared/plan/facts.js';
+import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
@@ -57,7 +58,20 @@ describe('apply', () => {
     const io = fakeIo({ tty: true, answers: ['y'] });
     const ran = await raftyard(['apply', document], io, cluster({ preflight }));
     expect([ran.code, applied]).toEqual([1, []]);
-    expect(ran.stderr).toContain('the hosts have changed since the plan was created');
+    expect(ran.stderr).toMatch(
+      /hosts have changed since the plan was created: docker01 no longer needs the step “\w/,
+    );
+  });
+
+  it('gives the cause of a blocked plan once, and the whole error in JSON', async () => {
+    const { docker: _docker, ...host } = bare['docker01'] as ReachableFacts;
+    const services = cluster({ facts: { ...bare, docker01: host } });
+    const json = await raftyard(['apply', document, '--yes', '--json'], fakeIo(), services);
+    const { error } = JSON.parse(json.stdout);
+    const { code, stdout, stderr } = await raftyard(['apply', document, '--yes'], fakeIo(), services);
+    expect([code, error.code]).toEqual([1, 'blocked']);
+    expect(stdout).toContain(error.message);
+    expect(stderr).toMatch(/^error: stopped because of the issue docker-[a-z-]+ above\n$/);
   });
 
   it('re-creates agents without a leader only if the cluster is named; --yes is not enough', async () => {

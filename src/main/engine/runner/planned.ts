@@ -1,6 +1,7 @@
 /** Turns a plan definition into an operation. It locks the hosts, plans and applies, so that only a plan made under the lock is run. */
 
 import { RaftyardError } from '../../../shared/errors.js';
+import { differenceOf } from '../../../shared/plan/difference.js';
 import { blockingIssues, needsName, outlineOf, sharedMachines } from '../../../shared/plan/index.js';
 import { serverHosts } from '../../../shared/plan/lineage/find.js';
 import { changesHost } from '../../../shared/plan/step-kinds.js';
@@ -111,9 +112,13 @@ export function planOperation<Planned extends RunnablePlan>(
     },
     begin: async ({ planned }, site) => {
       if (agreed !== undefined && planned.plan.id !== agreed.plan.id)
-        throw new RaftyardError('plan-outdated', msg`the hosts have changed since the plan was created`, {
-          hint: msg`Plan again, review the plan, and apply it.`,
-        });
+        throw new RaftyardError(
+          'plan-outdated',
+          msg`the hosts have changed since the plan was created: ${differenceOf(agreed, planned)}`,
+          {
+            hint: msg`Plan again, review the plan, and apply it.`,
+          },
+        );
       if (!(await run.begin(planned, site))) return { ended: null };
       refuseBlocked(planned.plan);
       return undefined;

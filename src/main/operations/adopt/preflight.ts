@@ -27,9 +27,13 @@ export async function withOldAgents(
     if (!found.reachable || known === undefined) return found;
     return await withHost(hostOf(topology, found.host), context, async (connection) => {
       if ((await readRecord(connection, topology.id))?.stage !== known.stage)
-        throw new RaftyardError('plan-outdated', msg`the hosts have changed since the plan was created`, {
-          hint: msg`Plan again, review the plan, and apply it.`,
-        });
+        throw new RaftyardError(
+          'plan-outdated',
+          msg`another run has continued the adoption on ${found.host} since the plan was created`,
+          {
+            hint: msg`Plan again, review the plan, and apply it.`,
+          },
+        );
       // The agent of an interrupted run may be down.
       const agent = found.agent ?? (await readAgent(connection, {})).agent;
       return { ...found, ...(agent && { agent }) };
