@@ -2,6 +2,7 @@
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { groupBy } from '../../../shared/group-by.js';
 import { isOmission } from '../../../shared/plan/index.js';
+import { isHousekeeping } from '../../../shared/plan/sections.js';
 import { changesHost } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
@@ -19,7 +20,9 @@ function describeHosts(
     if (hosts[host] !== undefined) continue;
     const mine = lanes.get(host) ?? [];
     const failed = mine.filter((outcome) => outcome.state === 'failed');
-    const cancelled = mine.filter((outcome) => outcome.state === 'cancelled');
+    const cancelled = mine.filter(
+      ({ state, step }) => state === 'cancelled' && !isHousekeeping({ steps: [step] }),
+    );
     const done = mine.filter((outcome) => outcome.state === 'done' && changesHost(outcome.step));
     if (failed[0] !== undefined) hosts[host] = msg`failed at “${failed[0].step.title}”`;
     else if (cancelled[0] !== undefined) hosts[host] = msg`stopped before “${cancelled[0].step.title}”`;

@@ -1,5 +1,7 @@
 /** Restarts the systemd service of an imported agent. */
 
+import { RaftyardError } from '../../../shared/errors.js';
+import { quote } from '../../../shared/shell/quote.js';
 import { msg } from '../../../shared/text/index.js';
 import type { HostConnection } from '../../host/types.js';
 import { isStopped, readUnit, unitError } from '../../probes/agent/unit.js';
@@ -64,5 +66,11 @@ export async function assertUnitRuns(connection: HostConnection, name: string): 
     ['journalctl', '-q', '-o', 'cat', '-n', '4', `_SYSTEMD_UNIT=${name}`],
     { root: true },
   );
-  throw unitError(connection, msg`${name} exited after starting`, name, stdout || unit.SubState);
+  const failure = msg`${name} exited after starting`;
+  if (stdout.trim() !== '') throw unitError(connection, failure, name, stdout);
+  // A unit with `StandardError=null` discards the reason.
+  throw new RaftyardError('command-failed', failure, {
+    host: connection.host.name,
+    hint: msg`The journal has no output from the agent. To see the reason, run the unit’s ExecStart command by hand as the unit’s user; \`systemctl cat ${quote(name)}\` shows both.`,
+  });
 }

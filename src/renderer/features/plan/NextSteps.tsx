@@ -1,6 +1,7 @@
 import { Button } from '@mantine/core';
 import type { ReactNode } from 'react';
 import type { PlanView } from '../../../shared/ipc/index.js';
+import { AFTER_RECOVERY } from '../../../shared/operations/recover/plan.js';
 import { isNewCluster } from '../../../shared/plan/request/notes.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { isSecured } from '../../../shared/topology/index.js';
@@ -75,6 +76,7 @@ export function NextSteps({ view: { request, plan }, done, children }: NextSteps
       {file != null && changed && (
         <p data-testid="commit-secrets">{say(msg`${file.path} has changed. Commit it with the document.`)}</p>
       )}
+      {done && plan.steps.some(({ action }) => action.kind === 'raft-peers') && <p>{say(AFTER_RECOVERY)}</p>}
       {steps.map(({ id, why, label, run }, index) => (
         <div key={id} className={styles.next} data-testid={id}>
           <p>{say(why)}</p>

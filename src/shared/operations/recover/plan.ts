@@ -281,3 +281,6 @@ export function planRecover(topology: Topology, facts: Facts, options: RecoverOp
   const saving = withSafetySnapshots(builder, topology, facts, options);
   return finishPlan('apply', topology, facts, new PlanBuilder(saving));
 }
+
+/** What is left to do once a datacenter has quorum again. */
+export const AFTER_RECOVERY = msg`The datacenter now has fewer servers, and tolerates fewer failures or none. In the document, move the lost servers to new hosts, and then apply it${suggest('apply')}.`;

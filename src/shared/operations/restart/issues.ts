@@ -76,7 +76,8 @@ export function versionIssues(turns: readonly Turn[], facts: RestartFacts): Plan
       from === undefined
         ? msg`${nodes} will start with Consul ${to}. The previous version is unknown, and must not be newer`
         : msg`The restart upgrades ${nodes} from Consul ${from} to ${to}`;
-    return [{ severity: 'confirm', code: from === undefined ? 'version-unknown' : 'upgrade', message }];
+    const hint = msg`The document is not changed. Afterwards, set the version in its image to ${to}; an adoption requires that.`;
+    return [{ severity: 'confirm', code: from === undefined ? 'version-unknown' : 'upgrade', message, hint }];
   });
   const older = [...new Set(turns.filter(changesVersion).flatMap((turn) => olderServers(turn, facts)))];
   if (older.length > 0)

@@ -9,7 +9,7 @@ import {
   templateOf,
   withNextKey,
 } from '../../desired/index.js';
-import { type Message, msg, plural } from '../../text/index.js';
+import { joinReasons, type Message, msg, nameList, plural } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { TokenFacts } from '../facts.js';
 import { fileAt } from '../host/files.js';
@@ -72,14 +72,19 @@ function addBootstrap(
 /** Returns the differences between Consul's ACLs and those that a step writes. */
 function differences({ policies, tokens, renew = [] }: Writes, found: TokenFacts): readonly Message[] {
   const kept = tokens.map(({ secret }) => secret).filter((name) => !renew.includes(name));
-  const rejected = kept.filter((name) => found.tokens[name]?.stored !== true);
-  const unlinked = kept.filter((name) => !rejected.includes(name));
+  const absent = kept.filter((name) => found.tokens[name] === undefined);
+  const rejected = kept.filter((name) => found.tokens[name]?.stored === false);
+  const unlinked = kept.filter((name) => found.tokens[name]?.stored === true);
   const names = policies.map(({ name }) => name);
+  const missing = names.filter((name) => found.rules[name] === undefined);
+  const changed = names.filter((name) => !missing.includes(name));
   return [
+    ...(absent.length === 0 ? [] : [msg`tokens that do not exist: ${nameList(absent)}`]),
     ...(rejected.length === 0 ? [] : [msg`tokens that Consul rejects: ${rejected}`]),
     ...(renew.length === 0 ? [] : [msg`tokens still held by a replaced machine: ${renew}`]),
     ...(unlinked.length === 0 ? [] : [msg`tokens without their policy: ${unlinked}`]),
-    ...(names.length === 0 ? [] : [msg`policies that are missing or have different rules: ${names}`]),
+    ...(missing.length === 0 ? [] : [msg`policies that do not exist: ${nameList(missing)}`]),
+    ...(changed.length === 0 ? [] : [msg`policies with different rules: ${changed}`]),
     ...(found.dns ? [] : [msg`the anonymous token lacks the DNS policy`]),
   ];
 }
@@ -116,7 +121,7 @@ export function addTokenWrites(
     {
       node,
       title: titleOf(writes, found),
-      before: found === undefined ? all : msg`${differences(writes, found)}`,
+      before: found === undefined ? all : msg`${joinReasons(differences(writes, found))}`,
       after:
         found === undefined
           ? msg`${policies.map(({ name }) => name).join('\n')}`

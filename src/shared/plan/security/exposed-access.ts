@@ -93,7 +93,7 @@ function accessLeft({ others, anonymous, authMethods }: ExposedAccess): readonly
     [
       plain.length,
       msg`Tokens that Raftyard did not create stay valid: ${otherTokensText(plain)}`,
-      msg`The old management token could read them. Replace them with consul acl token create and delete.`,
+      msg`The old management token could read them. Delete those that nothing uses, such as the tokens of agents from before an adoption, and replace the others.`,
     ],
     [
       kept.length,

@@ -1,4 +1,4 @@
-import { missingServers } from '../../../../shared/operations/recover/plan.js';
+import { AFTER_RECOVERY, missingServers } from '../../../../shared/operations/recover/plan.js';
 import type { Plan } from '../../../../shared/plan/types.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
@@ -62,5 +62,6 @@ export async function recover(app: App, file: string, options: RecoverCommandOpt
         ? msg`Data copies, which you can delete after verifying the cluster: ${copies}`
         : msg`Nothing was deleted. Data copies made so far: ${copies}`,
     );
+  if (copies.length > 0 && code === EXIT.good) app.notify(AFTER_RECOVERY);
   return code;
 }
