@@ -1,11 +1,13 @@
 /** Divides a plan's steps into phases for display. Pure. */
 
-import { msg } from '../text/index.js';
-import type { StepGroup } from './groups.js';
+import { groupBy } from '../group-by.js';
+import { english, type Message, msg } from '../text/index.js';
+import { stepWith } from './builder.js';
+import { groupsOf, type StepGroup } from './groups.js';
 import { traitsOf } from './step-kinds.js';
-import type { Step, StepKind } from './types.js';
+import type { Plan, Step, StepKind } from './types.js';
 
-export const PHASE_TITLES = {
+const PHASE_TITLES = {
   snapshot: msg`Save a snapshot`,
   prepare: msg`Prepare hosts`,
   servers: msg`Start servers`,
@@ -15,7 +17,12 @@ export const PHASE_TITLES = {
   restart: msg`Restart agents`,
   remove: msg`Stop and remove`,
   recover: msg`Restore quorum`,
-  secure: msg`Set up security`,
+  revoke: msg`Revoke ACL tokens`,
+  tokens: msg`Issue ACL tokens`,
+  gossip: msg`Update the gossip keyring`,
+  certificates: msg`Update certificates`,
+  connect: msg`Rotate the Connect CA`,
+  dns: msg`Configure DNS`,
   configure: msg`Configure`,
   verify: msg`Verify`,
 };
@@ -24,6 +31,8 @@ type Phase = keyof typeof PHASE_TITLES;
 
 export interface Section {
   readonly phase: Phase;
+  /** Unique within the plan. */
+  readonly title: Message;
   readonly groups: readonly [StepGroup, ...StepGroup[]];
 }
 
@@ -47,24 +56,36 @@ const BEGINS: Partial<Record<StepKind, Phase>> = {
   'firewall-open': 'prepare',
   'docker-chains': 'prepare',
   'raft-peers': 'recover',
-  keyring: 'secure',
-  'connect-ca': 'secure',
-  'keyring-repair': 'secure',
-  'keyring-reset': 'secure',
-  'acl-bootstrap': 'secure',
-  'acl-tokens': 'secure',
-  'agent-token': 'secure',
+  keyring: 'gossip',
+  'keyring-repair': 'gossip',
+  'keyring-reset': 'gossip',
+  'connect-ca': 'connect',
+  'acl-bootstrap': 'tokens',
+  'acl-tokens': 'tokens',
+  'agent-token': 'tokens',
+  'acl-token-remove': 'revoke',
+  'acl-revoke-again': 'revoke',
+  'application-revoke': 'revoke',
+  'resolver-run': 'dns',
+  'resolver-remove': 'dns',
+  'engine-dns': 'dns',
+  'engine-dns-undo': 'dns',
+  'host-resolver': 'dns',
   'agent-reload': 'configure',
   'application-env': 'configure',
   autopilot: 'configure',
-  'host-resolver': 'configure',
   'registrar-run': 'configure',
   'snapshot-timer': 'configure',
   'baseline-check': 'verify',
 };
 
-function phaseOf({ action, turn }: Step): Phase | undefined {
+function phaseOf({ action, turn }: Step, current: Phase | undefined): Phase | undefined {
   if (turn !== undefined) return 'restart';
+  // A new agent gets its certificates while its host is prepared, and a running one reloads them.
+  if (action.kind === 'secret-file' && action.path.endsWith('.pem') && current !== 'prepare')
+    return 'certificates';
+  if (action.kind === 'agent-reload' && (action.certificate !== undefined || current === 'certificates'))
+    return 'certificates';
   if (action.kind === 'container-run')
     return action.container.command.includes('-server') ? 'servers' : 'clients';
   return BEGINS[action.kind] ?? BY_AGENT_EFFECT[traitsOf({ action }).agent];
@@ -81,31 +102,55 @@ function phaseAfter(current: Phase, { action: { kind } }: Step): Phase {
 
 const isFinalCheck = ({ steps: [{ action }] }: StepGroup): boolean =>
   action.kind === 'network-check' ||
+  action.kind === 'exposure-check' ||
   (action.kind === 'baseline-check' && action.last) ||
   (action.kind === 'dns-proof' && action.server === undefined);
 
+/** Groups steps without the notes that the plan also has as issues. */
+function groupsIn({ issues }: Pick<Plan, 'issues'>, steps: readonly Step[]): readonly StepGroup[] {
+  const told = new Set(issues.map(({ host, message }) => `${host} ${english(message)}`));
+  const isTold = ({ host, note }: Step): boolean =>
+    note !== undefined && told.has(`${host} ${english(note)}`);
+  return groupsOf(steps.map((step) => (isTold(step) ? stepWith(step, { note: msg`` }) : step)));
+}
+
 /** Returns consecutive groups of the same phase as one section. They keep their order, except that the final checks come last. */
-export function sectionsOf(groups: readonly StepGroup[], kind: 'apply' | 'destroy'): readonly Section[] {
+export function sectionsOf(plan: Plan, steps = plan.steps): readonly Section[] {
+  const groups = groupsIn(plan, steps);
   const sections: { readonly phase: Phase; readonly groups: [StepGroup, ...StepGroup[]] }[] = [];
-  const initial = kind === 'destroy' ? 'remove' : 'prepare';
-  const [check, ...checks] = groups.filter(isFinalCheck);
-  for (const group of groups.filter((one) => !isFinalCheck(one))) {
+  const add = (phase: Phase, group: StepGroup): void => {
     const last = sections.at(-1);
-    const own = phaseOf(group.steps[0]);
-    const current = last === undefined || last.phase === 'snapshot' ? initial : last.phase;
-    const phase =
-      kind === 'destroy' && own !== 'snapshot' ? initial : (own ?? phaseAfter(current, group.steps[0]));
     if (last?.phase === phase) last.groups.push(group);
     else sections.push({ phase, groups: [group] });
+  };
+  const isDestroy = plan.kind === 'destroy';
+  const initial = isDestroy ? 'remove' : 'prepare';
+  for (const group of groups.filter((one) => !isFinalCheck(one))) {
+    const [step] = group.steps;
+    const last = sections.at(-1)?.phase;
+    const current = last === undefined || last === 'snapshot' ? initial : last;
+    const own = phaseOf(step, last);
+    if (isHousekeeping(group)) add(last ?? initial, group);
+    else add(isDestroy && own !== 'snapshot' ? initial : (own ?? phaseAfter(current, step)), group);
   }
-  return check === undefined ? sections : [...sections, { phase: 'verify', groups: [check, ...checks] }];
+  for (const check of groups.filter(isFinalCheck)) add('verify', check);
+  const parts = groupBy(
+    sections.filter((section) => !section.groups.every(isHousekeeping)),
+    ({ phase }) => phase,
+  );
+  return sections.map((section) => {
+    const title = PHASE_TITLES[section.phase];
+    const same: readonly unknown[] = parts.get(section.phase) ?? [];
+    const part = same.indexOf(section) + 1;
+    return { ...section, title: same.length > 1 && part > 0 ? msg`${title} (part ${part})` : title };
+  });
 }
 
 /** Returns whether a step has a risk that the user should read about before applying. */
 export const isRisky = ({ risk }: Pick<StepGroup, 'risk'>): boolean => risk === 'medium' || risk === 'high';
 
 /** Returns whether a step is Raftyard's own housekeeping, which is shown only if it fails. */
-export const isHousekeeping = ({ steps: [{ action }] }: StepGroup): boolean =>
+export const isHousekeeping = ({ steps: [{ action }] }: Pick<StepGroup, 'steps'>): boolean =>
   ['record', 'secret-promote', 'ca-promote', 'join', 'baseline-record', 'restart-marks-remove'].includes(
     action.kind,
   );

@@ -45,12 +45,19 @@ describe('a short plan', () => {
       const shown = (risk: Step['risk']): string =>
         text({
           ...first,
-          steps: [...first.steps, { ...model, ...words, risk, action: { ...model?.action, kind } } as Step],
+          steps: [
+            ...first.steps,
+            { ...model, ...words, risk, action: { ...model?.action, path: '/file', kind } } as Step,
+          ],
         });
-      if (traits.confirmInProduction || traits.deletesData)
+      // The phase has the title of this step.
+      if (kind !== 'connect-ca' && (traits.confirmInProduction || traits.deletesData))
         expect(shown('low'), kind).toMatch(/the title.*the note/s);
+      const states = ['acl-bootstrap', 'acl-tokens', 'container-restart'].includes(kind)
+        ? ''
+        : ' +before → after\n';
       if (traits.changesHost)
-        expect(shown('medium'), kind).toMatch(/the title.*risk: medium\n +before → after\n +the note/);
+        expect(shown('medium'), kind).toMatch(new RegExp(`the title.*risk: medium\n${states} +the note`));
     }
   });
 
@@ -65,6 +72,7 @@ describe('a short plan', () => {
     const plan = planApply(topology, facts);
     const shown = text(plan, { checks: checkHosts(topology, facts) });
     expect(shown.match(/^blocker .*docker01/gm)).toHaveLength(1);
+    expect(shown.split('\n')[1]).toMatch(/^blocker /);
     expect(shown).not.toMatch(/Start|Prepare hosts|^note/m);
     expect(text(plan, { verbose: true })).toContain('Start server node2');
   });
@@ -83,7 +91,7 @@ describe('a short plan', () => {
     ] as const;
     const noted = new Set<string>();
     const shown = [1, 2].map(() => text({ ...first, issues }, { noted }).match(/a (note|decision)/g));
-    expect(shown).toEqual([['a note', 'a decision'], ['a decision']]);
+    expect(shown).toEqual([['a decision', 'a note'], ['a decision']]);
   });
 });
 

@@ -40,13 +40,18 @@ it.each([
   ).toHaveLength(5);
 });
 
-it('shows a note once, even for two hosts, and before what needs a decision', () => {
+it('shows a note once, even for two hosts, and after what is at risk', () => {
   const notes = FOUND.slice(3).map((one) => ({ ...one, severity: 'note' as const }));
   expect(issueLines([...ISSUES.slice(0, 1), ...notes], plain)).toEqual([
+    'confirm host-unreachable: ant at 192.0.2.0: refused',
     'note host-unreachable: dog at 192.0.2.3: refused',
     '    1 more like this: eel',
-    'confirm host-unreachable: ant at 192.0.2.0: refused',
   ]);
+});
+
+it('shows an equal sentence once, with its hosts', () => {
+  const notes = ISSUES.map((one) => ({ ...one, message: msg`no route` }));
+  expect(issueLines(notes, plain)).toEqual(['confirm host-unreachable: ant, bee, cat, dog, eel: no route']);
 });
 
 it('reports a problem shared by many hosts once', () => {

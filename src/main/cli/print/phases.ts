@@ -1,12 +1,6 @@
 /** The short form of a plan's steps: its phases. Routine steps share a line; a step with a risk has its own, with what it changes. */
-import { groupsOf, hostsOf, MAX_CASES, type StepCase, type StepGroup } from '../../../shared/plan/index.js';
-import {
-  isHousekeeping,
-  isRisky,
-  PHASE_TITLES,
-  type Section,
-  sectionsOf,
-} from '../../../shared/plan/sections.js';
+import { hostsOf, MAX_CASES, type StepCase, type StepGroup } from '../../../shared/plan/index.js';
+import { isHousekeeping, isRisky, type Section, sectionsOf } from '../../../shared/plan/sections.js';
 import { changesHost, traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan, Risk, Step, StepKind } from '../../../shared/plan/types.js';
 import { hostsIn, type Message, msg, type Text } from '../../../shared/text/index.js';
@@ -23,7 +17,23 @@ const FEW_CHANGES = 4;
 /** More routine files than this in one phase are counted. */
 const FEW_FILES = 2;
 /** Without a risk, the notes of these steps only explain how they work. */
-const EXPLAINING: ReadonlySet<StepKind> = new Set(['acl-bootstrap', 'federation', 'image-load']);
+const EXPLAINING: ReadonlySet<StepKind> = new Set([
+  'acl-bootstrap',
+  'connect-ca',
+  'federation',
+  'image-load',
+]);
+/** The titles of these steps say what they change, so a large plan omits their states before and after. */
+const SELF_EXPLANATORY: ReadonlySet<StepKind> = new Set(['acl-bootstrap', 'acl-tokens', 'container-restart']);
+/** In a large plan, the title of a phase stands for these routine steps. */
+const NAMED_BY_PHASE: Partial<Record<Section['phase'], readonly StepKind[]>> = {
+  tokens: ['agent-token', 'secret-file'],
+  gossip: ['keyring', 'secret-file'],
+  certificates: ['secret-file'],
+  restart: ['secret-file'],
+  connect: ['connect-ca'],
+  verify: ['exposure-check'],
+};
 /** Empty places for what other steps create. */
 const IMPLIED: ReadonlySet<StepKind> = new Set(['directory', 'volume-create']);
 
@@ -42,6 +52,9 @@ export function summed(text: string, style: Style): string {
   const [first = '', ...rest] = text.split('\n');
   return rest.length === 0 ? text : style.say(msg`${first} (and ${rest.length} more)`);
 }
+
+const namesItsPlace = ({ title, host, node }: Step): boolean =>
+  title.values.some((value) => value === host || value === node);
 
 const kindOf = ({ steps: [{ action }] }: StepGroup): StepKind => action.kind;
 
@@ -84,10 +97,10 @@ function routineTitles(
 }
 
 /** Returns a plan's phases, without Raftyard's own housekeeping. */
-export const phasesOf = ({ steps, kind }: Plan): readonly Section[] =>
+export const phasesOf = (plan: Plan): readonly Section[] =>
   sectionsOf(
-    groupsOf(steps).filter((group) => !isHousekeeping(group)),
-    kind,
+    plan,
+    plan.steps.filter((step) => !isHousekeeping({ steps: [step] })),
   );
 
 /** Returns the numbered phases of a plan. Lines are wrapped to `columns`, and never cut. */
@@ -108,17 +121,15 @@ export function phaseLines(plan: Plan, style: Style, columns: number): string[] 
       return indented(5, note, 'yellow');
     });
 
-  return phases.flatMap(({ phase, groups }, index) => {
+  return phases.flatMap(({ phase, title, groups }, index) => {
     const main = mainGroups(groups);
     const steps = main.flatMap((group) => group.steps);
     const { size } = new Set(steps.map(({ host }) => host));
     const titleOf = (group: StepGroup): string =>
-      group.steps.length === size
+      group.steps.length === size || group.steps.every(namesItsPlace)
         ? say(group.title)
         : `${say(group.title)} (${say(hostsOfSteps(group.steps))})`;
-    const lines = [
-      `${index + 1}. ${style('bold', PHASE_TITLES[phase])}  ${style('cyan', hostsOfSteps(steps))}`,
-    ];
+    const lines = [`${index + 1}. ${style('bold', title)}  ${style('cyan', hostsOfSteps(steps))}`];
     const routine: StepGroup[] = [];
     const addRoutine = (): void => {
       const some = routine.splice(0);
@@ -130,14 +141,15 @@ export function phaseLines(plan: Plan, style: Style, columns: number): string[] 
     };
     for (const group of main) {
       if (!group.steps.some(isDisruptive) && !(isSmall && changesHost(group.steps[0]))) {
-        routine.push(group);
+        if (isSmall || !NAMED_BY_PHASE[phase]?.includes(kindOf(group))) routine.push(group);
         continue;
       }
       addRoutine();
       const [colour, risk] = group.risk === 'medium' || group.risk === 'high' ? RISK[group.risk] : [];
+      const cases = !isSmall && SELF_EXPLANATORY.has(kindOf(group)) ? [] : group.cases;
       lines.push(
         ...indented(3, risk === undefined ? titleOf(group) : `${titleOf(group)}  ${say(risk)}`, colour),
-        ...caseLines(group.cases, style).flatMap((line) => indented(5, line)),
+        ...caseLines(cases, style).flatMap((line) => indented(5, line)),
         ...noteLines(group),
       );
     }

@@ -9,18 +9,21 @@ import {
   nothingPlanned,
   outlineOf,
 } from '../../../shared/plan/index.js';
-import { issuesToShow } from '../../../shared/plan/request/notes.js';
+import {
+  groupIssues,
+  issuesToShow,
+  type ShownIssue,
+  statementsOf,
+} from '../../../shared/plan/request/notes.js';
 import { changesHost } from '../../../shared/plan/step-kinds.js';
 import type { Plan, PlanIssue, Step } from '../../../shared/plan/types.js';
-import { causeOf, groupSimilar, type Message, msg, subjectOf } from '../../../shared/text/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
 import type { PlannedChange } from '../../operations/cluster.js';
 import { similarLines } from './findings.js';
 import { phaseLines, RISK, summed } from './phases.js';
 import { type ColouredWord, cut, pad, type Style } from './style.js';
 
 type Shown = Pick<PlannedChange, 'plan' | 'request'> & Partial<Pick<PlannedChange, 'lastMs'>>;
-/** An issue of a plan, or a host check that did not pass. */
-type Issue = Omit<PlanIssue, 'code'> & { readonly code: string };
 
 const COMMAND_LINES = 6;
 /** Indentation of commands, in columns. */
@@ -33,8 +36,6 @@ const ISSUE: Record<PlanIssue['severity'], ColouredWord> = {
   warning: ['yellow', msg`warning`],
   note: ['dim', msg`note`],
 };
-/** What needs a decision comes last, next to the prompt. */
-const ORDER: readonly Issue['severity'][] = ['note', 'warning', 'confirm', 'conflict', 'blocker'];
 const CHECK: Record<HostCheck['severity'], ColouredWord> = {
   ok: ['green', msg`ok`],
   note: ['dim', msg`note`],
@@ -89,28 +90,23 @@ function stepLines(number: number, raw: Step, style: Style, detail: Detail): str
   ];
 }
 
-/** Groups issues with the same cause. What needs confirmation is grouped only for many hosts. */
-function groupIssues(issues: readonly Issue[]): (readonly [Issue, ...Issue[]])[] {
-  return ORDER.flatMap((severity) => {
-    const some = issues.filter((issue) => issue.severity === severity);
-    return severity !== 'confirm' ? [...groupBy(some, causeOf).values()] : groupSimilar(some, causeOf);
-  });
-}
-
-/** Returns the lines for issues and their hints. Issues that hosts share are shown once, unless `verbose`. */
-export function issueLines(issues: readonly Issue[], style: Style, verbose = false): string[] {
-  const groups = verbose ? issues.map((issue) => [issue] as const) : groupIssues(issues);
-  return groups.flatMap(([first, ...others]) => {
-    const issue = style.say(first);
-    // Some messages, such as Docker's own, do not say which host they are about.
-    const isPlaced =
-      issue.host === undefined ||
-      issue.message.split(/[^\w.-]+|\.(?!\w)/).some((word) => word === issue.host || word === issue.node);
-    return [
-      `${style(...ISSUE[issue.severity])} ${issue.code}${issue.loss === undefined ? '' : ` [${issue.loss}]`}: ${isPlaced ? '' : `${issue.host}: `}${issue.message}`,
-      ...(issue.hint === undefined ? [] : [`    ${issue.hint}`]),
-      ...(subjectOf(first) === '' ? [] : similarLines(others, style)),
-    ];
+/** Returns the lines for issues and their hints, the most severe first. Issues that hosts share are shown once, unless `verbose`. */
+export function issueLines(issues: readonly ShownIssue[], style: Style, verbose = false): string[] {
+  const groups = groupIssues(issues);
+  return (verbose ? groups.flat().map((issue) => [issue] as const) : groups).flatMap((group) => {
+    const { statements, similar } = statementsOf(group);
+    const lines = statements.flatMap(({ severity, code, loss, host, node, hosts, message, hint }) => {
+      const text = style.say(message);
+      // Some messages, such as Docker's own, do not say which host they are about.
+      const isPlaced = text.split(/[^\w.-]+|\.(?!\w)/).some((word) => word === host || word === node);
+      const where = hosts ?? (isPlaced ? undefined : host);
+      const place = where === undefined ? '' : `${style.say(msg`${where}`)}: `;
+      return [
+        `${style(...ISSUE[severity])} ${code}${loss === undefined ? '' : ` [${style.say(loss)}]`}: ${place}${text}`,
+        ...(hint === undefined ? [] : [`    ${style.say(hint)}`]),
+      ];
+    });
+    return [...lines, ...similarLines(similar, style)];
   });
 }
 
@@ -141,7 +137,7 @@ function checkLines(checks: readonly HostCheck[], style: Style): string[] {
 }
 
 /** Returns the warnings and blockers of the host checks, except those that the plan reports itself. */
-function furtherIssues(checks: readonly HostCheck[], plan: Plan, { say }: Style): Issue[] {
+function furtherIssues(checks: readonly HostCheck[], plan: Plan, { say }: Style): ShownIssue[] {
   const byHost = groupBy(plan.issues, ({ host = '' }) => host);
   return checks.flatMap(({ check, severity, ...found }) => {
     const { host, message } = found;
@@ -162,39 +158,49 @@ function furtherIssues(checks: readonly HostCheck[], plan: Plan, { say }: Style)
 }
 
 /** Returns the issues of the short form. Only notes are ever left out. */
-function shortIssues({ plan, request }: Shown, style: Style, { checks = [], noted }: Detail): Issue[] {
+function shortIssues({ plan, request }: Shown, style: Style, { checks = [], noted }: Detail): ShownIssue[] {
   const isBlocked = blockingIssues(plan).length > 0;
-  const keyOf = ({ message }: Issue): string => style.say(message);
+  const hasChanges = changeCount(plan) > 0;
+  const keyOf = ({ message }: ShownIssue): string => style.say(message);
+  // Without a hint, this note is about a difference that has no effect.
+  const isDetail = ({ code, hint }: ShownIssue): boolean =>
+    hasChanges && code === 'at-next-re-creation' && hint === undefined;
   const issues = [...furtherIssues(checks, plan, style), ...issuesToShow(plan, request)].filter(
-    (issue) => issue.severity !== 'note' || !(isBlocked || noted?.has(keyOf(issue))),
+    (issue) => issue.severity !== 'note' || !(isBlocked || isDetail(issue) || noted?.has(keyOf(issue))),
   );
   for (const issue of issues) noted?.add(keyOf(issue));
   return issues;
 }
 
 /**
- * Returns the request and its effects, the phases, the issues, and a summary line. With `verbose` or for one host, the steps replace the
- * phases. A blocked plan has no phases, because they were computed without whatever blocks it.
+ * Returns what a plan changes, what is at risk, the notes on what to do next, and a summary line. With `verbose` or for one host, the steps
+ * replace the phases. A blocked plan begins with its causes, and has no phases, because they were computed without whatever blocks it.
  */
 export function planLines(planned: Shown, style: Style, detail: Detail): string[] {
   const { plan, request, lastMs } = planned;
   const { verbose, checks = [] } = detail;
+  const isBlocked = blockingIssues(plan).length > 0;
   const hasSteps = verbose || detail.host !== undefined;
-  const hasPhases = !hasSteps && blockingIssues(plan).length === 0 && changeCount(plan) > 0;
+  const hasPhases = !hasSteps && !isBlocked && changeCount(plan) > 0;
+  const issues = verbose ? plan.issues : shortIssues(planned, style, detail);
+  const causes = issues.filter(({ severity }) => isBlocked && ['blocker', 'conflict'].includes(severity));
+  const others = issues.filter((issue) => !causes.includes(issue));
+  const told = new Set(causes.map(({ message }) => style.say(msg`${message}.`)));
   // An option can lift a blocker, so what cannot be undone is always shown.
   const outline = outlineOf(plan, lastMs)
-    .filter(({ lasting }) => lasting || hasSteps || hasPhases)
+    .filter(({ text, lasting }) => (lasting || hasSteps || hasPhases) && !told.has(style.say(text)))
     .map(({ text, lasting }) => (lasting ? style('yellow', text) : style.say(text)));
+  const title = style('bold', request.title);
   const parts = [
+    ...(isBlocked ? [[title, ...issueLines(causes, style, verbose)], outline] : [[title, ...outline]]),
     verbose ? checkLines(checks, style) : [],
-    [style('bold', request.title), ...outline],
     ...(hasSteps ? laneParts(plan, style, detail) : []),
     hasPhases ? phaseLines(plan, style, detail.columns) : [],
   ].filter((part) => part.length > 0);
   const more = hasPhases ? `  ${style('dim', msg`(--verbose shows every step and command)`)}` : '';
   return [
     ...parts.flatMap((part) => [...part, '']),
-    ...issueLines(verbose ? plan.issues : shortIssues(planned, style, detail), style, verbose),
+    ...issueLines(others, style, verbose),
     `${style.say(planSummary(planned))}${more}`,
   ];
 }

@@ -5,7 +5,6 @@
 
 import { clean } from '../../../shared/clean.js';
 import { groupBy } from '../../../shared/group-by.js';
-import { PHASE_TITLES } from '../../../shared/plan/sections.js';
 import { changesHost } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { applicationWarnings, verifiedLine } from '../../../shared/run/applications.js';
@@ -43,9 +42,9 @@ interface Phase {
 }
 
 const pendingPhases = (plan: Plan): Phase[] =>
-  phasesOf(plan).map(({ phase, groups }, index) => ({
+  phasesOf(plan).map(({ title, groups }, index) => ({
     number: index + 1,
-    title: PHASE_TITLES[phase],
+    title,
     left: new Set(groups.flatMap((group) => group.steps.map(({ id }) => id))),
   }));
 

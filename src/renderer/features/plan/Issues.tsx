@@ -4,8 +4,9 @@ import { Fragment, type ReactNode, useState } from 'react';
 import type { PlanView } from '../../../shared/ipc/index.js';
 import { type Remedy, suggestedBy } from '../../../shared/live/index.js';
 import type { IssueCode } from '../../../shared/plan/issue-codes.js';
+import { statementsOf } from '../../../shared/plan/request/notes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
-import { causeOf, english, msg, nameList, plural } from '../../../shared/text/index.js';
+import { english, msg, nameList, plural } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
@@ -49,14 +50,25 @@ function remediesOf(
   return suggestedBy(issue);
 }
 
-/** Lists blocking issues, confirmations and notes, most severe first. */
-export function Issues({ view }: { readonly view: PlanView }) {
+interface IssuesProps {
+  readonly view: PlanView;
+  /** `decisions` are what blocks the plan or needs confirmation, and `notices` are the rest. */
+  readonly only?: 'decisions' | 'notices' | undefined;
+}
+
+/** Lists the issues of a plan, most severe first. */
+export function Issues({ view, only }: IssuesProps) {
   const say = useSay();
-  const groups = issueGroups(view);
+  const groups = issueGroups(view).filter(
+    ([{ severity }]) => only === undefined || ['warning', 'note'].includes(severity) === (only === 'notices'),
+  );
   if (groups.length === 0) return null;
   const reviewed = view.operation === 'adoption' ? groups.filter(([one]) => one.severity === 'confirm') : [];
   return (
-    <ul className={styles.issues} aria-label={say(msg`Plan notes`)}>
+    <ul
+      className={styles.issues}
+      aria-label={say(only === 'decisions' ? msg`Decisions before the plan runs` : msg`Plan notes`)}
+    >
       {groups.map((group) => {
         const [issue, ...others] = group;
         return (
@@ -118,23 +130,22 @@ function IssueRow({ issue, others, children }: IssueProps & { readonly children:
   const sentence = useSentence();
   const Icon = ICON[issue.severity];
   const { hint } = issue;
-  // What the user confirms is never folded away.
-  const differs = issue.severity === 'confirm' && others.some((one) => causeOf(one) !== causeOf(issue));
+  const { statements, similar } = statementsOf([issue, ...others]);
   return (
     <li className={styles.issue} data-severity={issue.severity} data-testid={`issue-${issue.code}`}>
       <Icon size={16} aria-hidden className={styles.issueIcon} />
       <div className={styles.issueBody}>
-        <p>
-          <strong>
-            {say(SEVERITY_LABELS[issue.severity])}
-            {issue.host === undefined || differs ? '' : ` · ${issue.host}`}
-          </strong>{' '}
-          {!differs && withCode(sentence(issue.message))}
-        </p>
-        {differs &&
-          [issue, ...others].map((one) => <p key={issueKey(one)}>{withCode(sentence(one.message))}</p>)}
+        {statements.map(({ host, hosts = host, message }) => (
+          <p key={`${host}/${english(message)}`}>
+            <strong>
+              {say(SEVERITY_LABELS[issue.severity])}
+              {hosts === undefined ? '' : ` · ${say(msg`${hosts}`)}`}
+            </strong>{' '}
+            {withCode(sentence(message))}
+          </p>
+        ))}
         {hint !== undefined && <p className="muted">{withCode(say(hint))}</p>}
-        {!differs && <SimilarFindings others={others} />}
+        <SimilarFindings others={similar} />
         {children}
       </div>
     </li>

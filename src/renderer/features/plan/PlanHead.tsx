@@ -16,7 +16,7 @@ import { MAX_BUTTONS } from './HostFilter.js';
 import styles from './head.module.css';
 import { issueGroups } from './issue-groups.js';
 import { PlanFileMenu } from './PlanFile.js';
-import { lanesOf, progressOf, tallyOf } from './steps.js';
+import { laneState, lanesOf, progressOf, tallyOf } from './steps.js';
 
 function Rehearse({ plan }: { readonly plan: string }) {
   const [open, setOpen] = useState(false);
@@ -50,6 +50,7 @@ export function PlanHead({ view, onDiscard }: { readonly view: PlanView; onDisca
     applying && lanes.length > MAX_BUTTONS
       ? tallyText(tallyOf(lanes, run.steps, now - (run.startedAt ?? now)))
       : null;
+  const isSettling = applying && laneState(view.plan.steps, run.steps) === 'done';
   const missing = new Set(unconfirmed(run).map(issueKey));
   const open = issueGroups(view).filter((group) => group.some((one) => missing.has(issueKey(one)))).length;
   const waiting = !applying && run.summary === null;
@@ -58,7 +59,11 @@ export function PlanHead({ view, onDiscard }: { readonly view: PlanView; onDisca
       <div className={styles.request}>
         <h2 data-testid="plan-headline">{say(view.request.title)}</h2>
         <span className="muted" data-testid="plan-counts">
-          {say(tally ?? view.request.scope)}
+          {say(
+            isSettling
+              ? msg`All steps are done. Waiting for the cluster to settle…`
+              : (tally ?? view.request.scope),
+          )}
         </span>
         {open > 0 && canApply(run, text) && (
           <span className={styles.waiting}>

@@ -2,14 +2,8 @@ import { Badge, Progress, UnstyledButton } from '@mantine/core';
 import { Ban, Check, ChevronRight, CircleDashed, Loader, Minus, X } from 'lucide-react';
 import { memo, useMemo, useState } from 'react';
 import { useShallow } from 'zustand/react/shallow';
-import { groupsOf, hostsOf, MAX_CASES, type StepCase, type StepGroup } from '../../../shared/plan/index.js';
-import {
-  isHousekeeping,
-  isRisky,
-  PHASE_TITLES,
-  type Section,
-  sectionsOf,
-} from '../../../shared/plan/sections.js';
+import { hostsOf, MAX_CASES, type StepCase, type StepGroup } from '../../../shared/plan/index.js';
+import { isHousekeeping, isRisky, type Section, sectionsOf } from '../../../shared/plan/sections.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import type { StepState } from '../../../shared/run/types.js';
 import { durationText, hostsIn, moreSimilar, msg, nameList, stepsIn } from '../../../shared/text/index.js';
@@ -29,7 +23,7 @@ export const StepList = memo(function StepList({ plan }: { readonly plan: Plan }
   const lanes = useMemo(() => lanesOf(plan), [plan]);
   const [chosen, choose] = useState<string | null>(null);
   const lane = lanes.find(({ host }) => host === chosen);
-  const sections = useMemo(() => sectionsOf(groupsOf(lane?.steps ?? plan.steps), plan.kind), [lane, plan]);
+  const sections = useMemo(() => sectionsOf(plan, lane?.steps), [lane, plan]);
   return (
     <div className={styles.lane}>
       <HostFilter lanes={lanes} chosen={chosen} choose={choose} />
@@ -49,7 +43,7 @@ const MAX_DETAILS = 20;
 
 /** Shows the steps of one phase. A long preparation without risks is collapsed, unless it is running or has failed. */
 function Phase({
-  section: { phase, groups },
+  section: { phase, title, groups },
   alone,
 }: {
   readonly section: Section;
@@ -72,7 +66,7 @@ function Phase({
     <li className={styles.phase} data-testid={`phase-${phase}`} data-state={state}>
       <UnstyledButton className={styles.phaseHead} aria-expanded={open} onClick={() => setToggled(!open)}>
         <ChevronRight size={14} aria-hidden className={styles.chevron} data-open={open} />
-        <span className={styles.phaseTitle}>{say(PHASE_TITLES[phase])}</span>
+        <span className={styles.phaseTitle}>{say(title)}</span>
         <span className={styles.where}>
           {[...(open ? [] : [stepsIn(shown.length)]), ...(state === 'planned' ? [] : [STEP_STATES[state]])]
             .map(say)

@@ -63,6 +63,8 @@ export function PlanPage() {
     );
   if (view === null && checks === null && error === null && upgrade === null && phase === 'idle')
     return <Nothing />;
+  // Beside the steps, warnings and notes cannot push them off the screen.
+  const hasAside = view !== null && summary === null && view.applicable && view.changes > 0;
   return (
     <div className={styles.page} ref={top} tabIndex={-1}>
       {outdated && phase === 'idle' && (
@@ -102,13 +104,16 @@ export function PlanPage() {
           {summary === null && run.rehearsal?.plan === view.plan.id && (
             <RehearsalReport report={run.rehearsal} />
           )}
-          {summary === null && <Issues view={view} />}
+          {summary === null && <Issues view={view} only={hasAside ? 'decisions' : undefined} />}
           {((view.changes === 0 && !isPending(run)) ||
             (summary === null && blockingIssues(view.plan).length > 0)) && (
             <WithoutChanges plan={view.plan} />
           )}
           {summary === null && phase !== 'applying' && isPlainApply(view, run.options) && <Limit />}
-          {view.plan.steps.length > 0 && <StepList key={view.plan.id} plan={view.plan} />}
+          <div className={styles.columns}>
+            {view.plan.steps.length > 0 && <StepList key={view.plan.id} plan={view.plan} />}
+            {hasAside && <Issues view={view} only="notices" />}
+          </div>
         </section>
       )}
       {checks !== null && phase !== 'applying' && (

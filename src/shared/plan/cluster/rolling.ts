@@ -61,7 +61,7 @@ export function restartBatches(works: readonly NodeWork[], atOnce: AtOnce): Node
 }
 
 /** Note for agents of a running cluster that are stopped one at a time. */
-export const ONE_AT_A_TIME = msg`One agent at a time: servers first with the leader last, then clients. A server is stopped only if the others are healthy, up to date and have quorum without it. The next one waits until it has recovered.`;
+export const ONE_AT_A_TIME = msg`Agents stop one at a time: servers first with the leader last, then clients. A server stops only if the others are healthy and have quorum, and the next waits until it has recovered.`;
 
 /** Note for clients, if the document lets several be stopped at the same time. */
 const SEVERAL_CLIENTS = msg`Clients follow the servers in batches of clientsAtOnce. Each batch waits until the previous one has recovered.`;

@@ -64,7 +64,8 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
   if (options.out !== undefined) {
     await writeSavedPlan(options.out, { file, document: text, options: chosen, plan: made.plan });
     app.notify(msg`Saved the plan to ${options.out}. Apply it with: raftyard apply ${options.out}`);
-  }
+  } else if (applicable && changes > 0)
+    app.notify(msg`To make these changes, run raftyard apply with the same document and options.`);
   if (isFailedPlan(made)) return EXIT.failed;
   if (options.detailedExitcode !== true) return EXIT.good;
   if (changes > 0) return EXIT.changes;
