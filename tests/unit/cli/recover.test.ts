@@ -66,7 +66,7 @@ describe('recover', () => {
   it('needs the names as options without a terminal: --yes is not enough', async () => {
     const unsaid = await recover(null, '--yes', '--gone', 'node3');
     expect([unsaid.code, applied.length]).toEqual([1, 0]);
-    expect(unsaid.stderr).toContain('node2 is unreachable');
+    expect(unsaid.stdout).toContain('node2 is unreachable');
     expect((await recover(null, '--yes', '--gone', 'node2', 'node3')).code).toBe(0);
     expect(applied).toHaveLength(1);
   });
