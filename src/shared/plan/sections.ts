@@ -97,6 +97,7 @@ const WAITS: ReadonlySet<StepKind> = new Set(['quorum', 'members', 'federation']
 /** Returns the phase of a step that begins none. Quorum depends only on the servers, so its wait is not part of starting clients. */
 function phaseAfter(current: Phase, { action: { kind } }: Step): Phase {
   if (current === 'clients' && kind === 'quorum') return 'wait';
+  if (current === 'dns' && kind === 'file') return 'configure';
   return current === 'wait' && !WAITS.has(kind) ? 'configure' : current;
 }
 

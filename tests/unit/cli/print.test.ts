@@ -125,7 +125,7 @@ describe('the last line of a plan', () => {
     const blocked = lastLine((facts) =>
       Object.fromEntries(Object.entries(facts).map(([name, { docker: _docker, ...host }]) => [name, host])),
     );
-    expect(blocked).toBe('This plan cannot be applied: resolve the 3 issues above first.');
+    expect(blocked).toBe('This plan cannot be applied: resolve the issue above first.');
     const error = { code: 'connection-lost', message: 'away', retryable: true } as const;
     const away = lastLine((facts) =>
       Object.fromEntries(

@@ -207,7 +207,7 @@ export function planLines(planned: Shown, style: Style, detail: Detail): string[
 
 /** Returns the summary line: how much changes, why the plan cannot be applied, or “up to date” if all hosts were inspected. */
 export function planSummary({ plan, request }: Shown): Message {
-  const blockerCount = blockingIssues(plan).length;
+  const blockerCount = groupIssues(blockingIssues(plan)).length;
   if (blockerCount === 1) return msg`This plan cannot be applied: resolve the issue above first.`;
   if (blockerCount > 1)
     return msg`This plan cannot be applied: resolve the ${blockerCount} issues above first.`;

@@ -3,6 +3,7 @@ import { ListChecks } from 'lucide-react';
 import { type ReactNode, useEffect, useMemo, useRef } from 'react';
 import type { PlanView } from '../../../shared/ipc/index.js';
 import { blockingIssues, isConverged, nothingPlanned, outlineOf } from '../../../shared/plan/index.js';
+import { groupIssues } from '../../../shared/plan/request/notes.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
@@ -140,7 +141,7 @@ export function PlanPage() {
 /** Explains a plan without changes: the cluster is up to date only if no issue blocks the plan. */
 function WithoutChanges({ plan }: { readonly plan: Plan }) {
   const say = useSay();
-  const blockerCount = blockingIssues(plan).length;
+  const blockerCount = groupIssues(blockingIssues(plan)).length;
   if (isConverged(plan)) return <p className={styles.allGood}>{say(msg`The hosts match the document.`)}</p>;
   return (
     <p className={styles.notGood} data-testid="plan-not-good">

@@ -54,7 +54,7 @@ const MAX_SPELLED_OUT = 3;
 const MAX_NAMES = 30;
 
 /** A sentence that holds for one or several hosts. */
-export interface Statement extends ShownIssue {
+interface Statement extends ShownIssue {
   /** Set if it stands for several hosts. */
   readonly hosts?: Message['values'][number];
 }
