@@ -218,6 +218,23 @@ describe('host keys', () => {
     }
   });
 
+  it('an RSA key of less than 2048 bits is accepted only if it is already known', async () => {
+    const short = ssh2.utils.generateKeyPairSync('rsa', { bits: 1024 });
+    const port = await sshServer({}, [short.private]);
+    const prompts = person(() => Promise.resolve(true));
+    await expect(connector({ prompts }).connect(host(port))).rejects.toMatchObject({
+      code: 'host-key-unknown',
+      message: expect.stringContaining('has only 1024 bits') as string,
+    });
+    const file = join(folder, 'short');
+    writeFileSync(file, `[127.0.0.1]:${port} ${bare(short.public)}\n`);
+    await expect(connector({ knownHosts: [file] }).connect(host(port))).resolves.toBeDefined();
+    const pinned = host(port, { hostKeys: [bare(short.public)] });
+    await expect(connector({ prompts }).connect(pinned)).resolves.toBeDefined();
+    const long = host(await sshServer({}, [keys.rsa.private]));
+    await expect(connector({ prompts }).connect(long)).resolves.toBeDefined();
+  });
+
   it('unsupported key types do not prevent verification of the others', async () => {
     const port = await sshServer();
     const file = join(folder, 'odd');

@@ -9,11 +9,11 @@ import ssh2, {
 } from 'ssh2';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { msg, type Text } from '../../../shared/text/index.js';
-import { fingerprint, trustKey } from '../../store/known-hosts.js';
+import { trustKey } from '../../store/known-hosts.js';
 import { forSsh2, offerTo } from './algorithms.js';
 import { authMethods } from './auth-methods.js';
 import { explain } from './dial-errors.js';
-import { type KeyFiles, keyType, knownKeys, preferredAlgorithms, verifyHostKey } from './host-keys.js';
+import { type KeyFiles, knownKeys, preferredAlgorithms, presentedKey, verifyHostKey } from './host-keys.js';
 import type { Route } from './route.js';
 import type { Secrets } from './secrets.js';
 import { ServerHello } from './server-hello.js';
@@ -91,7 +91,7 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
     algorithms: forSsh2(offer),
     hostVerifier: (key: Buffer, verdict: (accepted: boolean) => void) => {
       stopClock();
-      const presented = { type: keyType(key), fingerprint: fingerprint(key) };
+      const presented = presentedKey(key);
       const remember = (): Promise<void> =>
         trustKey(
           options.files.trustStore,

@@ -4,6 +4,7 @@ import { msg, suggest } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { fingerprint, type KnownKey, readKnownHosts } from '../../store/known-hosts.js';
 import type { HostKeyQuestion } from '../types.js';
+import { fieldsOf } from './wire.js';
 
 /** Files with known host keys. */
 export interface KeyFiles {
@@ -23,7 +24,11 @@ export interface PresentedKey {
   readonly type: string;
   /** `SHA256:…` */
   readonly fingerprint: string;
+  /** Length of an RSA key. Absent for other types, and with OpenSSH, which has its own `RequiredRSASize`. */
+  readonly rsaBits?: number | undefined;
 }
+
+const LEAST_RSA_BITS = 2048;
 
 /** Known keys of one host, by source. */
 export interface HostKeys {
@@ -69,11 +74,13 @@ export function preferredAlgorithms({ stored, pinned }: HostKeys): string[] {
   return [...new Set(types.flatMap((type) => ALGORITHMS[type] ?? []))];
 }
 
-/** Returns the type named in a key blob: its first length-prefixed string (RFC 4253, section 6.6). */
-export function keyType(key: Buffer): string {
-  if (key.length < 4) return 'unknown';
-  const length = key.readUInt32BE(0);
-  return length > 64 || key.length < 4 + length ? 'unknown' : key.subarray(4, 4 + length).toString('latin1');
+/** Describes a key blob: its type, followed for RSA by the exponent and the modulus (RFC 4253, section 6.6). */
+export function presentedKey(key: Buffer): PresentedKey {
+  const [name, , modulus = Buffer.alloc(0)] = fieldsOf(key);
+  const type = name === undefined || name.length > 64 ? 'unknown' : name.toString('latin1');
+  // Whole bytes count, because some generators create 2047 bits when they are asked for 2048.
+  const bytes = modulus.toString('hex').replace(/^(00)+/, '').length / 2;
+  return { type, fingerprint: fingerprint(key), rsaBits: type === 'ssh-rsa' ? bytes * 8 : undefined };
 }
 
 /**
@@ -141,7 +148,7 @@ export async function verifyHostKey(
   remember: () => Promise<void>,
 ): Promise<RaftyardError | null> {
   const known = knownKeys(host, files);
-  const { type, fingerprint: shown } = presented;
+  const { type, fingerprint: shown, rsaBits = LEAST_RSA_BITS } = presented;
   const { address } = host;
   const { port } = host.ssh;
   const conflict = keyConflict(host, presented, known);
@@ -153,6 +160,15 @@ export async function verifyHostKey(
   }
   if (known.pinned.length > 0) {
     if (await consents.toPinnedKey(host)) return null;
+  } else if (rsaBits < LEAST_RSA_BITS) {
+    return new RaftyardError(
+      'host-key-unknown',
+      msg`the RSA host key of ${address} port ${port} has only ${String(rsaBits)} bits, and a new key needs at least ${String(LEAST_RSA_BITS)}`,
+      {
+        host: host.name,
+        hint: msg`Give the host an Ed25519 key: run \`ssh-keygen -A\` there, and restart sshd. To use the short key anyway, add it to ~/.ssh/known_hosts.`,
+      },
+    );
   } else if (await consents.toNewKey({ host: host.name, address, port, keyType: type, fingerprint: shown })) {
     await remember();
     return null;
