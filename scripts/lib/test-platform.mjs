@@ -10,6 +10,7 @@ const LINUX = [
   'cluster/holders',
   'cluster/host-snapshots',
   'cluster/recover',
+  'cluster/restart-progress',
   'cluster/stored-unfinished',
   'cluster/unit-dependents',
   'cluster/under-lock',

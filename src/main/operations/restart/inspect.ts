@@ -29,6 +29,8 @@ export interface Inspected extends Pick<Restartable, 'target' | 'running' | 'unc
   readonly process: AgentProcess | undefined;
   /** What an imported agent will read; absent unless all of it is known. */
   readonly next?: AgentConfiguration | undefined;
+  /** What a systemd unit runs; absent for a container. */
+  readonly command?: { readonly program: string; readonly cwd: string } | undefined;
 }
 
 const refusal = ({ host }: HostConnection, reason: Message, hint?: Message): RaftyardError =>
@@ -90,6 +92,7 @@ async function ofUnit(connection: HostConnection, place: Place, name: string): P
         ? msg`${name} does not show the agent’s flags, so those of the running agent were used`
         : undefined),
     next,
+    command,
   };
 }
 

@@ -43,8 +43,8 @@ async function restartable(
   { agent }: ReachableFacts,
   context: UseCaseContext,
 ): Promise<Restartable> {
-  const { process, next, ...found } = await inspectAgent(connection, topology, place);
-  const inspected = { ...found, done: await wasRestarted(connection, topology, { ...found, next }) };
+  const { process, next, command, ...found } = await inspectAgent(connection, topology, place);
+  const inspected = { ...found, done: await wasRestarted(connection, topology, { ...found, next, command }) };
   if (inspected.target.version === undefined) return inspected;
   const api = agentApi(connection, place.node.container);
   return {

@@ -78,7 +78,8 @@ export async function restartAgent(
   const { connection, step } = context;
   const { node = '' } = step;
   const { alone, anyway = false, quorumWaitMs } = action;
-  const { target, running, process, next } = await inspectAgain(action.target, node, context);
+  const inspected = await inspectAgain(action.target, node, context);
+  const { target, running, process, next } = inspected;
   const { name, version, dependents } = target;
   const ungated = anyway || !running;
   if (alone && !ungated) await waitUntilSafeToStop(context, node, quorumWaitMs).catch(asOverridable);
@@ -100,7 +101,7 @@ export async function restartAgent(
   };
   const alive = (): Promise<void> =>
     container === undefined ? assertUnitRuns(connection, name) : assertRunning(context, container, name);
-  const digest = alone ? undefined : await startDigest(connection, context.topology, { target, next });
+  const digest = alone ? undefined : await startDigest(connection, context.topology, inspected);
   await rollingRestart(context, node, restart, alive, {
     version,
     ungated,

@@ -28,6 +28,8 @@ interface PathStat {
   readonly size: number;
   readonly mode: number;
   readonly mtime: string;
+  /** The path that a symbolic link leads to; empty for other files. */
+  readonly linkTarget?: string;
 }
 
 /** Describes a path in a container, which need not run. @returns null if the path does not exist @throws Docker's errors */
