@@ -21,6 +21,8 @@ export interface ExportLogin {
   readonly port: number;
   /** The configuration has conditions that were not evaluated, and that apply would follow. */
   readonly uncertain: boolean;
+  /** The jump hosts that apply itself logs in to, in order; absent if only the document was read. */
+  readonly jumps?: readonly Pick<ExportLogin, 'address' | 'user' | 'port'>[];
 }
 
 /** By the hosts' names. */

@@ -114,7 +114,8 @@ it('an exported playbook logs in as apply would, by ~/.ssh/config', async () => 
   onTestFinished(() => void vi.unstubAllEnvs());
   writeFileSync(
     join(home, '.ssh', 'config'),
-    'Host web1\n  HostName 192.0.2.21\nHost web* gate\n  User ops\n  Port 2222\nMatch exec true\n  User other\n',
+    'Host web2 plain\n  ProxyJump inner\nHost inner\n  ProxyJump me@outer:23\n' +
+      'Host web1\n  HostName 192.0.2.21\nHost web* gate\n  User ops\n  Port 2222\nMatch exec true\n  User other\n',
   );
   const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl';
   const document = join(folder, 'aliases.raftyard');
@@ -148,7 +149,7 @@ it('an exported playbook logs in as apply would, by ~/.ssh/config', async () => 
     ['2222', '2222', '22'],
     ['true'],
   ]);
-  expect(inventory).toContain('ProxyJump=ops@gate:2222');
+  expect(inventory.match(/(?<=ProxyJump=)[\w@:,]+/g)).toEqual(['ops@gate:2222', 'me@outer:23,root@inner:22']);
   expect(read('known_hosts')).toBe(`[192.0.2.21]:2222 ${key}\n`);
   expect(read('README.md')).toContain('Check the user and port of `docker03` in');
 });

@@ -43,9 +43,9 @@ function secret(variable: string, reference: string | undefined): Variables {
   };
 }
 
-/** Returns the ProxyJump option of ssh, with hops as `user@host:port,…`. */
-function jumpOption(topology: Topology, host: Host): string[] {
-  const hops = host.ssh.jump.map((name) => {
+/** Returns the logins on the jump hosts that the document lists for a host. */
+const listedJumps = (topology: Topology, host: Host) =>
+  host.ssh.jump.map((name) => {
     const hop = hostsByName(topology).get(name);
     if (hop === undefined) {
       throw new RaftyardError(
@@ -53,7 +53,13 @@ function jumpOption(topology: Topology, host: Host): string[] {
         msg`the jump host "${show(name)}" is not listed under hosts`,
       );
     }
-    const destination = `${hop.ssh.user}@${endpoint(hop.address, hop.ssh.port)}`;
+    return { address: hop.address, user: hop.ssh.user, port: hop.ssh.port };
+  });
+
+/** Returns the ProxyJump option of ssh, with hops as `user@host:port,…`. Without a user, ssh would take the local one. */
+function jumpOption({ topology, logins }: ExportInput, host: Host): string[] {
+  const hops = (loginOf(host, logins).jumps ?? listedJumps(topology, host)).map(({ address, user, port }) => {
+    const destination = `${user}@${endpoint(address, port)}`;
     // `{`: part of a template of ours, where it cannot be tagged as literal; `#`: ssh reads a comment in ProxyJump.
     if (/[{#]/.test(destination)) {
       throw new RaftyardError(
@@ -67,25 +73,25 @@ function jumpOption(topology: Topology, host: Host): string[] {
 }
 
 /** Returns extra arguments for ssh. Ansible splits them like a shell, and ssh splits the option's value again at spaces. */
-function sshArguments(topology: Topology, host: Host): Variables {
+function sshArguments(input: ExportInput, host: Host): Variables {
   const words = [
     ...(host.ssh.hostKeys.length === 0
       ? []
       : ['-o StrictHostKeyChecking=yes', `-o 'UserKnownHostsFile="{{ inventory_dir }}/${KNOWN_HOSTS}"'`]),
-    ...jumpOption(topology, host),
+    ...jumpOption(input, host),
   ];
   return words.length === 0 ? {} : { ansible_ssh_common_args: words.join(' ') };
 }
 
 /** Returns the connection variables of a host. */
-function connection(topology: Topology, host: Host): Variables {
+function connection(input: ExportInput, host: Host): Variables {
   const { ssh } = host;
   return {
     ansible_host: literal(host.address),
     ansible_port: ssh.port,
     ansible_user: literal(ssh.user),
     ...(ssh.identity === undefined ? {} : { ansible_ssh_private_key_file: literal(ssh.identity) }),
-    ...sshArguments(topology, host),
+    ...sshArguments(input, host),
     ...secret('ansible_password', ssh.password),
     ...(ssh.user === 'root' ? {} : { ansible_become: true }),
     ...secret('ansible_become_password', ssh.sudoPassword),
@@ -210,10 +216,7 @@ export function inventory(input: ExportInput): string {
     hosts: Object.fromEntries(
       input.nodes
         .filter((node) => node.role === role)
-        .map((node) => [
-          node.host,
-          { ...connection(input.topology, hostOf(input, node)), ...desired(input, node) },
-        ]),
+        .map((node) => [node.host, { ...connection(input, hostOf(input, node)), ...desired(input, node) }]),
     ),
   });
   const clients = input.nodes.some((node) => node.role === 'client');
