@@ -3,12 +3,14 @@
  * to (since 1.15), or by default (since 1.20). In any other case it creates an empty `raft.db`, which hides the WAL from then on.
  * Source: `setupRaft` in Consul's agent/consul/server.go
  */
+import { quote } from '../shell/quote.js';
 import { msg } from '../text/message.js';
 import { effectiveConfig } from '../topology/agent-config/keys.js';
 import { type ConsulConfig, entriesOf } from '../topology/agent-config/values.js';
 import type { Node, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
 import type { DiscoveredSettings } from './discovered.js';
+import type { DesiredNode } from './types.js';
 
 /** Paths in the data directory. Each file holds its store's term and vote, and Consul never replaces it. */
 export const LOG_FILES = { boltdb: 'raft/raft.db', wal: 'raft/wal/wal-meta.db' } as const;
@@ -45,3 +47,31 @@ export const logStoreOptions = (
   role === 'server' && (found?.wal === true || backendIn(config) === 'wal') && readsWal(version, 'wal')
     ? [WAL_OPTION]
     : [];
+
+const IGNORED_WAL =
+  'This server has its Raft log in raft/wal, and would start with an empty one. Add raft_logstore: { backend: wal } to serverConfig in the document, and export again.';
+
+/**
+ * Returns commands for an export, which knows only the document. They end the shell if the data has a WAL that the server would ignore.
+ * None if it would read one, or if its Consul has no WAL.
+ * @param directory the data directory of an agent without a container
+ */
+export function refuseIgnoredWal(
+  { role, version, container, volume }: DesiredNode,
+  directory?: string,
+): string[] {
+  if (role !== 'server' || !readsWal(version, 'wal') || commandReadsWal(version, container.command))
+    return [];
+  const inVolume =
+    volume &&
+    `$(docker volume inspect --format '{{ .Mountpoint }}' ${quote(volume.name)} 2>/dev/null || true)`;
+  const data = directory === undefined ? inVolume : quote(directory);
+  if (data === undefined) return [];
+  return [
+    `data=${data}`,
+    `if [ -e "$data/${LOG_FILES.wal}" ] && [ ! -e "$data/${LOG_FILES.boltdb}" ]; then`,
+    `  echo ${quote(IGNORED_WAL)} >&2`,
+    '  exit 1',
+    'fi',
+  ];
+}

@@ -1,10 +1,12 @@
 /** consul-start.sh: the manual equivalent of an apply, for the host's working directory and for the export. */
 
 import { commandLine, quote } from '../shell/quote.js';
+import { defined } from '../values/defined.js';
 import { FILE_LOG_DRIVERS, logArguments } from './agent-config/log.js';
 import { CHECK_ONLY, entrypointPath, writeEntrypoint } from './entrypoint.js';
 import { getImage } from './image.js';
 import { backupContainerName, CLUSTER_LABEL } from './labels.js';
+import { refuseIgnoredWal } from './log-store.js';
 import { mountText } from './mounts.js';
 import { parent } from './paths.js';
 import { runtimeArguments } from './runtime.js';
@@ -22,6 +24,8 @@ type ScriptInput = Pick<
   readonly files: readonly DesiredFile[];
   /** In an export: the secret file, which the script flushes and the container checks at every start. */
   readonly checked?: SecretFile;
+  /** In an export: commands that end the script if the server would ignore its Raft log. */
+  readonly logCheck?: readonly string[];
 };
 
 /** Returns a shell comment as one printable line: it cannot be quoted, as all other values in scripts are by {@link quote}. */
@@ -78,7 +82,7 @@ function runCommand({ container, checked }: ScriptInput): string {
 /** Returns a directive for shellcheck, which reports `$` and similar characters in single quotes; in values they are meant literally. */
 function literalNote(input: ScriptInput): string[] {
   // JSON's own escapes are not part of the values; a backslash in a value is doubled by JSON, and remains.
-  const values = JSON.stringify(input).replace(/\\["nrtbf]/g, '');
+  const values = JSON.stringify({ ...input, logCheck: undefined }).replace(/\\["nrtbf]/g, '');
   if (!/[$`\\]/.test(values) && input.container.runtime?.openFiles === undefined) return [];
   return ['#', '# Values in single quotes are meant literally.', '# shellcheck disable=SC1003,SC2016'];
 }
@@ -281,6 +285,7 @@ export function startScript(input: ScriptInput): string {
     ...getImage(input.container, input.image, input.workdir),
     '',
     ...checkExisting(input),
+    ...(input.logCheck ?? []),
     ...askOthers(input),
     ...(input.files.length === 0 && input.secret === undefined ? [] : ['', ...PUT]),
     ...writeFiles(input),
@@ -295,12 +300,13 @@ export function startScript(input: ScriptInput): string {
 }
 
 /**
- * Returns the start script of an export; undefined if that is the one that apply writes, as it is without secrets. Apply flushes the secrets
+ * Returns the start script of an export; undefined if that is the one that apply writes. Apply flushes the secrets and checks the Raft log
  * itself, and the text of its script is part of the plans that releases saved.
+ * @param logCheck empty for the script of an earlier release
  */
-export function exportedScript(desired: DesiredNode): string | undefined {
+export function exportedScript(desired: DesiredNode, logCheck = refuseIgnoredWal(desired)): string | undefined {
   const { clusterId, clusterName, node, role, image, container, volume, secret, workdir, files } = desired;
-  if (secret === undefined) return undefined;
-  const input = { clusterId, clusterName, node, role, image, container, secret, workdir };
-  return startScript({ ...input, ...(volume && { volume }), files: files.slice(1), checked: secret });
+  if (secret === undefined && logCheck.length === 0) return undefined;
+  const input = { clusterId, clusterName, node, role, image, container, workdir, logCheck };
+  return startScript({ ...input, ...defined({ volume, secret, checked: secret }), files: files.slice(1) });
 }

@@ -7,7 +7,7 @@ import type { DesiredNode } from '../desired/types.js';
 import type { Topology } from '../topology/types.js';
 import { withoutConfigs } from './agent-config.js';
 import { EXPORT_PARTS } from './capabilities.js';
-import { logStoreNotes, walServers } from './log-store.js';
+import { walServers } from './log-store.js';
 import { withLogins } from './logins.js';
 import type { ExportInput } from './nodes.js';
 import { filesOf, firstToStart, folder } from './nodes.js';
@@ -81,7 +81,6 @@ export function exportInput(topology: Topology, options: ExportOptions): ExportI
     notes: [
       ...notes,
       ...configured.notes,
-      ...logStoreNotes(nodes),
       ...hooks(EXPORT_PARTS, 'omissions', 'applications').flatMap((omissions) => omissions(chosen)),
     ],
   };

@@ -1,4 +1,5 @@
 /** README sections on keys and certificates, which no exported file contains. */
+import { refuseIgnoredWal } from '../desired/log-store.js';
 import {
   baseName,
   type DesiredNode,
@@ -57,11 +58,14 @@ const put = (from: string, path: string): string[] => [
 ];
 
 /**
- * Returns the commands that start an agent; with secrets, as one command that ends at the first failure. A shell that receives them line by
- * line would start the agent without its secrets, and Consul would run unencrypted and open to everyone.
+ * Returns the commands that start an agent; with secrets or a check of the Raft log, as one command that ends at the first failure. A shell
+ * that receives them line by line would start the agent without its secrets, and Consul would run unencrypted and open to everyone.
+ * @param data the data directory of an agent without a container
  */
-export const startCommands = ({ secret }: DesiredNode, commands: readonly string[]): readonly string[] =>
-  secret === undefined ? commands : ['(', 'set -eu', ...commands, ')'];
+export function startCommands(node: DesiredNode, commands: readonly string[], data?: string): readonly string[] {
+  const check = refuseIgnoredWal(node, data);
+  return node.secret === undefined && check.length === 0 ? commands : ['(', 'set -eu', ...check, ...commands, ')'];
+}
 
 /** Returns commands that put key and certificates where the agent reads them, for formats whose own files do not. */
 export function keyCommands(node: DesiredNode): string[] {

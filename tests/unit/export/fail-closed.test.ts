@@ -145,6 +145,32 @@ it('the start script warns if the image cannot run the entrypoint, and starts th
   expect(stderr).toContain('is not checked when Docker restarts the agent');
 });
 
+it.each(['scripts', 'compose', 'config'] as const)(
+  'the %s export starts no server that would ignore its write-ahead log',
+  (format) => {
+    const data = join(docker.directory, 'data');
+    const topology = modernTopology({ workdir: workdir(), image: 'hashicorp/consul:1.16.3' });
+    program(
+      'docker',
+      `case "$*" in *Mountpoint*) echo ${data} ;; volume*) echo ${topology.id} ;; run* | compose*) echo "started" ;; esac`,
+    );
+    const run = (change = {}): Run => {
+      const files = exportTopology({ ...topology, ...change }, format);
+      carry(files);
+      const commands = commandsOf(at(files, 'docker01/README.md')).replaceAll('/consul/data', data);
+      return docker.run(format === 'scripts' ? at(files, 'docker01/consul-start.sh') : commands);
+    };
+    const started = { code: 0, stdout: expect.stringMatching(/started|consul agent/) };
+    expect(run()).toMatchObject(started);
+    mkdirSync(join(data, 'raft', 'wal'), { recursive: true });
+    writeFileSync(join(data, 'raft', 'wal', 'wal-meta.db'), '');
+    expect(run()).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('raft_logstore') });
+    expect(run({ image: 'hashicorp/consul:1.20.1' })).toMatchObject(started);
+    writeFileSync(join(data, 'raft', 'raft.db'), '');
+    expect(run()).toMatchObject(started);
+  },
+);
+
 describe('consul-dns.sh', () => {
   it('leaves the engine’s file intact when the disk is full', () => {
     const { topology } = readTopology(

@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { PREFLIGHT_SCRIPT } from '../../../src/main/engine/preflight/script.js';
 import { sections } from '../../../src/main/host/script-sections.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
+import { exportedScript } from '../../../src/shared/desired/script.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
@@ -134,4 +135,14 @@ it('accepts the script that the planner of d311c59 wrote', () => {
   const document = recordedCluster('plain', 'option').topology;
   expect(script).toContain('docker rm -f "$existing"');
   expect(changeCount(planApply(document, deployedWith(script, document)))).toBe(0);
+});
+
+it('the script of an export adds no step, with or without its check of the Raft log', () => {
+  const document = { ...topology, image: 'hashicorp/consul:1.16.3' };
+  const exported = desiredNodes(document)
+    .slice(0, 1)
+    .flatMap((node) => exportedScript(node) ?? []);
+  expect(exported).toEqual([expect.stringContaining('raft/wal')]);
+  for (const script of [...exported, scriptOf(document)])
+    expect(changeCount(planApply(document, deployedWith(script, document)))).toBe(0);
 });

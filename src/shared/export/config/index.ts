@@ -45,14 +45,18 @@ function hostReadme(node: DesiredNode): string[] {
     `${code(FILE)} configures the agent like a Raftyard container, for ${version === undefined ? `Consul ${RELEASES.at(-1)?.line ?? ''} (the image tag has no version)` : `Consul ${plainText(version)}`}. It includes the command-line options and the image defaults. The data directory is the path used inside the container; you can change it.`,
     '`consul.json` 与容器中的 agent 配置等价；数据目录可自行修改。',
     shellBlock(
-      startCommands(node, [
-        commandLine(['mkdir', '-p', node.workdir, data]),
-        put,
-        ...keyCommands(node),
-        ...(secret === undefined ? [] : writeEntrypoint(secret)),
-        commandLine(checkCommand(version, path)),
-        commandLine([...checked, 'consul', 'agent', `-config-file=${path}`, ...keyFile(node), ...rest]),
-      ]),
+      startCommands(
+        node,
+        [
+          commandLine(['mkdir', '-p', node.workdir, data]),
+          put,
+          ...keyCommands(node),
+          ...(secret === undefined ? [] : writeEntrypoint(secret)),
+          commandLine(checkCommand(version, path)),
+          commandLine([...checked, 'consul', 'agent', `-config-file=${path}`, ...keyFile(node), ...rest]),
+        ],
+        data,
+      ),
     ),
     ...(secret === undefined
       ? []

@@ -61,9 +61,11 @@ export function hasEarlierScript(
 
 /** Returns the start script that an export has for a node, if the host has exactly that. @param found SHA-256 of the host's script */
 function acceptedExport(node: DesiredNode, found: string): string | undefined {
-  const exported = exportedScript(node);
-  const text = exported && acceptedText(exported, found);
-  return text !== undefined && sha256Hex(text) === found ? text : undefined;
+  const asFound = (exported: string | undefined): string | undefined => {
+    const text = exported && acceptedText(exported, found);
+    return text !== undefined && sha256Hex(text) === found ? text : undefined;
+  };
+  return asFound(exportedScript(node)) ?? asFound(exportedScript(node, []));
 }
 
 /** Returns a node with the scripts that its host already has, if they are an export's or differ only in wording: neither adds a step. */

@@ -99,24 +99,16 @@ describe('the WAL', () => {
   });
 
   it.each(['scripts', 'compose', 'ansible', 'config'] as const)(
-    'is selected by an export as %s in both styles, or its README says to check',
+    'is selected by an export as %s in both styles',
     (format) => {
       const selects = /backend\W+wal/;
       for (const style of ['robust', 'classic'] as const) {
-        const [readme, ...files] = exportTopology(topology, format, { style });
-        expect(readme?.content).not.toContain('raft.db');
+        const files = exportTopology(topology, format, { style });
         expect(
           files.some(({ content }) => selects.test(content)),
           style,
         ).toBe(true);
       }
-      const warns = (image: string) =>
-        exportTopology({ ...plain, image }, format)[0]?.content.includes('raft.db');
-      expect(['1.14.9', '1.16.3', '1.20.1'].map((tag) => warns(`hashicorp/consul:${tag}`))).toEqual([
-        false,
-        true,
-        false,
-      ]);
     },
   );
 
