@@ -143,11 +143,8 @@ describe('the lifecycle of a cluster in the app', () => {
     await overview.tile('tolerance').getByText('1 server can fail').waitFor({ timeout: 60_000 });
     await overview.tile('snapshot').getByText('None yet').waitFor();
     expect(await page.getByTestId('overview-nodes').getByText('Follower').count()).toBe(2);
-    expect(await page.getByTestId('cluster-map').getByText('Follower').count()).toBe(2);
     for (const action of ['Upgrade…', 'Back up…', 'Connect an application…'])
       expect(await overview.button(action).count(), action).toBe(1);
-    expect(await page.getByTestId('next-save').getAttribute('data-done')).toBe('true');
-    expect(await page.getByTestId('next-snapshot').getAttribute('data-done')).toBe('false');
     const { run, request } = containerExample();
     expect(await page.getByTestId('next-command').allTextContents()).toEqual([run, request]);
     expect(await findings(page)).toEqual([]);
@@ -156,7 +153,7 @@ describe('the lifecycle of a cluster in the app', () => {
   it('shows a container that registers itself, and then fails its check', async ({ page }) => {
     await tryExampleService(await rangeDocument(), async () => {
       await page.getByTestId('overview').getByText('1 of 2 healthy').first().waitFor({ timeout: 30_000 });
-      expect(await page.getByTestId('next-application').getAttribute('data-done')).toBe('true');
+      expect(await page.getByTestId('next-command').count()).toBe(0);
     });
   });
 

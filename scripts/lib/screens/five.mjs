@@ -81,7 +81,7 @@ async function deploy(ui, shoot, hosts, topology) {
   await ui.part('summary').waitFor();
   await shoot('applied');
   await ui.menu('view-overview');
-  await ui.part('next-steps').waitFor();
+  await ui.part('overview-services').waitFor();
   await shoot('next-steps');
 }
 

@@ -2,9 +2,9 @@ import { ChevronDown, CircleAlert, FileText, Info, PencilLine, TriangleAlert } f
 import { type ReactNode, useState } from 'react';
 import type { ProblemRow } from '../../shared/doctor/overview.js';
 import { type LiveProblem, pendingSubject, type Remedy, suggestedBy } from '../../shared/live/index.js';
-import { notCheckedHints, notCheckedText, ownRemedies } from '../../shared/live/remedies.js';
+import { ownRemedies } from '../../shared/live/remedies.js';
 import type { HostCheck } from '../../shared/plan/checks/index.js';
-import { english, type Message, moreSimilar, msg, namesOr } from '../../shared/text/index.js';
+import { english, type Message, moreSimilar, msg, namesOr, plural } from '../../shared/text/index.js';
 import { type Finding, writtenAt } from '../../shared/topology/index.js';
 import { openApplication } from '../commands/pages.js';
 import { useSay } from '../i18n/index.js';
@@ -65,16 +65,21 @@ export function ProblemList({ urgent = false }: { readonly urgent?: boolean }) {
   );
 }
 
-/** Names what could not be checked. It is no problem, and leaves the health alone. */
+/** Counts what could not be checked, and lists it on demand. It is no problem, and leaves the health alone. */
 export function NotChecked() {
-  const say = useSay();
   const { unchecked } = useProblems();
-  if (unchecked.length === 0) return null;
+  const gaps = [...new Map(unchecked.map((one) => [english(one.message), one])).values()];
+  if (gaps.length === 0) return null;
   return (
-    <div className={`${styles.line} ${styles.unchecked}`} data-testid="not-checked">
-      <span title={notCheckedHints(unchecked).map(say).join('\n')}>{say(notCheckedText(unchecked))}</span>
-      <RemedyButtons remedies={remedyFilter()(unchecked.flatMap(ownRemedies))} />
-    </div>
+    <ul className={`${styles.list} ${styles.unchecked}`}>
+      <TextRow
+        kind="note"
+        testId="not-checked"
+        summary={plural(gaps.length, msg`1 item was not checked`, msg`${gaps.length} items were not checked`)}
+        remedies={remedyFilter()(unchecked.flatMap(ownRemedies))}
+        details={gaps}
+      />
+    </ul>
   );
 }
 

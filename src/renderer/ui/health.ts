@@ -1,5 +1,6 @@
 /** The cluster's health in a few words. */
 
+import type { ProblemRow } from '../../shared/doctor/overview.js';
 import {
   clusterPresence,
   hasMembers,
@@ -8,7 +9,7 @@ import {
 } from '../../shared/live/index.js';
 import { isUnread } from '../../shared/live/outline.js';
 import { isHealthUnknown } from '../../shared/live/status.js';
-import { msg, namesOr, plural } from '../../shared/text/index.js';
+import { type Message, msg, namesOr, plural } from '../../shared/text/index.js';
 import { type Say, useSay, useTime } from '../i18n/index.js';
 import { offers } from '../stores/connection.js';
 import { useLive } from '../stores/live.js';
@@ -27,6 +28,43 @@ export interface Health {
 
 /** Problems of this computer's access, not of the cluster. */
 const UNREAD: ReadonlySet<LiveProblemCode> = new Set(['access-limited', 'token-needed']);
+
+/** Returns what is wrong in a few words, for an error that leaves the cluster with its leader and its members. */
+function errorHeadline({ code, problems: [first] }: ProblemRow): Message {
+  switch (code) {
+    case 'leader-disputed':
+    case 'split-servers':
+      return msg`Servers disagree about the leader`;
+    case 'not-a-voter':
+      return msg`A server cannot vote`;
+    case 'token-rejected':
+      return msg`A token is rejected`;
+    case 'token-revived':
+      return msg`A revoked token works again`;
+    case 'certificate-expired':
+      return msg`A certificate has expired`;
+    case 'registrar-down':
+    case 'registrar-lagging':
+      return msg`Containers are not being registered`;
+    case 'resolver-down':
+    case 'resolver-silent':
+      return msg`A DNS resolver is not working`;
+    case 'checks-unsynced':
+      return msg`The catalog is out of date`;
+    case 'service-missing':
+      return msg`A service is not registered`;
+    case 'docker-unavailable':
+      return msg`Docker is unavailable on a host`;
+    case 'not-in-topology':
+    case 'node-differs':
+    case 'node-id-differs':
+      return msg`The cluster differs from its document`;
+    case 'unreadable':
+      return msg`Part of the cluster cannot be seen`;
+    default:
+      return msg`${first?.node ?? first?.host ?? first?.datacenter ?? ''} has a problem`;
+  }
+}
 
 /**
  * Returns the cluster's most severe state; it is healthy only if *Problems* has no error. Pending changes and the health checks of
@@ -86,19 +124,13 @@ export function healthOf(
   const cut = liveState.wan.find(({ state }) => state === 'cut');
   if (cut !== undefined && problems.some(({ code }) => code === 'wan-cut'))
     return { tone: 'warn', text: say(msg`Disconnected · ${cut.a} and ${cut.b}`), asOf };
-  const errors = problems.filter(({ severity, code }) => severity === 'error' && !UNREAD.has(code)).length;
-  if (errors > 0)
-    return { tone: 'warn', text: say(plural(errors, msg`1 error`, msg`${errors} errors`)), asOf };
+  const error = problems.find(({ severity, code }) => severity === 'error' && !UNREAD.has(code));
+  if (error !== undefined) return { tone: 'warn', text: say(errorHeadline(error)), asOf };
   if (liveState.problems.some(({ code }) => UNREAD.has(code))) return unknown;
   const down = servicesDown ?? problems.filter(({ serviceDown }) => serviceDown).length;
   if (down > 0) {
-    const text = plural(
-      down,
-      msg`Cluster healthy · 1 service down`,
-      msg`Cluster healthy · ${down} services down`,
-    );
     const short = plural(down, msg`1 service down`, msg`${down} services down`);
-    return { tone: 'warn', text: say(text), short: say(short), asOf };
+    return { tone: 'warn', text: say(msg`${short} · Consul is healthy`), short: say(short), asOf };
   }
   const hosts = liveState.problems.flatMap(({ code, host = '' }) =>
     code === 'host-unreachable' ? [host] : [],

@@ -46,7 +46,13 @@ it('puts a service without a healthy instance first, and opens an instance by ke
   await main.view('Overview').getByTestId('connect').click();
   const first = part('problems').getByRole('listitem').first();
   await first.getByText('Service payments has no healthy instance').waitFor(SOON);
-  await part('overview-health').getByText('Cluster healthy · 1 service down').waitFor(SOON);
+  await part('overview-health').getByText('1 service down · Consul is healthy').waitFor(SOON);
+  await part('overview-services').getByText('cart').waitFor(SOON);
+  await app.resize(1280, 800);
+  for (const id of ['overview-health', 'problems', 'overview-services']) {
+    const { y = -1, height = 0 } = (await part(id).boundingBox()) ?? {};
+    expect(y >= 0 && y + height <= 800, `${id} is visible without scrolling`).toBe(true);
+  }
   await first.getByRole('button', { name: 'Show payments' }).click();
   await part('service-details').getByText('database refused', { exact: true }).waitFor();
   await part('service-cart').getByText('3 of 4').waitFor(SOON);

@@ -17,7 +17,7 @@ import { STATE_WORDS } from '../../ui/node-states.js';
 import { Dot } from '../../ui/parts.js';
 import { serviceTone, tallyTexts } from '../../ui/service-states.js';
 import { Action, Card } from './Card.js';
-import type { Offered } from './offered.js';
+import { FirstService } from './FirstService.js';
 import styles from './overview.module.css';
 
 const MAX_EVENTS = 6;
@@ -29,10 +29,11 @@ interface ListProps {
   readonly current: boolean;
 }
 
-export function Nodes({ state, current, offered }: ListProps & { readonly offered: Offered }) {
+export function Nodes({ state, current }: ListProps) {
   const say = useSay();
   const total = state.servers + state.clients;
   const several = state.datacenters > 1;
+  const mixed = state.versions.length > 1;
   const canRestart = useCan('restart') && current;
   if (total === 0) return null;
   return (
@@ -52,7 +53,7 @@ export function Nodes({ state, current, offered }: ListProps & { readonly offere
             <th>{say(msg`Role`)}</th>
             {several && <th>{say(msg`Datacenter`)}</th>}
             <th>{say(msg`Address`)}</th>
-            <th>{say(msg`Version`)}</th>
+            {mixed && <th>{say(msg`Version`)}</th>}
             <th>
               <span className="visually-hidden">{say(msg`Actions`)}</span>
             </th>
@@ -81,14 +82,13 @@ export function Nodes({ state, current, offered }: ListProps & { readonly offere
                 <td>{say(node.role === 'server' ? msg`Server` : msg`Client`)}</td>
                 {several && <td>{node.datacenter}</td>}
                 <td className="mono">{node.address}</td>
-                <td>{node.version}</td>
+                {mixed && <td>{node.version}</td>}
                 <td>
                   {current && (
                     <NodeActions
                       datacenter={node.datacenter}
                       node={node.name}
-                      only={ROW_ACTIONS.filter((action) => action !== 'start' || !offered.has('start'))}
-                      vacant={offered.has(`log of ${node.name}`) ? 'logs' : undefined}
+                      only={ROW_ACTIONS}
                     />
                   )}
                 </td>
@@ -110,7 +110,7 @@ export function Nodes({ state, current, offered }: ListProps & { readonly offere
   );
 }
 
-export function Services({ state: { services, serviceCount, datacenters, nodes }, current }: ListProps) {
+export function Services({ state: { services, serviceCount, datacenters, nodes, health }, current }: ListProps) {
   const say = useSay();
   // Without a leader, the catalog keeps the last results, even those of stopped agents.
   const leaderless = useLeaderless();
@@ -135,7 +135,7 @@ export function Services({ state: { services, serviceCount, datacenters, nodes }
         <p className={styles.none}>{say(msg`The services of ${nameList(away)} may be missing here.`)}</p>
       )}
       {!limited && serviceCount === 0 && away.length === 0 && (
-        <p className={styles.none}>{say(msg`No services are registered yet.`)}</p>
+        <FirstService guided={managed && current && health === 'healthy'} />
       )}
       {services.length > 0 && leaderless.length > 0 && (
         <p className={styles.none}>

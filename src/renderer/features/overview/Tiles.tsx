@@ -7,27 +7,21 @@ import type { Topic } from './topics.js';
 interface TilesProps {
   readonly topics: readonly Topic[];
   readonly offered: Offered;
-  /** Folds every topic, because something else matters more. */
+  /** Emphasizes no topic, because something else matters more. */
   readonly quiet: boolean;
 }
 
-/** Gives a row to each topic that needs an action which nothing else offers, and folds the others into one line. */
+/** Lists the topics, except those that a problem already covers. A topic that needs an action also says why. */
 export function Tiles({ topics, offered, quiet }: TilesProps) {
-  const isOpen = ({ fact, actions: [first] }: Topic): boolean =>
-    !quiet && fact.tone !== undefined && first !== undefined && !offered.has(first.task);
-  // One list, so that a button keeps the focus when its topic opens or folds.
   return (
     <div className={styles.tiles}>
-      {topics
-        .toSorted((a, b) => Number(isOpen(b)) - Number(isOpen(a)))
-        .map((topic) => (
-          <Tile
-            key={topic.id}
-            {...topic}
-            actions={topic.actions.filter(({ task }) => !offered.has(task))}
-            open={isOpen(topic)}
-          />
-        ))}
+      {topics.map((topic) => {
+        const actions = topic.actions.filter(({ task }) => !offered.has(task));
+        const needsAttention = topic.fact.tone !== undefined && topic.actions.length > 0;
+        if (needsAttention && actions.length === 0) return null;
+        const open = needsAttention && !quiet && actions[0] === topic.actions[0];
+        return <Tile key={topic.id} {...topic} actions={actions} open={open} />;
+      })}
     </div>
   );
 }
@@ -36,22 +30,23 @@ function Tile({ id, icon: Icon, title, fact, actions, open }: Topic & { readonly
   const say = useSay();
   return (
     <section
-      className={open ? styles.open : styles.folded}
       aria-label={say(title)}
       title={open ? undefined : say(fact.note)}
       data-tone={fact.tone}
       data-testid={`tile-${id}`}
     >
-      <h2>
-        <Icon size={14} aria-hidden /> {say(title)}
-      </h2>
-      <strong>{say(fact.value)}</strong>
-      <p className={open ? undefined : 'visually-hidden'}>{say(fact.note)}</p>
+      <div>
+        <h2>
+          <Icon size={14} aria-hidden /> {say(title)}
+        </h2>
+        <strong>{say(fact.value)}</strong>
+      </div>
       <div className={styles.actions}>
-        {actions.map(({ task, ...action }) => (
-          <Action key={task} {...action} variant={open ? 'default' : 'subtle'} />
+        {actions.map(({ task, ...action }, index) => (
+          <Action key={task} {...action} variant={open && index === 0 ? 'default' : 'subtle'} />
         ))}
       </div>
+      <p className={open ? undefined : 'visually-hidden'}>{say(fact.note)}</p>
     </section>
   );
 }

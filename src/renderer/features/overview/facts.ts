@@ -80,7 +80,7 @@ export function kitFact(kit: Kit, current: boolean, language: Language): Fact {
       value: UNKNOWN,
       note: current ? msg`The vault is locked or missing.` : msg`Connect to check.`,
     },
-    missing: { value: msg`Not exported`, note: msg`This computer has no record of a kit.`, tone: 'warn' },
+    missing: { value: msg`Not exported`, note: msg`A kit keeps the cluster’s secrets if this computer is lost.`, tone: 'warn' },
     current: {
       value: msg`Up to date{#kit}`,
       note:
@@ -126,8 +126,9 @@ export function connectionFact({ address: note, certFile }: Connection): Fact {
 export function tokenFact({ token }: Connection, limits: number | null): Fact {
   const source =
     token === 'prompt' ? msg`With the token that you entered.` : msg`With the token from ${token ?? ''}.`;
+  const unlimited = token === undefined ? msg`Readable without a token` : msg`Readable with your token`;
   return {
-    value: limits === null ? UNKNOWN : limits === 0 ? msg`No limits found` : msg`Limited`,
+    value: limits === null ? UNKNOWN : limits === 0 ? unlimited : msg`Limited`,
     note: token === undefined ? msg`Without a token.` : source,
   };
 }

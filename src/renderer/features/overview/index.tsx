@@ -1,26 +1,20 @@
 import { CircleAlert, CircleCheck, CircleDashed, History, TriangleAlert } from 'lucide-react';
-import { useMemo } from 'react';
-import { nodeOutlines, type Outline } from '../../../shared/live/outline.js';
+import type { Outline } from '../../../shared/live/outline.js';
 import { dateTimeText, msg, plural, serversIn } from '../../../shared/text/index.js';
 import { diagnose } from '../../commands/doctor.js';
-import { showPlace } from '../../commands/remedies.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
-import { useSnapshots } from '../../lib/snapshots.js';
 import { useCan, useOffers, useOtherCluster } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useProblems } from '../../stores/problems.js';
 import { useVisit } from '../../stores/visit.js';
-import { ClusterMap } from '../../ui/ClusterMap.js';
 import { DiagnoseButton } from '../../ui/DiagnoseButton.js';
 import { useHealth } from '../../ui/health.js';
 import { useLastKnown } from '../../ui/last-known.js';
 import { NotChecked, ProblemList } from '../../ui/ProblemList.js';
 import { Connect, NotWatching } from '../../ui/parts.js';
 import { Card } from './Card.js';
-import { useKit } from './kit.js';
 import { Events, Nodes, Services } from './Lists.js';
-import { NextSteps, useNextSteps } from './NextSteps.js';
 import { offeredBy } from './offered.js';
 import styles from './overview.module.css';
 import { Adoption, Limits } from './Reach.js';
@@ -49,54 +43,30 @@ export function OverviewView() {
 
 /** @param current false: `state` is the last known one */
 function Running({ state, current }: { readonly state: Outline; readonly current: boolean }) {
-  const backups = useSnapshots();
-  const kit = useKit();
   const managed = useCan('apply');
-  const topics = useTopics(state, current, backups, kit);
+  const topics = useTopics(state, current);
   const { problems } = useProblems();
   const urgent = current && problems.some(({ severity }) => severity === 'error');
-  const allSteps = useNextSteps(state, backups, kit);
-  const steps = managed && current && state.health === 'healthy' ? allSteps : [];
-  const remedies = offeredBy(problems);
-  const offered = new Set([...remedies, ...steps.filter(({ done }) => !done).map(({ task }) => task)]);
   return (
     <div className={styles.page} data-testid="overview" data-current={current}>
-      <div className={styles.column}>
-        <div className={`${styles.card} ${styles.top}`}>
-          <Headline state={state} />
-          <Picture state={state} current={current} />
+      <div className={`${styles.column} ${styles.running}`}>
+        <Headline state={state} />
+        <div className={styles.stack}>
+          {managed && current && <Replacement />}
+          <Problems urgent={urgent} />
+          {current && <NotChecked />}
+          <Adoption />
+          <div className={styles.pair}>
+            <Services state={state} current={current && state.health !== 'no-response'} />
+            <Nodes state={state} current={current} />
+          </div>
+          <Limits />
         </div>
-        {managed && current && <Replacement />}
-        <Problems urgent={urgent} />
-        {current && <NotChecked />}
-        <Adoption />
-        <NextSteps steps={steps} offered={remedies} />
-        <Tiles topics={topics} offered={offered} quiet={urgent || !current} />
-        <Nodes state={state} current={current} offered={offered} />
-        <div className={styles.pair}>
-          <Services state={state} current={current && state.health !== 'no-response'} />
+        <div className={styles.stack}>
+          <Tiles topics={topics} offered={offeredBy(problems)} quiet={urgent || !current} />
           <Events current={current} />
         </div>
-        <Limits />
       </div>
-    </div>
-  );
-}
-
-function Picture({ state, current }: { readonly state: Outline; readonly current: boolean }) {
-  const say = useSay();
-  const datacenters = useLive(({ liveState }) => (current ? liveState?.datacenters : undefined));
-  const nodes = useMemo(() => datacenters && nodeOutlines(datacenters), [datacenters]) ?? state.nodes;
-  // The last known state has only some nodes of a large cluster.
-  if (nodes.length === 0 || nodes.length < state.servers + state.clients) return null;
-  return (
-    <div className={styles.picture}>
-      <ClusterMap
-        label={say(msg`Picture of the cluster`)}
-        nodes={nodes}
-        faded={!current}
-        onSelect={({ datacenter, name }) => showPlace({ datacenter, node: name })}
-      />
     </div>
   );
 }

@@ -1,24 +1,14 @@
-/** Gives each action one place on the Overview: beside its problem, else in the next steps, else with its fact. Pure. */
+/** Gives each action one place on the Overview: beside its problem, else with its fact. Pure. */
 import type { ProblemRow } from '../../../shared/doctor/overview.js';
 import type { Remedy } from '../../../shared/live/index.js';
 import type { HintAction } from '../../../shared/text/index.js';
 
-export type Task =
-  | Remedy['kind']
-  | HintAction
-  | `log of ${string}`
-  | 'save'
-  | 'secure'
-  | 'discovery'
-  | 'connect-application';
+export type Task = Remedy['kind'] | HintAction | 'secure' | 'connect-application';
 
 /** The tasks that have a button further up. */
 export type Offered = ReadonlySet<Task>;
 
-function taskOf(remedy: Remedy): Task {
-  if (remedy.kind === 'log') return `log of ${remedy.node}`;
-  return remedy.kind === 'hint' ? remedy.action : remedy.kind;
-}
+const taskOf = (remedy: Remedy): Task => (remedy.kind === 'hint' ? remedy.action : remedy.kind);
 
 export const offeredBy = (problems: readonly ProblemRow[]): Offered =>
   new Set(problems.flatMap(({ remedies }) => remedies.map(taskOf)));

@@ -21,7 +21,7 @@ import { mergeSecrets, restoreKit, saveKit } from '../../commands/keys.js';
 import { backUp, connectApplication, restoreBackup } from '../../commands/pages.js';
 import { chooseUpgrade } from '../../commands/upgrade.js';
 import { useLanguage } from '../../i18n/index.js';
-import type { useSnapshots } from '../../lib/snapshots.js';
+import { useSnapshots } from '../../lib/snapshots.js';
 import { useCan, useOtherCluster, useUnavailable } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
@@ -39,7 +39,7 @@ import {
   toleranceFact,
   versionFact,
 } from './facts.js';
-import type { Kit } from './kit.js';
+import { type Kit, useKit } from './kit.js';
 import type { Task } from './offered.js';
 
 type Backups = ReturnType<typeof useSnapshots>;
@@ -63,7 +63,9 @@ export interface Topic {
 }
 
 /** @param current false: `state` is the last known one */
-export function useTopics(state: Outline, current: boolean, backups: Backups, kit: Kit): Topic[] {
+export function useTopics(state: Outline, current: boolean): Topic[] {
+  const backups = useSnapshots();
+  const kit = useKit();
   const managed = useCan('apply');
   const noRaft = useUnavailable('raft');
   const noSnapshots = useUnavailable('snapshots');

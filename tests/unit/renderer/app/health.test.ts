@@ -42,7 +42,8 @@ it('never reports a cluster with an error as healthy', () => {
     expect(after(problem(code, { ...place, service: 'web' }, msg`web`))).toBe(
       english(msg`Healthy · leader ${'node1'}`),
     );
-  expect(after(problem('returned', place, msg`back`))).toBe(english(msg`1 error`));
+  expect(after(problem('returned', place, msg`back`))).toBe('node3 has a problem');
+  expect(after(problem('certificate-expired', place, msg`old`))).toBe('A certificate has expired');
 });
 
 it('counts the services without a healthy instance beside a healthy cluster', () => {
@@ -71,10 +72,10 @@ it('counts the services without a healthy instance beside a healthy cluster', ()
     tone: 'good',
     text: 'Healthy · leader node1',
   });
-  const one = { tone: 'warn', text: 'Cluster healthy · 1 service down' };
+  const one = { tone: 'warn', text: '1 service down · Consul is healthy' };
   expect(after(...failing('cart'))).toMatchObject(one);
   expect(after(...failing('cart', NAMES, '_service_maintenance:cart'))).toMatchObject(one);
-  expect(after(...failing('cart'), ...failing('payments')).text).toBe('Cluster healthy · 2 services down');
+  expect(after(...failing('cart'), ...failing('payments')).text).toBe('2 services down · Consul is healthy');
 });
 
 it('says that health is unknown over SSH if the checks or all members are hidden', () => {
