@@ -1,6 +1,5 @@
 import type { ReactNode } from 'react';
 import type { KnownCluster } from '../../shared/live/index.js';
-import { TEMPLATE_SHAPES, type TemplateName } from '../../shared/topology/index.js';
 
 const WIDTH = 132;
 const HEIGHT = 62;
@@ -20,12 +19,9 @@ function places(count: number, centre: number, scale: number): readonly Place[] 
   });
 }
 
-/** Returns the positions of the clients, in a column at the right; a service next to each client needs extra space. */
-const clientPositions = (count: number, room: number): readonly Place[] =>
-  Array.from({ length: count }, (_, i): Place => [WIDTH - 16 - room, (HEIGHT * (i + 1)) / (count + 1)]);
-
-/** Distance between the centres of a client and its service. */
-const SERVICE_PATH = 19;
+/** Returns the positions of the clients, in a column at the right. */
+const clientPositions = (count: number): readonly Place[] =>
+  Array.from({ length: count }, (_, i): Place => [WIDTH - 16, (HEIGHT * (i + 1)) / (count + 1)]);
 
 function Frame({ children }: { readonly children: ReactNode }) {
   return (
@@ -38,26 +34,6 @@ function Frame({ children }: { readonly children: ReactNode }) {
     >
       {children}
     </svg>
-  );
-}
-
-/** Draws a service with a passing check, next to the client that monitors it. */
-function ServiceMark({ place: [x, y] }: { readonly place: Place }) {
-  return (
-    <g transform={`translate(${x + SERVICE_PATH} ${y})`}>
-      <line x1={CLIENT_RADIUS - SERVICE_PATH} x2={-6.5} stroke="var(--ry-good)" strokeWidth="1.2" />
-      <rect
-        x={-6.5}
-        y={-6.5}
-        width={13}
-        height={13}
-        rx="3"
-        fill="var(--ry-good-soft)"
-        stroke="var(--ry-good)"
-        strokeWidth="1.2"
-      />
-      <path d="M -3 0.2 l 2.1 2.2 l 3.9 -4.4" stroke="var(--ry-good)" strokeWidth="1.4" fill="none" />
-    </g>
   );
 }
 
@@ -74,11 +50,10 @@ const VARIANTS = {
 interface ServerProps {
   readonly place: Place;
   readonly variant: keyof typeof VARIANTS;
-  readonly flag: boolean;
   readonly scale: number;
 }
 
-function Server({ place: [x, y], variant, flag, scale }: ServerProps) {
+function Server({ place: [x, y], variant, scale }: ServerProps) {
   const { line, fill, ink } = VARIANTS[variant];
   return (
     <g transform={`translate(${x} ${y}) scale(${scale})`}>
@@ -95,7 +70,6 @@ function Server({ place: [x, y], variant, flag, scale }: ServerProps) {
       {[-2.5, 0.5, 3.5].map((dy) => (
         <rect key={dy} x={-6} y={dy - 1.2} width={12} height={1.5} rx="0.75" fill={`var(--ry-${ink})`} />
       ))}
-      {flag && <path d="M 9 -8 v -8 l 7 3 l -7 3" stroke="var(--ry-flag)" fill="var(--ry-flag)" />}
     </g>
   );
 }
@@ -114,13 +88,10 @@ function WanLink({ from, to }: { readonly from: number; readonly to: number }) {
   );
 }
 
-/**
- * Draws a template: its servers, their gossip links, the bootstrap flag, clients with their link to a server, and services. Decorative: the
- * text next to it has the same content.
- */
-export function TemplatePicture({ template }: { readonly template: TemplateName }) {
+/** Draws a template: its servers with their gossip links, and its clients. Decorative: the text next to it has the same content. */
+export function TemplatePicture({ servers, clients = 0 }: { readonly servers: number; readonly clients?: number }) {
   return (
-    <Picture {...TEMPLATE_SHAPES[template]} variantOf={(_, server) => (server === 0 ? 'first' : 'plain')} />
+    <Picture datacenters={[servers]} clients={clients} variantOf={(_, server) => (server === 0 ? 'first' : 'plain')} />
   );
 }
 
@@ -159,7 +130,7 @@ export function AddressPicture() {
         strokeLinecap="round"
       />
       {[34, 66, 98].map((x) => (
-        <Server key={x} place={[x, 47]} variant={x === 66 ? 'leader' : 'alive'} flag={false} scale={1} />
+        <Server key={x} place={[x, 47]} variant={x === 66 ? 'leader' : 'alive'} scale={1} />
       ))}
     </Frame>
   );
@@ -205,14 +176,16 @@ export function ClusterPicture({ cluster }: { readonly cluster: KnownCluster }) 
   );
 }
 
-interface PictureProps extends Partial<(typeof TEMPLATE_SHAPES)[TemplateName]> {
+interface PictureProps {
+  /** The number of servers in each. */
+  readonly datacenters: readonly number[];
+  readonly clients?: number;
   variantOf(datacenter: number, server: number): ServerProps['variant'];
 }
 
-function Picture({ datacenters = [], clients = 0, services = false, style, variantOf }: PictureProps) {
-  const room = services ? SERVICE_PATH - 5 : 0;
+function Picture({ datacenters, clients = 0, variantOf }: PictureProps) {
   const scale = datacenters.length > 2 ? 0.62 : 1;
-  const width = clients > 0 ? WIDTH - 28 - room : WIDTH;
+  const width = clients > 0 ? WIDTH - 28 : WIDTH;
   const centres = datacenters.map((_, i) => (width * (2 * i + 1)) / (2 * datacenters.length));
   const pools = datacenters.map((count, i) => places(count, centres[i] ?? 0, scale));
   const [nearest] = [...(pools[0] ?? [])].sort(([a], [b]) => b - a);
@@ -221,7 +194,7 @@ function Picture({ datacenters = [], clients = 0, services = false, style, varia
       {centres.slice(1).map((centre, i) => (
         <WanLink key={centre} from={centres[i] ?? 0} to={centre} />
       ))}
-      {clientPositions(clients, room).map(([x, y]) => (
+      {clientPositions(clients).map(([x, y]) => (
         <g key={y}>
           {nearest !== undefined && (
             <line
@@ -242,7 +215,6 @@ function Picture({ datacenters = [], clients = 0, services = false, style, varia
             strokeWidth="1.2"
           />
           <circle cx={x} cy={y} r="1.6" fill="var(--ry-link)" />
-          {services && <ServiceMark place={[x, y]} />}
         </g>
       ))}
       {pools.map((pool, datacenter) => (
@@ -266,7 +238,6 @@ function Picture({ datacenters = [], clients = 0, services = false, style, varia
               key={place.join()}
               place={place}
               variant={variantOf(datacenter, i)}
-              flag={i === 0 && style === 'classic'}
               scale={scale}
             />
           ))}

@@ -1,5 +1,4 @@
 import type { Locator } from 'playwright';
-import type { TemplateName } from '../../../src/shared/topology/index.js';
 import { Screen } from './screen.js';
 
 /** The welcome screen and its dialogs. */
@@ -14,7 +13,7 @@ export class WelcomePage extends Screen {
 
   /** Makes a document from a template, with addresses as far as they are given. */
   async create(
-    name: TemplateName,
+    name: 'automatic' | 'one',
     cluster: string,
     addresses: readonly string[] = [],
     options: { readonly secure?: boolean } = {},

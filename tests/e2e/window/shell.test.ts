@@ -87,20 +87,19 @@ describe('documents', () => {
   it('are created from a template and saved where the user chooses', async () => {
     app = await RunningApp.launch();
     const welcome = new WelcomePage(app);
-    await welcome.create('tutorial', 'learning', ['192.0.2.1', '192.0.2.2', '192.0.2.3']);
+    await welcome.create('one', 'learning', ['192.0.2.1']);
     await new CanvasPage(app).node('node1').waitFor();
     const target = join(folder, 'learning.raftyard');
     await app.answerSaveDialog(target);
     await app.menu('save');
     await app.page.getByText('learning.raftyard · saved').waitFor();
-    expect(readFileSync(target, 'utf8')).toContain('bootstrap: classic');
-    expect(readFileSync(target, 'utf8')).not.toContain('secure:');
+    expect(readTopology(readFileSync(target, 'utf8')).topology?.secure.acl).toBe(true);
   });
 
   it('are made without security if the user turns it off', async () => {
     app = await RunningApp.launch();
     const welcome = new WelcomePage(app);
-    await welcome.create('three', 'shop', ['192.0.2.1', '192.0.2.2', '192.0.2.3'], { secure: false });
+    await welcome.create('automatic', 'shop', ['192.0.2.1', '192.0.2.2', '192.0.2.3'], { secure: false });
     await new CanvasPage(app).node('node1').waitFor();
     const target = join(folder, 'plain.raftyard');
     await app.answerSaveDialog(target);

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { rangeDown, rangeTopology, rangeUp } from '../../../src/main/range/index.js';
 import { imageFamily } from '../../../src/shared/consul/index.js';
-import { fromTemplate, hostsOf, isSecured, readTopology } from '../../../src/shared/topology/index.js';
+import { FULLY_SECURED, isSecured, readTopology, setField } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { withFirewalld } from '../../shortcuts.js';
 import { givenConsul } from '../given.js';
@@ -112,9 +112,9 @@ more.describe('the example', () => {
   );
 });
 
-more.describe('the services and DNS template', () => {
-  it('deploys unmodified: secured, with healthy services that resolve by name', () => {
-    const addresses = Array.from({ length: hostsOf('services') }, (_, index) => `192.0.2.${index + 1}`);
-    return deployCluster(fromTemplate('services', { name: 'services', addresses }));
+more.describe('the example of services and names', () => {
+  it('deploys secured, with healthy services that resolve by name', () => {
+    const text = readFileSync(join(FOLDER, 'services-and-names.raftyard'), 'utf8');
+    return deployCluster(setField(text, ['secure'], { ...FULLY_SECURED }));
   }, 300_000);
 });

@@ -238,7 +238,7 @@ describe('examples', () => {
   const all = readdirSync('assets/examples').map((name) => `assets/examples/${name}`);
 
   it('exist for every kind of cluster', () => {
-    expect(all).toHaveLength(8);
+    expect(all).toHaveLength(10);
     expect(all).toContain(SEED);
     const ids = all.map((path) => readTopology(readFileSync(path, 'utf8')).topology?.id);
     expect(new Set(ids).size).toBe(all.length);

@@ -14,7 +14,6 @@ describe('api: containers in a document', () => {
     expect(apiOf(secured)).toBe('containers');
     expect(apiOf(secured.replace(/^api: .*\n/m, ''))).toBe('loopback');
     expect(apiOf(fromTemplate('three', { ...CHOICE, secure: false }))).toBe('loopback');
-    expect(apiOf(fromTemplate('tutorial', CHOICE))).toBe('loopback');
   });
 
   it.each<[Partial<Topology>, string[]]>([

@@ -174,7 +174,7 @@ it.each(['scripts', 'compose', 'config'] as const)(
 describe('consul-dns.sh', () => {
   it('leaves the engine’s file intact when the disk is full', () => {
     const { topology } = readTopology(
-      fromTemplate('services', { name: 'a', addresses: [1, 2, 3, 4, 5].map((last) => `192.0.2.${last}`) }),
+      fromTemplate('three', { name: 'a', addresses: [1, 2, 3, 4, 5].map((last) => `192.0.2.${last}`) }),
     );
     if (topology === undefined) throw new Error('the template is not valid');
     const dns = { containers: true, hosts: false, upstream: [], search: ['service.consul'] };

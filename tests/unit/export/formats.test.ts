@@ -1,13 +1,14 @@
+import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { EXPORT_FORMATS, type ExportFormat, exportTopology } from '../../../src/shared/export/index.js';
-import { fromTemplate, readTopology } from '../../../src/shared/topology/index.js';
+import { FULLY_SECURED, readTopology, setField } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { modernTopology, seedTopology, topologyArbitrary } from '../desired/arbitrary.js';
 import { arbitraryTopology } from '../topology/arbitrary.js';
 
-const ADDRESSES = [1, 2, 3, 4, 5].map((last) => `192.0.2.${last}`);
+const WITH_SERVICES = readFileSync('assets/examples/services-and-names.raftyard', 'utf8');
 
 /** As a README tells it; a playbook reloads by itself. */
 const SERVICES_FILE: Readonly<Record<Exclude<ExportFormat, 'prometheus'>, RegExp>> = {
@@ -83,9 +84,9 @@ describe.each(EXPORT_FORMATS.filter((format) => format !== 'prometheus'))(
 
     it('documents the service files, how to reload the agent, and how to set up and remove DNS', () => {
       const { topology } = readTopology(
-        fromTemplate('services', { name: 'a', addresses: ADDRESSES, secure: false }),
+        WITH_SERVICES,
       );
-      if (topology === undefined) throw new Error('the template is not valid');
+      if (topology === undefined) throw new Error('the example is not valid');
       const files = exportTopology(topology, format);
       const text = (path: string): string => files.find((file) => file.path === path)?.content ?? '';
       const readme = text(format === 'ansible' ? 'README.md' : 'docker05/README.md');
@@ -100,8 +101,8 @@ describe.each(EXPORT_FORMATS.filter((format) => format !== 'prometheus'))(
     });
 
     it('notes that services are omitted when each needs a token to register', () => {
-      const { topology } = readTopology(fromTemplate('services', { name: 'a', addresses: ADDRESSES }));
-      if (topology === undefined) throw new Error('the template is not valid');
+      const { topology } = readTopology(setField(WITH_SERVICES, ['secure'], { ...FULLY_SECURED }));
+      if (topology === undefined) throw new Error('the example is not valid');
       const files = exportTopology(topology, format);
       expect(files[0]?.content).toContain(
         'Services are not included, because registering them requires a token',

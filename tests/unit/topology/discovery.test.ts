@@ -5,7 +5,7 @@ import {
   withDiscovery,
   withDiscoveryComment,
 } from '../../../src/shared/topology/discovery.js';
-import { fromTemplate, readTopology } from '../../../src/shared/topology/index.js';
+import { fromTemplate, readTopology, setField } from '../../../src/shared/topology/index.js';
 
 const CHOICE = { name: 'shop', addresses: ['192.0.2.1', '192.0.2.2', '192.0.2.3'] };
 const plain = fromTemplate('three', CHOICE);
@@ -38,7 +38,7 @@ describe('turning service discovery on', () => {
   });
 
   it('is prevented by the classic style, but not by addresses that are still missing', () => {
-    expect(discoveryObstacle(fromTemplate('tutorial', CHOICE))).toBeDefined();
+    expect(discoveryObstacle(setField(plain, ['bootstrap'], 'classic'))).toBeDefined();
     expect(discoveryObstacle(fromTemplate('three', { name: 'shop', addresses: [] }))).toBeUndefined();
   });
 

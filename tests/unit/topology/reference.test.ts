@@ -10,7 +10,6 @@ import {
   readTopology,
   serialiseTopology,
   setField,
-  TEMPLATES,
 } from '../../../src/shared/topology/index.js';
 import { addressDocumentSchema, documentSchema } from '../../../src/shared/topology/schema.js';
 import { arbitraryTopology } from './arbitrary.js';
@@ -51,7 +50,7 @@ describe('the JSON Schema', () => {
     expect(problems(read(`assets/examples/${name}`))).toEqual([]);
   });
 
-  it.each(TEMPLATES)('accepts the template %s', (template) => {
+  it.each(['one', 'three'] as const)('accepts the template %s', (template) => {
     const addresses = Array.from({ length: 9 }, (_, index) => `192.0.2.${index + 1}`);
     for (const secure of [true, false])
       expect(problems(fromTemplate(template, { name: 'test', addresses, secure }))).toEqual([]);

@@ -2,7 +2,6 @@ import { Button, Switch, TextInput } from '@mantine/core';
 import { useDeferredValue, useMemo, useState } from 'react';
 import { type Message, msg, plural } from '../../../shared/text/index.js';
 import { DISCOVERY_EXPLAINED } from '../../../shared/topology/discovery.js';
-import { TEMPLATES } from '../../../shared/topology/index.js';
 import { firstWith, RECOMMENDED } from '../../../shared/versions/index.js';
 import { showPlan } from '../../commands/commands.js';
 import { show } from '../../commands/files.js';
@@ -23,13 +22,30 @@ import {
   type Layout,
   obstacleToDiscovery,
   previewOf,
-  supportsSecure,
 } from './new-cluster.js';
 import styles from './new-cluster.module.css';
-import { LAYOUT_TEXTS } from './templates.js';
 import { VersionField } from './VersionField.js';
 
-const LAYOUTS: readonly Layout[] = ['automatic', ...TEMPLATES, 'empty'];
+const LAYOUTS = [
+  {
+    layout: 'automatic',
+    picture: <TemplatePicture servers={3} clients={2} />,
+    title: msg`Automatic`,
+    text: msg`Uses the roles in your list. Otherwise the first three hosts are servers, and the rest are clients.`,
+  },
+  {
+    layout: 'one',
+    picture: <TemplatePicture servers={1} />,
+    title: msg`One server`,
+    text: msg`For learning and development. No redundancy.`,
+  },
+  {
+    layout: 'empty',
+    picture: <EmptyPicture />,
+    title: msg`Empty canvas`,
+    text: msg`Starts without nodes. Drag servers and clients onto the canvas.`,
+  },
+] as const;
 
 /** Creates a cluster from a layout and a list of hosts, and plans it if nothing is missing. */
 export function NewClusterDialog() {
@@ -42,7 +58,7 @@ export function NewClusterDialog() {
   const [wantsDiscovery, setWantsDiscovery] = useState(true);
   const [entered, setEntered] = useState(NOTHING_ENTERED);
   const image = imageOf(version);
-  const obstacle = useMemo(() => obstacleToDiscovery(layout, image), [layout, image]);
+  const obstacle = useMemo(() => obstacleToDiscovery(image), [image]);
   const discovery = wantsDiscovery && obstacle === undefined;
   const choice = useMemo(
     () => ({ layout, image, secure, discovery, ...entered }),
@@ -94,7 +110,7 @@ export function NewClusterDialog() {
             </div>
             <HostSource onChange={setEntered} noteOf={roleOf} />
             <div className={styles.pair}>
-              <SecureSwitch possible={supportsSecure(layout)} secure={secure} onChange={setSecure} />
+              <SecureSwitch secure={secure} onChange={setSecure} />
               <DiscoverySwitch obstacle={obstacle} discovery={discovery} onChange={setWantsDiscovery} />
             </div>
           </div>
@@ -142,7 +158,7 @@ function Layouts({ value, onChange }: { readonly value: Layout; onChange(layout:
   const say = useSay();
   return (
     <div className={styles.layouts} role="radiogroup" aria-label={say(msg`Template`)}>
-      {LAYOUTS.map((layout) => (
+      {LAYOUTS.map(({ layout, picture, title, text }) => (
         <label
           key={layout}
           className={styles.layout}
@@ -156,39 +172,31 @@ function Layouts({ value, onChange }: { readonly value: Layout; onChange(layout:
             checked={layout === value}
             onChange={() => onChange(layout)}
           />
-          {layout === 'empty' ? (
-            <EmptyPicture />
-          ) : (
-            <TemplatePicture template={layout === 'automatic' ? 'clients' : layout} />
-          )}
-          {say(LAYOUT_TEXTS[layout].title)}
+          {picture}
+          <strong>{say(title)}</strong>
+          <small>{say(text)}</small>
         </label>
       ))}
-      <p>{say(LAYOUT_TEXTS[value].text)}</p>
     </div>
   );
 }
 
 interface SecureSwitchProps {
-  readonly possible: boolean;
   readonly secure: boolean;
   onChange(secure: boolean): void;
 }
 
-function SecureSwitch({ possible, secure, onChange }: SecureSwitchProps) {
+function SecureSwitch({ secure, onChange }: SecureSwitchProps) {
   const say = useSay();
   return (
     <Switch
       label={say(msg`Secure`)}
       description={say(
-        possible
-          ? secure
+        secure
             ? msg`Traffic is encrypted, servers prove their identity, and only DNS and the catalog can be read without a token. Secrets are created on this computer and kept in your keyring or vault. Requires Consul ${firstWith('feature', 'secure.acl')}.`
-            : msg`No encryption or access control. You can enable security later, while the cluster is running.`
-          : msg`Not available in the classic style: there is no encryption or access control.`,
+            : msg`No encryption or access control. You can enable security later, while the cluster is running.`,
       )}
-      disabled={!possible}
-      checked={possible && secure}
+      checked={secure}
       onChange={(event) => onChange(event.currentTarget.checked)}
       data-testid="template-secure"
     />

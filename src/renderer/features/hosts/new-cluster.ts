@@ -4,13 +4,10 @@ import { type Message, msg } from '../../../shared/text/index.js';
 import { discoveryObstacle } from '../../../shared/topology/discovery.js';
 import {
   addHosts,
-  canBeSecure,
   fromTemplate,
-  hostsOf,
   type Role,
   readModel,
-  TEMPLATE_SHAPES,
-  type TemplateName,
+  TEMPLATE_SERVERS,
   TopologyDocument,
 } from '../../../shared/topology/index.js';
 import { isImageReference, withoutTag } from '../../../shared/values/index.js';
@@ -19,7 +16,7 @@ import type { EnteredHost } from './form.js';
 import type { Login } from './login-form.js';
 
 /** `automatic`: the roles follow from the list of hosts. `empty`: no nodes. */
-export type Layout = TemplateName | 'automatic' | 'empty';
+export type Layout = 'automatic' | 'one' | 'empty';
 
 export interface NewCluster {
   readonly layout: Layout;
@@ -40,16 +37,9 @@ export function imageOf(typed: string): string | undefined {
   return isImageReference(text) && !/^[\d.]+$/.test(text) ? text : undefined;
 }
 
-export const supportsSecure = (layout: Layout): boolean =>
-  layout === 'automatic' || layout === 'empty' || canBeSecure(layout);
-
 /** Returns why a new cluster cannot have service discovery; undefined if it can. */
-export const obstacleToDiscovery = (layout: Layout, image = DEFAULT_IMAGE): Message | undefined =>
-  layout === 'automatic' || layout === 'empty' || TEMPLATE_SHAPES[layout].style === 'robust'
-    ? discoveryObstacle(
-        fromTemplate('one', { name: 'preview', image, secure: false, addresses: ['192.0.2.1'] }),
-      )
-    : msg`the classic style runs nothing besides the agents`;
+export const obstacleToDiscovery = (image = DEFAULT_IMAGE): Message | undefined =>
+  discoveryObstacle(fromTemplate('one', { name: 'preview', image, secure: false, addresses: ['192.0.2.1'] }));
 
 /** Returns the text of the new document. A host that is only a jump host gets no node. */
 export function documentOf(
@@ -92,11 +82,8 @@ export function previewOf(choice: NewCluster): Preview {
   const { layout } = choice;
   if (layout === 'empty') return { roles: new Map(), missing: 0, error: undefined, complete: false };
   const hosts = choice.hosts.filter((host) => host.jumpOnly !== true);
-  const servers = layout === 'automatic' ? 0 : TEMPLATE_SHAPES[layout].datacenters.reduce((a, b) => a + b);
-  const roles =
-    layout === 'automatic' ? rolesOf(hosts) : hosts.map((_, i) => (i < servers ? 'server' : 'client'));
-  const needed = layout !== 'automatic' ? hostsOf(layout) : hosts.length === 0 ? hostsOf('three') : 0;
-  const missing = Math.max(0, needed - hosts.length);
+  const roles = layout === 'automatic' ? rolesOf(hosts) : (['server'] as const);
+  const missing = hosts.length > 0 ? 0 : TEMPLATE_SERVERS[layout === 'automatic' ? 'three' : layout];
   const model = missing > 0 ? undefined : readModel(documentOf('preview', choice));
   const error = model?.findings.find(({ severity }) => severity === 'error');
   const host = error?.path[0] === 'hosts' ? model?.draft.hosts[Number(error.path[1])]?.name : undefined;

@@ -54,7 +54,7 @@ export function Welcome() {
         <div>
           <div className={styles.starts}>
             <Start
-              picture={<TemplatePicture template="three" />}
+              picture={<TemplatePicture servers={3} />}
               title={msg`New cluster`}
               text={msg`Paste your hosts, review the plan, and deploy a secured cluster.`}
               testId="welcome-new"

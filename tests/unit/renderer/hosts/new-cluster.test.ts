@@ -11,7 +11,7 @@ import {
 import { parseHostList } from '../../../../src/shared/features/inventory/index.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { hasDiscovery } from '../../../../src/shared/topology/discovery.js';
-import { allNodes, readModel, TEMPLATES } from '../../../../src/shared/topology/index.js';
+import { allNodes, readModel } from '../../../../src/shared/topology/index.js';
 
 const choice = (layout: Layout, list: string, more: Partial<NewCluster> = {}): NewCluster => ({
   layout,
@@ -24,7 +24,7 @@ const choice = (layout: Layout, list: string, more: Partial<NewCluster> = {}): N
 });
 const modelOf = (given: NewCluster) => readModel(documentOf('shop', given));
 
-describe.each(['automatic', ...TEMPLATES] as const)('the layout %s', (layout) => {
+describe.each(['automatic', 'one'] as const)('the layout %s', (layout) => {
   const given = choice(layout, 'ops@192.0.2.1:2200\n192.0.2.[2:11]', {
     shared: { user: 'deploy', port: 2222 },
   });
@@ -39,12 +39,11 @@ describe.each(['automatic', ...TEMPLATES] as const)('the layout %s', (layout) =>
     );
   });
 
-  it('can have service discovery unless its style is classic or its image is too old', () => {
-    const possible = obstacleToDiscovery(layout, given.image) === undefined;
-    expect(possible).toBe(layout !== 'tutorial');
+  it('can have service discovery unless its image is too old', () => {
+    expect(obstacleToDiscovery(given.image)).toBeUndefined();
     const made = modelOf({ ...given, discovery: true }).topology;
-    expect(made !== undefined && hasDiscovery(made)).toBe(possible);
-    expect(obstacleToDiscovery(layout, 'consul:1.0.0')).toBeDefined();
+    expect(made !== undefined && hasDiscovery(made)).toBe(true);
+    expect(obstacleToDiscovery('consul:1.0.0')).toBeDefined();
   });
 
   it('writes the shared login once, and lets a host override it', () => {
@@ -57,12 +56,12 @@ describe.each(['automatic', ...TEMPLATES] as const)('the layout %s', (layout) =>
 });
 
 it('counts missing hosts, and leaves their addresses to fill in', () => {
-  expect(previewOf(choice('five', '192.0.2.1'))).toMatchObject({ missing: 4, complete: false });
+  expect(previewOf(choice('one', ''))).toMatchObject({ missing: 1, complete: false });
   expect(previewOf(choice('automatic', ''))).toMatchObject({ missing: 3, complete: false });
-  const { hosts } = modelOf(choice('three', '192.0.2.1 docker02')).draft;
+  const { hosts } = modelOf(choice('automatic', '')).draft;
   expect(hosts.map(({ name, address }) => `${name} ${address}`)).toEqual([
-    'docker02 192.0.2.1',
     'docker01 ',
+    'docker02 ',
     'docker03 ',
   ]);
 });
