@@ -80,6 +80,8 @@ describe('hosts and the bootstrap flag', () => {
     for (const _ of [1, 2]) await page.getByTestId('palette-client').click();
     await canvas.node('client1').click();
     await page.keyboard.press('Delete');
+    await drop('palette-bootstrap', 'client2');
+    await page.getByText('Only a server can have the bootstrap flag.').waitFor();
     await drop('host-docker05', 'client2');
     await canvas.node('client2').getByText('docker05').waitFor();
     expect(placed(await saved(app, file))).toEqual([...SERVERS, 'docker05 client']);

@@ -45,7 +45,7 @@ import { ContextMenu, type MenuPosition, openMenuByKey } from './ContextMenu.js'
 import { areaSummary } from './card-text.js';
 import { useCanvasCommands } from './commands.js';
 import { areaTarget, draggedBy, endDrag, targetOf } from './drag.js';
-import { leastZoom, MINIMAP, READABLE } from './fit.js';
+import { hasMinimap, leastZoom, MINIMAP, READABLE } from './fit.js';
 import type { AreaNode, FlowNode, LinkEdge as LinkEdgeType } from './flow.js';
 import { useRequestedItem } from './focus.js';
 import { arc, type Box, GRID, straight } from './geometry.js';
@@ -186,7 +186,7 @@ export function Canvas({ tools }: { readonly tools: boolean }) {
           {!crowded && (
             <Background variant={BackgroundVariant.Dots} gap={24} size={1.4} color="var(--ry-dots)" />
           )}
-          {tools && (
+          {tools && hasMinimap(nodes) && (
             <MiniMap<FlowNode>
               pannable
               zoomable

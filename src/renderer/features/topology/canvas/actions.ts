@@ -1,5 +1,6 @@
 /** Adds items to the canvas by drag and drop or by click; each action is one undo step. */
 import type { Position } from '../../../../shared/ipc/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import {
   addDatacenter,
   addNode,
@@ -7,7 +8,7 @@ import {
   type NodeRef,
   setBootstrap,
 } from '../../../../shared/topology/index.js';
-import { attempt } from '../../../commands/notify.js';
+import { attempt, notifyWarning } from '../../../commands/notify.js';
 import { useUi } from '../../../stores/ui.js';
 import { areaIds, areaNear, cardAt, pinned, snap } from './arrange.js';
 import { type Dragged, type PaletteItem, receivingCard } from './drag.js';
@@ -86,7 +87,8 @@ export function placeHost(host: string, at?: Position, role: 'server' | 'client'
 /** Makes a server the bootstrap server of its datacenter. */
 export function makeBootstrap(ref: NodeRef): void {
   const node = doc().model.draft.datacenters[ref.datacenter]?.nodes[ref.node];
-  if (node?.role === 'server' && !node.bootstrap)
+  if (node?.role === 'client') notifyWarning(msg`Only a server can have the bootstrap flag.`);
+  else if (node?.role === 'server' && !node.bootstrap)
     attempt(() => doc().edit((text) => setBootstrap(text, ref)));
 }
 

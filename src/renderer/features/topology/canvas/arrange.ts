@@ -9,6 +9,8 @@ export const PAD = 24;
 export const HEADER = 48;
 const AREA_GAP = 72;
 const CARD_GAP = 16;
+/** Leaves room for a link between two cards, its label, and the badges on a card's top edge. */
+const LINK_GAP = 64;
 /** Space for the note that explains the outline. */
 const NOTE = 12;
 const EMPTY_AREA = { width: 248, height: 152 };
@@ -66,11 +68,18 @@ export function areaIds(draft: Draft): string[] {
   });
 }
 
+/** Returns the distance that a card keeps from the others when Raftyard finds its place. Large datacenters have no links between cards. */
+function gapFor({ height }: PlacedNode, nodes: readonly PlacedNode[], linked = true): number {
+  if (height === COMPACT.height) return GRID;
+  return linked && nodes.filter(({ draft }) => draft.role === 'server').length <= MAX_LINKED ? LINK_GAP : CARD_GAP;
+}
+
 /** If some cards were placed by hand, moves those whose slot they cover to the free space between them. */
 function aroundMoved(nodes: readonly PlacedNode[], layout: Layout): readonly PlacedNode[] {
   const byHand = nodes.filter(({ id }) => layout[id] !== undefined);
   if (byHand.length === 0) return nodes;
-  const gapOf = ({ height }: PlacedNode): number => (height === COMPACT.height ? GRID : CARD_GAP);
+  // The slots of clients are closer to each other than a link needs.
+  const gapOf = oncePer((node: PlacedNode) => gapFor(node, nodes, node.draft.role === 'server'));
   const displaced = new Set(
     nodes.filter(
       (node) => layout[node.id] === undefined && byHand.some((other) => overlaps(node, other, gapOf(node))),
@@ -185,16 +194,18 @@ export function cardAt(areas: readonly PlacedArea[], at: Position): PlacedNode |
 /**
  * Returns the layout after cards were moved. An area grows to the left and top by moving itself, so that its cards keep their canvas
  * positions; a single card dropped onto another one is placed beside it.
+ * @param isNew the card is new in this area, so it also keeps its distance if it was dropped close to another one
  */
-export function settle(area: PlacedArea, moved: Readonly<Record<string, Position>>): Layout {
+export function settle(area: PlacedArea, moved: Readonly<Record<string, Position>>, isNew = false): Layout {
   const others = area.nodes.filter((other) => moved[other.id] === undefined);
   const alone = Object.keys(moved).length === 1;
   const nodes = area.nodes.map((node) => {
     const to = moved[node.id];
     if (to === undefined) return { id: node.id, x: node.x, y: node.y };
     const box = { x: snap(to.x), y: snap(to.y), width: node.width, height: node.height };
-    const covers = alone && others.some((other) => overlaps(box, other));
-    return { id: node.id, ...(covers ? freeSpot(box, others, CARD_GAP) : to) };
+    const gap = alone ? gapFor(node, area.nodes) : 0;
+    const isTaken = alone && others.some((other) => overlaps(box, other, isNew ? gap : 0));
+    return { id: node.id, ...(isTaken ? freeSpot(box, others, gap) : to) };
   });
   const left = Math.min(PAD, ...nodes.map((node) => node.x));
   const top = Math.min(HEADER, ...nodes.map((node) => node.y));

@@ -66,7 +66,7 @@ export function receivingCard(
       return isWaiting && freeHosts(draft).includes(dragged.host) ? card : undefined;
     }
     case 'palette':
-      return dragged.item === 'bootstrap' && role === 'server' ? card : undefined;
+      return dragged.item === 'bootstrap' ? card : undefined;
   }
 }
 

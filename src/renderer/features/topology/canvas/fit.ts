@@ -4,6 +4,8 @@ import { type Box, overlaps } from './geometry.js';
 import type { Size } from './layout.js';
 
 export const MINIMAP = { width: 124, height: 84, margin: 15 };
+/** A drawing of few cards and areas is readable as a whole, so it has no minimap. */
+export const hasMinimap = (items: readonly unknown[]): boolean => items.length > 16;
 const EDGE = 24;
 /** Width of the toolbar at the left edge. */
 const TOOLS = 60;

@@ -107,7 +107,7 @@ export function place(refs: readonly NodeRef[], positions: readonly Position[]):
     const at = wanted.get(ref.node);
     return at === undefined ? [] : [[id, { x: at.x - area.x, y: at.y - area.y }] as const];
   });
-  addToLayout(settle(area, Object.fromEntries(moved)));
+  addToLayout(settle(area, Object.fromEntries(moved), true));
 }
 
 export const selectNodes = (refs: readonly NodeRef[]): void =>

@@ -5,7 +5,7 @@ import { useCallback, useEffect, useRef } from 'react';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { isNarrow } from '../panels.js';
-import { beginningAt, boundsOf, fitPadding, READABLE, zoomOf } from './fit.js';
+import { beginningAt, boundsOf, fitPadding, hasMinimap, READABLE, zoomOf } from './fit.js';
 import type { FlowNode } from './flow.js';
 import type { AreaData } from './graph.js';
 import { isCompact } from './layout.js';
@@ -123,7 +123,7 @@ export function useFit(): (options?: FitOptions) => boolean {
         .filter((node) => node.type === 'area')
         .map(({ id, position, width: w, height: h }) => ({ id, ...position, width: w ?? 0, height: h ?? 0 }));
       const pane = { width, height };
-      const padding = fitPadding(boxes, pane, MAX_ZOOM, overlay());
+      const padding = fitPadding(hasMinimap(nodes) ? boxes : [], pane, MAX_ZOOM, overlay());
       const compact = nodes.some(
         ({ data }) => data.kind === 'area' && isCompact(data.clients - data.hiddenClients),
       );
