@@ -87,16 +87,33 @@ function checksOf(services: readonly LiveService[], datacenter: LiveDatacenter):
   return found;
 }
 
-/** A new check is no failure before its first run, and its first pass no recovery. */
-function checkEvents(before: Map<string, Check>, after: Map<string, Check>, unstarted: Set<string>): Draft[] {
+/** The checks that are new and have not run yet, and those that have not passed since they failed. */
+export type CheckMemory = Map<string, 'unstarted' | 'failed'>;
+/** A failed check that is deregistered never passes again. */
+const MAX_REMEMBERED = 10_000;
+
+/**
+ * A new check is no failure before its first run, and its first pass no recovery. A failed check recovers when it passes, also after a
+ * warning, or after a restart of its agent has taken it out of the catalog.
+ */
+function checkEvents(before: Map<string, Check>, after: Map<string, Check>, memory: CheckMemory): Draft[] {
   const events: Draft[] = [];
-  for (const key of unstarted) if (before.has(key) && !after.has(key)) unstarted.delete(key);
+  for (const key of before.keys()) if (memory.get(key) === 'unstarted' && !after.has(key)) memory.delete(key);
   for (const [key, { status, output, ...what }] of after) {
-    const was = unstarted.delete(key) ? undefined : before.get(key)?.status;
-    if (status === was) continue;
-    if (was === undefined && looksUnstarted({ status, output })) unstarted.add(key);
-    else if (status === 'critical') events.push({ kind: 'check-critical', ...what });
-    else if (status === 'passing' && was === 'critical') events.push({ kind: 'check-passing', ...what });
+    const isNew = memory.get(key) === 'unstarted' && memory.delete(key);
+    const was = isNew ? undefined : before.get(key)?.status;
+    if (status === 'passing') {
+      if (memory.delete(key) || was === 'critical') events.push({ kind: 'check-passing', ...what });
+    } else if (was === undefined && looksUnstarted({ status, output })) {
+      if (!memory.has(key)) memory.set(key, 'unstarted');
+    } else if (status === 'critical' && was !== 'critical') {
+      memory.set(key, 'failed');
+      events.push({ kind: 'check-critical', ...what });
+    }
+  }
+  for (const key of memory.keys()) {
+    if (memory.size <= MAX_REMEMBERED) break;
+    memory.delete(key);
   }
   return events;
 }
@@ -141,7 +158,7 @@ function datacenterEvents(
   after: LiveState,
   old: LiveDatacenter,
   now: LiveDatacenter,
-  unstarted: Set<string>,
+  memory: CheckMemory,
 ): Draft[] {
   const drafts: Draft[] = [];
   if (old.staleSince === null && now.staleSince !== null)
@@ -166,7 +183,7 @@ function datacenterEvents(
   const [were, are] = [changedServices(before, after), changedServices(after, before)];
   return [
     ...drafts,
-    ...checkEvents(checksOf(were, old), checksOf(are, now), unstarted),
+    ...checkEvents(checksOf(were, old), checksOf(are, now), memory),
     ...maintenanceEvents(pausedIn(were, old), pausedIn(are, now)),
   ];
 }
@@ -196,19 +213,19 @@ function wanEvents(before: LiveState, after: LiveState): LiveEvent[] {
 
 /**
  * Returns the events between two live states, in reading order; empty for the first state.
- * @param unstarted the new checks that have not run yet; it is updated, to be passed to the next call
+ * @param memory is updated, to be passed to the next call
  */
 export function diffLive(
   before: LiveState | null,
   after: LiveState,
-  unstarted = new Set<string>(),
+  memory: CheckMemory = new Map(),
 ): LiveEvent[] {
   if (before === null) return [];
   const within = after.datacenters.flatMap((now) => {
     const old = before.datacenters.find((entry) => entry.name === now.name);
     if (old === undefined) return [];
     const quorum = now.quorum === null ? {} : { votersAlive: now.quorum.alive, voters: now.quorum.voters };
-    return datacenterEvents(before, after, old, now, unstarted).map(
+    return datacenterEvents(before, after, old, now, memory).map(
       (draft): LiveEvent => ({
         at: after.asOf,
         datacenter: now.name,

@@ -8,6 +8,7 @@ import {
   updateServer,
 } from '../../../src/shared/live/evidence.js';
 import {
+  type CheckMemory,
   diffLive,
   type LiveState,
   type LiveStatus,
@@ -47,9 +48,10 @@ const statuses = (seen: Evidence, status: Record<string, LiveStatus>, now = 3000
 /** Returns the kinds of events for a sequence of states. */
 function story(...states: readonly Evidence[]): string[] {
   let before: LiveState | null = null;
+  const memory: CheckMemory = new Map();
   return states.flatMap((state) => {
     const after: LiveState = liveStateOf(state, before);
-    const events = diffLive(before, after);
+    const events = diffLive(before, after, memory);
     before = after;
     return events.map((event) => [event.kind, event.node ?? event.to ?? event.from].join(' '));
   });
@@ -148,6 +150,14 @@ describe('change events', () => {
         checks(),
       ),
     ).toEqual(['check-critical node2', 'check-critical node2', 'check-passing node2']);
+    const [passing, critical] = [checks(check('disk', 'passing')), checks(check('disk', 'critical'))];
+    // An agent that restarts leaves the catalog, and registers its checks as critical.
+    for (const between of [[checks(check('disk', 'warning'))], [checks()], [checks(), critical]])
+      expect(story(passing, critical, ...between, passing, passing)).toEqual([
+        'check-critical node2',
+        'check-passing node2',
+      ]);
+    expect(story(checks(), critical, passing)).toEqual([]);
   });
 
   it('containers stop and start, and an unreachable engine does not count as a stop', () => {

@@ -1,7 +1,7 @@
 /** Keeps a cluster's timeline going from the readings of the low-rate watch. */
 import { servicesOf } from '../../../shared/live/datacenter.js';
 import { type Evidence, lastKnown } from '../../../shared/live/evidence.js';
-import type { LiveEvent, LiveState, ObservedCheck } from '../../../shared/live/index.js';
+import { type CheckMemory, checkKey, type LiveEvent, type LiveState, type ObservedCheck } from '../../../shared/live/index.js';
 import { eventsBetween } from './events.js';
 
 interface Observation {
@@ -16,16 +16,16 @@ const checksIn = ({ evidence }: Observation, datacenter: string): readonly Obser
 
 /**
  * Returns the events of one datacenter. The low-rate watch does not read the catalog, so its states get their instances from the checks:
- * only those with a critical check in either reading, because no other can have an event.
+ * only those with a check that is critical in either reading or has failed before, because no other can have an event.
  */
 function eventsOf(
   datacenter: string,
   before: Observation,
   after: Observation,
-  unstarted: Set<string>,
+  memory: CheckMemory,
 ): LiveEvent[] {
   const [were, are] = [checksIn(before, datacenter), checksIn(after, datacenter)];
-  const critical = [...were, ...are].filter(({ status }) => status === 'critical');
+  const critical = [...were, ...are].filter(({ status, node, serviceId, id }) => status === 'critical' || memory.has(checkKey(datacenter, node, serviceId, id)));
   const ids = new Set(critical.map(({ serviceId }) => serviceId));
   const withServices = ({ state, evidence }: Observation, all: readonly ObservedCheck[]): Observation => {
     const checks = all.filter(({ serviceId }) => ids.has(serviceId));
@@ -34,7 +34,7 @@ function eventsOf(
     );
     return { state: { ...state, services: servicesOf(datacenter, instances, checks) }, evidence };
   };
-  return eventsBetween(withServices(before, were), withServices(after, are), unstarted).filter(
+  return eventsBetween(withServices(before, were), withServices(after, are), memory).filter(
     (event) => event.datacenter === datacenter,
   );
 }
@@ -43,7 +43,7 @@ export class BackgroundEvents {
   /** The last reading in which each datacenter answered. A reading without an answer knows no members, which is no change. */
   readonly #answered = new Map<string, Observation>();
   readonly #silent = new Set<string>();
-  readonly #unstarted = new Set<string>();
+  readonly #checks: CheckMemory = new Map();
 
   /** Returns the events since the previous reading. */
   next(state: LiveState, evidence: Evidence): LiveEvent[] {
@@ -53,7 +53,7 @@ export class BackgroundEvents {
       const change = { at: state.asOf, datacenter, from: before.state.asOf };
       if (answering.includes(datacenter)) {
         if (this.#silent.delete(datacenter)) events.push({ ...change, kind: 'fresh' });
-        events.push(...eventsOf(datacenter, before, { state, evidence }, this.#unstarted));
+        events.push(...eventsOf(datacenter, before, { state, evidence }, this.#checks));
       } else if (!this.#silent.has(datacenter)) {
         this.#silent.add(datacenter);
         events.push({ ...change, kind: 'stale' });

@@ -1,6 +1,6 @@
 /** Finds the events between two readings of a cluster. */
 import { type DatacenterEvidence, type Evidence, lastKnown } from '../../../shared/live/evidence.js';
-import { diffLive, type LiveEvent, type LiveState } from '../../../shared/live/index.js';
+import { type CheckMemory, diffLive, type LiveEvent, type LiveState } from '../../../shared/live/index.js';
 import { checksOf, membersOf } from '../../../shared/live/sight.js';
 import { gapOf, type Reading } from '../../../shared/reading.js';
 
@@ -15,18 +15,19 @@ function sightOf(seen: DatacenterEvidence | undefined, ofChecks: boolean): strin
 
 const FROM_CHECKS: ReadonlySet<LiveEvent['kind']> = new Set([
   'check-critical',
-  'check-passing',
   'maintenance-on',
   'maintenance-off',
 ]);
 
-/** Returns the events, without those of a list that is in view in only one of the readings. @param unstarted see {@link diffLive} */
+/** Returns the events, without those of a list that is in view in only one of the readings. @param memory see {@link diffLive} */
 export function eventsBetween(
   before: { readonly state: LiveState | null; readonly evidence: Evidence | undefined },
   after: { readonly state: LiveState; readonly evidence: Evidence },
-  unstarted: Set<string>,
+  memory: CheckMemory,
 ): LiveEvent[] {
-  return diffLive(before.state, after.state, unstarted).filter(({ kind, datacenter }) => {
+  return diffLive(before.state, after.state, memory).filter(({ kind, datacenter }) => {
+    // A recovery follows a failure that was seen.
+    if (kind === 'check-passing') return true;
     const [old, now] = [before, after].map(({ evidence }) =>
       sightOf(
         evidence?.datacenters.find(({ name }) => name === datacenter),

@@ -1,6 +1,6 @@
 /** Turns evidence into live states and events, at a limited rate. */
 import { answers, type Evidence, failureOf, isPending } from '../../../shared/live/evidence.js';
-import type { LiveEvent, LiveState, NodeMetrics } from '../../../shared/live/index.js';
+import type { CheckMemory, LiveEvent, LiveState, NodeMetrics } from '../../../shared/live/index.js';
 import { checksOf, membersOf } from '../../../shared/live/sight.js';
 import { hasChanged, liveStateSteps } from '../../../shared/live/state.js';
 import type { Steps } from '../../../shared/steps.js';
@@ -63,7 +63,7 @@ export class StatePublisher {
   /** That of the latest live state. */
   #earlier: Evidence | undefined;
   /** See {@link eventsBetween}. */
-  readonly #unstarted = new Set<string>();
+  readonly #checks: CheckMemory = new Map();
   #running = false;
   #timer: NodeJS.Timeout | undefined;
   #quiet: NodeJS.Timeout | undefined;
@@ -149,7 +149,7 @@ export class StatePublisher {
     if (forced || hasChanged(before.state, after) || now - this.#emittedAt >= METRICS_MS) {
       this.#emittedAt = now;
       this.#latest = after;
-      const events = eventsBetween(before, { state: after, evidence: seen }, this.#unstarted);
+      const events = eventsBetween(before, { state: after, evidence: seen }, this.#checks);
       if (events.length > 0) this.handlers.onEvents(events);
       this.handlers.onState(after);
     }
