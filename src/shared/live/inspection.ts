@@ -210,3 +210,6 @@ export type InspectedHost = z.output<typeof host>;
 export type PortTest = z.output<typeof portTest>;
 export type InspectedDatacenter = z.output<typeof datacenter>;
 export type Inspection = z.output<typeof inspection>;
+
+/** The code of the gap in the port tests if an agent stopped during them. The other readings of that agent are then out of date. */
+export const AGENT_STOPPED = 'agent-stopped';

@@ -4,6 +4,8 @@ import { evaluate, hasTimedOut, isPremature } from '../../../shared/doctor/index
 import type { LoadEvidence } from '../../../shared/doctor/load/evidence.js';
 import type { DoctorResult } from '../../../shared/doctor/result.js';
 import type { MutedRisk } from '../../../shared/doctor/types.js';
+import { AGENT_STOPPED } from '../../../shared/live/inspection.js';
+import { gapOf } from '../../../shared/reading.js';
 import { pollUntil } from '../../lib/wait.js';
 import type { ClusterOperations } from '../../operations/cluster.js';
 import { type DoctorTarget, type Examination, examine } from './examine.js';
@@ -21,7 +23,7 @@ const REQUEST_MS = { usual: 4000, patient: 20_000 };
 /** No further examination begins after this time, which keeps a diagnosis under 20 seconds unless requests time out. */
 const SECOND_LOOK = { everyMs: 1500, withinMs: 7000 };
 
-/** Examines a target, and evaluates its evidence; again if an agent was just starting, or did not answer in time. @throws the errors of {@link examine} */
+/** Examines a target, and evaluates its evidence; again if an agent was just starting, stopped meanwhile, or did not answer in time. @throws the errors of {@link examine} */
 export async function diagnoseCluster(
   cluster: ClusterOperations,
   target: DoctorTarget,
@@ -43,5 +45,6 @@ export async function diagnoseCluster(
     () => look(REQUEST_MS.usual),
     ({ evidence, result }) => !isPremature(evidence, result),
   );
+  if (gapOf(first.evidence.inspection.ports)?.code === AGENT_STOPPED) return await look(REQUEST_MS.usual);
   return hasTimedOut(first.evidence, first.result) ? await look(REQUEST_MS.patient) : first;
 }

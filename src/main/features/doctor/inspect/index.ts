@@ -137,11 +137,12 @@ export async function inspectSites(
           : mapReading(files, (own) => certificatesOf({ ...own, node: node.name })),
     };
   });
-  const peers = read.flatMap(({ node, machine, found, views, responds, keyring, configuredKey }) => {
+  const peers = read.flatMap(({ node, machine, found, views, responds, keyring, configuredKey, apiOf }) => {
     const settings = visibleIn(views.settings);
     if (!responds || settings === undefined) return [];
     const key = keyring[0] ?? configuredKey ?? (settings.encrypted ? null : undefined);
-    return { node: node.name, machine, settings, containerAddress: found?.container?.address, key };
+    const ask = () => apiOf().agentChecks();
+    return { node: node.name, machine, settings, containerAddress: found?.container?.address, key, ask };
   });
   const led = read
     .filter(({ views }) => visibleIn(views.leader))

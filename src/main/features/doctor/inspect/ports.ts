@@ -1,7 +1,7 @@
 /** Tests Consul's ports between the agents' hosts. Only addresses of those hosts are contacted. */
 import { groupBy } from '../../../../shared/group-by.js';
-import type { AgentSettings, Inspection, PortTest } from '../../../../shared/live/inspection.js';
-import { complete, partial, visibleIn } from '../../../../shared/reading.js';
+import { AGENT_STOPPED, type AgentSettings, type Inspection, type PortTest } from '../../../../shared/live/inspection.js';
+import { complete, gapOf, partial, visibleIn } from '../../../../shared/reading.js';
 import { msg } from '../../../../shared/text/index.js';
 import { isLoopback, sameAddress } from '../../../../shared/values/index.js';
 import { indirectPing, ping, sealed } from '../../../consul/gossip-packets.js';
@@ -17,6 +17,8 @@ export interface Peer {
   readonly containerAddress: string | undefined;
   /** Its primary gossip key; null if it has one that cannot be read. */
   readonly key: string | undefined | null;
+  /** Sends its API another request. */
+  ask(): Promise<unknown>;
 }
 
 /** Every agent tests the servers, and so many of the clients that follow it. */
@@ -89,6 +91,12 @@ async function testFrom(source: Peer, probes: readonly Probe[]) {
   return { results, answersPing: control.some((port) => answered.has(port)) };
 }
 
+/** An agent that is slow, or that refuses the request, still runs. */
+async function hasStopped(peer: Peer): Promise<boolean> {
+  const gap = gapOf(await attempt(peer.ask()));
+  return gap?.cause === 'failed' && gap.answer === undefined && gap.code !== 'timeout';
+}
+
 /** @throws RaftyardError cancelled */
 export async function testPorts(peers: readonly Peer[]): Promise<Inspection['ports']> {
   const probes = peers.flatMap((source, index) => {
@@ -109,9 +117,13 @@ export async function testPorts(peers: readonly Peer[]): Promise<Inspection['por
       ),
     ),
   );
+  // A port is also silent if its agent has stopped since it was first asked.
+  const silent = new Set(probes.flatMap((one) => (tested.get(one.source)?.results.has(one) ? one.target : [])));
+  const stopped = (await Promise.all([...silent].map(async (peer) => ((await hasStopped(peer)) ? peer.node : [])))).flat();
   const untested = new Set<string>();
   const tests = probes.flatMap((probe): PortTest[] => {
     const { source, target, ...test } = probe;
+    if (stopped.includes(test.to) || stopped.includes(test.from)) return [];
     const result = tested.get(source)?.results.get(probe) ?? 'open';
     // The silence of an agent that does not even answer its own host says nothing about the network.
     const isVoid = result !== 'open' && test.protocol === 'udp' && !tested.get(target)?.answersPing;
@@ -119,6 +131,12 @@ export async function testPorts(peers: readonly Peer[]): Promise<Inspection['por
     untested.add(isVoid ? test.to : test.from);
     return [];
   });
+  if (stopped.length > 0)
+    return partial(tests, {
+      cause: 'failed',
+      code: AGENT_STOPPED,
+      reason: msg`${stopped} stopped while the ports were tested`,
+    });
   return untested.size === 0
     ? complete(tests)
     : partial(tests, { cause: 'failed', reason: msg`some ports of ${[...untested]} could not be tested` });
