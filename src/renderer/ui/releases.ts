@@ -22,7 +22,7 @@ export function releaseNotes(image: string, version: string | undefined): readon
   const advice = versionAdvice(version);
   const note = (mark: ReleaseNote['mark'], label: Message): ReleaseNote => ({ mark, label });
   return [
-    ...(advice?.recommended === true ? [note('recommended', msg`recommended`)] : []),
+    ...(advice?.recommended === true ? [note('recommended', msg`newest{#version}`)] : []),
     ...faultsOf(version, enterprise).map(({ reason }) => note('fault', msg`has a known issue: ${reason}`)),
     // Some Enterprise releases are supported longer than the community edition.
     ...(isOutOfSupport(version) === true && !enterprise ? [note('ended', msg`no longer supported`)] : []),
@@ -42,7 +42,7 @@ export function releaseSentences(image: string, version: string | undefined): re
       ? []
       : [
           missingFixesText(version, isEnterprise(image, version)) ??
-            msg`The recommended version is ${RECOMMENDED}.`,
+            msg`The newest release is ${RECOMMENDED}.`,
         ]),
   ];
 }

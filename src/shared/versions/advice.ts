@@ -1,4 +1,4 @@
-/** What to tell a user who chooses a Consul version: whether it is recommended, supported, and has been run with Raftyard. */
+/** What to tell a user who chooses a Consul version: whether it is the default, supported, and has been run with Raftyard. */
 import { type Message, msg } from '../text/message.js';
 import { parseVersion } from '../values/index.js';
 import { isOutOfSupport, RECOMMENDED } from './releases.js';
@@ -29,7 +29,7 @@ export function versionAdvice(version: string | undefined): VersionAdvice | unde
     ? msg`Raftyard has been run on a build of Consul ${line}.`
     : msg`Raftyard has not been run on Consul ${line}.`;
   const text = recommended
-    ? msg`Recommended because only the newest release line receives security fixes in the community edition. ${run}`
+    ? msg`This is the default, because only the newest release line receives security fixes in the community edition. ${run}`
     : isOutOfSupport(version) === true
       ? msg`The community edition no longer receives security fixes. ${run}`
       : run;

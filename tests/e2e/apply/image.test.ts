@@ -72,7 +72,7 @@ describe('the image', () => {
     try {
       await field('Mirror or private registry').fill(registry.at);
       await field('Image').click();
-      await page.getByRole('option', { name: 'hashicorp/consul:2.1.0 recommended' }).waitFor();
+      await page.getByRole('option', { name: 'hashicorp/consul:2.1.0 newest' }).waitFor();
       // The dropdown covers the text below the field.
       await field('Image').press('Escape');
       expect(registry.asked).toEqual([]);

@@ -17,10 +17,10 @@ it('marks a release line as tested only if it has passed a compatibility story',
   expect(run.at(-1)?.patch).toBe(NEWEST_TESTED);
 });
 
-it('recommends one version, and says that Raftyard has not been run on it', () => {
+it('has one default version, and says that Raftyard has not been run on it', () => {
   const recommended = RELEASES.filter(({ patch }) => versionAdvice(patch)?.recommended);
   expect(recommended.map(({ patch }) => patch)).toEqual([RECOMMENDED]);
-  expect(textOf(RECOMMENDED)).toMatch(/^Recommended .* Raftyard has not been run on Consul 2\.1\.$/);
+  expect(textOf(RECOMMENDED)).toMatch(/^This is the default, .* Raftyard has not been run on Consul 2\.1\.$/);
 });
 
 it('says that a tested version is out of support', () => {

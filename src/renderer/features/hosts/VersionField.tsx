@@ -75,7 +75,7 @@ function Option({ version }: { readonly version: string }) {
   return (
     <span className={styles.version}>
       {version}
-      {advice?.recommended === true && <strong>{say(msg`Recommended`)}</strong>}
+      {advice?.recommended === true && <strong>{say(msg`Default{#version}`)}</strong>}
       <span className="muted">
         {say(advice?.tested === true ? msg`release line tested` : msg`not tested`)}
       </span>

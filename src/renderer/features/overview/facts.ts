@@ -51,7 +51,7 @@ export function versionFact({ versions }: Outline): Fact {
     value: oldest,
     note:
       reaches(oldest, RECOMMENDED) === false
-        ? msg`Recommended: ${RECOMMENDED}`
+        ? msg`The newest release is ${RECOMMENDED}.`
         : msg`All agents run this version.`,
   };
 }

@@ -13,14 +13,14 @@ it.each([
   expect(releaseNotes(image, version).map(({ mark }) => mark)).toEqual(marks);
 });
 
-it('explains the chosen version, and names the recommended one', () => {
+it('explains the chosen version, and names the newest one', () => {
   const about = (version: string): string =>
     releaseSentences(`hashicorp/consul:${version}`, version)
       .map((one) => english(one))
       .join(' ');
-  expect(about('2.1.0')).toMatch(/^Recommended .* has not been run on Consul 2\.1\.$/);
+  expect(about('2.1.0')).toMatch(/^This is the default, .* has not been run on Consul 2\.1\.$/);
   expect(about('2.1.1')).toBe('Raftyard has not been run on Consul 2.1.');
-  expect(about('1.22')).toMatch(/The recommended version is 2\.1\.0\.$/);
+  expect(about('1.22')).toMatch(/The newest release is 2\.1\.0\.$/);
   expect(about('1.19.0')).toMatch(
     /^This version has a known issue: DNS .* Consul 2\.1\.0 has security fixes that 1\.19\.0 lacks: CVE-/,
   );
