@@ -89,9 +89,19 @@ function WanLink({ from, to }: { readonly from: number; readonly to: number }) {
 }
 
 /** Draws a template: its servers with their gossip links, and its clients. Decorative: the text next to it has the same content. */
-export function TemplatePicture({ servers, clients = 0 }: { readonly servers: number; readonly clients?: number }) {
+export function TemplatePicture({
+  servers,
+  clients = 0,
+}: {
+  readonly servers: number;
+  readonly clients?: number;
+}) {
   return (
-    <Picture datacenters={[servers]} clients={clients} variantOf={(_, server) => (server === 0 ? 'first' : 'plain')} />
+    <Picture
+      datacenters={[servers]}
+      clients={clients}
+      variantOf={(_, server) => (server === 0 ? 'first' : 'plain')}
+    />
   );
 }
 
@@ -234,12 +244,7 @@ function Picture({ datacenters, clients = 0, variantOf }: PictureProps) {
               )),
           )}
           {pool.map((place, i) => (
-            <Server
-              key={place.join()}
-              place={place}
-              variant={variantOf(datacenter, i)}
-              scale={scale}
-            />
+            <Server key={place.join()} place={place} variant={variantOf(datacenter, i)} scale={scale} />
           ))}
         </g>
       ))}

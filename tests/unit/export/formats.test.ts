@@ -83,9 +83,7 @@ describe.each(EXPORT_FORMATS.filter((format) => format !== 'prometheus'))(
     );
 
     it('documents the service files, how to reload the agent, and how to set up and remove DNS', () => {
-      const { topology } = readTopology(
-        WITH_SERVICES,
-      );
+      const { topology } = readTopology(WITH_SERVICES);
       if (topology === undefined) throw new Error('the example is not valid');
       const files = exportTopology(topology, format);
       const text = (path: string): string => files.find((file) => file.path === path)?.content ?? '';

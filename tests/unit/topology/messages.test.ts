@@ -61,7 +61,11 @@ describe('the message of a finding', () => {
   });
 
   it('is all in Chinese for the findings of real documents', () => {
-    const valid = setField(fromTemplate('three', { name: 'x', addresses: ['192.0.2.1', '192.0.2.1', 'h.example'], secure: false }), ['bootstrap'], 'classic');
+    const valid = setField(
+      fromTemplate('three', { name: 'x', addresses: ['192.0.2.1', '192.0.2.1', 'h.example'], secure: false }),
+      ['bootstrap'],
+      'classic',
+    );
     const texts = [
       '',
       'a: [',

@@ -1,7 +1,13 @@
 /** Keeps a cluster's timeline going from the readings of the low-rate watch. */
 import { servicesOf } from '../../../shared/live/datacenter.js';
 import { type Evidence, lastKnown } from '../../../shared/live/evidence.js';
-import { type CheckMemory, checkKey, type LiveEvent, type LiveState, type ObservedCheck } from '../../../shared/live/index.js';
+import {
+  type CheckMemory,
+  checkKey,
+  type LiveEvent,
+  type LiveState,
+  type ObservedCheck,
+} from '../../../shared/live/index.js';
 import { eventsBetween } from './events.js';
 
 interface Observation {
@@ -25,7 +31,10 @@ function eventsOf(
   memory: CheckMemory,
 ): LiveEvent[] {
   const [were, are] = [checksIn(before, datacenter), checksIn(after, datacenter)];
-  const critical = [...were, ...are].filter(({ status, node, serviceId, id }) => status === 'critical' || memory.has(checkKey(datacenter, node, serviceId, id)));
+  const critical = [...were, ...are].filter(
+    ({ status, node, serviceId, id }) =>
+      status === 'critical' || memory.has(checkKey(datacenter, node, serviceId, id)),
+  );
   const ids = new Set(critical.map(({ serviceId }) => serviceId));
   const withServices = ({ state, evidence }: Observation, all: readonly ObservedCheck[]): Observation => {
     const checks = all.filter(({ serviceId }) => ids.has(serviceId));

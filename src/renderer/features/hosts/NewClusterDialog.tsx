@@ -16,13 +16,7 @@ import { Form, FormDialog } from '../../ui/dialogs.js';
 import type { EnteredHost } from './form.js';
 import { HostSource, NOTHING_ENTERED } from './HostSource.js';
 import hostStyles from './hosts.module.css';
-import {
-  documentOf,
-  imageOf,
-  type Layout,
-  obstacleToDiscovery,
-  previewOf,
-} from './new-cluster.js';
+import { documentOf, imageOf, type Layout, obstacleToDiscovery, previewOf } from './new-cluster.js';
 import styles from './new-cluster.module.css';
 import { VersionField } from './VersionField.js';
 
@@ -193,8 +187,8 @@ function SecureSwitch({ secure, onChange }: SecureSwitchProps) {
       label={say(msg`Secure`)}
       description={say(
         secure
-            ? msg`Traffic is encrypted, servers prove their identity, and only DNS and the catalog can be read without a token. Secrets are created on this computer and kept in your keyring or vault. Requires Consul ${firstWith('feature', 'secure.acl')}.`
-            : msg`No encryption or access control. You can enable security later, while the cluster is running.`,
+          ? msg`Traffic is encrypted, servers prove their identity, and only DNS and the catalog can be read without a token. Secrets are created on this computer and kept in your keyring or vault. Requires Consul ${firstWith('feature', 'secure.acl')}.`
+          : msg`No encryption or access control. You can enable security later, while the cluster is running.`,
       )}
       checked={secure}
       onChange={(event) => onChange(event.currentTarget.checked)}

@@ -28,7 +28,11 @@ export function FirstService({ guided }: { readonly guided: boolean }) {
         </span>
         {canSetUp && <Action variant="filled" label={SET_UP_DISCOVERY} run={setUpDiscovery} />}
         {(canSetUp || commands.length > 0) && (
-          <Action variant="subtle" label={msg`Hide`} run={() => useVisit.setState({ nextStepsHidden: true })} />
+          <Action
+            variant="subtle"
+            label={msg`Hide`}
+            run={() => useVisit.setState({ nextStepsHidden: true })}
+          />
         )}
       </div>
       {commands.length > 0 && (

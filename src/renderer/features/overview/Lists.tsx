@@ -85,11 +85,7 @@ export function Nodes({ state, current }: ListProps) {
                 {mixed && <td>{node.version}</td>}
                 <td>
                   {current && (
-                    <NodeActions
-                      datacenter={node.datacenter}
-                      node={node.name}
-                      only={ROW_ACTIONS}
-                    />
+                    <NodeActions datacenter={node.datacenter} node={node.name} only={ROW_ACTIONS} />
                   )}
                 </td>
               </tr>
@@ -110,7 +106,10 @@ export function Nodes({ state, current }: ListProps) {
   );
 }
 
-export function Services({ state: { services, serviceCount, datacenters, nodes, health }, current }: ListProps) {
+export function Services({
+  state: { services, serviceCount, datacenters, nodes, health },
+  current,
+}: ListProps) {
   const say = useSay();
   // Without a leader, the catalog keeps the last results, even those of stopped agents.
   const leaderless = useLeaderless();

@@ -80,7 +80,11 @@ export function kitFact(kit: Kit, current: boolean, language: Language): Fact {
       value: UNKNOWN,
       note: current ? msg`The vault is locked or missing.` : msg`Connect to check.`,
     },
-    missing: { value: msg`Not exported`, note: msg`A kit keeps the cluster’s secrets if this computer is lost.`, tone: 'warn' },
+    missing: {
+      value: msg`Not exported`,
+      note: msg`A kit keeps the cluster’s secrets if this computer is lost.`,
+      tone: 'warn',
+    },
     current: {
       value: msg`Up to date{#kit}`,
       note:

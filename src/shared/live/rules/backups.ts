@@ -28,7 +28,16 @@ const withBackups = (cluster: Cluster) =>
 
 /** Backups may be made elsewhere. */
 const noneHere = (datacenter: string, automatic: readonly unknown[] = []) =>
-  unavailable({ cause: 'no-access', reason: automatic.length === 0 ? msg`this computer has saved none of ${datacenter}` : msg`this computer has no backup of ${datacenter}; snapshots that were saved automatically before a change do not count` }, 0);
+  unavailable(
+    {
+      cause: 'no-access',
+      reason:
+        automatic.length === 0
+          ? msg`this computer has saved none of ${datacenter}`
+          : msg`this computer has no backup of ${datacenter}; snapshots that were saved automatically before a change do not count`,
+    },
+    0,
+  );
 
 export const BACKUP_RULES = [
   rule({
@@ -58,7 +67,9 @@ export const BACKUP_RULES = [
         snapshots,
         source:
           timer?.health ??
-          (visibleIn(snapshots)?.some(({ backup }) => backup) ? snapshots : noneHere(place.datacenter, visibleIn(snapshots))),
+          (visibleIn(snapshots)?.some(({ backup }) => backup)
+            ? snapshots
+            : noneHere(place.datacenter, visibleIn(snapshots))),
       };
     },
     acceptsPartial: true,

@@ -1,6 +1,11 @@
 /** Tests Consul's ports between the agents' hosts. Only addresses of those hosts are contacted. */
 import { groupBy } from '../../../../shared/group-by.js';
-import { AGENT_STOPPED, type AgentSettings, type Inspection, type PortTest } from '../../../../shared/live/inspection.js';
+import {
+  AGENT_STOPPED,
+  type AgentSettings,
+  type Inspection,
+  type PortTest,
+} from '../../../../shared/live/inspection.js';
 import { complete, gapOf, partial, visibleIn } from '../../../../shared/reading.js';
 import { msg } from '../../../../shared/text/index.js';
 import { isLoopback, sameAddress } from '../../../../shared/values/index.js';
@@ -118,8 +123,12 @@ export async function testPorts(peers: readonly Peer[]): Promise<Inspection['por
     ),
   );
   // A port is also silent if its agent has stopped since it was first asked.
-  const silent = new Set(probes.flatMap((one) => (tested.get(one.source)?.results.has(one) ? one.target : [])));
-  const stopped = (await Promise.all([...silent].map(async (peer) => ((await hasStopped(peer)) ? peer.node : [])))).flat();
+  const silent = new Set(
+    probes.flatMap((one) => (tested.get(one.source)?.results.has(one) ? one.target : [])),
+  );
+  const stopped = (
+    await Promise.all([...silent].map(async (peer) => ((await hasStopped(peer)) ? peer.node : [])))
+  ).flat();
   const untested = new Set<string>();
   const tests = probes.flatMap((probe): PortTest[] => {
     const { source, target, ...test } = probe;

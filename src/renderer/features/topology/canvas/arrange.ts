@@ -71,7 +71,9 @@ export function areaIds(draft: Draft): string[] {
 /** Returns the distance that a card keeps from the others when Raftyard finds its place. Large datacenters have no links between cards. */
 function gapFor({ height }: PlacedNode, nodes: readonly PlacedNode[], linked = true): number {
   if (height === COMPACT.height) return GRID;
-  return linked && nodes.filter(({ draft }) => draft.role === 'server').length <= MAX_LINKED ? LINK_GAP : CARD_GAP;
+  return linked && nodes.filter(({ draft }) => draft.role === 'server').length <= MAX_LINKED
+    ? LINK_GAP
+    : CARD_GAP;
 }
 
 /** If some cards were placed by hand, moves those whose slot they cover to the free space between them. */
