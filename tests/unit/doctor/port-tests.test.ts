@@ -5,11 +5,11 @@ import { RaftyardError } from '../../../src/shared/errors.js';
 import { gapOf, visibleIn } from '../../../src/shared/reading.js';
 import { msg } from '../../../src/shared/text/index.js';
 
-/** Returns a server whose host gets an answer from every port except those of node2. */
-function server(number: number, ask: Peer['ask']): Peer {
+/** Returns a server whose host gets an answer from every port except those of node2, while they are silent. */
+function server(number: number, ask: Peer['ask'], isSilent: () => boolean): Peer {
   const address = `192.0.2.${number}`;
   const script = async (_: string, ports: readonly string[]) => ({
-    stdout: [...ports.filter((port) => !port.includes('/192.0.2.2/')), 'tested'].join('\n'),
+    stdout: [...ports.filter((port) => !(isSilent() && port.includes('/192.0.2.2/'))), 'tested'].join('\n'),
   });
   return {
     node: `node${number}`,
@@ -25,11 +25,14 @@ it.each([
   ['answers', undefined, true],
   ['is slow', 'timeout', true],
   ['has stopped', 'consul-api', false],
+  ['was restarted', undefined, false],
 ] as const)('judges the silent ports of an agent that %s', async (_, code, isBlocked) => {
+  let silent = true;
   const ask = async (): Promise<void> => {
+    silent = isBlocked || code !== undefined;
     if (code !== undefined) throw new RaftyardError(code, msg`no answer`);
   };
-  const ports = await testPorts([server(1, async () => undefined), server(2, ask)]);
+  const ports = await testPorts([server(1, ask, () => silent), server(2, ask, () => silent)]);
   expect(visibleIn(ports)?.some(({ result }) => result === 'blocked')).toBe(isBlocked);
   expect(gapOf(ports)?.code).toBe(isBlocked ? undefined : 'agent-stopped');
 });

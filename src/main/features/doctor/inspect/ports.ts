@@ -96,10 +96,16 @@ async function testFrom(source: Peer, probes: readonly Probe[]) {
   return { results, answersPing: control.some((port) => answered.has(port)) };
 }
 
-/** An agent that is slow, or that refuses the request, still runs. */
-async function hasStopped(peer: Peer): Promise<boolean> {
+/**
+ * Returns whether an agent's ports were silent because it stopped after it was first asked. One that is slow, or refuses the request, still runs.
+ * @param again a silent probe to repeat if the agent answers, because it may have been restarted
+ */
+async function wasStopped(peer: Peer, again: Probe | undefined): Promise<boolean> {
   const gap = gapOf(await attempt(peer.ask()));
-  return gap?.cause === 'failed' && gap.answer === undefined && gap.code !== 'timeout';
+  if (gap?.cause === 'failed' && gap.answer === undefined) return gap.code !== 'timeout';
+  if (again === undefined) return false;
+  const answered = await attempt(sendProbes(again.source.machine.connection, ping(), [written(again)]));
+  return visibleIn(answered)?.has(written(again)) === true;
 }
 
 /** @throws RaftyardError cancelled */
@@ -122,13 +128,12 @@ export async function testPorts(peers: readonly Peer[]): Promise<Inspection['por
       ),
     ),
   );
-  // A port is also silent if its agent has stopped since it was first asked.
-  const silent = new Set(
-    probes.flatMap((one) => (tested.get(one.source)?.results.has(one) ? one.target : [])),
-  );
-  const stopped = (
-    await Promise.all([...silent].map(async (peer) => ((await hasStopped(peer)) ? peer.node : [])))
-  ).flat();
+  const silent = probes.filter((probe) => tested.get(probe.source)?.results.has(probe));
+  const verdicts = [...groupBy(silent, ({ target }) => target)].map(async ([peer, own]) => {
+    const again = tested.get(peer)?.answersPing ? undefined : own.find(({ protocol }) => protocol === 'tcp');
+    return (await wasStopped(peer, again)) ? [peer.node] : [];
+  });
+  const stopped = (await Promise.all(verdicts)).flat();
   const untested = new Set<string>();
   const tests = probes.flatMap((probe): PortTest[] => {
     const { source, target, ...test } = probe;
