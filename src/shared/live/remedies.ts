@@ -178,16 +178,6 @@ export function remedyTest(
   };
 }
 
-const MAX_GAPS = 20;
-
-/** Returns the gaps that leave health alone as one line. @param notes at least one */
-export function notCheckedText(notes: readonly LiveProblem[]): Message {
-  const gaps = distinct(notes.map(({ message }) => message));
-  const shown =
-    gaps.length > MAX_GAPS ? [...gaps.slice(0, MAX_GAPS), msg`${gaps.length - MAX_GAPS} more`] : gaps;
-  return msg`Not checked: ${shown.reduce((all, one) => msg`${all}; ${one}`)}`;
-}
-
 /** Returns the hints of these gaps, each once. */
 export const notCheckedHints = (notes: readonly LiveProblem[]): Message[] =>
   distinct(notes.flatMap(({ hint }) => hint ?? []));
