@@ -4,11 +4,13 @@ import { DestroyDialog } from '../features/destroy/DestroyDialog.js';
 import { DoctorDialogs } from '../features/doctor/index.js';
 import { HostDialogs } from '../features/hosts/index.js';
 import { QuestionDialogs } from '../features/hosts/QuestionDialogs.js';
+import { ChangeInstances } from '../features/maintenance/ChangeInstances.js';
 import { Palette } from '../features/palette/index.js';
 import { PullDialogs } from '../features/pull/index.js';
 import { ReplaceAllDialog } from '../features/rotate/ReplaceAllDialog.js';
 import { ReclaimDialog } from '../features/secrets/ReclaimDialog.js';
 import { SettingsDialogs } from '../features/settings/index.js';
+import { TokenDialog } from '../features/token/TokenDialog.js';
 import { UpgradeDialog } from '../features/upgrade/UpgradeDialog.js';
 import { WelcomeDialogs } from '../features/welcome/index.js';
 import { usePageDialog } from '../stores/pages.js';
@@ -23,6 +25,8 @@ export function Dialogs() {
   const adopting = useUi((state) => state.dialog?.kind === 'adoption');
   const reclaiming = usePageDialog('reclaim') !== null;
   const replacing = usePageDialog('replace-all') !== null;
+  const creatingToken = usePageDialog('token') !== null;
+  const changing = usePageDialog('instances');
   return (
     <>
       <WelcomeDialogs />
@@ -33,6 +37,8 @@ export function Dialogs() {
       {adopting && <AdoptionDialog />}
       {reclaiming && <ReclaimDialog />}
       {replacing && <ReplaceAllDialog />}
+      {creatingToken && <TokenDialog />}
+      {changing !== null && <ChangeInstances {...changing} />}
       <DoctorDialogs />
       <PullDialogs />
       <DestroyDialog />

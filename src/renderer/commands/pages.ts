@@ -25,7 +25,7 @@ export function connectApplication(): void {
   open('access', { kind: 'access', which: 'add' });
 }
 
-export const createManagementToken = (): void => open('access', { kind: 'access', which: 'token' });
+export const createManagementToken = (): void => open('access', { kind: 'token' });
 
 export const replacePrometheusToken = (): void => open('access', { kind: 'access', which: 'prometheus' });
 

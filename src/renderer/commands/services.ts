@@ -1,9 +1,11 @@
+import type { InstanceAction, InstanceName } from '../../shared/live/instance-changes.js';
 import type { Definition } from '../lib/service-definitions.js';
 import { useUi } from '../stores/ui.js';
 
 declare module '../stores/ui.js' {
   interface FeatureDialogs {
     readonly service: { readonly kind: 'service'; readonly which: 'edit' | 'remove'; readonly key: string };
+    readonly instances: { readonly kind: 'instances'; readonly action: InstanceAction; readonly instances: readonly InstanceName[] };
   }
 }
 
@@ -12,3 +14,7 @@ export function changeService(which: 'edit' | 'remove', { key }: Definition): vo
   useUi.getState().show('services');
   useUi.getState().openDialog({ kind: 'service', which, key });
 }
+
+/** Opens the review of maintenance or deregistration for some instances. */
+export const changeInstances = (action: InstanceAction, instances: readonly InstanceName[]): void =>
+  useUi.getState().openDialog({ kind: 'instances', action, instances });

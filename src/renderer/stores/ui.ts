@@ -36,7 +36,8 @@ export type Dialog =
   | { readonly kind: 'range' }
   | { readonly kind: 'templates' }
   | FeatureDialogs[keyof FeatureDialogs]
-  | { readonly kind: 'access'; readonly which: 'add' | 'edit' | 'remove' | 'token' | 'prometheus' }
+  | { readonly kind: 'access'; readonly which: 'add' | 'edit' | 'remove' | 'prometheus' }
+  | { readonly kind: 'token' }
   | { readonly kind: 'copy'; readonly original: string }
   | { readonly kind: 'switcher' }
   | { readonly kind: 'running'; readonly next: () => void }

@@ -1,4 +1,4 @@
-import { Copy } from 'lucide-react';
+import { Copy, Eye, EyeOff } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { msg } from '../../shared/text/index.js';
 import { copyText } from '../commands/notify.js';
@@ -40,5 +40,24 @@ export function CopyableCode({ title, text, testId }: Omit<CodeProps, 'children'
         onClick={() => copyText(text, msg`Copied ${title}`)}
       />
     </Code>
+  );
+}
+
+/** Shows or hides a token. */
+export function RevealButton({
+  revealed,
+  onReveal,
+}: {
+  readonly revealed: boolean;
+  onReveal(reveal: boolean): void;
+}) {
+  return (
+    <ActionButton
+      label={revealed ? msg`Hide token` : msg`Reveal token`}
+      size="compact-xs"
+      leftSection={revealed ? <EyeOff size={12} /> : <Eye size={12} />}
+      onClick={() => onReveal(!revealed)}
+      data-testid="reveal-token"
+    />
   );
 }

@@ -1,5 +1,4 @@
 import { SegmentedControl } from '@mantine/core';
-import { Eye, EyeOff } from 'lucide-react';
 import {
   PRESETS,
   type Preset,
@@ -7,7 +6,6 @@ import {
 } from '../../../shared/capabilities/applications/desired/presets.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
-import { ActionButton } from '../../ui/buttons.js';
 import { CopyableCode } from '../../ui/Code.js';
 
 /** Shows snippets, each with a button that copies it. */
@@ -43,25 +41,6 @@ export function PresetChoice({ value, size = 'sm', onChoose }: PresetChoiceProps
       value={value}
       onChange={(next) => onChoose(next as Preset)}
       data={PRESETS.map((preset) => ({ value: preset, label: say(PRESET_NAMES[preset]) }))}
-    />
-  );
-}
-
-/** Shows or hides a token. */
-export function RevealButton({
-  revealed,
-  onReveal,
-}: {
-  readonly revealed: boolean;
-  onReveal(reveal: boolean): void;
-}) {
-  return (
-    <ActionButton
-      label={revealed ? msg`Hide token` : msg`Reveal token`}
-      size="compact-xs"
-      leftSection={revealed ? <EyeOff size={12} /> : <Eye size={12} />}
-      onClick={() => onReveal(!revealed)}
-      data-testid="reveal-token"
     />
   );
 }

@@ -12,9 +12,9 @@ import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { validText } from '../../stores/document.js';
 import { ActionButton } from '../../ui/buttons.js';
-import { Code } from '../../ui/Code.js';
+import { Code, RevealButton } from '../../ui/Code.js';
 import styles from './applications.module.css';
-import { RevealButton } from './Code.js';
+import { } from './Code.js';
 import { Part, TaskState } from './Part.js';
 
 interface EnvironmentProps {

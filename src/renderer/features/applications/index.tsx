@@ -24,7 +24,6 @@ import styles from './applications.module.css';
 import { ClusterKeys, CreateCaDialog, PrometheusTokenDialog, ReplaceKeysDialog } from './ClusterKeys.js';
 import { errorsOf, writtenApplications } from './form.js';
 import { RemoveDialog } from './RemoveDialog.js';
-import { TokenDialog } from './TokenDialog.js';
 
 /** Shows who can use the cluster: the document's applications, temporary tokens for operators, and the cluster's own keys. */
 export function AccessView() {
@@ -43,7 +42,6 @@ export function AccessView() {
     return (
       <>
         {editable ? <Access key={topology.id} topology={topology} open={open} /> : <NotManaged />}
-        {open === 'token' && <TokenDialog cluster={topology.name} onClose={closeDialog} />}
         {conflict !== undefined && <ReplaceKeysDialog conflict={conflict} onClose={closeDialog} />}
         {creatingCa && <CreateCaDialog onClose={closeDialog} />}
       </>

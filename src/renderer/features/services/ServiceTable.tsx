@@ -2,16 +2,16 @@
 import { Layers } from 'lucide-react';
 import { type KeyboardEvent, memo, useDeferredValue, useEffect, useMemo, useRef, useState } from 'react';
 import type { LiveState } from '../../../shared/live/index.js';
-import type { InstanceAction, InstanceName } from '../../../shared/live/instance-changes.js';
+import type { InstanceAction } from '../../../shared/live/instance-changes.js';
 import { withoutChecks } from '../../../shared/live/service-health.js';
 import { msg, plural } from '../../../shared/text/index.js';
+import { changeInstances } from '../../commands/services.js';
 import { useSay } from '../../i18n/index.js';
 import { useOtherCluster } from '../../stores/connection.js';
 import { usePages } from '../../stores/pages.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { EmptyState } from '../../ui/parts.js';
 import { type Selection, VirtualTable } from '../../ui/VirtualTable.js';
-import { ChangeInstances } from './ChangeInstances.js';
 import { columnsOf } from './columns.js';
 import { Details } from './Details.js';
 import { Filters } from './Filters.js';
@@ -79,9 +79,6 @@ const Results = memo(function Results({ liveState, byNode, all, applied, setFilt
   const [expanded, setExpanded] = useState(NONE);
   const [keys, setKeys] = useState(NONE);
   const [opened, setOpened] = useState<Opened | null>(null);
-  const [change, setChange] = useState<{ action: InstanceAction; instances: readonly InstanceName[] } | null>(
-    null,
-  );
   const groups = useMemo(() => filtered(all, applied), [all, applied]);
   const rows = useMemo(() => flattened(groups, expanded), [groups, expanded]);
   const unread = useMemo(() => withoutChecks({ services, datacenters }), [services, datacenters]);
@@ -142,7 +139,7 @@ const Results = memo(function Results({ liveState, byNode, all, applied, setFilt
   const actionButton = (action: InstanceAction) => ({
     size: 'xs',
     disabled: selected.length === 0 || isLocked,
-    onClick: () => setChange({ action, instances: selected.map(({ name }) => name) }),
+    onClick: () => changeInstances(action, selected.map(({ name }) => name)),
     'data-testid': action,
   });
   return (
@@ -203,7 +200,6 @@ const Results = memo(function Results({ liveState, byNode, all, applied, setFilt
           />
         )}
       </div>
-      {change && <ChangeInstances {...change} onClose={() => setChange(null)} />}
     </>
   );
 });

@@ -10,12 +10,13 @@ import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { useTask } from '../../lib/tasks.js';
+import { closeDialog } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { DialogButtons, Form, FormDialog } from '../../ui/dialogs.js';
 import { Paged } from '../../ui/Paged.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import { useSentence } from '../../ui/problem-text.js';
-import styles from './services.module.css';
+import styles from './maintenance.module.css';
 
 const MAX_REASON = 400;
 
@@ -48,10 +49,9 @@ function wordsFor(action: InstanceAction, count: number) {
 interface ChangeInstancesProps {
   readonly action: InstanceAction;
   readonly instances: readonly InstanceName[];
-  onClose(): void;
 }
 
-export function ChangeInstances({ action, instances, onClose }: ChangeInstancesProps) {
+export function ChangeInstances({ action, instances }: ChangeInstancesProps) {
   const say = useSay();
   const sentence = useSentence();
   const [reason, setReason] = useState('');
@@ -73,21 +73,21 @@ export function ChangeInstances({ action, instances, onClose }: ChangeInstancesP
     if (outcome === null) return;
     if (outcome.failed.length > 0) return setResult(outcome);
     notify(wordsFor(action, outcome.changed).done);
-    onClose();
+    closeDialog();
   };
   const close = (): void => {
     if (running) {
       cancel();
       notifyWarning(msg`Cancelled. Some instances may have been changed already.`);
     }
-    onClose();
+    closeDialog();
   };
   if (result !== null) {
     const failures = groupBy(result.failed, ({ error: { message, hint } }) =>
       [sentence(message), ...(hint === undefined ? [] : [say(hint)])].join('\n'),
     );
     return (
-      <FormDialog title={title} onClose={onClose}>
+      <FormDialog title={title} onClose={closeDialog}>
         <Stack gap="sm" role="alert">
           {result.changed > 0 && <span>{say(wordsFor(action, result.changed).done)}</span>}
           {[...failures].map(([why, some]) => (
@@ -101,7 +101,7 @@ export function ChangeInstances({ action, instances, onClose }: ChangeInstancesP
           ))}
         </Stack>
         <div className="dialog-buttons">
-          <ActionButton label={msg`Close`} autoFocus onClick={onClose} />
+          <ActionButton label={msg`Close`} autoFocus onClick={closeDialog} />
         </div>
       </FormDialog>
     );

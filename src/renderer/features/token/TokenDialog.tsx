@@ -1,4 +1,4 @@
-import { Button, SegmentedControl } from '@mantine/core';
+import { Button, Group, SegmentedControl, Stack } from '@mantine/core';
 import { Copy } from 'lucide-react';
 import { useState } from 'react';
 import type { TemporaryToken } from '../../../shared/consul/temporary-token.js';
@@ -8,13 +8,12 @@ import { copyText } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
-import { validText } from '../../stores/document.js';
+import { documentName, useDocument, validText } from '../../stores/document.js';
+import { closeDialog } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
-import { Code } from '../../ui/Code.js';
+import { Code, RevealButton } from '../../ui/Code.js';
 import { DialogButtons, FormDialog } from '../../ui/dialogs.js';
 import { ErrorNote } from '../../ui/parts.js';
-import styles from './applications.module.css';
-import { RevealButton } from './Code.js';
 
 const LIFETIMES = [
   [900_000, msg`15 minutes`],
@@ -24,21 +23,22 @@ const LIFETIMES = [
 ] as const;
 
 /** Creates a short-lived management token after confirmation. The window forgets it when the dialog closes. */
-export function TokenDialog({ cluster, onClose }: { readonly cluster: string; onClose(): void }) {
+export function TokenDialog() {
   const say = useSay();
+  const cluster = useDocument(documentName);
   const { running, error, run, cancel } = useTask('token');
   const [ttlMs, setTtlMs] = useState<number>(TOKEN_TTL.defaultMs);
   const [created, setCreated] = useState<TemporaryToken | null>(null);
   const create = async (): Promise<void> =>
     setCreated(await run((task) => call('token:create', { task, text: validText(), ttlMs })));
-  const close = running ? cancel : onClose;
+  const close = running ? cancel : closeDialog;
   return (
     <FormDialog title={msg`Temporary management token`} onClose={close}>
       {created === null ? (
         <>
-          <div className={styles.form}>
-            <p>{say(tokenWarning(cluster))}</p>
-            <div className={styles.actions}>
+          <Stack gap="sm">
+            <span>{say(tokenWarning(cluster))}</span>
+            <Group gap={8}>
               <span aria-hidden>{say(msg`Valid for`)}</span>
               <SegmentedControl
                 aria-label={say(msg`Valid for`)}
@@ -46,9 +46,9 @@ export function TokenDialog({ cluster, onClose }: { readonly cluster: string; on
                 onChange={(next) => setTtlMs(Number(next))}
                 data={LIFETIMES.map(([ms, label]) => ({ value: String(ms), label: say(label) }))}
               />
-            </div>
+            </Group>
             {error !== null && <ErrorNote error={error} />}
-          </div>
+          </Stack>
           <DialogButtons onCancel={close} focusCancel>
             <Button loading={running} onClick={() => void create()} data-testid="create-token">
               {say(msg`Create token`)}
@@ -56,29 +56,23 @@ export function TokenDialog({ cluster, onClose }: { readonly cluster: string; on
           </DialogButtons>
         </>
       ) : (
-        <Created token={created} onClose={onClose} />
+        <Created token={created} />
       )}
     </FormDialog>
   );
 }
 
-function Created({
-  token: { token, expiresAt },
-  onClose,
-}: {
-  readonly token: TemporaryToken;
-  onClose(): void;
-}) {
+function Created({ token: { token, expiresAt } }: { readonly token: TemporaryToken }) {
   const say = useSay();
   const language = useLanguage();
   const [revealed, setRevealed] = useState(false);
   const expires = dateTimeText(expiresAt, language);
   return (
     <>
-      <div className={styles.form}>
-        <p role="status">
+      <Stack gap="sm">
+        <span role="status">
           {say(msg`The token expires on ${expires}. Copy it now: Raftyard does not store it.`)}
-        </p>
+        </span>
         <Code
           title="CONSUL_HTTP_TOKEN"
           text={revealed ? token : token.replace(/./g, '•')}
@@ -94,9 +88,9 @@ function Created({
             data-testid="copy-token"
           />
         </Code>
-      </div>
+      </Stack>
       <div className="dialog-buttons">
-        <Button onClick={onClose}>{say(msg`Close`)}</Button>
+        <Button onClick={closeDialog}>{say(msg`Close`)}</Button>
       </div>
     </>
   );
