@@ -6,6 +6,7 @@ import { labelKind } from '../../shared/values/index.js';
 import { showAllClusters } from '../commands/start-cluster.js';
 import { useSay } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';
+import { distinction } from '../lib/namesakes.js';
 import { showTab, useIsShown, useTabs } from '../stores/tabs.js';
 import { Dot, Label } from '../ui/parts.js';
 import styles from './strip.module.css';
@@ -65,18 +66,20 @@ function Entry({ tab, isOwn }: { readonly tab: TabList['listed'][number]; readon
   const say = useSay();
   const { id, kind, path, label, health, unsaved, waiting } = tab;
   const name = kind === 'lab' ? say(msg`Lab`) : tab.name || say(msg`my cluster`);
+  const place = useTabs(({ listed }) => distinction(id, listed));
   return (
     <div className={styles.tab} data-label={label && labelKind(label)} data-testid="cluster-tab">
       <button
         type="button"
         className={styles.show}
         aria-current={isOwn}
-        title={[name, health?.text, path].filter(Boolean).join('\n')}
+        title={[name, health?.text, path, tab.address].filter(Boolean).join('\n')}
         onClick={() => showTab(id)}
       >
         {health !== undefined && <Dot tone={health.tone} size={8} />}
         <span className={styles.name}>{name}</span>
         {label !== undefined && <Label label={label} testId="tab-label" />}
+        {place !== undefined && <span className={styles.place}>{place}</span>}
         {health !== undefined && (
           <span
             className={health.tone === 'good' ? 'visually-hidden' : styles.health}

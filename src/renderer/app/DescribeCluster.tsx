@@ -16,6 +16,7 @@ export function DescribeCluster() {
   const path = useDocument((state) => state.path);
   const name = useDocument(documentName);
   const label = useDocument(documentLabel);
+  const address = useDocument(({ valid }) => valid?.topology.connection?.address);
   const say = useSay();
   const health = useTabHealth();
   const isOnPlan = useUi(({ view }) => view === 'plan');
@@ -37,6 +38,7 @@ export function DescribeCluster() {
       path={path ?? undefined}
       name={name.slice(0, MAX_TEXT)}
       label={label?.slice(0, MAX_TEXT)}
+      address={address?.slice(0, MAX_TEXT)}
       health={{ tone, text: short.slice(0, MAX_TEXT) }}
     />
   );

@@ -1,5 +1,5 @@
 import { Menu } from '@mantine/core';
-import { Check, ChevronDown, FolderOpen, LayoutGrid, Plus, X } from 'lucide-react';
+import { Check, ChevronDown, FolderOpen, LayoutGrid, Plus, Tag, X } from 'lucide-react';
 import { stateOf } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
 import { runCommand } from '../commands/commands.js';
@@ -49,6 +49,9 @@ export function Switcher() {
       </Menu.Target>
       <Menu.Dropdown className={styles.switcher}>
         <Clusters />
+        <Menu.Item leftSection={<Tag size={15} />} onClick={() => useUi.getState().openDialog({ kind: 'naming' })}>
+          {say(msg`Name and label…`)}
+        </Menu.Item>
         {COMMANDS.map(([command, Icon, label]) => (
           <Menu.Item key={command} leftSection={<Icon size={15} />} onClick={() => runCommand(command)}>
             {say(label)}

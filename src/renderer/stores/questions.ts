@@ -48,5 +48,5 @@ export function positionIn(before: Position | null, queue: readonly string[]): P
   return { ids, number: ids.indexOf(current) + 1, all: ids.length };
 }
 
-/** Returns whether a question is open. The dialog beneath it must then ignore Escape, or it would close too and lose its input. */
+/** Returns whether a question is open. */
 export const useIsAsking = (): boolean => useQuestions((state) => state.queue.length > 0);

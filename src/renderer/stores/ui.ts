@@ -40,6 +40,7 @@ export type Dialog =
   | { readonly kind: 'token' }
   | { readonly kind: 'copy'; readonly original: string }
   | { readonly kind: 'switcher' }
+  | { readonly kind: 'naming' }
   | { readonly kind: 'running'; readonly next: () => void }
   | { readonly kind: 'unsaved'; readonly next: () => void };
 

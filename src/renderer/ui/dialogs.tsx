@@ -1,20 +1,63 @@
 /** The frame, form and buttons of dialogs. */
 
+// biome-ignore lint/style/noRestrictedImports: all other dialogs are built on this one
 import { Modal, type ModalProps } from '@mantine/core';
 import type { ComponentProps, ReactNode } from 'react';
 import { msg, type Text } from '../../shared/text/index.js';
 import { useSay } from '../i18n/index.js';
+import { distinction } from '../lib/namesakes.js';
+import { documentLabel, documentName, useDocument } from '../stores/document.js';
+import { useIsAsking } from '../stores/questions.js';
+import { useTabs } from '../stores/tabs.js';
 import { ActionButton } from './buttons.js';
+import { Label } from './parts.js';
+import styles from './parts.module.css';
 
 interface DialogProps extends Omit<ModalProps, 'title' | 'opened'> {
   readonly title: Text;
+  /** Shown after the title. */
+  readonly more?: ReactNode;
+  /** Shown after the cluster. */
+  readonly datacenter?: string;
+  /** Leaves out the cluster, for a dialog that is not about it. */
+  readonly withoutCluster?: boolean | undefined;
+  /** Shows the dialog above all others. */
+  readonly isQuestion?: true;
   /** Default: open while it is mounted. */
   readonly opened?: boolean;
 }
 
-export function Dialog({ title, opened = true, ...modal }: DialogProps) {
+/** The frame of every dialog. It names the tab's cluster below the title, so that nobody confirms a change for the wrong one. */
+export function Dialog(props: DialogProps) {
+  const { title, more, datacenter, withoutCluster, isQuestion, opened = true, closeOnEscape = true, ...modal } = props;
   const say = useSay();
-  return <Modal {...modal} opened={opened} title={<strong>{say(title)}</strong>} />;
+  // Escape reaches every open dialog, but must close only the question.
+  const covered = useIsAsking() && !isQuestion;
+  return (
+    <Modal
+      {...modal}
+      {...(isQuestion && { zIndex: 300 })}
+      opened={opened}
+      closeOnEscape={closeOnEscape && !covered}
+      title={
+        <span className={styles.dialogTitle}>
+          <strong>{say(title)}</strong> {more} {!withoutCluster && <Cluster datacenter={datacenter} />}
+        </span>
+      }
+    />
+  );
+}
+
+function Cluster({ datacenter }: { readonly datacenter: string | undefined }) {
+  const name = useDocument(documentName);
+  const label = useDocument(documentLabel);
+  const place = useTabs(({ listed, own }) => distinction(own, listed));
+  if (name === '') return null;
+  return (
+    <span className={styles.dialogCluster} data-testid="dialog-cluster">
+      <b>{name}</b> <Label label={label} testId="dialog-label" /> {[place, datacenter].filter(Boolean).join(' · ')}
+    </span>
+  );
 }
 
 /** A dialog for a form. A click outside does not close it, so that no input is lost. */

@@ -21,6 +21,8 @@ const description = z.strictObject({
   path: path.optional(),
   name: text.optional(),
   label: text.optional(),
+  /** Of a cluster that is connected by address. */
+  address: text.optional(),
   /** In the user's language. */
   health: z.strictObject({ tone: z.enum(['good', 'warn', 'bad', 'muted', 'accent']), text }).optional(),
   /** A dialog or a question waits for the user. */

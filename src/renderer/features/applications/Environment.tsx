@@ -14,7 +14,6 @@ import { validText } from '../../stores/document.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { Code, RevealButton } from '../../ui/Code.js';
 import styles from './applications.module.css';
-import { } from './Code.js';
 import { Part, TaskState } from './Part.js';
 
 interface EnvironmentProps {

@@ -1,10 +1,10 @@
 import { Button, Checkbox, PasswordInput, type PasswordInputProps, TextInput } from '@mantine/core';
-import { ChevronRight, TriangleAlert } from 'lucide-react';
-import { type ClipboardEvent, type ReactNode, useEffect, useRef, useState } from 'react';
+import { TriangleAlert } from 'lucide-react';
+import { type ClipboardEvent, useEffect, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { plainHttpWarning } from '../../../shared/features/connect/consent.js';
 import type { EnteredConnection } from '../../../shared/ipc/connect.js';
-import { english, type Message, msg } from '../../../shared/text/index.js';
+import { english, msg } from '../../../shared/text/index.js';
 import { baseUrl, isPlainHttp, TLS_KEYS } from '../../../shared/topology/connection.js';
 import { reconnect } from '../../commands/connection.js';
 import { diagnoseEntered } from '../../commands/doctor.js';
@@ -16,25 +16,26 @@ import { useTask } from '../../lib/tasks.js';
 import { useApp } from '../../stores/app.js';
 import { useIsDiagnosingEntered } from '../../stores/doctor.js';
 import { useDocument, validText } from '../../stores/document.js';
-import { useIsAsking } from '../../stores/questions.js';
 import { closeDialog } from '../../stores/ui.js';
 import { DiagnoseButton } from '../../ui/DiagnoseButton.js';
 import { DialogButtons, Form, FormDialog } from '../../ui/dialogs.js';
+import { Fold } from '../../ui/Fold.js';
 import { PathInput } from '../../ui/PathInput.js';
 import { ErrorNote } from '../../ui/parts.js';
 import styles from './connect.module.css';
 import { formOf, isReference, requestOf, urlOf, withField, withPasted } from './form.js';
+import { useNaming } from './Naming.js';
 
 const EMPTY = formOf({ address: '' });
 
 /** Opens a cluster at the address of its HTTP API; with `edit`, changes the connection of the open one. */
 export function ConnectDialog({ edit }: { readonly edit: boolean }) {
   const say = useSay();
-  const asking = useIsAsking();
   const diagnosing = useIsDiagnosingEntered();
   const canKeep = useApp(({ info }) => info?.secrets === 'keyring');
   const current = useDocument(({ valid }) => (edit ? valid?.topology.connection : undefined));
   const [form, setForm] = useState(current === undefined ? EMPTY : formOf(current));
+  const naming = useNaming();
   const [keep, setKeep] = useState(false);
   const [tried, setTried] = useState(false);
   /** What the user last sent. The form may have changed since. */
@@ -61,7 +62,7 @@ export function ConnectDialog({ edit }: { readonly edit: boolean }) {
   });
   const connect = async (): Promise<void> => {
     setTried(true);
-    if (url === null) return;
+    if (url === null || !naming.valid) return;
     const { key } = useDocument.getState();
     setAttempt({ ...request, plainHttp });
     const opened = await run((task) =>
@@ -70,8 +71,9 @@ export function ConnectDialog({ edit }: { readonly edit: boolean }) {
     // The dialog may have been closed meanwhile.
     if (opened === null || address.current === null || useDocument.getState().key !== key) return;
     closeDialog();
-    if (edit) await reconnect(opened.text);
-    else show({ path: null, text: opened.text, layout: {}, connect: true });
+    const text = naming.write(opened.text);
+    if (edit) await reconnect(text);
+    else show({ path: null, text, layout: {}, connect: true });
   };
   const paste = (event: ClipboardEvent): void => {
     const pasted = withPasted(form, event.clipboardData.getData('text'));
@@ -82,7 +84,7 @@ export function ConnectDialog({ edit }: { readonly edit: boolean }) {
   return (
     <FormDialog
       size={560}
-      closeOnEscape={!asking && !diagnosing}
+      closeOnEscape={!diagnosing}
       onClose={closeDialog}
       title={edit ? msg`Edit the connection` : msg`Connect to a cluster`}
     >
@@ -111,7 +113,9 @@ export function ConnectDialog({ edit }: { readonly edit: boolean }) {
             placeholder={say(msg`Optional: the token, env:NAME or file:PATH`)}
             {...field('token')}
           />
-          <Section
+          {naming.fields}
+          <Fold
+            className={styles.grid}
             title={msg`TLS settings`}
             needed={
               (error !== null && error.code !== 'auth-failed' && /^https:/i.test(url ?? '')) ||
@@ -131,8 +135,9 @@ export function ConnectDialog({ edit }: { readonly edit: boolean }) {
             />
             <PathInput label={say(msg`Client certificate`)} {...field('certFile')} />
             <PathInput label={say(msg`Client key`)} {...field('keyFile')} />
-          </Section>
-          <Section
+          </Fold>
+          <Fold
+            className={styles.grid}
             title={msg`Proxy and basic authentication`}
             needed={error?.code === 'auth-failed' || `${form.basicAuth}${form.proxy}${form.proxyAuth}` !== ''}
           >
@@ -150,7 +155,7 @@ export function ConnectDialog({ edit }: { readonly edit: boolean }) {
               placeholder="USER:PASSWORD"
               {...field('basicAuth')}
             />
-          </Section>
+          </Fold>
           {canKeep && request.typed !== undefined && (
             <Checkbox
               label={say(msg`Save in the system keyring`)}
@@ -204,28 +209,5 @@ function SecretInput({ onChange, ...input }: SecretInputProps) {
       onFocus={(event) => event.currentTarget.select()}
       onChange={(event) => onChange(event.currentTarget.value)}
     />
-  );
-}
-
-interface SectionProps {
-  readonly title: Message;
-  /** Opens it: a field has a value, or may correct a failed attempt. */
-  readonly needed: boolean;
-  readonly children: ReactNode;
-}
-
-function Section({ title, needed, children }: SectionProps) {
-  const say = useSay();
-  const [open, setOpen] = useState(false);
-  useEffect(() => {
-    if (needed) setOpen(true);
-  }, [needed]);
-  return (
-    <details className={styles.section} open={open} onToggle={(event) => setOpen(event.currentTarget.open)}>
-      <summary>
-        <ChevronRight size={14} aria-hidden /> {say(title)}
-      </summary>
-      <div className={styles.grid}>{children}</div>
-    </details>
   );
 }

@@ -1,8 +1,10 @@
 import { useUi } from '../../stores/ui.js';
 import { ConnectDialog } from './ConnectDialog.js';
+import { NamingDialog } from './Naming.js';
 
-/** Mounts the dialog that connects to a cluster that Raftyard did not create. */
+/** Mounts the dialogs that connect to a cluster by address, and that change a cluster's name and label. */
 export function ConnectDialogs() {
   const dialog = useUi((state) => state.dialog);
+  if (dialog?.kind === 'naming') return <NamingDialog />;
   return dialog?.kind === 'connect' ? <ConnectDialog edit={dialog.edit} /> : null;
 }

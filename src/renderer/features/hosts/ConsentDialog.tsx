@@ -49,6 +49,7 @@ export function ConsentDialog({ question, more, onAnswer }: ConsentDialogProps) 
       size="lg"
       title={consentTitles(document)[about]}
       more={more}
+      withoutCluster
       confirm={{ label: msg`Allow and remember`, testId: 'give-consent' }}
       refuse={{
         label: unverified ? msg`Continue without the token` : msg`Do not connect`,

@@ -16,7 +16,6 @@ import { offers } from '../../stores/connection.js';
 import { useIsDiagnosingEntered } from '../../stores/doctor.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
-import { useIsAsking } from '../../stores/questions.js';
 import { closeDialog, useUi } from '../../stores/ui.js';
 import { DiagnoseButton } from '../../ui/DiagnoseButton.js';
 import { Dialog, DialogButtons, Form } from '../../ui/dialogs.js';
@@ -47,7 +46,6 @@ function connectedCluster() {
 export function ImportDialog({ connected }: { readonly connected: boolean }) {
   const [from] = useState(() => (connected ? connectedCluster() : null));
   const say = useSay();
-  const asking = useIsAsking();
   const diagnosing = useIsDiagnosingEntered();
   const [{ hosts, shared, valid }, setEntered] = useState(NOTHING_ENTERED);
   const ready = valid && hosts.length > 0 && hosts.length <= MAX;
@@ -98,7 +96,7 @@ export function ImportDialog({ connected }: { readonly connected: boolean }) {
     );
   return (
     <Dialog
-      closeOnEscape={!asking && !diagnosing}
+      closeOnEscape={!diagnosing}
       onClose={close}
       closeOnClickOutside={!running}
       size={700}

@@ -8,7 +8,6 @@ import { show } from '../../commands/files.js';
 import { attempt } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
-import { useIsAsking } from '../../stores/questions.js';
 import { closeDialog } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { EmptyPicture, TemplatePicture } from '../../ui/ClusterPictures.js';
@@ -44,7 +43,6 @@ const LAYOUTS = [
 /** Creates a cluster from a layout and a list of hosts, and plans it if nothing is missing. */
 export function NewClusterDialog() {
   const say = useSay();
-  const asking = useIsAsking();
   const [layout, setLayout] = useState<Layout>('automatic');
   const [name, setName] = useState('');
   const [version, setVersion] = useState(RECOMMENDED);
@@ -83,7 +81,6 @@ export function NewClusterDialog() {
   };
   return (
     <FormDialog
-      closeOnEscape={!asking}
       onClose={closeDialog}
       title={msg`New cluster`}
       size={940}

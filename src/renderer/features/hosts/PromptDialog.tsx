@@ -1,15 +1,15 @@
-import { Button, Modal } from '@mantine/core';
+import { Button } from '@mantine/core';
 import type { ReactNode } from 'react';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { ActionButton } from '../../ui/buttons.js';
-import { Form } from '../../ui/dialogs.js';
-import styles from './hosts.module.css';
+import { Form, FormDialog } from '../../ui/dialogs.js';
 
 interface PromptDialogProps {
   readonly title: Message;
   /** The position among the pending questions, shown after the title. */
   readonly more?: ReactNode;
+  readonly withoutCluster?: boolean;
   readonly size?: 'md' | 'lg';
   readonly confirm: {
     readonly label?: Message;
@@ -26,23 +26,11 @@ interface PromptDialogProps {
 
 /** Shows a question from the main process above all other dialogs. Escape cancels it. */
 export function PromptDialog(props: PromptDialogProps) {
-  const { title, more, size = 'md', confirm, refuse, children, onConfirm, onCancel } = props;
+  const { size = 'md', confirm, refuse, children, onConfirm, onCancel, ...heading } = props;
   const { label = msg`Continue`, testId, ...button } = confirm;
   const say = useSay();
   return (
-    <Modal
-      opened
-      size={size}
-      onClose={onCancel}
-      zIndex={300}
-      closeOnClickOutside={false}
-      withCloseButton={false}
-      title={
-        <span className={styles.title}>
-          <strong>{say(title)}</strong> {more}
-        </span>
-      }
-    >
+    <FormDialog {...heading} isQuestion size={size} onClose={onCancel} withCloseButton={false}>
       <Form ready={button.disabled !== true} onSubmit={onConfirm}>
         {children}
         <div className="dialog-buttons">
@@ -57,6 +45,6 @@ export function PromptDialog(props: PromptDialogProps) {
           </Button>
         </div>
       </Form>
-    </Modal>
+    </FormDialog>
   );
 }

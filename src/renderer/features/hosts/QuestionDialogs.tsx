@@ -136,6 +136,8 @@ function PassphraseDialog({ question, onAnswer }: PassphraseDialogProps) {
   return (
     <PromptDialog
       title={PASSPHRASE_TITLE[question.of]}
+      // A comparison of keys can unlock the secrets of another cluster.
+      withoutCluster={!isNew}
       confirm={{ disabled: !ready, testId: 'passphrase-submit' }}
       onConfirm={() => onAnswer({ secret, keep: false })}
       onCancel={() => onAnswer(null)}

@@ -12,7 +12,6 @@ import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { inputOf } from '../../lib/login.js';
 import { useTask } from '../../lib/tasks.js';
-import { useIsAsking } from '../../stores/questions.js';
 import { closeDialog, useUi } from '../../stores/ui.js';
 import { DialogButtons, Form, FormDialog } from '../../ui/dialogs.js';
 import { DocumentDiff, SensitiveSettings } from '../../ui/PullReview.js';
@@ -27,7 +26,6 @@ type Found = Response<'pull:recover'>;
 export function RecoverDialog({ merge }: { readonly merge: boolean }) {
   const say = useSay();
   const { openDialog } = useUi.getState();
-  const asking = useIsAsking();
   const [{ hosts, shared, valid }, setEntered] = useState(NOTHING_ENTERED);
   const [workdir, setWorkdir] = useState('');
   const [found, setFound] = useState<Found | null>(null);
@@ -44,7 +42,6 @@ export function RecoverDialog({ merge }: { readonly merge: boolean }) {
   return (
     <FormDialog
       size={760}
-      closeOnEscape={!asking}
       onClose={closeDialog}
       title={merge ? msg`Pull the applied document` : msg`Recover a lost document`}
     >

@@ -5,7 +5,6 @@ import { addHosts } from '../../../shared/topology/index.js';
 import { attempt, notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
-import { useIsAsking } from '../../stores/questions.js';
 import { closeDialog, useUi } from '../../stores/ui.js';
 import { Dialog, DialogButtons, Form } from '../../ui/dialogs.js';
 import { withLogin } from './form.js';
@@ -28,7 +27,6 @@ export function HostDialogs() {
 /** Adds hosts to the inventory, all in one undo step. */
 function AddHostsDialog({ tab }: { readonly tab: SourceName }) {
   const say = useSay();
-  const asking = useIsAsking();
   const { draft, value } = useDocument((state) => state.shown);
   const inherited = useMemo(() => sharedLoginOf(value), [value]);
   const [{ hosts, shared, valid }, setEntered] = useState(NOTHING_ENTERED);
@@ -47,7 +45,7 @@ function AddHostsDialog({ tab }: { readonly tab: SourceName }) {
     });
   };
   return (
-    <Dialog closeOnEscape={!asking} onClose={closeDialog} size={700} title={msg`Add hosts`}>
+    <Dialog onClose={closeDialog} size={700} title={msg`Add hosts`}>
       <Form onSubmit={add}>
         <HostSource first={tab} taken={draft.hosts} inherited={inherited} onChange={setEntered} />
         <DialogButtons onCancel={closeDialog} className={styles.foot}>

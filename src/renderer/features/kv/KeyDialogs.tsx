@@ -1,14 +1,11 @@
 /** The page's dialog: a form or a list, and then the review of what it asks for. */
-import { Modal } from '@mantine/core';
 import { type ReactNode, useEffect, useState } from 'react';
 import { oncePer } from '../../../shared/memo.js';
 import { type Message, msg } from '../../../shared/text/index.js';
-import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { useTask } from '../../lib/tasks.js';
-import { documentName, useDocument } from '../../stores/document.js';
-import { useIsAsking } from '../../stores/questions.js';
+import { FormDialog } from '../../ui/dialogs.js';
 import { CompareCluster, CompareSnapshot } from './CompareSources.js';
 import { KeyHistory } from './KeyHistory.js';
 import { KeyReview } from './KeyReview.js';
@@ -16,7 +13,6 @@ import { shownName } from './kv-paths.js';
 import { NewKey, Relocate } from './NameForms.js';
 import { refreshKeys } from './reads.js';
 import type { FormProps, KeyChangeRequest, KeyDialog } from './requests.js';
-import styles from './review.module.css';
 import { Sessions } from './Sessions.js';
 
 interface KeyDialogsProps extends Omit<FormProps, 'onRequest'> {
@@ -57,10 +53,7 @@ function formOf(dialog: KeyDialog, props: FormProps): { title: Message; form?: R
 }
 
 export function KeyDialogs({ dialog, lock, onWritten, ...props }: KeyDialogsProps) {
-  const say = useSay();
   const { datacenter, onClose } = props;
-  const cluster = useDocument(documentName);
-  const asking = useIsAsking();
   const writing = useTask('keys');
   const [request, setRequest] = useState(dialog.kind === 'review' ? dialog.request : null);
   const plan = useRead(['kv-plan', datacenter, request && idOf(request)], async (task) =>
@@ -76,21 +69,13 @@ export function KeyDialogs({ dialog, lock, onWritten, ...props }: KeyDialogsProp
   }, [plan.data]);
   const { title, form, narrow } = formOf(dialog, { ...props, onRequest: setRequest });
   return (
-    <Modal
-      opened
+    <FormDialog
       size={narrow && request === null ? 560 : 800}
       onClose={onClose}
-      closeOnClickOutside={false}
-      closeOnEscape={!asking && !writing.running}
+      closeOnEscape={!writing.running}
       withCloseButton={!writing.running}
-      title={
-        <span className={styles.title}>
-          <strong>{say(plan.data ? plan.data.title : title)}</strong>{' '}
-          <small>
-            {cluster} · {datacenter}
-          </small>
-        </span>
-      }
+      title={plan.data ? plan.data.title : title}
+      datacenter={datacenter}
     >
       <div hidden={request !== null}>{form}</div>
       {request !== null && (
@@ -108,6 +93,6 @@ export function KeyDialogs({ dialog, lock, onWritten, ...props }: KeyDialogsProp
           onDone={() => onWritten(request)}
         />
       )}
-    </Modal>
+    </FormDialog>
   );
 }

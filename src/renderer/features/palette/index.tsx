@@ -1,3 +1,4 @@
+// biome-ignore lint/style/noRestrictedImports: the palette has no title, and changes nothing
 import { Loader, Modal } from '@mantine/core';
 import { Search } from 'lucide-react';
 import { Fragment, type KeyboardEvent, useEffect, useMemo, useState } from 'react';

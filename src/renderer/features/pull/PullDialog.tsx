@@ -16,7 +16,6 @@ import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { setApplied } from '../../stores/applied.js';
 import { isDirty, useDocument } from '../../stores/document.js';
-import { useIsAsking } from '../../stores/questions.js';
 import { useRun } from '../../stores/run.js';
 import { closeDialog, useUi } from '../../stores/ui.js';
 import { DialogButtons, FormDialog } from '../../ui/dialogs.js';
@@ -28,7 +27,6 @@ type Applied = Response<'pull:fetch'>;
 
 export function PullDialog({ host }: { readonly host: HostInput | undefined }) {
   const say = useSay();
-  const asking = useIsAsking();
   const { error, run, cancel } = useTask('pull');
   const [applied, setApplied] = useState<Applied | null>(null);
   useEffect(() => {
@@ -39,7 +37,6 @@ export function PullDialog({ host }: { readonly host: HostInput | undefined }) {
   return (
     <FormDialog
       size={760}
-      closeOnEscape={!asking}
       onClose={closeDialog}
       title={msg`Pull the applied document`}
     >

@@ -13,7 +13,6 @@ import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { validText } from '../../stores/document.js';
-import { useIsAsking } from '../../stores/questions.js';
 import { closeDialog } from '../../stores/ui.js';
 import { DialogButtons, FormDialog } from '../../ui/dialogs.js';
 import { ErrorNote } from '../../ui/parts.js';
@@ -21,7 +20,6 @@ import styles from '../../ui/pull-review.module.css';
 
 export function ReplaceAllDialog() {
   const say = useSay();
-  const asking = useIsAsking();
   const { error, run, cancel } = useTask('replace-all');
   const [review, setReview] = useState<ReplacementReview>();
   const [revoke, setRevoke] = useState<string[]>([]);
@@ -40,7 +38,7 @@ export function ReplaceAllDialog() {
       void showPlan({ replaceAll: { revoke } });
     });
   return (
-    <FormDialog size={640} closeOnEscape={!asking} onClose={closeDialog} title={msg`Replace all secrets`}>
+    <FormDialog size={640} onClose={closeDialog} title={msg`Replace all secrets`}>
       <p className={styles.text}>
         {say(
           msg`Replaces the passphrase now, then plans to replace the tokens, the gossip key and the CA. Applications keep their old token until you end its overlap.`,

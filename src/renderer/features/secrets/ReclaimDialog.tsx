@@ -8,7 +8,6 @@ import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { validText } from '../../stores/document.js';
-import { useIsAsking } from '../../stores/questions.js';
 import { closeDialog } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { DialogButtons, FormDialog } from '../../ui/dialogs.js';
@@ -17,7 +16,6 @@ import styles from '../../ui/pull-review.module.css';
 
 export function ReclaimDialog() {
   const say = useSay();
-  const asking = useIsAsking();
   const { error, run, cancel } = useTask('reclaim');
   const [review, setReview] = useState<ReclaimReview | null>(null);
   const [trusted, setTrusted] = useState(false);
@@ -36,7 +34,6 @@ export function ReclaimDialog() {
   return (
     <FormDialog
       size={640}
-      closeOnEscape={!asking}
       onClose={closeDialog}
       title={msg`Take secrets from the hosts`}
     >

@@ -34,7 +34,7 @@ function SettingsDialog() {
     );
   };
   return (
-    <Dialog onClose={closeDialog} title={msg`Settings`}>
+    <Dialog withoutCluster onClose={closeDialog} title={msg`Settings`}>
       <Row label={say(msg`Appearance`)}>
         <SegmentedControl
           aria-label={say(msg`Appearance`)}
@@ -220,7 +220,7 @@ function ShortcutsDialog() {
       .split('+')
       .map((key) => (key === 'Mod' ? (mac ? '⌘' : 'Ctrl') : key === 'Shift' && mac ? '⇧' : key));
   return (
-    <Dialog onClose={closeDialog} title={msg`Keyboard shortcuts`} size="lg">
+    <Dialog withoutCluster onClose={closeDialog} title={msg`Keyboard shortcuts`} size="lg">
       <dl className={styles.shortcuts}>
         {/* macOS has no key for context menus. */}
         {SHORTCUTS.filter(([, shortcut]) => !mac || shortcut !== 'Shift+F10').map(([label, shortcut]) => (
@@ -244,7 +244,7 @@ function AboutDialog() {
   const say = useSay();
   const info = useApp((state) => state.info);
   return (
-    <Dialog onClose={closeDialog} title={msg`About Raftyard`} size="sm">
+    <Dialog withoutCluster onClose={closeDialog} title={msg`About Raftyard`} size="sm">
       <div className={styles.about}>
         <Logo size={52} />
         <strong className={styles.product}>Raftyard {info?.version}</strong>
