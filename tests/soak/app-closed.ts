@@ -20,10 +20,11 @@ export async function closedApp(nth: number, { documents }: Scene): Promise<null
     Math.ceil(nth / 2),
     { timeout: 120_000 },
   );
-  await app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());
-  // The app may end without a question, and before the click returns.
-  const discard = app.page.getByTestId('discard').click({ timeout: 5000 });
-  await Promise.race([app.ended(), discard.catch(() => undefined)]);
+  const close = () => app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());
+  await close();
+  // The app may end without a question, and before the click returns. If the run ends first, the question goes and the window stays.
+  const leave = app.page.getByTestId('leave').click({ timeout: 5000 }).catch(close);
+  await Promise.race([app.ended(), leave.catch(() => undefined)]);
   await app.ended();
   rmSync(app.home, { recursive: true, force: true });
   return null;

@@ -64,7 +64,7 @@ export function guardClosing(window: BrowserWindow, tabs: Tabs, language: () => 
     );
     tabs.show(tab);
     asked = tab;
-    tab.send('app:close-requested', { running: tab.work.running() });
+    tab.send('app:close-requested', undefined);
   });
   return {
     answer,

@@ -1,6 +1,7 @@
 import { clusterPresence, hasMembers } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
 import { useSay, useTime } from '../i18n/index.js';
+import { useWork } from '../lib/work.js';
 import { documentLabel, documentName, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { useRun } from '../stores/run.js';
@@ -51,8 +52,10 @@ function useTabHealth(): Health {
   const live = useLive();
   const shown = useHealth();
   const applying = useRun(({ phase }) => phase === 'applying');
+  const working = useWork(({ work }) => work[0]?.title);
   const { background } = live;
   if (applying) return shown.tone === 'accent' ? shown : { tone: 'accent', text: say(msg`Applying…`) };
+  if (working !== undefined) return { tone: 'accent', text: say(working) };
   if (background === 'failed') return { tone: 'muted', text: say(msg`Health unknown`) };
   if (background === null) return shown;
   const { liveState, summary } = background;

@@ -4,13 +4,12 @@ import { WITHOUT_DOCUMENT } from '../../shared/ipc/menu.js';
 import { onLanguageChange, sayNow } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
 import { can, offers } from '../stores/connection.js';
-import { isDirty, useDocument } from '../stores/document.js';
-import { hasKeyDrafts } from '../stores/key-drafts.js';
+import { useDocument } from '../stores/document.js';
 import { EXPLANATION } from '../stores/navigation.js';
 import { canRunHere, isDestructive, useRun } from '../stores/run.js';
 import { useUi, VIEWS } from '../stores/ui.js';
 import { writeDraft } from './autosave.js';
-import { begin, closeDocument, closeFromStrip, openFile, saveFile, showRequested } from './files.js';
+import { begin, closeDocument, closeFromStrip, guarded, openFile, saveFile, showRequested } from './files.js';
 import { backUp, restoreBackup } from './pages.js';
 import { actionLabel, runDisplayedPlan } from './plan-action.js';
 import { showAllClusters, startCluster } from './start-cluster.js';
@@ -114,7 +113,7 @@ export function listenToMenu(): void {
   listen('document:begin-requested', begin);
   listen('tabs:close-requested', closeFromStrip);
   listen('tabs:start-requested', ({ start }) => startCluster(start));
-  listen('app:close-requested', ({ running }) => {
+  listen('app:close-requested', () => {
     const close = async (): Promise<void> => {
       const { key, path } = useDocument.getState();
       // The changes were saved or discarded on purpose, so the next start must not offer them.
@@ -126,10 +125,7 @@ export function listenToMenu(): void {
       // Another tab has kept the window open.
       await writeDraft('text');
     };
-    // Lab hosts count as a running task, but hold no data worth keeping.
-    if (isDirty(useDocument.getState()) || hasKeyDrafts() || (running && !ui().lab))
-      ui().openDialog({ kind: 'unsaved', next: () => void close() });
-    else void close();
+    guarded(() => void close(), 'window');
   });
   keepMenuCurrent();
 }

@@ -4,10 +4,12 @@ import type { RestoredDocument, SecretsFileCopy } from '../../shared/ipc/documen
 import type { OpenedDocument, Opening, Request } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
 import { call } from '../lib/ipc.js';
+import { useWork } from '../lib/work.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { saveDocument } from '../stores/file.js';
 import { hasKeyDrafts } from '../stores/key-drafts.js';
 import { useLive } from '../stores/live.js';
+import { type Closing, useQuestions } from '../stores/questions.js';
 import { useRun } from '../stores/run.js';
 import { showOwnTab } from '../stores/tabs.js';
 import { useUi } from '../stores/ui.js';
@@ -62,12 +64,20 @@ async function findLastValid(): Promise<void> {
   if (found && useDocument.getState().key === key) useDocument.getState().restoreValid(found);
 }
 
-/** Runs `next` immediately, or after the user has decided about running work and unsaved changes. */
-export function guarded(next: () => void): void {
-  if (useRun.getState().phase !== 'idle' || useNodeOperations.getState().pending.size > 0)
-    useUi.getState().openDialog({ kind: 'running', next });
-  else if (isDirty(useDocument.getState()) || hasKeyDrafts())
-    useUi.getState().openDialog({ kind: 'unsaved', next });
+const isWorking = (): boolean =>
+  useRun.getState().phase !== 'idle' ||
+  useNodeOperations.getState().pending.size > 0 ||
+  useWork.getState().work.length > 0;
+
+function askIfUnsaved(next: () => void): void {
+  if (isDirty(useDocument.getState()) || hasKeyDrafts()) useUi.getState().openDialog({ kind: 'unsaved', next });
+  else next();
+}
+
+/** Runs `close` immediately, or after the user has decided about running work and unsaved changes. */
+export function guarded(close: () => void, what: Closing['what'] = 'tab'): void {
+  const next = (): void => askIfUnsaved(close);
+  if (isWorking()) useQuestions.setState({ closing: { what, next } });
   else next();
 }
 
@@ -94,9 +104,9 @@ function reportSecretsFile({ path, problem }: SecretsFileCopy): void {
     );
 }
 
-/** Closes the cluster from the strip. An open dialog may belong to running work, so it is shown instead. */
+/** Closes the cluster from the strip. An open dialog may have input that would be lost, so it is shown instead. */
 export function closeFromStrip(): void {
-  if (document.querySelector('[aria-modal="true"]') === null) closeDocument();
+  if (isWorking() || document.querySelector('[aria-modal="true"]') === null) closeDocument();
   else {
     showOwnTab();
     notifyLatest(msg`Close the dialog first, then the cluster.`);

@@ -9,6 +9,7 @@ import type {
   Response,
 } from '../../shared/ipc/index.js';
 import { LARGE_EVENTS } from '../../shared/ipc/large-events.js';
+import { noteWork } from './work.js';
 
 declare global {
   interface Window {
@@ -24,9 +25,14 @@ type Arguments<C extends Channel> = Request<C> extends undefined ? [] : [request
  * @throws RaftyardError with the code from the main process
  */
 export async function call<C extends Channel>(channel: C, ...request: Arguments<C>): Promise<Response<C>> {
-  const answer = await window.raftyard.invoke(channel, request[0] as Request<C>);
-  if (!answer.ok) throw new RaftyardError(answer.error.code, answer.error.message, answer.error);
-  return answer.value;
+  const ended = noteWork(channel, request[0]);
+  try {
+    const answer = await window.raftyard.invoke(channel, request[0] as Request<C>);
+    if (!answer.ok) throw new RaftyardError(answer.error.code, answer.error.message, answer.error);
+    return answer.value;
+  } finally {
+    ended?.();
+  }
 }
 
 /** Subscribes to an event; returns the function that unsubscribes. */

@@ -3,12 +3,21 @@ import { create } from 'zustand';
 import type { Answer, Question } from '../../shared/ipc/index.js';
 import { call, listen } from '../lib/ipc.js';
 
+/** A request to close the tab or the window while work is running. */
+export interface Closing {
+  readonly what: 'tab' | 'window';
+  next(): void;
+}
+
 interface QuestionStore {
+  /** It is asked above the open dialog, which may belong to that work. */
+  readonly closing: Closing | null;
   readonly queue: readonly Question[];
   answer(id: string, answer: Answer): Promise<void>;
 }
 
 export const useQuestions = create<QuestionStore>((set, get) => ({
+  closing: null,
   queue: [],
   answer: async (id, answer) => {
     set({ queue: get().queue.filter((q) => q.id !== id) });
@@ -49,4 +58,4 @@ export function positionIn(before: Position | null, queue: readonly string[]): P
 }
 
 /** Returns whether a question is open. */
-export const useIsAsking = (): boolean => useQuestions((state) => state.queue.length > 0);
+export const useIsAsking = (): boolean => useQuestions(({ queue, closing }) => queue.length > 0 || closing !== null);

@@ -41,7 +41,6 @@ export type Dialog =
   | { readonly kind: 'copy'; readonly original: string }
   | { readonly kind: 'switcher' }
   | { readonly kind: 'naming' }
-  | { readonly kind: 'running'; readonly next: () => void }
   | { readonly kind: 'unsaved'; readonly next: () => void };
 
 interface UiStore {

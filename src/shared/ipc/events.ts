@@ -28,7 +28,7 @@ export interface Events {
   /** The document of this tab was opened again. */
   'document:begin-requested': Opening;
   /** The user closes the window with unsaved changes or running tasks. */
-  'app:close-requested': { readonly running: boolean };
+  'app:close-requested': undefined;
   'app:settings': Settings;
   'app:update-state': UpdateState;
   'task:progress': { readonly task: string; readonly event: ProgressEvent };

@@ -145,7 +145,7 @@ describe('a run cancelled midway', () => {
       await app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());
       // The window may be gone before the click is reported as done.
       await page
-        .getByTestId('discard')
+        .getByTestId('leave')
         .click()
         .catch(() => undefined);
       await app.ended();

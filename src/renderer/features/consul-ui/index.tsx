@@ -12,7 +12,7 @@ import { call, listen } from '../../lib/ipc.js';
 import { offers } from '../../stores/connection.js';
 import { useDocument, validText, validTopology } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
-import { useQuestions } from '../../stores/questions.js';
+import { useIsAsking } from '../../stores/questions.js';
 import { useIsShown } from '../../stores/tabs.js';
 import { useUi } from '../../stores/ui.js';
 import { ActionButton, IconButton } from '../../ui/buttons.js';
@@ -30,7 +30,7 @@ export function ConsulUiView() {
   const [node, setNode] = useState<string | null>(null);
   const [choosing, setChoosing] = useState(false);
   const dialog = useUi((ui) => ui.dialog !== null);
-  const asked = useQuestions((questions) => questions.queue.length > 0);
+  const asked = useIsAsking();
   const shown = useIsShown();
   // Native views paint above the page.
   const covered = dialog || asked || choosing || !shown;

@@ -7,7 +7,6 @@ import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { documentName, fileName, isDirty, useDocument } from '../../stores/document.js';
 import { unwrittenIn, useKeyDrafts } from '../../stores/key-drafts.js';
-import { useRun } from '../../stores/run.js';
 import { closeDialog, useUi } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { Dialog } from '../../ui/dialogs.js';
@@ -51,7 +50,7 @@ function CopyDialog({ original }: { readonly original: string }) {
   );
 }
 
-/** Asks before unsaved changes are discarded or a run is interrupted. */
+/** Asks before unsaved changes are discarded. */
 function UnsavedDialog({ next }: { readonly next: () => void }) {
   const say = useSay();
   const name = useDocument(documentName);
@@ -59,9 +58,7 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
   const [dirty] = useState(() => isDirty(useDocument.getState()));
   const file = useDocument(fileName);
   const missing = useDocument(({ disk }) => disk?.kind === 'missing');
-  const running = useRun((state) => state.phase !== 'idle');
   const keys = unwrittenIn(useKeyDrafts()).map(({ key }) => key);
-  const onlyKeys = keys.length > 0 && !running;
   const stay = (): void => {
     closeDialog();
     void call('app:close', 'stay');
@@ -78,9 +75,7 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
   return (
     <Dialog
       onClose={stay}
-      title={
-        dirty ? msg`Save “${name}”?` : onlyKeys ? msg`Discard the edited values?` : msg`A run is in progress`
-      }
+      title={dirty ? msg`Save “${name}”?` : msg`Discard the edited values?`}
     >
       {dirty && (
         <p className={styles.dialogText}>
@@ -96,16 +91,9 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
           {say(msg`Your edits of ${nameList(keys)} are not written to Consul, and will be lost.`)}
         </p>
       )}
-      {running && (
-        <p className={styles.dialogText}>
-          {say(
-            msg`Raftyard is still changing hosts. If you cancel, the current steps are completed and kept, and a new plan continues from there.`,
-          )}
-        </p>
-      )}
       <div className="dialog-buttons">
         <Button variant="subtle" color="red" className="first-button" onClick={go} data-testid="discard">
-          {dirty ? say(msg`Do not save`) : say(onlyKeys ? msg`Discard` : msg`Cancel the run and close`)}
+          {say(dirty ? msg`Do not save` : msg`Discard`)}
         </Button>
         <ActionButton label={msg`Keep open`} onClick={stay} />
         {dirty && (
