@@ -139,7 +139,7 @@ function tabOperations(shared: Shared, tab: Tab, questions: Questions, disconnec
     ...lookupHandlers(cluster, tasks, live.watched),
     ...driftHandlers(cluster, live.watched),
     ...statusHandlers(cluster, live.watched),
-    ...keyHandlers(cluster, tasks, live.watched, dialogs, tab, comparedDocuments),
+    ...keyHandlers(cluster, tasks, live.watched, dialogs, comparedDocuments),
     ...consulUiHandlers(consulUi),
     ...exportHandlers(dialogs),
     ...doctorHandlers(cluster, tasks, questions, dialogs, tab),

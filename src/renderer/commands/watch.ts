@@ -17,13 +17,12 @@ export async function watch(): Promise<void> {
   if (valid !== null) await useLive.getState().start(valid.text);
 }
 
-/** Discards what was read, locks the pages that change the cluster, and watches again. */
+/** Discards what was read, locks the Consul UI, and watches again. */
 export async function watchAnew(): Promise<void> {
-  const { watching, stop, clear } = useLive.getState();
+  const { stop, clear } = useLive.getState();
   const ended = [
     stop(),
     call('consul-ui:changes', { allow: false }),
-    watching && call('kv:allow', { allow: false }),
   ];
   clear();
   await Promise.all(ended).catch(notifyError);

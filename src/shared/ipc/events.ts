@@ -55,8 +55,6 @@ export interface Events {
   'live:background': { readonly liveState: LiveState; readonly summary: ClusterSummary } | null;
   'live:metrics': readonly (readonly [node: string, NodeMetrics])[];
   'live:events': readonly LiveEvent[];
-  /** The period in which keys may be changed has ended. */
-  'kv:forbidden': undefined;
   /** The period in which repairs may change a cluster has ended. */
   'doctor:forbidden': undefined;
   'logs:lines': { readonly stream: string; readonly lines: readonly LogLine[] };

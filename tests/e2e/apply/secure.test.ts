@@ -147,7 +147,6 @@ describe('a cluster that is secured by one switch', () => {
 
   it('accepts a key written from the key browser', async ({ page, main }) => {
     await main.show('Key/value');
-    await page.getByRole('button', { name: 'Allow changes' }).click();
     await page.getByTitle('from-the-page').click();
     await page.getByRole('textbox', { name: 'Value' }).fill('with a token');
     for (const name of ['Review change', 'Write the value']) await page.getByRole('button', { name }).click();

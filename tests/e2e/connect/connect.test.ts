@@ -175,15 +175,19 @@ it('notices another cluster at the address, locks its pages, and keeps the snaps
   await unlock('consul-ui-changes');
   await writeInUi().toBe(200);
   await main.show('Key/value');
-  await unlock('kv-changes');
   await edit('of-staging');
 
   // The tunnel is reused while the window is open.
   tunnel.leadTo(production);
   await main.health.filter({ hasText: 'Different cluster' }).waitFor();
-  await locked('kv-changes');
-  expect(await part('kv-changes').isDisabled()).toBe(true);
   await part('kv-set-aside').getByText('You edited of-staging').waitFor();
+  await production.http('PUT', 'kv/of-production', '1');
+  await keys.name('of-production').click();
+  await keys.click('Delete…');
+  await keys.dialog.getByText('Changes and backups are blocked').waitFor();
+  expect(await part('kv-write').isDisabled()).toBe(true);
+  await keys.confirm('Cancel');
+  await keys.click('Close the key');
   await main.show('Consul UI');
   await locked('consul-ui-changes');
   await main.show('Backups');
@@ -204,7 +208,6 @@ it('notices another cluster at the address, locks its pages, and keeps the snaps
   await unlock('consul-ui-changes');
   await writeInUi().toBe(200);
   await main.show('Key/value');
-  await unlock('kv-changes');
   await part('kv-set-aside').getByText('You edited of-staging').waitFor();
   expect(await keys.drafts()).toEqual([]);
   await edit('from-ui');
@@ -218,7 +221,6 @@ it('notices another cluster at the address, locks its pages, and keeps the snaps
   }
   await part('kv-list').getByTitle('of-staging').waitFor();
   expect(await part('switcher').textContent()).toContain(`dc1@127.0.0.1:${staging.ports.http}`);
-  await locked('kv-changes');
   // Each edit stays with its cluster until the user takes it along.
   await expect.poll(() => keys.drafts(), { timeout: 30_000 }).toEqual(['of-staging']);
   expect(await part('kv-set-aside').allTextContents()).toEqual([

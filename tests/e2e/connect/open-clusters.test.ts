@@ -63,14 +63,12 @@ beforeAll(async () => {
 beforeEach(afterEarlierTests);
 afterAll(() => app?.close());
 
-it('opens a second cluster beside the first, without its permission or its edits', async () => {
+it('opens a second cluster beside the first, without its edits', async () => {
   await offer('trial', staging);
   await app.menu('open');
   await main.view('Overview').getByTestId('connect').click();
   await main.healthy();
   await editColor('ish');
-  await part('kv-changes').click();
-  await part('kv-changes').filter({ hasText: 'Lock' }).waitFor();
   expect(await part('cluster-strip').count()).toBe(0);
 
   await offer('shop', production);
@@ -88,7 +86,6 @@ it('opens a second cluster beside the first, without its permission or its edits
   await main.show('Key/value');
   await keys.open('app/', 'color');
   await keys.editor.filter({ hasText: /^red$/ }).waitFor();
-  expect(await part('kv-changes').textContent()).toContain('Allow changes');
 });
 
 it('returns to the page, the key and the unwritten edit, and writes it to its own cluster', async () => {
@@ -101,7 +98,7 @@ it('returns to the page, the key and the unwritten edit, and writes it to its ow
   expect(await keys.editor.textContent()).toBe('greenish ');
   await keys.press('Backspace');
   await keys.click('Review change');
-  await keys.dialog.waitFor();
+  expect(await part('dialog-cluster').textContent()).toBe('trial staging dc1');
 
   // The review stays with its cluster, and keeps it open.
   await app.toTab(pressCtrlTab);
@@ -110,6 +107,7 @@ it('returns to the page, the key and the unwritten edit, and writes it to its ow
   await app.page.getByText('Close the dialog first').waitFor();
   await keys.confirm('Write the value');
   expect([await stored(staging), await stored(production)]).toEqual(['greenish', 'red']);
+  expect(await app.page.evaluate("raftyard.invoke('kv:allow', {})")).toMatchObject({ value: null });
 });
 
 it('edits and deletes the key that was clicked, and no other one when that disappears', async () => {
@@ -152,8 +150,52 @@ it('moves an unwritten edit with its key, and writes it there', async () => {
 it('undoes nothing of another cluster', async () => {
   await switchTo('shop');
   await app.menu('undo');
-  await part('kv-changes').filter({ hasText: 'Allow changes' }).waitFor();
+  await app.page.getByText('Nothing to undo').waitFor();
   expect([await keys.dialog.count(), await stored(staging)]).toEqual([0, 'greenish']);
+});
+
+it('asks before closing during a write, and follows the keys that it has moved', async () => {
+  // The write waits for the name of a production cluster.
+  await production.http('PUT', 'kv/old/a', '1');
+  await keys.open('old/');
+  await keys.row('a').getByRole('checkbox').check();
+  await keys.click('Move or rename…');
+  await keys.dialog.getByLabel('New path').fill('new/a');
+  await keys.click('Review change', 'Move 1 key');
+  await part('production-name').waitFor();
+  await tab('shop').getByText('Writing keys…').waitFor();
+  const question = app.page.getByRole('dialog', { name: /^Close/ });
+  await tab('shop').getByRole('button', { name: 'Close shop' }).click();
+  const text = await question.getByRole('status').textContent();
+  expect(text).toContain('An operation is still running');
+  await keys.click('Keep open');
+  await closeWindow();
+  expect(await question.getByRole('status').textContent()).toBe(text);
+  await part('production-name').fill('shop');
+  await part('production-name').evaluate((input: HTMLInputElement) => input.form?.requestSubmit());
+  await question.waitFor({ state: 'detached' });
+  await main.view('Key/value').getByRole('button', { name: 'new', exact: true }).waitFor();
+  await keys.row('a').waitFor();
+  await keys.open('app/', 'color');
+  await switchTo('trial');
+});
+
+it('adds the file to a name that another open cluster has', async () => {
+  await main.switchTo('Name and label…');
+  await part('cluster-name').fill('shop');
+  await part('cluster-label').fill('qa');
+  await keys.press('Enter');
+  await expect
+    .poll(() => part('cluster-tab').allTextContents())
+    .toEqual([expect.stringMatching(/^shopqatrial\.raftyard/), expect.stringMatching(/^shopproductionshop\.raftyard/)]);
+  await main.switchTo('Name and label…');
+  expect(await part('dialog-cluster').textContent()).toBe('shop qa trial.raftyard');
+  await part('cluster-name').fill('trial');
+  await part('cluster-label').fill('staging');
+  await keys.press('Enter');
+  await app.menu('save');
+  await tab('trial').getByRole('img', { name: 'not saved' }).waitFor({ state: 'detached' });
+  await switchTo('shop');
 });
 
 it('shows the tab of a file that is open already, without reading the file', async () => {
@@ -163,7 +205,7 @@ it('shows the tab of a file that is open already, without reading the file', asy
   renameSync(pathOf('away'), pathOf('trial'));
   expect(readFileSync(join(app.home, 'app', 'recent.json'), 'utf8')).toContain('trial.raftyard');
   expect(await part('cluster-tab').count()).toBe(2);
-  await part('kv-changes').filter({ hasText: 'Lock' }).waitFor();
+  await keys.editor.filter({ hasText: 'greenish' }).waitFor();
 });
 
 it('shows the problems of an open cluster that is opened for them, as from the list of watched clusters', async () => {
@@ -271,9 +313,7 @@ it('shows every cluster of a crowded strip, and keeps dialogs below it', async (
   await part('cluster-strip').evaluate((strip) => strip.style.removeProperty('width'));
 });
 
-it('gives a cluster no permission of the one that was closed in its tab', async () => {
-  await part('kv-changes').click();
-  await part('kv-changes').filter({ hasText: 'Lock' }).waitFor();
+it('shows what happened in the background, and opens a closed cluster again', async () => {
   await app.toTab(() => app.menu('close-document'));
   await main.button('trial').waitFor();
   await main.show('Overview');
@@ -287,7 +327,6 @@ it('gives a cluster no permission of the one that was closed in its tab', async 
   await main.view('Overview').getByTestId('connect').click();
   await main.show('Key/value');
   await keys.name('app/').waitFor();
-  expect(await part('kv-changes').textContent()).toContain('Allow changes');
 });
 
 it('reports a cluster whose page crashes in the background', async () => {

@@ -71,8 +71,6 @@ more.describe('the key/value page', () => {
     expect(await findings(page)).toEqual([]);
     await app.menu('save');
     await keys.dialog.getByText('app/a.json is not valid JSON').waitFor();
-    expect(await page.getByTestId('kv-write').isDisabled()).toBe(true);
-    await keys.click('Allow changes');
     await keys.confirm('Write anyway');
     expect(await stored('app/')).toEqual({ 'a.json': '{"a":1,' });
   });
@@ -261,7 +259,9 @@ more.describe('the key/value page', () => {
     await keys.dialog.getByText('too large to be atomic').waitFor();
     await keys.click('Move 10,000 keys');
     await keys.dialog.getByText('changes written').waitFor();
-    await keys.click('Stop');
+    await app.menu('close-document');
+    await page.getByRole('dialog', { name: 'Close shop?' }).getByText('still running').waitFor();
+    await keys.click('Keep open', 'Stop');
     await keys.dialog.getByText('Stopped').waitFor();
     await keys.confirm('Close');
     await keys.click('Resume…');
@@ -269,6 +269,7 @@ more.describe('the key/value page', () => {
     expect(await stored('big/')).toEqual({});
     expect(Object.keys(await stored('moved/big/'))).toHaveLength(10_000);
     expect(await page.getByTestId('kv-unfinished').count()).toBe(0);
+    await keys.name('moved/').waitFor();
   });
 
   it('says that ACLs may hide keys from the list, the locks, a comparison and an export', async () => {

@@ -64,7 +64,6 @@ it('edits a key, detects a concurrent write, and reverts the edit', async ({ pag
     await page.evaluate(`raftyard.invoke('kv:plan', { datacenter: 'dc1', request: { kind: 'set', values: [{ key: 'x', text: '', seen: null }] } })
     .then(({ value: { id } }) => raftyard.invoke('kv:write', { id }))`);
   expect(unasked).toMatchObject({ error: { code: 'usage' } });
-  await keys.click('Allow changes');
   await page.getByRole('textbox', { name: 'Value' }).fill('蓝');
   await keys.click('Review change');
   await page.getByText('-red').waitFor();

@@ -108,8 +108,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
   it('gets a key', async () => {
     await keys.show('Key/value');
     await visitDialog(button('New key…'));
-    await keys.activate(part('kv-changes'));
-    await keys.activate(button('New key…'), 'Shift+Tab');
+    await keys.activate(button('New key…'));
     await keys.isOn(page.getByRole('textbox', { name: 'Name' }));
     await page.keyboard.type('currency');
     await page.keyboard.press('Enter');

@@ -72,7 +72,6 @@ function inApp(file: string, onProgress = (): void => undefined) {
     tasks,
     () => document.topology,
     {} as Dialogs,
-    outbox,
     new Set(),
   );
   keys['kv:allow']({ allow: true });

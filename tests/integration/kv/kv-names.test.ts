@@ -96,7 +96,7 @@ it('still reads, lists and compares such keys, also in a folder with a rejected 
 it('refuses them in the window, but compares them', async () => {
   const { cluster, topology, close } = opened(file);
   const outbox = { send: () => undefined };
-  const app = keyHandlers(cluster, new Tasks(outbox), () => topology, {} as Dialogs, outbox, new Set());
+  const app = keyHandlers(cluster, new Tasks(outbox), () => topology, {} as Dialogs, new Set());
   const plan = (request: Parameters<(typeof app)['kv:plan']>[0]['request']) =>
     app['kv:plan']({ datacenter: 'dc1', request });
   const sync = {

@@ -166,7 +166,7 @@ it('marks the app’s list, counts, locks and export as incomplete', async () =>
   const dialogs = {
     saveAs: async (name: string) => join(temporaryFolder('export-'), name),
   } as unknown as Dialogs;
-  const app = keyHandlers(cluster, new Tasks(outbox), () => topology, dialogs, outbox, new Set());
+  const app = keyHandlers(cluster, new Tasks(outbox), () => topology, dialogs, new Set());
   const place = { datacenter: 'dc1', prefix: 'a/' };
   for (const channel of ['kv:list', 'kv:counts', 'kv:sessions', 'kv:export'] as const)
     expect(await app[channel](place), channel).toMatchObject({ complete: false, warnings: [{}] });

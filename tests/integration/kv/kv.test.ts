@@ -146,7 +146,7 @@ it('cancels, resumes and undoes a move through the app’s requests, and the unw
   onTestFinished(close);
   const outbox = { send: () => undefined };
   const tasks = new Tasks(outbox);
-  const app = keyHandlers(cluster, tasks, () => topology, {} as Dialogs, outbox, new Set());
+  const app = keyHandlers(cluster, tasks, () => topology, {} as Dialogs, new Set());
   const datacenter = 'dc1';
   let drafts = [
     { key: 'a/102', seen: btoa('secret-2') },

@@ -17,8 +17,6 @@ import { Sessions } from './Sessions.js';
 
 interface KeyDialogsProps extends Omit<FormProps, 'onRequest'> {
   readonly dialog: KeyDialog;
-  /** The button that allows changes; null while they are allowed. */
-  readonly lock: ReactNode;
   onWritten(request: KeyChangeRequest): void;
 }
 
@@ -52,7 +50,7 @@ function formOf(dialog: KeyDialog, props: FormProps): { title: Message; form?: R
   }
 }
 
-export function KeyDialogs({ dialog, lock, onWritten, ...props }: KeyDialogsProps) {
+export function KeyDialogs({ dialog, onWritten, ...props }: KeyDialogsProps) {
   const { datacenter, onClose } = props;
   const writing = useTask('keys');
   const [request, setRequest] = useState(dialog.kind === 'review' ? dialog.request : null);
@@ -85,7 +83,6 @@ export function KeyDialogs({ dialog, lock, onWritten, ...props }: KeyDialogsProp
           plan={(!plan.loading && plan.error === null && plan.data) || null}
           error={plan.loading ? null : plan.error}
           writing={writing}
-          lock={lock}
           again={plan.again}
           onRequest={setRequest}
           onBack={form === undefined ? null : () => setRequest(null)}

@@ -1,14 +1,16 @@
 /** Shows what a request would change, and writes it. */
 import { Button } from '@mantine/core';
-import { type ReactNode, useMemo, useState } from 'react';
+import { useMemo, useState } from 'react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
 import { textOfValue } from '../../../shared/live/index.js';
+import { OTHER_CLUSTER_HINT } from '../../../shared/live/identity.js';
 import { brokenValue } from '../../../shared/operations/kv/formats.js';
 import { english, msg, nameList } from '../../../shared/text/index.js';
 import { notify } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import type { Task } from '../../lib/tasks.js';
+import { useOtherCluster } from '../../stores/connection.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import { useSentence } from '../../ui/problem-text.js';
@@ -28,18 +30,23 @@ interface ReviewProps extends Omit<FormProps, 'prefix'> {
   readonly plan: KeyPlan | null;
   readonly error: ErrorEnvelope | null;
   readonly writing: Task;
-  /** The button that allows changes; null while they are allowed. */
-  readonly lock: ReactNode;
   /** Returns to the form, if there is one. */
   readonly onBack: (() => void) | null;
   again(): void;
   onDone(): void;
 }
 
-export function KeyReview({ datacenter, request, plan, error, writing, lock, ...on }: ReviewProps) {
+/** Allows changes for one write only, so that the page is read-only again afterwards. */
+async function writeOnce(id: string, task: string): Promise<void> {
+  await call('kv:allow', { allow: true });
+  await call('kv:write', { id, task }).finally(() => call('kv:allow', { allow: false }));
+}
+
+export function KeyReview({ datacenter, request, plan, error, writing, ...on }: ReviewProps) {
   const say = useSay();
   const sentence = useSentence();
   const language = useLanguage();
+  const otherCluster = useOtherCluster();
   const [failedPlan, setFailedPlan] = useState<string>();
   const failed = plan !== null && plan.id === failedPlan;
   const rest = useUnfinished(datacenter).data?.find(
@@ -58,7 +65,7 @@ export function KeyReview({ datacenter, request, plan, error, writing, lock, ...
   const merge = useMemo(() => plan && withMerges(request, plan), [request, plan]);
   const write = async (planned: KeyPlan): Promise<void> => {
     const result = await writing.run((task) =>
-      call('kv:write', { id: planned.id, task })
+      writeOnce(planned.id, task)
         .finally(() => followMovedKeys(datacenter, planned.id))
         .finally(refreshKeys)
         .then(() => true),
@@ -117,6 +124,7 @@ export function KeyReview({ datacenter, request, plan, error, writing, lock, ...
           )}
         </>
       )}
+      {ready && otherCluster && <Warning text={OTHER_CLUSTER_HINT} />}
       {failed &&
         (writing.error?.code === 'plan-outdated' ? (
           <Warning title={sentence(writing.error.message)} text={writing.error.hint ?? ''} />
@@ -127,7 +135,7 @@ export function KeyReview({ datacenter, request, plan, error, writing, lock, ...
         ))}
       <div className={styles.buttons}>
         <div role="status">
-          {writing.running ? <TaskProgress note={writing.note} title={say(msg`Writing…`)} /> : ready && lock}
+          {writing.running && <TaskProgress note={writing.note} title={say(msg`Writing…`)} />}
         </div>
         <ActionButton
           label={
@@ -140,7 +148,7 @@ export function KeyReview({ datacenter, request, plan, error, writing, lock, ...
         {ready && (
           <Button
             color={broken || loses || plan.changes[0]?.overtaken ? 'red' : 'raft'}
-            disabled={lock !== null}
+            disabled={otherCluster}
             loading={writing.running}
             onClick={() => void write(plan)}
             data-testid="kv-write"

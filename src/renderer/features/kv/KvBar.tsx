@@ -18,7 +18,6 @@ import type { KeyDialog, Place } from './requests.js';
 
 interface KvBarProps extends Place {
   readonly chooser: ReactNode;
-  readonly lock: ReactNode;
   open(dialog: KeyDialog): void;
 }
 
@@ -46,7 +45,7 @@ function Dropdown({
   );
 }
 
-export function KvBar({ datacenter, prefix, chooser, lock, open }: KvBarProps) {
+export function KvBar({ datacenter, prefix, chooser, open }: KvBarProps) {
   const say = useSay();
   const language = useLanguage();
   const unfinished = useUnfinished(datacenter);
@@ -66,7 +65,7 @@ export function KvBar({ datacenter, prefix, chooser, lock, open }: KvBarProps) {
   usePageRequest('compare-cluster', () => open({ kind: 'cluster' }));
   return (
     <>
-      <PageBar title={msg`Key/value`} actions={lock}>
+      <PageBar title={msg`Key/value`}>
         {chooser}
         <ActionButton
           label={msg`New key…`}

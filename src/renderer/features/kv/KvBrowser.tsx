@@ -4,17 +4,16 @@ import { Eye, EyeOff, SearchIcon } from 'lucide-react';
 import { lazy, type ReactNode, Suspense, useEffect, useMemo, useRef, useState } from 'react';
 import { isFolder, parentOf } from '../../../shared/live/key-paths.js';
 import { msg } from '../../../shared/text/index.js';
-import { notify, notifyError } from '../../commands/notify.js';
+import { notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
-import { call, listen } from '../../lib/ipc.js';
+import { call } from '../../lib/ipc.js';
 import { POLL_MS, useRead } from '../../lib/queries.js';
 import { useUnavailable } from '../../stores/connection.js';
 import { toggleValues, useValuesHidden } from '../../stores/hidden-values.js';
 import { dropDraft, useKeyDraft } from '../../stores/key-drafts.js';
 import { usePageRequest, usePages } from '../../stores/pages.js';
 import { ActionButton } from '../../ui/buttons.js';
-import { PathLine } from '../../ui/DatacenterBar.js';
-import { AllowChanges, ErrorNote } from '../../ui/parts.js';
+import { ErrorNote } from '../../ui/parts.js';
 import { KeyDialogs } from './KeyDialogs.js';
 import { KeyTable } from './KeyTable.js';
 import { KvBar } from './KvBar.js';
@@ -22,7 +21,7 @@ import styles from './kv.module.css';
 import { outermost } from './kv-paths.js';
 import { NoKeys } from './NoKeys.js';
 import { type From, useListing } from './reads.js';
-import { dialogFor, type KeyChangeRequest, type KeyDialog, type PathAction } from './requests.js';
+import { dialogFor, type KeyChangeRequest, type KeyDialog, movesKeys, type PathAction } from './requests.js';
 import { countOf, NO_SELECTION, pathsOf, type SelectedRows, selectionIn } from './selection.js';
 import { Drafts, Location, PathActions } from './TableBars.js';
 import { useKeyUndo } from './undo.js';
@@ -38,7 +37,7 @@ interface KvBrowserProps {
   readonly chooser: ReactNode;
 }
 
-/** Browses Consul's key/value store as folders. Nothing is written until the user allows changes and confirms a review. */
+/** Browses Consul's key/value store as folders. Nothing is written until the user confirms a review. */
 export function KvBrowser({ from, chooser }: KvBrowserProps) {
   const say = useSay();
   const { datacenter } = from;
@@ -50,12 +49,6 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
   const [settled] = useDebouncedValue(typed, TYPING_MS);
   const search = typed === '' ? '' : settled;
   const [dialog, setDialog] = useState<KeyDialog | null>(null);
-  const [until, setUntil] = useState<number | null>(null);
-  useEffect(() => {
-    call('kv:allow', {}).then(setUntil, notifyError);
-    return listen('kv:forbidden', () => setUntil(null));
-  }, []);
-  const allow = (on: boolean): Promise<void> => call('kv:allow', { allow: on }).then(setUntil);
   const limited = useUnavailable('keys') !== undefined;
   const paused = dialog !== null;
   const { listing, counts, error, loading } = useListing(
@@ -104,6 +97,16 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
     setInValues(true);
     field.current?.focus();
   });
+  // A move can take all keys out of the open folder, which then no longer exists.
+  const [exit, setExit] = useState<{ readonly place: typeof place; readonly to: string } | null>(null);
+  const exitTo = exit?.place === place && prefix !== '' && rows?.length === 0 && !loading ? exit.to : null;
+  useEffect(() => {
+    if (exitTo === null) return;
+    setExit(null);
+    onOpen(exitTo);
+  });
+  const leaving =
+    exitTo !== null || listing?.prefix !== prefix || (dialog !== null && movesKeys(dialog.kind === 'review' ? dialog.request : dialog));
   const written = (request: KeyChangeRequest): void => {
     setDialog(null);
     onSelect(NO_SELECTION);
@@ -112,6 +115,8 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
     const moved =
       request.kind === 'move' && request.pairs.find((pair) => pair.from === prefix || pair.from === key);
     if (moved) onOpen(moved.to);
+    const to = request.kind === 'move' ? parentOf(request.pairs[0]?.to ?? '') : '';
+    setExit(movesKeys(request) && search === '' ? { place, to } : null);
   };
   const waiting = <Loader size="sm" m="auto" />;
   return (
@@ -121,7 +126,6 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
         prefix={prefix}
         chooser={chooser}
         open={open}
-        lock={<AllowChanges until={until} onAllow={allow} testId="kv-changes" />}
       />
       {dialog !== null && (
         <KeyDialogs
@@ -130,9 +134,6 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
           prefix={prefix}
           onClose={() => setDialog(null)}
           onWritten={written}
-          lock={
-            until === null ? <AllowChanges until={until} onAllow={allow} testId="kv-changes-again" /> : null
-          }
         />
       )}
       <div className={styles.head}>
@@ -174,7 +175,7 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
           {listing === undefined ? (
             error === null && waiting
           ) : listing.rows.length === 0 ? (
-            shownKey === null && <NoKeys listing={listing} />
+            shownKey === null && !leaving && <NoKeys listing={listing} />
           ) : (
             <KeyTable
               from={from}
@@ -215,13 +216,12 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
           </div>
         )}
       </div>
-      <Drafts datacenter={datacenter} current={shownKey} open={open} />
-      {listing !== undefined && listing.rows.length > 0 && (
-        <PathActions target={count > 1 ? count : targets()[0]} />
-      )}
-      <div className={styles.route}>
-        <PathLine path={listing?.path ?? []} />
-      </div>
+      <footer className={styles.foot}>
+        <Drafts datacenter={datacenter} current={shownKey} open={open} />
+        {listing !== undefined && listing.rows.length > 0 && (
+          <PathActions target={count > 1 ? count : targets()[0]} />
+        )}
+      </footer>
     </>
   );
 }

@@ -63,7 +63,7 @@ export function PathActions({ target }: { readonly target: number | string | und
   const say = useSay();
   const language = useLanguage();
   return (
-    <div className={styles.foot}>
+    <>
       {target !== undefined && (
         <>
           <strong className={styles.target}>
@@ -83,7 +83,7 @@ export function PathActions({ target }: { readonly target: number | string | und
         </>
       )}
       <span className={styles.hint}>{say(msg`Enter opens · E edits · Space selects · F2 renames`)}</span>
-    </div>
+    </>
   );
 }
 

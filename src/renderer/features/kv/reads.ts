@@ -1,7 +1,6 @@
 /** Reads the rows of the table: a folder with its counts or the results of a search, and the values in view. */
 import { useDebouncedCallback } from '@mantine/hooks';
 import { useCallback, useMemo, useState } from 'react';
-import type { Hop } from '../../../shared/live/index.js';
 import type { Completeness, FolderCounts } from '../../../shared/live/key-operations.js';
 import { isFolder } from '../../../shared/live/key-paths.js';
 import { type Message, msg } from '../../../shared/text/index.js';
@@ -40,7 +39,6 @@ export interface Listing extends Scope {
   readonly complete: boolean;
   /** What the rows leave out. */
   readonly notes: readonly Message[];
-  readonly path: readonly Hop[];
 }
 
 async function list(from: From, scope: Scope, task: string): Promise<Listing> {
@@ -56,15 +54,14 @@ async function list(from: From, scope: Scope, task: string): Promise<Listing> {
     });
     const cut =
       total > matches.length ? [msg`The first ${matches.length} of ${total} matches are shown.`] : [];
-    return { ...scope, rows: matches.filter(inside), complete, notes: [...cut, ...warnings], path: [] };
+    return { ...scope, rows: matches.filter(inside), complete, notes: [...cut, ...warnings] };
   }
-  const { keys, path, complete, warnings } = await call('kv:list', { ...from, prefix, search });
+  const { keys, complete, warnings } = await call('kv:list', { ...from, prefix, search });
   return {
     ...scope,
     rows: keys.map((key) => ({ key })).filter(inside),
     complete,
     notes: warnings,
-    path,
   };
 }
 

@@ -34,6 +34,10 @@ export interface FormProps extends Place {
 export const dialogFor = (action: PathAction, paths: readonly string[]): KeyDialog =>
   action === 'delete' ? { kind: 'review', request: { kind: 'delete', paths } } : { kind: action, paths };
 
+/** Returns whether a request can take keys to another folder. */
+export const movesKeys = ({ kind }: KeyDialog | KeyChangeRequest): boolean =>
+  kind === 'move' || kind === 'resume' || kind === 'undo';
+
 export const reviewOfDrafts = (drafts: readonly KeyDraft[]): KeyDialog => ({
   kind: 'review',
   request: {

@@ -10,7 +10,7 @@ import type { Topology } from '../../../../shared/topology/types.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import { Changes } from '../../../ipc/changes.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
-import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
+import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import { writeFileAtomic } from '../../../store/atomic.js';
 import { targetOf } from '../../../store/cluster-identities.js';
@@ -68,10 +68,9 @@ export function keyHandlers(
   tasks: Tasks,
   watched: () => Topology,
   dialogs: Dialogs,
-  outbox: Outbox,
   compared: Set<string>,
 ) {
-  const permission = new Changes(() => outbox.send('kv:forbidden', undefined));
+  const permission = new Changes(() => undefined);
   let allowedFor: string | undefined;
   let held: readonly (Planned & { readonly plan: TitledPlan })[] = [];
   /** Latest first. Never on disk: values may be secrets. */
