@@ -22,9 +22,15 @@ declare module '../stores/ui.js' {
 
 const document = () => ({ text: validText() });
 
-export function showKeys(): void {
+function openKeys(): void {
   usePages.setState({ accessTab: 'keys' });
   useUi.getState().show('access');
+}
+
+/** Shows the cluster's secrets, including those that are folded at first. */
+export function showKeys(): void {
+  openKeys();
+  usePages.setState({ request: 'all-secrets' });
 }
 
 /** Opens the review of the secrets that the hosts have. */
@@ -35,7 +41,7 @@ export function reclaimSecrets(): void {
 
 /** Opens the steps that come before the plan to replace all secrets. */
 export function replaceAllSecrets(): void {
-  showKeys();
+  openKeys();
   useUi.getState().openDialog({ kind: 'replace-all' });
 }
 

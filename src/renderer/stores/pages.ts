@@ -21,7 +21,7 @@ export type KvTask =
   | `${'import' | 'export' | 'copy' | 'move' | 'delete'}-keys`;
 
 /** Tasks that a command asks the page with their controls to begin. */
-type PageRequest = KvTask | 'limit-hosts' | 'show-snippet';
+type PageRequest = KvTask | 'all-secrets' | 'limit-hosts' | 'show-snippet';
 
 interface PagesStore {
   readonly request: PageRequest | null;

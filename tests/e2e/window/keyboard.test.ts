@@ -160,6 +160,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     await keys.isIn(main.view('Access'));
     await keys.tabTo(page.getByRole('radio', { name: 'Applications' }), 'Shift+Tab');
     await page.keyboard.press('ArrowRight');
+    await keys.activate(page.getByText('Sharing, certificates and individual secrets'));
     await visitDialog(button('Replace token…'));
   });
 

@@ -1,6 +1,7 @@
 /** The cluster's own secrets: saving, importing and replacing them. */
 import { Button, Group } from '@mantine/core';
 import { ShieldOff } from 'lucide-react';
+import { useState } from 'react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
 import { UNFINISHED } from '../../../shared/plan/security/exposed-access.js';
 import { type Message, msg } from '../../../shared/text/index.js';
@@ -21,11 +22,13 @@ import {
 import { replacePrometheusToken } from '../../commands/pages.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { useSecretsState } from '../../lib/secrets-state.js';
+import { usePageRequest } from '../../stores/pages.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { useVisit } from '../../stores/visit.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { Dialog, DialogButtons } from '../../ui/dialogs.js';
+import { Fold } from '../../ui/Fold.js';
 import { Dot, EmptyState } from '../../ui/parts.js';
 import styles from './applications.module.css';
 import { type KeyFact, keyFact, kitFacts, serverCertificateFact } from './key-facts.js';
@@ -40,6 +43,8 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
   const language = useLanguage();
   const stored = useSecretsState();
   const certificate = useVisit(({ state }) => state?.certificate ?? null);
+  const [asked, setAsked] = useState(false);
+  usePageRequest('all-secrets', () => setAsked(true));
   if (!secure.gossip && !secure.tls && !secure.acl)
     return (
       <EmptyState
@@ -64,6 +69,12 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
       </Group>
     );
   const text = (message: Message) => <p className="muted">{say(message)}</p>;
+  const gossip = keyFact(stored?.keys?.gossip, msg`Current key`, language);
+  const servers = serverCertificateFact(certificate, language);
+  const ca = keyFact(stored?.keys?.ca, msg`CA certificate`, language);
+  const management = keyFact(stored?.keys?.management, msg`Management token`, language);
+  const needsAttention =
+    stored?.file?.needsMerge === true || [gossip, servers, ca, management].some(([tone]) => tone === 'warn' || tone === 'bad');
   return (
     <div className={styles.detail} data-testid="cluster-keys">
       <div className={styles.parts}>
@@ -81,27 +92,21 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
             msg`An encrypted copy of the cluster’s secrets. You need it to manage the cluster from another computer.`,
           )}
         </Part>
-        <SecretsFile busy={busy} />
-        <Part
-          title={msg`Lost or exposed secrets`}
-          actions={
-            <>
-              {button(msg`Take secrets from the hosts…`, reclaimSecrets, busy)}
-              {button(msg`Replace all secrets…`, replaceAllSecrets, busy)}
-            </>
-          }
-        >
+        <Part title={msg`Exposed secrets`} actions={button(msg`Replace all secrets…`, replaceAllSecrets, busy)}>
           {stored?.replacing && facts(['bad', UNFINISHED])}
-          {text(
-            msg`If nobody has the current secrets, take them from the hosts. If someone else may have them, replace them all.`,
-          )}
+          {text(msg`If someone else may have the cluster’s secrets, replace them all.`)}
+        </Part>
+        <Fold title={msg`Sharing, certificates and individual secrets`} needed={asked || needsAttention} className={styles.parts}>
+        <SecretsFile busy={busy} />
+        <Part title={msg`Lost secrets`} actions={button(msg`Take secrets from the hosts…`, reclaimSecrets, busy)}>
+          {text(msg`If nobody has the current secrets, take them from the hosts.`)}
         </Part>
         {secure.gossip && (
           <Part
             title={msg`Gossip key`}
             actions={button(msg`Rotate gossip key…`, () => showPlan({ rotate: true }), busy)}
           >
-            {facts(keyFact(stored?.keys?.gossip, msg`Current key`, language))}
+            {facts(gossip)}
             {text(msg`Encrypts the gossip between agents. Rotating it restarts nothing.`)}
           </Part>
         )}
@@ -117,10 +122,7 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
               </>
             }
           >
-            {facts(
-              serverCertificateFact(certificate, language),
-              keyFact(stored?.keys?.ca, msg`CA certificate`, language),
-            )}
+            {facts(servers, ca)}
             {text(
               msg`Apply installs and renews them. Save them only for exported scripts and playbooks. If you import your own CA, the next apply replaces the current one.`,
             )}
@@ -131,7 +133,7 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
             title={msg`ACL tokens`}
             actions={button(msg`Reset tokens…`, () => showPlan({ resetAcl: true }), busy)}
           >
-            {facts(keyFact(stored?.keys?.management, msg`Management token`, language))}
+            {facts(management)}
             {text(msg`Replaces every token that Raftyard created. Use this if a token was lost or exposed.`)}
           </Part>
         )}
@@ -150,6 +152,7 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
             )}
           </Part>
         )}
+</Fold>
       </div>
     </div>
   );
