@@ -29,6 +29,6 @@ export async function reviewReplacement(
   return {
     tokens: access === undefined ? [] : revocableTokens(access),
     // The successor of the user's own CA must be imported under the new passphrase.
-    blocked: blockingIssues(plan).some(({ code }) => code !== 'ca-own'),
+    blockers: blockingIssues(plan).filter(({ code }) => code !== 'ca-own'),
   };
 }

@@ -1,6 +1,6 @@
 /** What comes before the plan to replace all secrets: the SSH keys, the tokens that Raftyard did not create, and a new passphrase. */
 import { Badge, Button, Checkbox, Loader, Stack } from '@mantine/core';
-import { useEffect, useState } from 'react';
+import { useCallback, useEffect, useState } from 'react';
 import {
   type OtherToken,
   type ReplacementReview,
@@ -13,8 +13,10 @@ import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { validText } from '../../stores/document.js';
+import { issueKey } from '../../stores/run-state.js';
 import { closeDialog } from '../../stores/ui.js';
 import { DialogButtons, FormDialog } from '../../ui/dialogs.js';
+import { Paged } from '../../ui/Paged.js';
 import { ErrorNote } from '../../ui/parts.js';
 import styles from '../../ui/pull-review.module.css';
 
@@ -24,16 +26,18 @@ export function ReplaceAllDialog() {
   const [review, setReview] = useState<ReplacementReview>();
   const [revoke, setRevoke] = useState<string[]>([]);
   const [removed, setRemoved] = useState(false);
+  const read = useCallback(() => {
+    setReview(undefined);
+    void run(async (task) => setReview(await call('secrets:review-replacement', { task, text: validText() })));
+  }, [run]);
   useEffect(() => {
-    void run(async (task) =>
-      setReview(await call('secrets:review-replacement', { task, text: validText() })),
-    );
+    read();
     return cancel;
-  }, [run, cancel]);
+  }, [read, cancel]);
+  const cannotBegin = review === undefined ? error !== null : review.blockers.length > 0;
   const prepare = (): void =>
     void run(async () => {
-      if (review?.blocked === false)
-        for (const note of await call('secrets:prepare-replacement', { text: validText() })) notify(note);
+      for (const note of await call('secrets:prepare-replacement', { text: validText() })) notify(note);
       closeDialog();
       void showPlan({ replaceAll: { revoke } });
     });
@@ -55,17 +59,23 @@ export function ReplaceAllDialog() {
           <Loader size={14} /> {say(msg`Reading the tokens…`)}
         </p>
       )}
-      {review?.blocked === true && (
-        <p className={styles.text}>{say(msg`It cannot begin yet. The plan says why.`)}</p>
-      )}
-      {review?.blocked === false && review.tokens.length > 0 && (
+      <Stack gap="xs" mt="sm">
+        <Paged items={review?.blockers ?? []} step={3}>
+          {(issue) => <ErrorNote key={issueKey(issue)} error={{ ...issue, code: 'blocked', retryable: true }} />}
+        </Paged>
+      </Stack>
+      {!cannotBegin && review !== undefined && review.tokens.length > 0 && (
         <TokenChoice tokens={review.tokens} value={revoke} onChange={setRevoke} />
       )}
       {error !== null && <ErrorNote error={error} />}
       <DialogButtons onCancel={closeDialog} focusCancel>
-        <Button color="red" disabled={!removed || review === undefined} onClick={prepare}>
-          {say(msg`Continue`)}
-        </Button>
+        {cannotBegin ? (
+          <Button onClick={read}>{say(msg`Try again`)}</Button>
+        ) : (
+          <Button color="red" disabled={!removed || review === undefined} onClick={prepare}>
+            {say(msg`Continue`)}
+          </Button>
+        )}
       </DialogButtons>
     </FormDialog>
   );
@@ -81,7 +91,6 @@ function TokenChoice({ tokens, value, onChange }: TokenChoiceProps) {
   const say = useSay();
   return (
     <Checkbox.Group
-      mt="md"
       value={value}
       onChange={onChange}
       label={say(msg`Also revoke tokens that Raftyard did not create`)}

@@ -1,5 +1,6 @@
 /** The replacement of all secrets of a cluster after they were exposed: its state, and what it cannot replace. Pure. */
 import { firstOf, type Message, msg, suggest } from '../../text/index.js';
+import type { PlanIssue } from '../types.js';
 
 /**
  * `prepared`: the store has a new passphrase. `tokens`: the plan was confirmed, and the tokens are not replaced yet. `rest`: they are.
@@ -57,8 +58,8 @@ export const CONTINUE_REPLACEMENT = msg`Continue it${suggest('rotate-all')}.`;
 export interface ReplacementReview {
   /** The tokens that Raftyard did not create, and that can be revoked. */
   readonly tokens: readonly OtherToken[];
-  /** The plan is blocked, so the passphrase stays as it is. */
-  readonly blocked: boolean;
+  /** What blocks the plan. If anything does, the passphrase stays as it is. */
+  readonly blockers: readonly PlanIssue[];
 }
 
 /** Returns the tokens that can be revoked without breaking the agents. */

@@ -68,8 +68,8 @@ async function chooseTokens(
 /** Returns the accessor IDs to revoke, and changes the passphrase unless this is a preview. Does neither if the plan is blocked. */
 async function prepare(app: App, topology: Topology, options: RotateAllOptions): Promise<readonly string[]> {
   const cluster = await app.cluster();
-  const { tokens, blocked } = await reviewReplacement(cluster, topology, app.signal);
-  if (blocked) return [];
+  const { tokens, blockers } = await reviewReplacement(cluster, topology, app.signal);
+  if (blockers.length > 0) return [];
   const chosen = await chooseTokens(app, topology, tokens, options);
   if (!app.dryRun) for (const line of await prepareReplacement(cluster, topology)) app.err.line(line);
   return chosen.map(({ accessor }) => accessor);
