@@ -13,6 +13,8 @@ export interface NewClusterQuestion {
   readonly cluster: string;
   readonly address: string;
   readonly servers: readonly IdentifiedServer[];
+  /** The document lists one of the servers, as it does after a change of its address is undone. */
+  readonly listed: boolean;
 }
 
 export const otherClusterText = (address: string): Message =>
@@ -24,7 +26,7 @@ export const unknownClusterText = (address: string): Message =>
   msg`Raftyard cannot read the servers’ node IDs, so it cannot verify that ${address} still leads to the same cluster.`;
 
 /** Returns the sentences before and after the list of servers. */
-export const newClusterText = ({ cluster, address }: NewClusterQuestion) => ({
-  finding: msg`None of the servers at ${address} is a known server of ${cluster}:`,
+export const newClusterText = ({ cluster, address, listed }: NewClusterQuestion) => ({
+  finding: listed ? msg`The document lists the servers at ${address}, but this computer last used ${cluster} for a different cluster. These servers answer now:` : msg`None of the servers at ${address} is a known server of ${cluster}:`,
   effect: msg`If you accept, this document changes and backs up that cluster from now on. Earlier snapshots are kept, and marked as another cluster’s.`,
 });

@@ -234,6 +234,19 @@ it('notices another cluster at the address, locks its pages, and keeps the snaps
   await part('open-restore').click();
   await page.getByText('It contains 1 key.').waitFor();
   expect(await page.getByRole('dialog').textContent()).not.toMatch(/another cluster|newer snapshot/);
+  await page.keyboard.press('Escape');
+
+  // After an undo, the document lists servers that this computer no longer accepts.
+  await main.button('Edit connection…').click();
+  await part('connect-address').fill(production.address);
+  await part('cluster-name').fill('shop');
+  await part('connect-go').click();
+  await part('accept-cluster').click();
+  await part('switcher').filter({ hasText: 'shop' }).waitFor();
+  await main.show('Topology');
+  await app.menu('undo');
+  await part('document-notice').getByRole('button').click();
+  await page.getByText('The document lists the servers at').waitFor();
 });
 
 it('connects through a pasted proxy with basic authentication', async () => {

@@ -130,7 +130,8 @@ export async function acceptCluster(
   confirm: (question: NewClusterQuestion) => Promise<boolean>,
 ): Promise<boolean> {
   const federated = idsOf(serversAmong(await api.members({ wan: true }).catch(unlessRefused)));
-  if (!(await confirm({ cluster: name, address: connection.address, servers }))) return false;
+  const listed = shareServer(connection.serverIds ?? [], idsOf(servers));
+  if (!(await confirm({ cluster: name, address: connection.address, servers, listed }))) return false;
   await recordCluster(id, { servers: idsOf(servers), federated }, { accept: true });
   return true;
 }
