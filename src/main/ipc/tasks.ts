@@ -13,6 +13,8 @@ export interface Note {
   readonly detail?: Text;
   /** 0 to 1, if known. */
   readonly progress?: number;
+  /** The change is complete, and cancelling only ends the wait for the cluster. */
+  readonly waiting?: true;
 }
 
 export class Tasks {
@@ -32,9 +34,18 @@ export class Tasks {
     this.#running.get(task)?.abort(new RaftyardError('cancelled', msg`cancelled`));
   }
 
-  /** Lets a task end by itself: from now on it cannot be cancelled, and its error is reported. */
-  complete(task: string): void {
-    if (this.#running.has(task)) this.#running.set(task, new AbortController());
+  /**
+   * Lets a task end by itself: from now on it cannot be cancelled, and its error is reported. Returns a function that makes it cancellable
+   * again, and passes on a cancellation that was requested meanwhile.
+   */
+  complete(task: string): () => void {
+    const [own, standIn] = [this.#running.get(task), new AbortController()];
+    if (own !== undefined) this.#running.set(task, standIn);
+    return () => {
+      if (own === undefined || !this.#running.has(task)) return;
+      this.#running.set(task, own);
+      if (standIn.signal.aborted) this.cancel(task);
+    };
   }
 
   cancelAll(): void {
@@ -73,12 +84,12 @@ export class Tasks {
   /** Returns a listener that sends the progress of work without steps; frequent updates with the same title are throttled. */
   note(task: string): (note: Note) => void {
     let last = { title: '', at: 0 };
-    return ({ title, detail, progress }) => {
+    return ({ title, detail, progress, waiting }) => {
       const now = Date.now();
       const text = english(title);
-      if (text === last.title && now - last.at < PACE_MS) return;
+      if (!waiting && text === last.title && now - last.at < PACE_MS) return;
       last = { title: text, at: now };
-      this.#outbox.send('task:note', { task, title, ...defined({ detail, progress }) });
+      this.#outbox.send('task:note', { task, title, ...defined({ detail, progress, waiting }) });
     };
   }
 

@@ -38,6 +38,7 @@ export interface Events {
     readonly title: Text;
     readonly detail?: Text;
     readonly progress?: number;
+    readonly waiting?: true;
   };
   question: Question;
   /** The question was answered elsewhere, or its connection is closed. */

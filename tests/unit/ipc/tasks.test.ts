@@ -10,6 +10,7 @@ import { RaftyardError } from '../../../src/shared/errors.js';
 import type { Question } from '../../../src/shared/ipc/index.js';
 import type { ProgressEvent } from '../../../src/shared/run/types.js';
 import type { PlannedRestore, SavedSnapshot } from '../../../src/shared/snapshots/index.js';
+import { msg } from '../../../src/shared/text/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import { threeServers } from '../plan/fixture.js';
 
@@ -21,6 +22,24 @@ function window() {
 
 const untilAborted = (signal: AbortSignal): Promise<never> =>
   new Promise((_, reject) => signal.addEventListener('abort', () => reject(new Error('stopped'))));
+
+/** Plans and confirms a restore, which `run` carries out. */
+async function restore(tasks: Tasks, run: unknown) {
+    const topology = threeServers();
+    const spies = [
+      vi.spyOn(snapshots, 'download').mockResolvedValue({ path: '/a.snap' } as SavedSnapshot),
+      vi.spyOn(snapshots, 'open').mockImplementation((_cluster, path, _topology, _signal, use) => use(path)),
+      vi
+        .spyOn(snapshots, 'planRestore')
+        .mockImplementation(async (_cluster, _topology, archive) => ({ archive }) as PlannedRestore),
+    ];
+    for (const spy of spies) onTestFinished(() => spy.mockRestore());
+    const handlers = snapshotHandlers({ run } as unknown as ClusterOperations, tasks, {} as Dialogs);
+    const text = serialiseTopology(topology);
+    await handlers['snapshots:plan-restore']({ task: 'plan', text, name: 'docker01:a.snap' });
+    const request = { task: 'restore', archive: '/a.snap', cluster: topology.name, breakLock: false };
+return await handlers['snapshots:restore'](request);
+}
 
 describe('a task', () => {
   it('is cancelled by name, and reports the cancellation whatever the work threw', async () => {
@@ -48,28 +67,31 @@ describe('a task', () => {
 
   it('that restores a snapshot is not cancelled once Consul has it, and reports failures', async () => {
     const tasks = new Tasks(window().outbox);
-    const topology = threeServers();
-    const spies = [
-      vi.spyOn(snapshots, 'download').mockResolvedValue({ path: '/a.snap' } as SavedSnapshot),
-      vi.spyOn(snapshots, 'open').mockImplementation((_cluster, path, _topology, _signal, use) => use(path)),
-      vi
-        .spyOn(snapshots, 'planRestore')
-        .mockImplementation(async (_cluster, _topology, archive) => ({ archive }) as PlannedRestore),
-    ];
-    for (const spy of spies) onTestFinished(() => spy.mockRestore());
     const run = async (_name: string, _topology: unknown, { onSend }: RequestOf<'snapshot-restore'>) => {
       onSend?.({} as SavedSnapshot);
       tasks.cancel('restore');
       throw new RaftyardError('quorum-not-reached', 'no leader');
     };
-    const handlers = snapshotHandlers({ run } as unknown as ClusterOperations, tasks, {} as Dialogs);
-    const text = serialiseTopology(topology);
-    await handlers['snapshots:plan-restore']({ task: 'plan', text, name: 'docker01:a.snap' });
-    const request = { task: 'restore', archive: '/a.snap', cluster: topology.name, breakLock: false };
-    await expect(handlers['snapshots:restore'](request)).rejects.toMatchObject({
+    await expect(restore(tasks, run)).rejects.toMatchObject({
       code: 'quorum-not-reached',
     });
     expect(tasks.running).toBe(false);
+  });
+
+  it.each(['before', 'during'])('that restores a snapshot stops its last wait if it is cancelled %s it', async (when) => {
+    const { sent, outbox } = window();
+    const tasks = new Tasks(outbox);
+    const run = async (_name: string, _topology: unknown, { onPart, onSend, onWait }: RequestOf<'snapshot-restore'>, { signal }: { signal: AbortSignal }) => {
+      onSend?.({} as SavedSnapshot);
+      if (when === 'before') tasks.cancel('restore');
+      const early = signal.aborted;
+      onPart(msg`Restoring`);
+      onWait?.();
+      if (when === 'during') tasks.cancel('restore');
+      return [early, signal.aborted];
+    };
+    expect(await restore(tasks, run)).toEqual([false, true]);
+    expect(sent.at(-1)?.payload).toEqual({ task: 'restore', title: msg`Restoring`, waiting: true });
   });
 
   it('throttles progress updates, but reports every state change', () => {

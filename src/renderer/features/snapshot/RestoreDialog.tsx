@@ -2,9 +2,9 @@ import { Button, Group, Loader, Select, TextInput } from '@mantine/core';
 import { useEffect, useRef, useState } from 'react';
 import { restoredText, restoreText, type StoredSnapshot } from '../../../shared/snapshots/index.js';
 import { snapshotLabel, snapshotToOffer } from '../../../shared/snapshots/label.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
-import { notify, notifyError } from '../../commands/notify.js';
+import { notify, notifyError, notifyWarning } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
@@ -14,6 +14,7 @@ import { ActionButton } from '../../ui/buttons.js';
 import { DialogButtons, Form, FormDialog } from '../../ui/dialogs.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import { useDatacenterNames } from './datacenters.js';
+import { type Outcome, RestoreResult } from './RestoreResult.js';
 import type { SnapshotRef } from './SnapshotDialogs.js';
 import styles from './snapshots.module.css';
 
@@ -41,7 +42,7 @@ export function RestoreDialog({ cluster, snapshots, own, complete, snapshot, onC
   if (chosen === undefined && complete && offered !== undefined) setChosen({ name: offered.name });
   const [datacenter, setDatacenter] = useState<string>();
   const [typed, setTyped] = useState('');
-  const [outcome, setOutcome] = useState<readonly Message[] | null>(null);
+  const [outcome, setOutcome] = useState<Outcome | null>(null);
   const { running, note, error, run, cancel } = useTask('restore');
   const plan = useRead(
     ['restore-plan', chosen, datacenter],
@@ -68,9 +69,9 @@ export function RestoreDialog({ cluster, snapshots, own, complete, snapshot, onC
       }),
     );
     if (done === null) return;
-    const lines = restoredText(planned, done);
-    if (mounted.current) setOutcome(lines);
-    else notify(lines.map((line) => say(line)).join('\n'));
+    const { pending = [], ...settled } = done;
+    if (mounted.current) setOutcome({ lines: restoredText(planned, settled), pending });
+    else (pending.length > 0 ? notifyWarning : notify)(restoredText(planned, done).map((line) => say(line)).join('\n'));
   };
   const choose = (next: SnapshotRef | null): void => {
     if (next === null) return;
@@ -91,18 +92,19 @@ export function RestoreDialog({ cluster, snapshots, own, complete, snapshot, onC
   return (
     <FormDialog onClose={close} title={msg`Restore a snapshot into ${cluster.name}`} size={700}>
       {outcome !== null ? (
-        <div role="status" data-testid="restored">
-          {outcome.map((line) => (
-            <p key={say(line)} className={styles.text}>
-              {say(line)}
-            </p>
-          ))}
-          <div className="dialog-buttons">
-            <Button autoFocus onClick={onClose}>
-              {say(msg`Close`)}
-            </Button>
+        <RestoreResult {...outcome} onClose={onClose} />
+      ) : running && note?.waiting ? (
+        <>
+          <p className={styles.text}>
+            {say(msg`The snapshot is restored. If you stop waiting, Raftyard lists what is still pending.`)}
+          </p>
+          <div role="status">
+            <TaskProgress note={note} title="" />
           </div>
-        </div>
+          <div className="dialog-buttons">
+            <ActionButton label={msg`Stop waiting`} autoFocus onClick={cancel} data-testid="stop-waiting" />
+          </div>
+        </>
       ) : (
         <Form onSubmit={() => void restore(false)}>
           <Group gap={8} align="end" mb="sm" wrap="nowrap">

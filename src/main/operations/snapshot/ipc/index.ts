@@ -146,14 +146,25 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialo
           throw new RaftyardError('plan-outdated', msg`this restore was not confirmed`);
         const { topology, place, planned } = held;
         const note = tasks.note(task);
+        let part: Text = '';
+        let allowCancel: (() => void) | undefined;
         return await snapshots.open(cluster, place, topology, signal, (opened) =>
           cluster.run(
             'snapshot-restore',
             topology,
             {
               agreed: { ...planned, archive: opened },
-              onPart: (title) => note({ title }),
-              onSend: () => tasks.complete(task),
+              onPart: (title) => {
+                part = title;
+                note({ title });
+              },
+              onSend: () => {
+                allowCancel = tasks.complete(task);
+              },
+              onWait: () => {
+                allowCancel?.();
+                note({ title: part, waiting: true });
+              },
             },
             { signal, breakLock },
           ),
