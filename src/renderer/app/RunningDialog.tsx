@@ -62,7 +62,11 @@ function Question({ what, next }: Closing) {
         ? [msg`An operation on a node is still running.`, msg`Close when it ends`]
         : [msg`Raftyard is still reading the hosts.`, msg`Stop and close`];
   return (
-    <Dialog isQuestion onClose={() => stay(what)} title={what === 'tab' ? msg`Close ${name}?` : msg`Close the window?`}>
+    <Dialog
+      isQuestion
+      onClose={() => stay(what)}
+      title={what === 'tab' ? msg`Close ${name}?` : msg`Close the window?`}
+    >
       <Text size="sm" role="status">
         {say(text)}
       </Text>

@@ -49,7 +49,10 @@ export function Switcher() {
       </Menu.Target>
       <Menu.Dropdown className={styles.switcher}>
         <Clusters />
-        <Menu.Item leftSection={<Tag size={15} />} onClick={() => useUi.getState().openDialog({ kind: 'naming' })}>
+        <Menu.Item
+          leftSection={<Tag size={15} />}
+          onClick={() => useUi.getState().openDialog({ kind: 'naming' })}
+        >
           {say(msg`Name and label…`)}
         </Menu.Item>
         {COMMANDS.map(([command, Icon, label]) => (

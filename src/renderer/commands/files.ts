@@ -70,7 +70,8 @@ const isWorking = (): boolean =>
   useWork.getState().work.length > 0;
 
 function askIfUnsaved(next: () => void): void {
-  if (isDirty(useDocument.getState()) || hasKeyDrafts()) useUi.getState().openDialog({ kind: 'unsaved', next });
+  if (isDirty(useDocument.getState()) || hasKeyDrafts())
+    useUi.getState().openDialog({ kind: 'unsaved', next });
   else next();
 }
 

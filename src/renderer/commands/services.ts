@@ -5,7 +5,11 @@ import { useUi } from '../stores/ui.js';
 declare module '../stores/ui.js' {
   interface FeatureDialogs {
     readonly service: { readonly kind: 'service'; readonly which: 'edit' | 'remove'; readonly key: string };
-    readonly instances: { readonly kind: 'instances'; readonly action: InstanceAction; readonly instances: readonly InstanceName[] };
+    readonly instances: {
+      readonly kind: 'instances';
+      readonly action: InstanceAction;
+      readonly instances: readonly InstanceName[];
+    };
   }
 }
 

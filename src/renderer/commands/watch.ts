@@ -20,10 +20,7 @@ export async function watch(): Promise<void> {
 /** Discards what was read, locks the Consul UI, and watches again. */
 export async function watchAnew(): Promise<void> {
   const { stop, clear } = useLive.getState();
-  const ended = [
-    stop(),
-    call('consul-ui:changes', { allow: false }),
-  ];
+  const ended = [stop(), call('consul-ui:changes', { allow: false })];
   clear();
   await Promise.all(ended).catch(notifyError);
   await watch();

@@ -19,5 +19,7 @@ export function distinction(id: number, tabs: readonly Tab[]): string | undefine
   const own = tabs.find((tab) => tab.id === id);
   const others = tabs.filter((tab) => tab !== own && tab.name === own?.name);
   if (own === undefined || others.length === 0) return undefined;
-  return MARKS.find((mark) => mark(own) !== undefined && others.every((tab) => mark(tab) !== mark(own)))?.(own);
+  return MARKS.find((mark) => mark(own) !== undefined && others.every((tab) => mark(tab) !== mark(own)))?.(
+    own,
+  );
 }

@@ -25,7 +25,9 @@ const TITLES: Partial<Record<Channel, Message>> = {
   'range:down': WORKING,
 };
 
-export const useWork = create<{ readonly work: readonly { readonly task: string; readonly title: Message }[] }>(() => ({ work: [] }));
+export const useWork = create<{
+  readonly work: readonly { readonly task: string; readonly title: Message }[];
+}>(() => ({ work: [] }));
 
 /** Lists a request while it runs, if it changes something. Returns the function that removes it. */
 export function noteWork(channel: Channel, request: unknown): (() => void) | undefined {

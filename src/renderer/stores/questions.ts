@@ -58,4 +58,5 @@ export function positionIn(before: Position | null, queue: readonly string[]): P
 }
 
 /** Returns whether a question is open. */
-export const useIsAsking = (): boolean => useQuestions(({ queue, closing }) => queue.length > 0 || closing !== null);
+export const useIsAsking = (): boolean =>
+  useQuestions(({ queue, closing }) => queue.length > 0 || closing !== null);

@@ -29,7 +29,16 @@ interface DialogProps extends Omit<ModalProps, 'title' | 'opened'> {
 
 /** The frame of every dialog. It names the tab's cluster below the title, so that nobody confirms a change for the wrong one. */
 export function Dialog(props: DialogProps) {
-  const { title, more, datacenter, withoutCluster, isQuestion, opened = true, closeOnEscape = true, ...modal } = props;
+  const {
+    title,
+    more,
+    datacenter,
+    withoutCluster,
+    isQuestion,
+    opened = true,
+    closeOnEscape = true,
+    ...modal
+  } = props;
   const say = useSay();
   // Escape reaches every open dialog, but must close only the question.
   const covered = useIsAsking() && !isQuestion;
@@ -55,7 +64,8 @@ function Cluster({ datacenter }: { readonly datacenter: string | undefined }) {
   if (name === '') return null;
   return (
     <span className={styles.dialogCluster} data-testid="dialog-cluster">
-      <b>{name}</b> <Label label={label} testId="dialog-label" /> {[place, datacenter].filter(Boolean).join(' · ')}
+      <b>{name}</b> <Label label={label} testId="dialog-label" />{' '}
+      {[place, datacenter].filter(Boolean).join(' · ')}
     </span>
   );
 }

@@ -27,6 +27,8 @@ export const unknownClusterText = (address: string): Message =>
 
 /** Returns the sentences before and after the list of servers. */
 export const newClusterText = ({ cluster, address, listed }: NewClusterQuestion) => ({
-  finding: listed ? msg`The document lists the servers at ${address}, but this computer last used ${cluster} for a different cluster. These servers answer now:` : msg`None of the servers at ${address} is a known server of ${cluster}:`,
+  finding: listed
+    ? msg`The document lists the servers at ${address}, but this computer last used ${cluster} for a different cluster. These servers answer now:`
+    : msg`None of the servers at ${address} is a known server of ${cluster}:`,
   effect: msg`If you accept, this document changes and backs up that cluster from now on. Earlier snapshots are kept, and marked as another cluster’s.`,
 });

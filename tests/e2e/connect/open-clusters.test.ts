@@ -187,7 +187,10 @@ it('adds the file to a name that another open cluster has', async () => {
   await keys.press('Enter');
   await expect
     .poll(() => part('cluster-tab').allTextContents())
-    .toEqual([expect.stringMatching(/^shopqatrial\.raftyard/), expect.stringMatching(/^shopproductionshop\.raftyard/)]);
+    .toEqual([
+      expect.stringMatching(/^shopqatrial\.raftyard/),
+      expect.stringMatching(/^shopproductionshop\.raftyard/),
+    ]);
   await main.switchTo('Name and label…');
   expect(await part('dialog-cluster').textContent()).toBe('shop qa trial.raftyard');
   await part('cluster-name').fill('trial');

@@ -8,6 +8,7 @@ import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { CA_CERTIFICATE, GOSSIP_KEY, MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
 import { asking } from '../../integration/secured.js';
 import { more } from '../../integration/steps.js';
+import { rootScript } from '../../integration/support.js';
 import { temporaryFolder } from '../../temporary.js';
 import { appOnRange } from '../fixture.js';
 
@@ -45,9 +46,14 @@ it.runIf(more.MORE)(
 
     await main.show('Access');
     await page.getByText('Cluster secrets', { exact: true }).click();
+    await rootScript(topology, 'docker01', 'docker pause consul01');
     await page.getByRole('button', { name: 'Replace all secrets…' }).click();
     const dialog = page.getByRole('dialog', { name: 'Replace all secrets' });
     const next = dialog.getByRole('button', { name: 'Continue' });
+    await dialog.getByRole('alert').first().waitFor({ timeout: 90_000 });
+    expect(await next.count()).toBe(0);
+    await rootScript(topology, 'docker01', 'docker unpause consul01');
+    await dialog.getByRole('button', { name: 'Try again' }).click();
     await dialog.getByLabel(/back door/).check({ timeout: 60_000 });
     expect(await next.isDisabled()).toBe(true);
     await dialog.getByLabel('I have removed them').check();

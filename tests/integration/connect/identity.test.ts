@@ -67,13 +67,7 @@ function inApp(file: string, onProgress = (): void => undefined) {
   const outbox = { send: () => undefined };
   const tasks = new Tasks(outbox);
   vi.spyOn(tasks, 'note').mockReturnValue(onProgress);
-  const keys = keyHandlers(
-    document.cluster,
-    tasks,
-    () => document.topology,
-    {} as Dialogs,
-    new Set(),
-  );
+  const keys = keyHandlers(document.cluster, tasks, () => document.topology, {} as Dialogs, new Set());
   keys['kv:allow']({ allow: true });
   onTestFinished(() => void keys['kv:allow']({ allow: false }));
   const plan = async (request: Parameters<(typeof keys)['kv:plan']>[0]['request']) => ({

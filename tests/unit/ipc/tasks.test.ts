@@ -25,20 +25,20 @@ const untilAborted = (signal: AbortSignal): Promise<never> =>
 
 /** Plans and confirms a restore, which `run` carries out. */
 async function restore(tasks: Tasks, run: unknown) {
-    const topology = threeServers();
-    const spies = [
-      vi.spyOn(snapshots, 'download').mockResolvedValue({ path: '/a.snap' } as SavedSnapshot),
-      vi.spyOn(snapshots, 'open').mockImplementation((_cluster, path, _topology, _signal, use) => use(path)),
-      vi
-        .spyOn(snapshots, 'planRestore')
-        .mockImplementation(async (_cluster, _topology, archive) => ({ archive }) as PlannedRestore),
-    ];
-    for (const spy of spies) onTestFinished(() => spy.mockRestore());
-    const handlers = snapshotHandlers({ run } as unknown as ClusterOperations, tasks, {} as Dialogs);
-    const text = serialiseTopology(topology);
-    await handlers['snapshots:plan-restore']({ task: 'plan', text, name: 'docker01:a.snap' });
-    const request = { task: 'restore', archive: '/a.snap', cluster: topology.name, breakLock: false };
-return await handlers['snapshots:restore'](request);
+  const topology = threeServers();
+  const spies = [
+    vi.spyOn(snapshots, 'download').mockResolvedValue({ path: '/a.snap' } as SavedSnapshot),
+    vi.spyOn(snapshots, 'open').mockImplementation((_cluster, path, _topology, _signal, use) => use(path)),
+    vi
+      .spyOn(snapshots, 'planRestore')
+      .mockImplementation(async (_cluster, _topology, archive) => ({ archive }) as PlannedRestore),
+  ];
+  for (const spy of spies) onTestFinished(() => spy.mockRestore());
+  const handlers = snapshotHandlers({ run } as unknown as ClusterOperations, tasks, {} as Dialogs);
+  const text = serialiseTopology(topology);
+  await handlers['snapshots:plan-restore']({ task: 'plan', text, name: 'docker01:a.snap' });
+  const request = { task: 'restore', archive: '/a.snap', cluster: topology.name, breakLock: false };
+  return await handlers['snapshots:restore'](request);
 }
 
 describe('a task', () => {
@@ -78,21 +78,29 @@ describe('a task', () => {
     expect(tasks.running).toBe(false);
   });
 
-  it.each(['before', 'during'])('that restores a snapshot stops its last wait if it is cancelled %s it', async (when) => {
-    const { sent, outbox } = window();
-    const tasks = new Tasks(outbox);
-    const run = async (_name: string, _topology: unknown, { onPart, onSend, onWait }: RequestOf<'snapshot-restore'>, { signal }: { signal: AbortSignal }) => {
-      onSend?.({} as SavedSnapshot);
-      if (when === 'before') tasks.cancel('restore');
-      const early = signal.aborted;
-      onPart(msg`Restoring`);
-      onWait?.();
-      if (when === 'during') tasks.cancel('restore');
-      return [early, signal.aborted];
-    };
-    expect(await restore(tasks, run)).toEqual([false, true]);
-    expect(sent.at(-1)?.payload).toEqual({ task: 'restore', title: msg`Restoring`, waiting: true });
-  });
+  it.each(['before', 'during'])(
+    'that restores a snapshot stops its last wait if it is cancelled %s it',
+    async (when) => {
+      const { sent, outbox } = window();
+      const tasks = new Tasks(outbox);
+      const run = async (
+        _name: string,
+        _topology: unknown,
+        { onPart, onSend, onWait }: RequestOf<'snapshot-restore'>,
+        { signal }: { signal: AbortSignal },
+      ) => {
+        onSend?.({} as SavedSnapshot);
+        if (when === 'before') tasks.cancel('restore');
+        const early = signal.aborted;
+        onPart(msg`Restoring`);
+        onWait?.();
+        if (when === 'during') tasks.cancel('restore');
+        return [early, signal.aborted];
+      };
+      expect(await restore(tasks, run)).toEqual([false, true]);
+      expect(sent.at(-1)?.payload).toEqual({ task: 'restore', title: msg`Restoring`, waiting: true });
+    },
+  );
 
   it('throttles progress updates, but reports every state change', () => {
     const { sent, outbox } = window();

@@ -74,7 +74,8 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
   const ca = keyFact(stored?.keys?.ca, msg`CA certificate`, language);
   const management = keyFact(stored?.keys?.management, msg`Management token`, language);
   const needsAttention =
-    stored?.file?.needsMerge === true || [gossip, servers, ca, management].some(([tone]) => tone === 'warn' || tone === 'bad');
+    stored?.file?.needsMerge === true ||
+    [gossip, servers, ca, management].some(([tone]) => tone === 'warn' || tone === 'bad');
   return (
     <div className={styles.detail} data-testid="cluster-keys">
       <div className={styles.parts}>
@@ -92,67 +93,79 @@ export function ClusterKeys({ topology }: { readonly topology: Topology }) {
             msg`An encrypted copy of the cluster’s secrets. You need it to manage the cluster from another computer.`,
           )}
         </Part>
-        <Part title={msg`Exposed secrets`} actions={button(msg`Replace all secrets…`, replaceAllSecrets, busy)}>
+        <Part
+          title={msg`Exposed secrets`}
+          actions={button(msg`Replace all secrets…`, replaceAllSecrets, busy)}
+        >
           {stored?.replacing && facts(['bad', UNFINISHED])}
           {text(msg`If someone else may have the cluster’s secrets, replace them all.`)}
         </Part>
-        <Fold title={msg`Sharing, certificates and individual secrets`} needed={asked || needsAttention} className={styles.parts}>
-        <SecretsFile busy={busy} />
-        <Part title={msg`Lost secrets`} actions={button(msg`Take secrets from the hosts…`, reclaimSecrets, busy)}>
-          {text(msg`If nobody has the current secrets, take them from the hosts.`)}
-        </Part>
-        {secure.gossip && (
+        <Fold
+          title={msg`Sharing, certificates and individual secrets`}
+          needed={asked || needsAttention}
+          className={styles.parts}
+        >
+          <SecretsFile busy={busy} />
           <Part
-            title={msg`Gossip key`}
-            actions={button(msg`Rotate gossip key…`, () => showPlan({ rotate: true }), busy)}
+            title={msg`Lost secrets`}
+            actions={button(msg`Take secrets from the hosts…`, reclaimSecrets, busy)}
           >
-            {facts(gossip)}
-            {text(msg`Encrypts the gossip between agents. Rotating it restarts nothing.`)}
+            {text(msg`If nobody has the current secrets, take them from the hosts.`)}
           </Part>
-        )}
-        {secure.tls && (
-          <Part
-            title={msg`Certificates`}
-            actions={
-              <>
-                {button(msg`Replace the CA…`, () => showPlan({ rotateCa: true }), busy)}
-                {button(msg`Use your own CA…`, importCa)}
-                <SupplyCertificate topology={topology} />
-                {button(msg`Save certificates…`, saveCertificates)}
-              </>
-            }
-          >
-            {facts(servers, ca)}
-            {text(
-              msg`Apply installs and renews them. Save them only for exported scripts and playbooks. If you import your own CA, the next apply replaces the current one.`,
-            )}
-          </Part>
-        )}
-        {secure.acl && (
-          <Part
-            title={msg`ACL tokens`}
-            actions={button(msg`Reset tokens…`, () => showPlan({ resetAcl: true }), busy)}
-          >
-            {facts(management)}
-            {text(msg`Replaces every token that Raftyard created. Use this if a token was lost or exposed.`)}
-          </Part>
-        )}
-        {(secure.acl || secure.tls) && (
-          <Part
-            title={msg`Prometheus`}
-            actions={
-              <>
-                {secure.acl && button(msg`Replace token…`, replacePrometheusToken)}
-                {button(msg`Save credentials…`, savePrometheusCredentials)}
-              </>
-            }
-          >
-            {text(
-              msg`The files for scraping the agents: a read-only token with ACLs, and the CA certificate with TLS.`,
-            )}
-          </Part>
-        )}
-</Fold>
+          {secure.gossip && (
+            <Part
+              title={msg`Gossip key`}
+              actions={button(msg`Rotate gossip key…`, () => showPlan({ rotate: true }), busy)}
+            >
+              {facts(gossip)}
+              {text(msg`Encrypts the gossip between agents. Rotating it restarts nothing.`)}
+            </Part>
+          )}
+          {secure.tls && (
+            <Part
+              title={msg`Certificates`}
+              actions={
+                <>
+                  {button(msg`Replace the CA…`, () => showPlan({ rotateCa: true }), busy)}
+                  {button(msg`Use your own CA…`, importCa)}
+                  <SupplyCertificate topology={topology} />
+                  {button(msg`Save certificates…`, saveCertificates)}
+                </>
+              }
+            >
+              {facts(servers, ca)}
+              {text(
+                msg`Apply installs and renews them. Save them only for exported scripts and playbooks. If you import your own CA, the next apply replaces the current one.`,
+              )}
+            </Part>
+          )}
+          {secure.acl && (
+            <Part
+              title={msg`ACL tokens`}
+              actions={button(msg`Reset tokens…`, () => showPlan({ resetAcl: true }), busy)}
+            >
+              {facts(management)}
+              {text(
+                msg`Replaces every token that Raftyard created. Use this if a token was lost or exposed.`,
+              )}
+            </Part>
+          )}
+          {(secure.acl || secure.tls) && (
+            <Part
+              title={msg`Prometheus`}
+              actions={
+                <>
+                  {secure.acl && button(msg`Replace token…`, replacePrometheusToken)}
+                  {button(msg`Save credentials…`, savePrometheusCredentials)}
+                </>
+              }
+            >
+              {text(
+                msg`The files for scraping the agents: a read-only token with ACLs, and the CA certificate with TLS.`,
+              )}
+            </Part>
+          )}
+        </Fold>
       </div>
     </div>
   );

@@ -80,12 +80,7 @@ export function NewClusterDialog() {
     );
   };
   return (
-    <FormDialog
-      onClose={closeDialog}
-      title={msg`New cluster`}
-      size={940}
-      yOffset={16}
-    >
+    <FormDialog onClose={closeDialog} title={msg`New cluster`} size={940} yOffset={16}>
       <Form ready={valid} onSubmit={() => create(preview.complete)}>
         <div className={styles.columns}>
           <Layouts value={layout} onChange={setLayout} />

@@ -2,8 +2,8 @@
 import { Button } from '@mantine/core';
 import { useMemo, useState } from 'react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
-import { textOfValue } from '../../../shared/live/index.js';
 import { OTHER_CLUSTER_HINT } from '../../../shared/live/identity.js';
+import { textOfValue } from '../../../shared/live/index.js';
 import { brokenValue } from '../../../shared/operations/kv/formats.js';
 import { english, msg, nameList } from '../../../shared/text/index.js';
 import { notify } from '../../commands/notify.js';

@@ -106,7 +106,9 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
     onOpen(exitTo);
   });
   const leaving =
-    exitTo !== null || listing?.prefix !== prefix || (dialog !== null && movesKeys(dialog.kind === 'review' ? dialog.request : dialog));
+    exitTo !== null ||
+    listing?.prefix !== prefix ||
+    (dialog !== null && movesKeys(dialog.kind === 'review' ? dialog.request : dialog));
   const written = (request: KeyChangeRequest): void => {
     setDialog(null);
     onSelect(NO_SELECTION);
@@ -121,12 +123,7 @@ export function KvBrowser({ from, chooser }: KvBrowserProps) {
   const waiting = <Loader size="sm" m="auto" />;
   return (
     <>
-      <KvBar
-        datacenter={datacenter}
-        prefix={prefix}
-        chooser={chooser}
-        open={open}
-      />
+      <KvBar datacenter={datacenter} prefix={prefix} chooser={chooser} open={open} />
       {dialog !== null && (
         <KeyDialogs
           dialog={dialog}

@@ -35,11 +35,7 @@ export function PullDialog({ host }: { readonly host: HostInput | undefined }) {
     return cancel;
   }, [run, cancel, host]);
   return (
-    <FormDialog
-      size={760}
-      onClose={closeDialog}
-      title={msg`Pull the applied document`}
-    >
+    <FormDialog size={760} onClose={closeDialog} title={msg`Pull the applied document`}>
       {applied !== null ? (
         <Review applied={applied} />
       ) : (

@@ -28,7 +28,9 @@ export function ReplaceAllDialog() {
   const [removed, setRemoved] = useState(false);
   const read = useCallback(() => {
     setReview(undefined);
-    void run(async (task) => setReview(await call('secrets:review-replacement', { task, text: validText() })));
+    void run(async (task) =>
+      setReview(await call('secrets:review-replacement', { task, text: validText() })),
+    );
   }, [run]);
   useEffect(() => {
     read();
@@ -61,7 +63,9 @@ export function ReplaceAllDialog() {
       )}
       <Stack gap="xs" mt="sm">
         <Paged items={review?.blockers ?? []} step={3}>
-          {(issue) => <ErrorNote key={issueKey(issue)} error={{ ...issue, code: 'blocked', retryable: true }} />}
+          {(issue) => (
+            <ErrorNote key={issueKey(issue)} error={{ ...issue, code: 'blocked', retryable: true }} />
+          )}
         </Paged>
       </Stack>
       {!cannotBegin && review !== undefined && review.tokens.length > 0 && (

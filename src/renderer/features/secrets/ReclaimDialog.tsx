@@ -32,11 +32,7 @@ export function ReclaimDialog() {
   const ended = review !== null && (stored || review.taken.length === 0);
   const lines = review && (stored ? [msg`Stored ${secretsIn(review.taken.length)}.`] : reviewLines(review));
   return (
-    <FormDialog
-      size={640}
-      onClose={closeDialog}
-      title={msg`Take secrets from the hosts`}
-    >
+    <FormDialog size={640} onClose={closeDialog} title={msg`Take secrets from the hosts`}>
       {review === null && error === null && (
         <p className={styles.text} role="status">
           <Loader size={14} /> {say(msg`Reading the hosts’ secrets…`)}

@@ -139,67 +139,69 @@ const Results = memo(function Results({ liveState, byNode, all, applied, setFilt
   const actionButton = (action: InstanceAction) => ({
     size: 'xs',
     disabled: selected.length === 0 || isLocked,
-    onClick: () => changeInstances(action, selected.map(({ name }) => name)),
+    onClick: () =>
+      changeInstances(
+        action,
+        selected.map(({ name }) => name),
+      ),
     'data-testid': action,
   });
   return (
-    <>
-      <div className={styles.panes} ref={frame}>
-        {rows.length === 0 ? (
-          <EmptyState
-            icon={<Layers size={26} />}
-            title={say(limited ? msg`No services are visible` : msg`No services`)}
-            text={say(
-              all.length > 0
-                ? msg`Nothing matches the search.`
-                : limited
-                  ? msg`Only the services that the token can read are listed.`
-                  : msg`No services are registered in Consul yet.`,
-            )}
+    <div className={styles.panes} ref={frame}>
+      {rows.length === 0 ? (
+        <EmptyState
+          icon={<Layers size={26} />}
+          title={say(limited ? msg`No services are visible` : msg`No services`)}
+          text={say(
+            all.length > 0
+              ? msg`Nothing matches the search.`
+              : limited
+                ? msg`Only the services that the token can read are listed.`
+                : msg`No services are registered in Consul yet.`,
+          )}
+        />
+      ) : (
+        <div className={styles.rows}>
+          <VirtualTable
+            label={say(byNode ? msg`Nodes` : msg`Services`)}
+            rows={rows}
+            columns={columnsOf({ byNode, expanded, unread, showsDatacenter: datacenters.length > 1 }, say)}
+            rowKey={rowKey}
+            parentKey={groupOf}
+            selection={selection}
+            currentKey={group && (opened?.instance ?? group.key)}
+            onActivate={activate}
+            onRowKeyDown={onRowKeyDown}
+            rowAttributes={attributesOf}
+            testId="services-table"
           />
-        ) : (
-          <div className={styles.rows}>
-            <VirtualTable
-              label={say(byNode ? msg`Nodes` : msg`Services`)}
-              rows={rows}
-              columns={columnsOf({ byNode, expanded, unread, showsDatacenter: datacenters.length > 1 }, say)}
-              rowKey={rowKey}
-              parentKey={groupOf}
-              selection={selection}
-              currentKey={group && (opened?.instance ?? group.key)}
-              onActivate={activate}
-              onRowKeyDown={onRowKeyDown}
-              rowAttributes={attributesOf}
-              testId="services-table"
-            />
-            <div className={styles.actions}>
-              <span className={`muted ${styles.count}`} role="status" data-testid="selected-instances">
-                {say(
-                  selected.length === 0
-                    ? msg`Select instances to change them.`
-                    : plural(
-                        selected.length,
-                        msg`1 instance selected`,
-                        msg`${selected.length} instances selected`,
-                      ),
-                )}
-              </span>
-              <ActionButton label={msg`Start maintenance…`} {...actionButton('start-maintenance')} />
-              <ActionButton label={msg`End maintenance…`} {...actionButton('end-maintenance')} />
-              <ActionButton label={msg`Deregister…`} {...actionButton('deregister')} />
-            </div>
+          <div className={styles.actions}>
+            <span className={`muted ${styles.count}`} role="status" data-testid="selected-instances">
+              {say(
+                selected.length === 0
+                  ? msg`Select instances to change them.`
+                  : plural(
+                      selected.length,
+                      msg`1 instance selected`,
+                      msg`${selected.length} instances selected`,
+                    ),
+              )}
+            </span>
+            <ActionButton label={msg`Start maintenance…`} {...actionButton('start-maintenance')} />
+            <ActionButton label={msg`End maintenance…`} {...actionButton('end-maintenance')} />
+            <ActionButton label={msg`Deregister…`} {...actionButton('deregister')} />
           </div>
-        )}
-        {group && (
-          <Details
-            group={group}
-            instanceKey={opened?.instance}
-            datacenters={datacenters}
-            unread={unread}
-            onClose={close}
-          />
-        )}
-      </div>
-    </>
+        </div>
+      )}
+      {group && (
+        <Details
+          group={group}
+          instanceKey={opened?.instance}
+          datacenters={datacenters}
+          unread={unread}
+          onClose={close}
+        />
+      )}
+    </div>
   );
 });

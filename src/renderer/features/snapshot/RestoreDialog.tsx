@@ -71,7 +71,12 @@ export function RestoreDialog({ cluster, snapshots, own, complete, snapshot, onC
     if (done === null) return;
     const { pending = [], ...settled } = done;
     if (mounted.current) setOutcome({ lines: restoredText(planned, settled), pending });
-    else (pending.length > 0 ? notifyWarning : notify)(restoredText(planned, done).map((line) => say(line)).join('\n'));
+    else
+      (pending.length > 0 ? notifyWarning : notify)(
+        restoredText(planned, done)
+          .map((line) => say(line))
+          .join('\n'),
+      );
   };
   const choose = (next: SnapshotRef | null): void => {
     if (next === null) return;

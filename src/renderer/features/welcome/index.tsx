@@ -73,10 +73,7 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
     else if (useUi.getState().dialog?.kind !== 'unsaved') void call('app:close', 'stay');
   };
   return (
-    <Dialog
-      onClose={stay}
-      title={dirty ? msg`Save “${name}”?` : msg`Discard the edited values?`}
-    >
+    <Dialog onClose={stay} title={dirty ? msg`Save “${name}”?` : msg`Discard the edited values?`}>
       {dirty && (
         <p className={styles.dialogText}>
           {say(

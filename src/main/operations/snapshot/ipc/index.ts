@@ -146,7 +146,7 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialo
           throw new RaftyardError('plan-outdated', msg`this restore was not confirmed`);
         const { topology, place, planned } = held;
         const note = tasks.note(task);
-        let part: Text = '';
+        let part = msg`Restoring`;
         let allowCancel: (() => void) | undefined;
         return await snapshots.open(cluster, place, topology, signal, (opened) =>
           cluster.run(
