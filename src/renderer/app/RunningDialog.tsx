@@ -43,6 +43,9 @@ function Question({ what, next }: Closing) {
     } else if (mustStop) {
       if (task !== null) void useRun.getState().cancel();
       for (const one of work) cancelTask(one.task);
+      // A task that waits for an answer would not end.
+      const { queue, answer } = useQuestions.getState();
+      for (const { id } of queue) void answer(id, null);
     } else if (!operating) {
       useQuestions.setState({ closing: null });
       next();

@@ -133,7 +133,10 @@ describe('keys of a cluster', () => {
     const path = `${file.path}.secrets`;
     await main.show('Access');
     await page.getByText('Cluster secrets', { exact: true }).click();
-    await page.getByText('Sharing, certificates and individual secrets').click();
+    await page
+      .getByTestId('cluster-keys')
+      .locator('details')
+      .evaluate((fold) => fold.setAttribute('open', ''));
     await page.getByRole('button', { name: 'Create secrets file…' }).click();
     await page.getByTestId('passphrase-input').waitFor();
     await questions.passphrase(TEAM_PASSPHRASE, { isNew: true });

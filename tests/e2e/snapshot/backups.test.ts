@@ -76,7 +76,10 @@ describe('a secured cluster', { timeout: 300_000 }, () => {
     expect(statSync(join(file.folder, 'shop-certificates/docker02/agent-key.pem')).mode & 0o777).toBe(0o600);
     await main.show('Access');
     await page.getByText('Cluster secrets', { exact: true }).click();
-    await page.getByText('Sharing, certificates and individual secrets').click();
+    await page
+      .getByTestId('cluster-keys')
+      .locator('details')
+      .evaluate((fold) => fold.setAttribute('open', ''));
     const tokenIn = async (name: string): Promise<string> => {
       await page.getByText(`${name}. Prometheus`).waitFor(LONG);
       const folder = join(file.folder, name);
