@@ -162,6 +162,24 @@ it('does not advise deregistering a service whose output has not reached the cat
   expect(next).not.toContain('deregister');
 });
 
+it('does not take the name of a node’s check for a service', () => {
+  const evidence = replaced(
+    recorded('check-path-missing'),
+    /"output":"HTTP GET(\\.|[^"\\])*"/g,
+    '"output":""',
+  );
+  const datacenters = evidence.datacenters.map((one) => ({
+    ...one,
+    checks: mapReading(one.checks, (checks) =>
+      checks.map((check) =>
+        check.status === 'critical' ? { ...check, name: 'Disk check', service: '', serviceId: '' } : check,
+      ),
+    ),
+  }));
+  const messages = evaluate({ ...evidence, datacenters }).findings.map(({ message }) => english(message));
+  expect(messages).toContainEqual(expect.stringMatching(/^the check “Disk check” on \S+ is critical, and/));
+});
+
 it('keeps an unfinished adoption in a report', () => {
   const evidence = replaced(
     recorded('healthy-secured', 'document'),

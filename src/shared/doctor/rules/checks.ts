@@ -19,6 +19,8 @@ interface Verdict {
   readonly code: FaultCode;
   readonly likely?: true;
   readonly message: (what: string, nodes: readonly string[]) => Message;
+  /** Replaces `message` for a check of the whole node, which has a name but no service. */
+  readonly ofNode?: Verdict['message'];
   readonly next?: Message;
 }
 
@@ -29,6 +31,7 @@ const BY_OUTPUT: readonly (readonly [RegExp, Verdict])[] = [
       code: 'check-misdirected',
       message: (what, nodes) =>
         msg`the check of ${what} on ${nodes} asks a name that its agent cannot resolve`,
+      ofNode: (name, nodes) => msg`the check “${name}” on ${nodes} asks a name that its agent cannot resolve`,
     },
   ],
   [
@@ -36,6 +39,7 @@ const BY_OUTPUT: readonly (readonly [RegExp, Verdict])[] = [
     {
       code: 'check-certificate',
       message: (what, nodes) => msg`the check of ${what} on ${nodes} fails its TLS handshake`,
+      ofNode: (name, nodes) => msg`the check “${name}” on ${nodes} fails its TLS handshake`,
     },
   ],
   [
@@ -64,6 +68,7 @@ const BY_OUTPUT: readonly (readonly [RegExp, Verdict])[] = [
     {
       code: 'service-down',
       message: (what, nodes) => msg`nothing listens where the check of ${what} on ${nodes} connects`,
+      ofNode: (name, nodes) => msg`nothing listens where the check “${name}” on ${nodes} connects`,
     },
   ],
   [
@@ -77,6 +82,8 @@ const BY_OUTPUT: readonly (readonly [RegExp, Verdict])[] = [
       likely: true,
       message: (what, nodes) =>
         msg`the check of ${what} on ${nodes} is critical, and its output is not known yet`,
+      ofNode: (name, nodes) =>
+        msg`the check “${name}” on ${nodes} is critical, and its output is not known yet`,
       next: msg`A new check is critical until it has run, and the catalog gets its output up to five minutes later. Diagnose the host or the address of its own agent, or try again then.`,
     },
   ],
@@ -95,11 +102,15 @@ const NOT_RUN: Verdict = {
   likely: true,
   message: (what, nodes) =>
     msg`the check of ${what} on ${nodes} stays critical, because that node has no agent to run it`,
+  ofNode: (name, nodes) =>
+    msg`the check “${name}” on ${nodes} stays critical, because that node has no agent to run it`,
 };
 const AT_LOOPBACK: Verdict = {
   code: 'check-misdirected',
   message: (what, nodes) =>
     msg`the check of ${what} on ${nodes} asks the agent’s own loopback address, not the service’s`,
+  ofNode: (name, nodes) =>
+    msg`the check “${name}” on ${nodes} asks the agent’s own loopback address, not the service’s`,
 };
 
 /** Returns whether a check connects to loopback, while its service is somewhere else. */
@@ -175,11 +186,11 @@ function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[],
     const [
       {
         check: { service, name, node },
-        verdict: { message, ...verdict },
+        verdict: { message, ofNode = message, ...verdict },
       },
     ] = group;
     const nodes = [...new Set(group.map(({ check }) => check.node))];
-    const text = message(service || name, nodes.slice(0, 8));
+    const text = (service === '' ? ofNode : message)(service || name, nodes.slice(0, 8));
     const elsewhere = verdict.code === 'service-down' ? whyRefused(c, group[0].check) : undefined;
     const found = elsewhere === undefined ? text : msg`${text}: ${elsewhere}`;
     const affected = service === '' ? servicesOn(c, datacenter, nodes) : [];
