@@ -18,10 +18,14 @@ const LONG =
 /** It comes first, so that its check runs after every other hook of a file. */
 const NO_WARNINGS = 'tests/node-warnings.ts';
 
+/** The parts of a run import the same sources, and each would otherwise compile them again. */
+const COMPILED_ONCE = { experimental: { fsModuleCache: true } };
+
 /** Loading the product's modules takes seconds, so a worker keeps them between files. */
-const SHARED_MODULES = { isolate: false, setupFiles: [NO_WARNINGS, 'tests/each-file.ts'] };
+const SHARED_MODULES = { ...COMPILED_ONCE, isolate: false, setupFiles: [NO_WARNINGS, 'tests/each-file.ts'] };
 
 const WITH_SHORTCUTS = {
+  ...COMPILED_ONCE,
   isolate: false,
   setupFiles: [NO_WARNINGS, 'tests/each-file.ts', 'tests/take-shortcuts.ts'],
 };
@@ -43,6 +47,7 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
+          ...COMPILED_ONCE,
           include: ['tests/unit/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts'],
           setupFiles: [

@@ -53,6 +53,8 @@ async function runPart(report, part, run) {
   if (part.project === undefined) {
     await npm('npm run lint', ['run', '--silent', 'lint'], {
       priority: constants.priority.PRIORITY_BELOW_NORMAL,
+      // The type checker is a Go program. With fewer garbage collections it needs a quarter less processor time.
+      env: { GOGC: '400', ...process.env },
     });
     return true;
   }
