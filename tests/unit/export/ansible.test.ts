@@ -5,6 +5,7 @@ import { exportedScript } from '../../../src/shared/desired/script.js';
 import { exportTopology } from '../../../src/shared/export/index.js';
 import type { SshSettings, Topology } from '../../../src/shared/topology/types.js';
 import { modernTopology, seedTopology } from '../desired/arbitrary.js';
+import { runs } from '../generated.js';
 import { arbitraryTopology } from '../topology/arbitrary.js';
 import { at, HOSTILE_OPTION, readYaml, UNREADABLE, Unsafe } from './parse.js';
 
@@ -77,6 +78,7 @@ describe('ansible', () => {
           }
         }
       }),
+      { numRuns: runs(0.3) },
     );
   });
 

@@ -137,7 +137,7 @@ describe('the scripts format', () => {
       .sample(anyTopology, runs(0.2))
       .flatMap((topology) => exportTopology(topology, 'scripts').filter((file) => file.path.endsWith('.sh')))
       .map((file) => file.content)
-      .slice(0, runs(0.5));
+      .slice(0, runs(0.2));
     scripts.push(at(exportTopology(seedTopology(), 'scripts'), 'docker01/consul-start.sh'));
     const modern = at(exportTopology(example('three-servers'), 'scripts'), 'docker01/consul-start.sh');
     expect(modern).not.toContain('shellcheck disable');
@@ -159,6 +159,7 @@ describe('the scripts format', () => {
           expect(file.content).not.toMatch(/undefined|\[object|NaN/);
         }
       }),
+      { numRuns: runs(0.3) },
     );
   });
 });

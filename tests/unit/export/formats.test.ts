@@ -6,6 +6,7 @@ import { EXPORT_FORMATS, type ExportFormat, exportTopology } from '../../../src/
 import { FULLY_SECURED, readTopology, setField } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { modernTopology, seedTopology, topologyArbitrary } from '../desired/arbitrary.js';
+import { runs } from '../generated.js';
 import { arbitraryTopology } from '../topology/arbitrary.js';
 
 const WITH_SERVICES = readFileSync('assets/examples/services-and-names.raftyard', 'utf8');
@@ -52,6 +53,7 @@ describe.each(EXPORT_FORMATS)('exportTopology as %s', (format) => {
         }
         expect(exportTopology({ ...topology, bootstrap: style }, format)).toEqual(files);
       }),
+      { numRuns: runs(0.3) },
     );
   });
 

@@ -4,6 +4,7 @@ import * as topology from '../../../src/shared/topology/index.js';
 import { preparePreview, previewModel } from '../../../src/shared/topology/preview.js';
 import { prepareSplit, splitText } from '../../../src/shared/topology/split-text.js';
 import { documentOf } from '../../bench/lib/documents.mjs';
+import { runs } from '../generated.js';
 
 const { readModel, setField } = topology;
 
@@ -62,11 +63,16 @@ const prepared = (text: string): string => {
 };
 const commentsOf = (text: string): string[] => [...text.matchAll(/# [a-z ]+/g)].map(String).sort();
 
-describe.each(Object.entries(TEXTS))('a large document, %s', (_, text) => {
+/** Each case parses a large text three times, so the spellings take turns with the edits. `npm run test:generated` tries every pair. */
+const TURNS = runs(1) > 200 ? 1 : 3;
+
+describe.each(Object.entries(TEXTS))('a large document, %s', (spelling, text) => {
+  const turn = Object.keys(TEXTS).indexOf(spelling) % TURNS;
+  const edits = Object.entries(EDITS).filter((_, index) => index % TURNS === turn);
   const model = readModel(text);
   const last = at(1, (model.draft.datacenters[1]?.nodes.length ?? 0) - 1);
 
-  it.each(Object.entries(EDITS))('gets the same values and comments for %s', (_name, edit) => {
+  it.each(edits)('gets the same values and comments for %s', (_name, edit) => {
     prepareSplit('', undefined);
     const whole = edit(text, last);
     preparePreview(text, model);
