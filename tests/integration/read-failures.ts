@@ -142,11 +142,17 @@ function newLines(result: Output, undisturbed: Output): string[] {
 const FILTERS: readonly Fault[] = ['filtered', 'half filtered'];
 const FAILURES = (Object.keys(FAULTS) as Fault[]).filter((fault) => !FILTERS.includes(fault));
 
-/** Returns the faults to try on a read. CI tries a third of the failures, and the reads take turns; `test:more` tries all. */
-const faultsOf = (read: string, index: number): Fault[] => [
-  ...FAILURES.filter((_, at) => more.MORE || at % 3 === index % 3),
-  ...(FILTERED.test(read) ? FILTERS : []),
-];
+/**
+ * Returns the faults to try on one of a command's reads. In CI the reads take turns: each gets one kind of failure, or two if the command
+ * has too few reads to cover all kinds that way. `test:more` tries all.
+ */
+function faultsOf(read: string, index: number, reads: number): Fault[] {
+  const turns = reads >= FAILURES.length ? FAILURES.length : FAILURES.length / 2;
+  return [
+    ...FAILURES.filter((_, at) => more.MORE || at % turns === index % turns),
+    ...(FILTERED.test(read) ? FILTERS : []),
+  ];
+}
 
 /**
  * Runs a command once undisturbed, then once for each of its reads and each fault; the read fails on every host and retry. Fails with all
@@ -165,7 +171,7 @@ export async function failEachRead<T extends Output>({
   const selected = new RegExp(process.env['RAFTYARD_TEST_READS'] ?? '');
   const offending: string[] = [];
   for (const [index, read] of reads.entries())
-    for (const fault of faultsOf(read, index)) {
+    for (const fault of faultsOf(read, index, reads.length)) {
       const pair = `${read}, ${fault}`;
       if (!selected.test(pair)) continue;
       await reset?.();

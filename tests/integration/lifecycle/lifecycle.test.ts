@@ -1,4 +1,4 @@
-/** One fixed sequence of `npm run lifecycle`: the operations that can lose data, a rolling change and a restart, judged by applications. */
+/** One fixed sequence of `npm run lifecycle`: the operations that can lose data and a rolling restart, judged by applications. */
 import { afterAll, it } from 'vitest';
 import { rangeDown, rangeUp } from '../../../src/main/range/index.js';
 import { ClusterLifecycle } from '../../lifecycle/life.js';
@@ -7,13 +7,15 @@ import { readSequence } from '../../lifecycle/steps.js';
 import { withFirewalld } from '../../shortcuts.js';
 import { temporaryFolder } from '../../temporary.js';
 import { givenConsul, givenSuite } from '../given.js';
+import { more } from '../steps.js';
 import { range } from '../support.js';
 
 withFirewalld();
 
 /** Gives new names in the migration, another computer for the restore, and lost servers that return after their replacement. */
 const SEED = 9;
-const SEQUENCE = 'migrate,restore-wiped,recover,replace-host,reconfigure,restart-all';
+/** In CI, the tests of the resolver and of `apply` already judge a rolling change by its lookups, locks and writes. */
+const SEQUENCE = `migrate,restore-wiped,recover,replace-host,${more.MORE ? 'reconfigure,' : ''}restart-all`;
 
 const name = `${range.name}-life`;
 afterAll(() => rangeDown(name));
