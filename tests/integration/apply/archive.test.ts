@@ -10,7 +10,7 @@ import { english, type Rendered } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { withSteadyLeader } from '../../shortcuts.js';
 import { temporaryFolder } from '../../temporary.js';
-import { loadInto, saveImage } from '../own-engine.js';
+import { saveImage } from '../own-engine.js';
 import {
   type Applied,
   applyTo,
@@ -32,6 +32,8 @@ withSteadyLeader();
 const HOST = 'docker02';
 /** Time limit from cancellation to the end of the run, in milliseconds. */
 const SOON_MS = 10_000;
+/** Bytes of a partial upload whose size does not matter. */
+const SMALL_UPLOAD = 4_000_000;
 const folder = temporaryFolder('raftyard-archive-');
 /**
  * Simulates a network failure: kills the upload's sshd process once this many bytes have arrived. Polls on the host itself, because polling
@@ -53,14 +55,10 @@ kill -9 "$pid"
 `;
 
 let topology: Topology;
-/** One `docker save` archive per image of the range. */
-const archives = new Map<string, string>();
-
-const archiveOf = (reference: string): string => {
-  const path = archives.get(reference);
-  if (path === undefined) throw new Error(`no archive of ${reference}`);
-  return path;
-};
+/** The `docker save` archive of the document's image. */
+const archive = join(folder, 'image.tar');
+/** Where {@link HOST} keeps its own images until the end of this file. */
+const SET_ASIDE = '/var/tmp/practice-images.tar';
 
 const images = (name: string): Promise<string> =>
   rootScript(topology, name, "docker images -a --format '{{.Repository}}:{{.Tag}}'");
@@ -78,6 +76,13 @@ const loadEvents = (events: readonly Rendered<ProgressEvent>[]): StepEvent[] =>
 
 const withArchive = (document: Topology, imageArchive: string): Promise<Applied> =>
   applyTo(document, { archive: true, imageArchive });
+
+/** Leaves a partial upload on {@link HOST}, as an aborted run does. */
+const leaveUpload = (content: Buffer): Promise<void> =>
+  onHost(topology, HOST, async (connection) => {
+    await connection.exec(['mkdir', '-p', '/opt/consul/.raftyard'], { root: true });
+    await connection.writeFile('/opt/consul/.raftyard/image.tar', content, 0o600);
+  });
 
 /** Asserts that a failed load names its host and leaves no partial state. */
 async function expectRefused({ summary, events }: Applied): Promise<void> {
@@ -114,18 +119,13 @@ function alone(): Topology {
 beforeAll(async () => {
   topology = firstNodes(await rangeDocument(), 2);
   await bareHosts(topology);
-  for (const [index, reference] of range.images.entries()) {
-    const path = join(folder, `image-${index}.tar`);
-    await saveImage(topology, 'docker01', reference, path);
-    archives.set(reference, path);
-  }
+  await saveImage(topology, 'docker01', topology.image, archive);
+  await rootScript(topology, HOST, `docker save -o ${SET_ASIDE} ${range.images.join(' ')}`);
   await rootScript(topology, HOST, `${REMOVE_CAPABILITY_IMAGES}; docker rmi -f ${range.images.join(' ')}`);
 });
 afterAll(async () => {
   await bareHosts(topology);
-  const there = await images(HOST);
-  for (const reference of range.images)
-    if (!there.split('\n').includes(reference)) await loadInto(topology, HOST, archiveOf(reference));
+  await rootScript(topology, HOST, `docker load -i ${SET_ASIDE} && rm ${SET_ASIDE}`);
   expect((await images(HOST)).split('\n').sort()).toEqual([...range.images].sort());
   await rm(folder, { recursive: true, force: true });
 });
@@ -149,7 +149,7 @@ describe('an image archive', () => {
 
   it('is refused on the host if it is truncated, while the other host is prepared', async () => {
     const cut = join(folder, 'cut.tar');
-    await copyFile(archiveOf(topology.image), cut);
+    await copyFile(archive, cut);
     await truncate(cut, Math.floor((await stat(cut)).size * 0.6));
     const applied = await withArchive(topology, cut);
     await expectRefused(applied);
@@ -161,7 +161,7 @@ describe('an image archive', () => {
     const controller = new AbortController();
     let cancelledAt = 0;
     const { summary } = await applyTo(topology, {
-      imageArchive: archiveOf(topology.image),
+      imageArchive: archive,
       signal: controller.signal,
       onStep: (event) => {
         if (event.type !== 'step' || cancelledAt > 0 || (event.progress ?? 0) < 0.3) return;
@@ -179,10 +179,10 @@ describe('an image archive', () => {
   });
 
   it('resumes after a lost connection, and leaves no partial file', async () => {
-    const { size } = await stat(archiveOf(topology.image));
+    const { size } = await stat(archive);
     // On its own connection, because it cuts the shared one.
     const cut = rootScript(alone(), HOST, cutUpload(Math.floor(size * 0.2)));
-    const { summary } = await withArchive(topology, archiveOf(topology.image));
+    const { summary } = await withArchive(topology, archive);
     await cut;
     expect(summary).toMatchObject({ result: 'done', failed: [] });
     expect((await images(HOST)).split('\n')).toContain(topology.image);
@@ -192,35 +192,24 @@ describe('an image archive', () => {
   });
 
   it('left by an aborted run is reused by the next run or removed by destroy', async () => {
-    const { size } = await stat(archiveOf(topology.image));
-    const part = (await readFile(archiveOf(topology.image))).subarray(0, Math.floor(size * 0.7));
-    const put = (content: Buffer): Promise<void> =>
-      onHost(topology, HOST, async (connection) => {
-        await connection.exec(['mkdir', '-p', '/opt/consul/.raftyard'], { root: true });
-        await connection.writeFile('/opt/consul/.raftyard/image.tar', content, 0o600);
-      });
-    await put(part);
+    const { size } = await stat(archive);
+    const part = (await readFile(archive)).subarray(0, Math.floor(size * 0.7));
+    await leaveUpload(part);
     const one = alone();
-    const resumed = await withArchive(one, archiveOf(topology.image));
+    const resumed = await withArchive(one, archive);
     expect(resumed.summary.failed).toEqual([]);
     const fractions = loadEvents(resumed.events).flatMap(({ progress }) => progress ?? []);
     expect(fractions[0]).toBeCloseTo(0.7, 1);
-    // A partial upload with a different prefix is another file, and is discarded.
-    await rootScript(topology, HOST, 'docker rm -fv consul02');
-    await rootScript(topology, HOST, `docker rmi -f ${range.images.join(' ')}`);
-    await put(Buffer.alloc(part.length, 7));
-    const anew = await withArchive(one, archiveOf(topology.image));
-    expect(anew.summary.failed).toEqual([]);
-    expect(loadEvents(anew.events).flatMap(({ progress }) => progress ?? [])[0]).toBe(0);
-    await put(part);
+    await leaveUpload(part.subarray(0, SMALL_UPLOAD));
     expect((await destroyAll(one)).result).toBe('done');
     // The directory existed before Raftyard used it.
     expect(await rootScript(topology, HOST, 'ls -A /opt/consul && rmdir /opt/consul')).toBe('');
     await rootScript(topology, HOST, `docker rmi -f ${range.images.join(' ')}`);
   });
 
-  it('is streamed with monotonic progress, and the cluster starts', async () => {
-    const { summary, events } = await withArchive(topology, archiveOf(topology.image));
+  it('replaces the partial upload of another file, is streamed with monotonic progress, and the cluster starts', async () => {
+    await leaveUpload(Buffer.alloc(SMALL_UPLOAD, 7));
+    const { summary, events } = await withArchive(topology, archive);
     expect(summary.failed).toEqual([]);
     expect(summary.result).toBe('done');
     const reported = loadEvents(events);
@@ -230,9 +219,9 @@ describe('an image archive', () => {
     const fractions = moving.map((event) => event.progress ?? Number.NaN);
     expect(fractions.length).toBeGreaterThan(10);
     expect(fractions).toEqual([...fractions].sort((a, b) => a - b));
-    expect(fractions[0]).toBeLessThan(0.1);
+    expect(fractions[0]).toBe(0);
     expect(fractions.at(-1)).toBe(1);
-    const total = ((await stat(archiveOf(topology.image))).size / 1e6).toFixed(1);
+    const total = ((await stat(archive)).size / 1e6).toFixed(1);
     const sent = moving.map(({ message }) => {
       const words = /^([\d.]+) ([kM])B of (\d+\.\d) MB$/.exec(english(message ?? ''));
       expect(words?.[3], english(message ?? '')).toBe(total);

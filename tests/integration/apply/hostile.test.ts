@@ -77,16 +77,15 @@ describe('hostile values', () => {
       .flatMap((entry) => entry.datacenters[0]?.nodes[0]?.agentOptions ?? [])
       .map((option, index) => option.replace('=k:', `=k${index}:`));
     expect(agentOptions.length).toBeGreaterThan(1);
-    const chosen = [names[0], names.at(-1)].flatMap((entry) => entry ?? []);
+    const chosen = [names.at(-1), names[0]].flatMap((entry) => entry?.name ?? []);
     expect(chosen).toHaveLength(2);
-    for (const hostile of chosen.map(NODE({ agentOptions }))) {
-      expect(readTopology(serialiseTopology(hostile)).topology).toBeDefined();
-      const { summary } = await applyTo(hostile);
-      expect(summary.failed).toEqual([]);
-      expect((await statusOf(hostile)).healthy).toBe(true);
-      await rootScript(topology, 'docker01', 'sh /opt/consul/consul-start.sh >/dev/null');
-      expect((await destroyAll(hostile)).failed).toEqual([]);
-    }
+    const hostile = NODE({ agentOptions })({ ...topology, name: chosen.join(' ') });
+    expect(readTopology(serialiseTopology(hostile)).topology).toBeDefined();
+    const { summary } = await applyTo(hostile);
+    expect(summary.failed).toEqual([]);
+    expect((await statusOf(hostile)).healthy).toBe(true);
+    await rootScript(topology, 'docker01', 'sh /opt/consul/consul-start.sh >/dev/null');
+    expect((await destroyAll(hostile)).failed).toEqual([]);
     for (const host of topology.hosts)
       expect(await rootScript(topology, host.name, 'ls /tmp/pwned /host 2>/dev/null || echo nothing')).toBe(
         'nothing',
