@@ -21,16 +21,12 @@ interface ClusterMapProps {
   /** Names the picture for screen readers. */
   readonly label: string;
   readonly nodes: readonly MapNode[];
-  /** Draws outdated states without color. */
-  readonly faded?: boolean;
-  /** Makes the named nodes buttons. */
-  readonly onSelect?: ((node: MapNode) => void) | undefined;
 }
 
 /** Draws a cluster of any size in little space: squares for servers, circles for clients, and counts where there are many. */
-export function ClusterMap({ label, nodes, faded = false, onSelect }: ClusterMapProps) {
+export function ClusterMap({ label, nodes }: ClusterMapProps) {
   return (
-    <figure className={styles.map} aria-label={label} data-faded={faded} data-testid="cluster-map">
+    <figure className={styles.map} aria-label={label} data-testid="cluster-map">
       {mapOf(nodes).map(({ name, groups }) => (
         <div key={name} className={styles.datacenter}>
           <strong className={styles.title}>{name}</strong>
@@ -38,7 +34,7 @@ export function ClusterMap({ label, nodes, faded = false, onSelect }: ClusterMap
             <ul key={group.role} className={styles.group} data-role={group.role}>
               {group.named.map((node, index) => (
                 <li key={`${node.name}/${index}`} className={styles.place}>
-                  <Named node={node} onSelect={onSelect} />
+                  <Named node={node} />
                 </li>
               ))}
               {group.counted.length > 0 && <Crowd counted={group.counted} />}
@@ -59,20 +55,18 @@ function iconOf(node: MapNode): LucideIcon {
   return node.role === 'server' ? Menu : CircleDot;
 }
 
-function Named({ node, onSelect }: { readonly node: MapNode } & Pick<ClusterMapProps, 'onSelect'>) {
+function Named({ node }: { readonly node: MapNode }) {
   const say = useSay();
   const { tone, text } = lookOf(node);
   const caption = say(node.note ?? text);
   const Icon = iconOf(node);
-  const Tag = onSelect === undefined ? 'div' : 'button';
   return (
-    <Tag
+    <div
       className={styles.node}
       title={`${node.name} · ${caption}`}
       data-look={node.state === 'leader' && node.change === undefined ? 'leader' : tone}
       data-change={node.change}
       data-testid={`map-${node.name}`}
-      {...(onSelect && { type: 'button', onClick: () => onSelect(node) })}
     >
       <span className={styles.mark}>
         <Icon size={18} aria-hidden />
@@ -81,7 +75,7 @@ function Named({ node, onSelect }: { readonly node: MapNode } & Pick<ClusterMapP
         <bdi>{node.name}</bdi>
       </span>{' '}
       <span className={styles.caption}>{caption}</span>
-    </Tag>
+    </div>
   );
 }
 

@@ -23,12 +23,10 @@ const ICONS = { start: Play, stop: Square, restart: RotateCw, transfer: Crown, l
 interface NodeActionsProps extends NodeName {
   /** Limits the buttons to these actions. By default, all are shown. */
   readonly only?: readonly (NodeAction | 'maintenance')[];
-  /** An action whose button is elsewhere. Its place stays empty, so that the others keep their columns. */
-  readonly vacant?: NodeAction | undefined;
 }
 
 /** Renders a button for each action that is currently possible on a node. */
-export function NodeActions({ only, vacant, ...name }: NodeActionsProps) {
+export function NodeActions({ only, ...name }: NodeActionsProps) {
   const say = useSay();
   const liveState = useLive((state) => state.liveState);
   const pending = usePendingOperation(name.node);
@@ -50,9 +48,7 @@ export function NodeActions({ only, vacant, ...name }: NodeActionsProps) {
             disabled={pending !== undefined && action !== 'logs'}
             aria-label={say(title)}
             onClick={run}
-            {...(action === vacant
-              ? { style: { visibility: 'hidden' } }
-              : { 'data-testid': `${action}-${name.node}` })}
+            data-testid={`${action}-${name.node}`}
           >
             {say(label)}
           </Button>
