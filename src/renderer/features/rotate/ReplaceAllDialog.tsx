@@ -64,7 +64,11 @@ export function ReplaceAllDialog() {
       <Stack gap="xs" mt="sm">
         <Paged items={review?.blockers ?? []} step={3}>
           {(issue) => (
-            <ErrorNote key={issueKey(issue)} error={{ ...issue, code: 'blocked', retryable: true }} />
+            // The hint is passed as plain text, because its button could lead back to this dialog.
+            <ErrorNote
+              key={issueKey(issue)}
+              error={{ ...issue, code: 'blocked', retryable: true, hint: say(issue.hint ?? '') }}
+            />
           )}
         </Paged>
       </Stack>
