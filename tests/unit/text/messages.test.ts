@@ -105,7 +105,7 @@ describe('messages', () => {
   });
 
   it('use the Chinese terms that operators use', () => {
-    const textbook = /领导者|跟随者|法定人数|机密|套接字|您/;
+    const textbook = /领导者|跟随者|法定人数|(?<!主)机密|套接字|您/;
     expect(
       zh.filter(([template, words]) => !template.endsWith('{#synonyms}') && textbook.test(words)),
     ).toEqual([]);
