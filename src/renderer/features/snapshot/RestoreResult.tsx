@@ -31,7 +31,7 @@ export function RestoreResult({ lines, pending, onClose }: Outcome & { onClose()
               {(text) => <li key={text}>{text}</li>}
             </Paged>
           </ul>
-          {say(msg`These usually clear within a few minutes. The Overview shows any problem that remains.`)}
+          {say(msg`The Overview shows any problem that remains.`)}
         </div>
       )}
       <div className="dialog-buttons">
