@@ -33,7 +33,7 @@ const MARKS: Readonly<Record<SecurePart, string>> = {
  * Returns a command that succeeds if the secret file is complete and has everything the document requires. Existence is not enough: with an
  * empty file, Consul starts unencrypted and allows every request.
  */
-export function testSecret({ path, parts }: SecretFile): string {
+export function testSecret({ path, parts }: Pick<SecretFile, 'path' | 'parts'>): string {
   // The last line: the file is not truncated.
   return ['^}$', ...parts.map(({ part }) => MARKS[part])]
     .map((mark) => `grep -Eqs ${quote(mark)} ${quote(path)}`)

@@ -22,7 +22,7 @@ type ScriptInput = Pick<
 > & {
   /** Configuration files that the container mounts. */
   readonly files: readonly DesiredFile[];
-  /** In an export: the secret file, which the script flushes and the container checks at every start. */
+  /** In an export, and with `checkSecrets`: the secret file, which the script flushes and the container checks at every start. */
   readonly checked?: SecretFile;
   /** In an export: commands that end the script if the server would ignore its Raft log. */
   readonly logCheck?: readonly string[];
@@ -304,7 +304,10 @@ export function startScript(input: ScriptInput): string {
  * itself, and the text of its script is part of the plans that releases saved.
  * @param logCheck empty for the script of an earlier release
  */
-export function exportedScript(desired: DesiredNode, logCheck = refuseIgnoredWal(desired)): string | undefined {
+export function exportedScript(
+  desired: DesiredNode,
+  logCheck = refuseIgnoredWal(desired),
+): string | undefined {
   const { clusterId, clusterName, node, role, image, container, volume, secret, workdir, files } = desired;
   if (secret === undefined && logCheck.length === 0) return undefined;
   const input = { clusterId, clusterName, node, role, image, container, workdir, logCheck };

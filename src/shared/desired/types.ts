@@ -96,6 +96,8 @@ export interface DesiredContainer {
   readonly logOptions?: Readonly<Record<string, string>>;
   /** The host's `runtime`, whose variables and mounts are also in `env` and `mounts`. */
   readonly runtime?: HostRuntime;
+  /** Path of the secret file that an entrypoint checks at every start; absent without `checkSecrets`. A plan does not compare it. */
+  readonly checkedFile?: string;
   readonly networkMode: 'host';
   /** With `userns-remap`, Docker allows host networking only for containers in the host's user namespace. */
   readonly usernsMode: 'host';

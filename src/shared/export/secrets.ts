@@ -103,7 +103,7 @@ export const restartNote = ({ secret }: DesiredNode): string[] =>
   secret === undefined
     ? []
     : [
-        `The container’s entrypoint checks ${code(secret.path)} at every start, and refuses to start the agent if the file is incomplete. Containers from ${code('raftyard apply')} or from an earlier export lack this check. 容器的入口脚本每次启动时都会检查凭据文件，文件不完整则拒绝启动 agent；由 ${code('raftyard apply')} 或早期导出文件创建的容器没有这项检查。`,
+        `The container’s entrypoint checks ${code(secret.path)} at every start, and refuses to start the agent if the file is incomplete. 容器的入口脚本每次启动时都会检查凭据文件，文件不完整则拒绝启动 agent。`,
       ];
 
 /** Returns the variables that pass the key and the folder of certificates to consul-start.sh. */

@@ -49,6 +49,8 @@ export interface ContainerFacts {
   readonly wal?: true;
   readonly labels: Readonly<Record<string, string>>;
   readonly hostname: string;
+  /** Path of its entrypoint, if that is the check of the secret file. */
+  readonly secretCheck?: string;
   readonly command: readonly string[];
   readonly env: readonly string[];
   readonly networkMode: string;

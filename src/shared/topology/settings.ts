@@ -350,5 +350,12 @@ export const SETTINGS = {
     description:
       'Ask once, instead of warning, before a token goes to an unverified listener. New documents set it.',
   }),
+  checkSecrets: custom({
+    onChange: 'none',
+    schema: z.boolean(),
+    read: (written): boolean | undefined => written,
+    description:
+      'Keep an agent from starting if its secret file is missing or incomplete. It applies to containers that are created from then on. New documents set it.',
+  }),
   mute: muteSetting,
 };

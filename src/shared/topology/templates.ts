@@ -57,6 +57,7 @@ export function fromTemplate(template: TemplateName, choice: TemplateChoice): st
       ...(!secure && { dailySnapshots: DAILY_SNAPSHOTS }),
       hostVariables: true,
       confirmUnverified: true,
+      checkSecrets: true,
     },
     { ssh: choice.ssh ?? {} },
   );

@@ -74,6 +74,7 @@ beforeAll(async () => {
     datacenters: [{ name: 'dc1', nodes: [node] }],
     applications: [{ name: 'shop', hosts: [host], services: [], keys, locks: false, readAgent: false }],
     api: 'exposed',
+    checkSecrets: true,
   };
   await bareHosts(topology);
   untouched = await traces(topology, host);
@@ -112,6 +113,19 @@ describe('the only server of a secured cluster', () => {
     expect(await onServer(`ls -d "${dataDirectory()}"/raftyard-replaced-* | wc -l`)).toBe('1');
   });
 
+  it('does not start with an empty secret file, and is repaired even without its entrypoint', async () => {
+    const directory = '/opt/consul/.secret/agent';
+    await change(
+      {},
+      `: >${directory}/secret.json; docker restart ${container}
+       timeout 20 sh -c 'until docker logs ${container} 2>&1 | grep -q "The agent is not started"; do sleep 0.2; done'
+       docker stop ${container}; rm ${directory}/docker-entrypoint.sh`,
+    );
+    expect(await onServer(`docker inspect -f '{{.Path}}' ${container}`)).toBe(
+      `${directory}/docker-entrypoint.sh`,
+    );
+  });
+
   it('refuses to destroy if the working directory differs from the deployed one', async () => {
     const other = { ...topology, workdir: MOVED };
     const { issues } = planDestroy(other, await preflight(other, sharedContext(other)), { snapshot: false });
@@ -136,7 +150,7 @@ describe('the only server of a secured cluster', () => {
       ),
     ).toBe('/opt/consul/config/mine.json');
     expect(await onServer('grep -rl /opt/consul /etc/systemd/system || true')).toBe('');
-    expect(JSON.parse(await onServer(`cat ${MOVED}/.raftyard/state.json`)).history).toHaveLength(4);
+    expect(JSON.parse(await onServer(`cat ${MOVED}/.raftyard/state.json`)).history).toHaveLength(5);
   });
 
   it('runs on its original data again if the new container does not start', async () => {

@@ -66,6 +66,7 @@ const VALUES: Record<Exclude<Key, 'dns' | 'autopilot' | 'installDocker'>, readon
   applications: [undefined, [{ name: 'shop', hosts: ['docker01'] }]],
   hostVariables: [undefined, true],
   confirmUnverified: [undefined, true],
+  checkSecrets: [undefined, true],
   mute: [undefined, [{ code: 'api-open' }]],
 };
 

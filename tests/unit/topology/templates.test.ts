@@ -25,7 +25,7 @@ describe.each(['one', 'three'] as const)('template %s', (template) => {
     expect([roles('server'), roles('client')]).toEqual([[servers], [0]]);
     for (const dc of topology?.datacenters ?? []) expect(dc.nodes.filter((n) => n.bootstrap)).toHaveLength(1);
     expect(topology?.hosts.every((host) => host.ssh.user === 'op')).toBe(true);
-    expect(topology?.hostVariables).toBe(true);
+    expect(topology).toMatchObject({ hostVariables: true, checkSecrets: true });
   });
 
   it('plans without warnings, except for risks that the user chose', () => {

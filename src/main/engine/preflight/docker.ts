@@ -9,6 +9,7 @@ import {
   versionOfProgram,
 } from '../../../shared/consul/index.js';
 import { logStateOf } from '../../../shared/desired/agent-config/log.js';
+import { isSecretCheck } from '../../../shared/desired/entrypoint.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
@@ -70,6 +71,7 @@ export function containerFacts(info: Docker.ContainerInspectInfo): ContainerFact
     ...(typeof info.State.StartedAt === 'string' ? { startedAt: info.State.StartedAt } : {}),
     labels: info.Config.Labels ?? {},
     hostname: info.Config.Hostname,
+    ...(isSecretCheck(info.Path) ? { secretCheck: info.Path } : {}),
     command: info.Config.Cmd ?? [],
     env: info.Config.Env ?? [],
     networkMode: info.HostConfig.NetworkMode ?? '',

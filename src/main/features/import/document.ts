@@ -118,6 +118,7 @@ export function documentOf(agents: readonly Described[], connected?: Topology): 
     agentOptions: [...common],
     hostVariables: true,
     confirmUnverified: true,
+    checkSecrets: true,
     ...settings,
     datacenters: groups.map((group, index) =>
       datacenterOf(names[index] ?? '', group, common, (agent) => configOf(ownOf(configured(agent)))),

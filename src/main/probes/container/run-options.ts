@@ -2,6 +2,7 @@
 
 import type Docker from 'dockerode';
 import { droppedOptions } from '../../../shared/consul/index.js';
+import { isSecretCheck } from '../../../shared/desired/entrypoint.js';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { ContainerFacts } from '../../../shared/plan/facts.js';
 import { orNull } from '../../host/docker/errors.js';
@@ -75,7 +76,9 @@ function processOptions(config: Config, image: Image | null): string[] {
   const entrypoint = words(config.Entrypoint);
   return [
     ...(User === '' || User === image?.Config.User ? [] : [`--user ${User}`]),
-    ...(image === null || sameWords(entrypoint, words(image.Config.Entrypoint))
+    ...(image === null ||
+    isSecretCheck(entrypoint[0]) ||
+    sameWords(entrypoint, words(image.Config.Entrypoint))
       ? []
       : // Its arguments may contain a gossip key; those that are options of the agent are above.
         [`--entrypoint ${entrypoint[0] ?? "''"}`]),

@@ -29,8 +29,9 @@ const SECTION_SYNONYMS: Readonly<Record<SectionName, Message>> = {
 export const settingEntries = (): readonly Entry[] =>
   NAMED_SETTINGS.filter(
     ({ path }) =>
-      !['applications', 'hostVariables', 'mute', 'confirmUnverified'].includes(path[0] ?? '') &&
-      offers().hosts,
+      !['applications', 'hostVariables', 'mute', 'confirmUnverified', 'checkSecrets'].includes(
+        path[0] ?? '',
+      ) && offers().hosts,
   ).map(({ path, label, section }) => ({
     group: 'setting',
     icon: SlidersHorizontal,

@@ -129,7 +129,7 @@ export function documentFromHosts({
     ...(Object.keys(members[0]?.ssh ?? {}).length === 0 ? {} : { ssh: members[0]?.ssh }),
   }));
   return serialiseTopology(
-    { ...topology, datacenters, hostVariables: true, confirmUnverified: true },
+    { ...topology, datacenters, hostVariables: true, confirmUnverified: true, checkSecrets: true },
     { ssh, clients },
   );
 }

@@ -1,6 +1,8 @@
 /** Steps for containers and for the cluster as a whole: start, recreate, join, quorum. */
+
 import { joinAddress } from '../../consul/index.js';
 import { logArguments } from '../../desired/agent-config/log.js';
+import { entrypointPath } from '../../desired/entrypoint.js';
 import { DOCKER_SOCKET, mountText } from '../../desired/index.js';
 import { runtimeArguments } from '../../desired/runtime.js';
 import type { DesiredContainer, DesiredNode } from '../../desired/types.js';
@@ -34,6 +36,9 @@ export function dockerRun(container: DesiredContainer): string[] {
     ...(container.dockerUser === undefined ? [] : ['--user', `${container.dockerUser}:DOCKER_GID`]),
     ...runtimeArguments(container).flat(),
     ...logArguments(container.logOptions),
+    ...(container.checkedFile === undefined
+      ? []
+      : ['--entrypoint', entrypointPath({ path: container.checkedFile }, container.image)]),
     container.image,
     ...container.command,
   ];

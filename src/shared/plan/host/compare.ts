@@ -2,6 +2,7 @@
 
 import { bootstrapOnlyDifference } from '../../consul/index.js';
 import { settingsPath } from '../../desired/agent-config/settings.js';
+import { entrypointPaths } from '../../desired/entrypoint.js';
 import { CLUSTER_LABEL, FILES_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import { RUNTIME_LABEL } from '../../desired/runtime.js';
 import { DOCKER_SOCKET } from '../../desired/services.js';
@@ -95,6 +96,9 @@ export function staleConfiguration(
   facts: ReachableFacts,
   existing: ContainerFacts,
 ): boolean {
+  // The container could not restart without its entrypoint. A stopped one gets it back when it is started.
+  const lacks = (path: string): boolean => path === existing.secretCheck && fileAt(facts, path) === undefined;
+  if (existing.running && entrypointPaths(node.workdir).some(lacks)) return true;
   const made = existing.labels[FILES_LABEL];
   if (made !== undefined && made !== node.container.labels[FILES_LABEL]) return true;
   return node.files.slice(1).some((file) => {

@@ -6,6 +6,7 @@ import { parseAgentCommand } from '../../consul/index.js';
 import { LAST_STAGE } from '../../desired/index.js';
 import { backupContainerName, CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { sha256Hex } from '../../digest.js';
 import { type Message, msg } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import { PLAN_PARTS } from '../capabilities.js';
@@ -30,6 +31,7 @@ import { existingContainer, isOurs } from './compare.js';
 import { hasUnusableDocker } from './containers.js';
 import { dataMoveIssues, leavesNamedVolume, unusedVolumeBlocker, volumeToCopy } from './data-move.js';
 import { hasEarlierScript } from './earlier-script.js';
+import { digestAt } from './files.js';
 import { addFirewall, leftOpen } from './firewall.js';
 import { firewallNeed } from './firewall-need.js';
 import { addImage, imageBlocker } from './image.js';
@@ -190,6 +192,21 @@ function allowed(
   return { need: existing.running ? 'none' : 'start', why: [], held: wanted.why };
 }
 
+/** Returns a node's container. One that keeps restarting over a damaged secret file counts as stopped, although Docker calls it running. */
+function containerOf(
+  node: DesiredNode,
+  facts: ReachableFacts,
+  { rollOut, secrets }: NodeOptions,
+): ContainerFacts | undefined {
+  const existing = existingContainer(node, facts);
+  if (existing?.secretCheck === undefined) return existing;
+  // Docker does not report the loop in the moment of each start, and the plan must be the same then.
+  const isEmpty = [undefined, sha256Hex('')].includes(digestAt(facts, node.secret?.path ?? ''));
+  if (!existing.restarting && !(isEmpty && facts.agent === undefined)) return existing;
+  const needed = secretNeeds({ node, facts, adopted: false }, rollOut, secrets, 'stopped');
+  return needed.some(({ path }) => path === node.secret?.path) ? { ...existing, running: false } : existing;
+}
+
 function addAdoption(lane: Lane, { id, name }: ContainerFacts): void {
   lane.add(
     { kind: 'adopt', id, name },
@@ -238,7 +255,7 @@ export function planNode(
 ): NodeWork | null {
   const { leadership, rollOut } = options;
   const previous = previousContainer(node, options.membership);
-  const existing = previous === undefined ? existingContainer(node, facts) : undefined;
+  const existing = previous === undefined ? containerOf(node, facts, options) : undefined;
   const foreign = existing !== undefined && !isOurs(existing, node);
   const recorded = facts.workdir.state?.adopted === true && facts.workdir.state.clusterId === node.clusterId;
   const adopted = foreign && (recorded || options.adopt === true);

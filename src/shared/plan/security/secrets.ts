@@ -263,7 +263,7 @@ export interface SecretNeed {
  * @param agent whether its agent keeps running, is recreated while it runs, or does not run
  */
 export function secretNeeds(
-  { node, facts, adopted }: HostInput,
+  { node, facts, adopted }: Pick<HostInput, 'node' | 'facts' | 'adopted'>,
   rollOut: RollOut,
   secrets: PlanSecrets | undefined,
   agent: 'stays' | 'recreated' | 'stopped',

@@ -58,7 +58,7 @@ it.each([
 it('finds every setting by its key in the document', () => {
   // These have no field: the page of applications and a diagnosis edit them.
   const keys = Object.keys(SETTINGS).filter(
-    (key) => !['applications', 'hostVariables', 'mute', 'confirmUnverified'].includes(key),
+    (key) => !['applications', 'hostVariables', 'mute', 'confirmUnverified', 'checkSecrets'].includes(key),
   );
   expect(keys.filter((key) => !search(index, key).some(({ detail }) => detail === key))).toEqual([]);
 });

@@ -15,6 +15,7 @@ import { removeAnonymous, removeCopied } from './carry-data.js';
 import { type OptionsOf, optionsOnHost, withoutRefusedLimit } from './create-options.js';
 import { ignoreNotModified, STOP_SECONDS } from './halt.js';
 import { giveData } from './runtime.js';
+import { restoreSecretCheck } from './secret-check.js';
 
 /** Stops a container, and kills it after 20 seconds; does nothing if it is already stopped. */
 export const ensureStopped = async (container: Docker.Container): Promise<void> =>
@@ -134,10 +135,13 @@ export async function startContainer(
   context: StepContext,
 ): Promise<StepResult> {
   try {
-    const docker = await context.connection.docker();
+    const container = (await context.connection.docker()).getContainer(action.id);
+    const info = await container.inspect();
+    await restoreSecretCheck(context, info);
     clockStart(context);
-    await docker.getContainer(action.id).start();
-    await assertRunning(context, docker.getContainer(action.id), action.name);
+    // In a restart loop, Docker ignores a start, and waits up to a minute for its next attempt.
+    await (info.State.Restarting ? container.restart() : container.start());
+    await assertRunning(context, container, action.name);
     return 'done';
   } catch (error) {
     if (dockerStatus(error) === 304) return 'skipped';

@@ -12,6 +12,7 @@ import { defined } from '../../../../shared/values/defined.js';
 import { engineLimits, openFilesFor } from '../../../host/docker/open-files.js';
 import type { StepContext } from '../context.js';
 import { assertMountsExist } from './runtime.js';
+import { installSecretCheck } from './secret-check.js';
 
 /** Returns the Engine API's options for the desired container, equivalent to the start script's `docker run`. */
 export function createOptions(
@@ -60,7 +61,7 @@ async function dockerGroup({ connection }: StepContext): Promise<string> {
 /** @param container the desired one, possibly with another data volume */
 export type OptionsOf = (container: DesiredContainer) => Docker.ContainerCreateOptions;
 
-/** Looks up what the desired container's options need from the step's host. Call it before an agent stops: its locks last only seconds. */
+/** Prepares what the desired container's options need on the step's host. Call it before an agent stops: its locks last only seconds. */
 export async function optionsOnHost(context: StepContext, desired: DesiredContainer): Promise<OptionsOf> {
   const docker = await context.connection.docker();
   const group = desired.dockerUser === undefined ? undefined : await dockerGroup(context);
@@ -68,8 +69,16 @@ export async function optionsOnHost(context: StepContext, desired: DesiredContai
     desired.logOptions === undefined ? {} : await docker.info();
   await assertMountsExist(context, desired);
   const limits = await engineLimits(context.connection).catch(() => undefined);
-  return (container) =>
-    createOptions(container, group, engine.LoggingDriver, openFilesFor(limits, desired.runtime?.openFiles));
+  const entrypoint = await installSecretCheck(context, desired);
+  return (container) => ({
+    ...createOptions(
+      container,
+      group,
+      engine.LoggingDriver,
+      openFilesFor(limits, desired.runtime?.openFiles),
+    ),
+    ...(entrypoint === undefined ? {} : { Entrypoint: [entrypoint] }),
+  });
 }
 
 /** Returns the options without their limit of open files, if the engine has refused it. @throws any other error */
