@@ -206,6 +206,8 @@ export interface ReachableFacts extends ObstacleFacts {
   readonly image?: ImageFacts;
   /** Containers that have the desired name or run a Consul image. */
   readonly containers: readonly ContainerFacts[];
+  /** The cluster's servers at the time when this host's server was removed. */
+  readonly movedTo?: Lineage;
   /** Data volume with the desired name. */
   readonly volume?: {
     readonly name: string;

@@ -7,6 +7,7 @@ import {
   applyTo,
   bareHosts,
   changesLeft,
+  planFor,
   rangeDocument,
   rootScript,
   SHORT_TIMERS,
@@ -52,6 +53,8 @@ describe('a cluster without security', () => {
   it('moves its only server to another host', async () => {
     await applyWithoutLoss(cluster(node('new', 2), node('client', 3, 'client')), 3);
     expect(await rootScript(base, 'docker01', 'docker ps -aq; docker volume ls -q')).toBe('');
+    const outdated = { ...cluster(node('old', 1)), hosts: base.hosts.slice(0, 1) };
+    expect((await planFor(outdated)).issues.map(({ code }) => code)).toContain('old-servers-unavailable');
   });
 
   it('moves its only server and keeps its name', async () => {

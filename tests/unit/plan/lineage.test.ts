@@ -105,6 +105,21 @@ describe('a datacenter that has run', () => {
     }
   });
 
+  it('does not start again on hosts that it has left, unless it is known to be gone', () => {
+    const movedTo = lineageOf({ dc1: [2] }, { updated: '2026-02-01T00:00:00.000Z' });
+    const plan = (hosts: number[], options: PlanOptions = {}) => {
+      const topology = documentOf(hosts, { dc1: [node('n1', 1)] });
+      const facts = bareFacts(topology);
+      return codes(topology, { ...facts, docker01: { ...(facts['docker01'] as ReachableFacts), movedTo } }, options);
+    };
+    expect(plan([1])).toEqual(UNAVAILABLE);
+    expect(plan([1], { known })).toEqual(UNAVAILABLE);
+    expect(plan([1], { startEmpty: ['dc1'] })).toEqual([]);
+    expect(plan([1, 2])).toEqual([]);
+    const destroyed = lineageOf({}, { updated: '2026-03-01T00:00:00.000Z' });
+    expect(plan([1], { known: { lineages: [destroyed] } })).toEqual([]);
+  });
+
   it('warns that it may have moved, unless this computer destroyed it or never finished deploying it', () => {
     const topology = documentOf([1], { dc1: [node('n1', 1)] });
     const warns = (options: PlanOptions, facts: Facts = bareFacts(topology)): boolean =>

@@ -8,6 +8,7 @@ import type { IssueCode } from '../../../shared/plan/issue-codes.js';
 import { deployedDigest, documentChanges } from '../../../shared/plan/lineage/changes.js';
 import { hostsOfCluster, serverAddresses, serverHosts } from '../../../shared/plan/lineage/find.js';
 import { withDigests } from '../../../shared/plan/lineage/older.js';
+import { movedPath } from '../../../shared/plan/lineage/paths.js';
 import type { Lineage, Revision } from '../../../shared/plan/lineage/types.js';
 import { withoutHosts, withServers } from '../../../shared/plan/lineage/update.js';
 import { runsServer } from '../../../shared/plan/server-data.js';
@@ -146,9 +147,22 @@ export class LineageRecorder {
     const revision = this.#revision;
     if (revision !== undefined) this.#queue(() => this.#local.markSeen(revision));
     await this.#save(true);
-    await Promise.allSettled(
-      locked.filter((host) => this.#lacksRevision(host)).map((host) => this.write(host, connectionOf)),
-    );
+    await Promise.allSettled([
+      ...locked.filter((host) => this.#lacksRevision(host)).map((host) => this.write(host, connectionOf)),
+      ...this.#recordMove(locked, connectionOf),
+    ]);
+  }
+
+  /** Tells the hosts whose servers leave where the cluster goes. An old document that lists only them would deploy it again. */
+  #recordMove(locked: readonly string[], connectionOf: ConnectionOf): Promise<void>[] {
+    const topology = this.#topology;
+    const staying = serverHosts(topology);
+    const moved = { ...this.#lineage, servers: serverAddresses(topology), updated: this.#nextTime() };
+    return locked
+      .filter((host) => this.#servers.has(host) && !staying.has(host))
+      .map(async (host) =>
+        (await connectionOf(host)).writeFile(movedPath(topology.id), `${JSON.stringify(moved)}\n`, 0o644),
+      );
   }
 
   /** Records a server before its agent starts: from then on, its host may have data. */
@@ -223,10 +237,13 @@ export class LineageRecorder {
     const { name } = this.#plan.kind === 'apply' ? this.#topology : this.#lineage;
     const before = this.#lineage;
     if (contentOf({ ...before, name, servers }) === contentOf(before)) return false;
-    // The latest record wins, also if this computer's clock is behind.
-    const updated = new Date(Math.max(Date.now(), Date.parse(before.updated) + 1)).toISOString();
-    this.#lineage = { ...before, name, servers, updated };
+    this.#lineage = { ...before, name, servers, updated: this.#nextTime() };
     return true;
+  }
+
+  /** The latest record wins, also if this computer's clock is behind. */
+  #nextTime(): string {
+    return new Date(Math.max(Date.now(), Date.parse(this.#lineage.updated) + 1)).toISOString();
   }
 
   async #save(withSecrets: boolean): Promise<void> {

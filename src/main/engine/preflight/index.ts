@@ -28,6 +28,7 @@ import { parseFirewall } from '../../host/firewall/index.js';
 import { sections } from '../../host/script-sections.js';
 import type { ExecResult, HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
+import { jsonAs } from '../../lib/json.js';
 import { pollUntil, stopIfAborted } from '../../lib/wait.js';
 import { certificateOn } from '../../probes/certificates/presented.js';
 import { CLOCK_SCRIPT, ClockWatch } from '../../probes/clock.js';
@@ -42,6 +43,7 @@ import { prepareAgent, prepareTokenChecks } from '../agents/prepare.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { type Registry, registryFor } from '../secrets/registry-login.js';
+import { lineageSchema } from '../state/lineage-formats.js';
 import { MAX_STATE_BYTES, parseStateFile } from '../state/state-file.js';
 import type { UseCaseContext } from '../types.js';
 import { withAclFacts } from './acl.js';
@@ -264,7 +266,7 @@ async function hostFacts(
       : { docker: { ...answer.docker, enabledAtBoot: enabledAtBoot(all, answer.docker.kind) } }),
     ...defined({ dockerProblem: answer.dockerProblem, image: answer.image }),
     containers: seen.containers,
-    ...defined({ volume: seen.volume }),
+    ...defined({ volume: seen.volume, movedTo: jsonAs(lineageSchema, first(all, `moved ${topology.id}`)) }),
     addresses,
     sourceTowards: Object.fromEntries(
       peers.flatMap((peer) => {

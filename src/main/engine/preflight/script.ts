@@ -6,6 +6,7 @@
 
 import { hooks } from '../../../shared/capabilities/contract/index.js';
 import { SCRIPT_VALUES } from '../../../shared/plan/index.js';
+import { movedPath } from '../../../shared/plan/lineage/paths.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { FIREWALL_SCRIPT, UNIT_FUNCTIONS } from '../../host/firewall/read.js';
 import { LINES_FUNCTION } from '../../host/script-sections.js';
@@ -78,6 +79,9 @@ if [ -f "$state" ]; then
   ${PRINT_STATE}
 fi
 ${hooks(MAIN_PARTS, 'preflightScript').join('\n')}
+for moved in ${movedPath('*')}; do
+  [ ! -f "$moved" ] || lines "moved \${moved#${movedPath('')}}" "$(head -c 65536 -- "$moved")"
+done
 due="$workdir/.raftyard/restart-due.json"
 if [ -f "$due" ]; then echo "restart-due=$(head -c 4096 -- "$due" | base64 | tr -d '\\n')"; fi
 if [ -f "$workdir/.raftyard/image" ]; then head -c 300 -- "$workdir/.raftyard/image" | head -n 1 | section proven; fi

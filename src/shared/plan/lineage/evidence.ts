@@ -16,6 +16,7 @@ import {
   currentLineages,
   hostsOfCluster,
   isAnotherCluster,
+  latest,
   lineageOnHosts,
   sharesHost,
 } from './find.js';
@@ -43,6 +44,14 @@ function formerAddresses({ topology, facts, options }: Draft, own: readonly Desi
     .flatMap(({ workdir }) => workdir.state?.nodes ?? [])
     .flatMap((node) => (servers.has(node.name) ? [node.address] : []));
   return [...new Set([...relevant.flatMap((record) => addressesIn(record, name)), ...moved])];
+}
+
+/** Returns the addresses to which a datacenter moved, according to hosts that it left. A later record of this computer outranks them. */
+function movedTo({ topology, facts, options }: Draft, name: string): readonly string[] {
+  if (lineageOnHosts(topology, facts) !== undefined) return [];
+  const left = Object.values(facts).flatMap((found) => (found.reachable && found.movedTo) || []);
+  const last = latest([...(options.known?.lineages ?? []), ...left]);
+  return last !== undefined && left.includes(last) ? addressesIn(last, name) : [];
 }
 
 /** Returns the listed hosts that were not inspected, and on which an unrecorded server of a datacenter could run. */
@@ -80,11 +89,12 @@ export function emptyStartBlocker(draft: Draft, own: readonly DesiredNode[], nam
     };
   if (options.startEmpty?.includes(name) === true) return null;
   const blocker = { severity: 'blocker', code: 'old-servers-unavailable' } as const;
-  const former = formerAddresses(draft, own, name).flatMap((address) => {
+  const unlessEmpty = (address: string): string[] => {
     const host = topology.hosts.find(({ advertise }) => sameAddress(advertise, address));
     if (host === undefined) return [address];
     return isEmpty(facts[host.name], topology.id) ? [] : [host.name];
-  });
+  };
+  const former = formerAddresses(draft, own, name).flatMap(unlessEmpty);
   const unusable = former.filter((host) => hasUnusableDocker(facts[host]));
   if (former.length > 0)
     return {
@@ -97,6 +107,13 @@ export function emptyStartBlocker(draft: Draft, own: readonly DesiredNode[], nam
       ...(unusable.length === 0
         ? {}
         : { hint: msg`Repair Docker on ${nameList(unusable)}, then plan again.` }),
+    };
+  const moved = movedTo(draft, name).flatMap(unlessEmpty);
+  if (moved.length > 0)
+    return {
+      ...blocker,
+      message: msg`${name} was moved from these hosts to ${nameList(moved)}, so this document would start a second, empty cluster`,
+      hint: msg`Use the current document. If the cluster no longer exists, start ${name} without data${suggest('start-empty', name)}.`,
     };
   // The hosts record every datacenter that ran. An unfinished first apply has checked all hosts before.
   if (lineageOnHosts(topology, facts) !== undefined || options.known?.unfinished !== undefined) return null;
