@@ -70,6 +70,22 @@ describe('a first deployment', () => {
     expect(codes(topology, facts, { startEmpty: ['dc1'] })).toEqual([]);
   });
 
+  it('is blocked by another cluster on its host whose ID has the same first eight characters', () => {
+    const besides = (id: string, own: Facts = bareFacts(topology)): string[] => {
+      const found = own['docker02'] as ReachableFacts;
+      const others = (deployed({ ...topology, id })['docker02'] as ReachableFacts).containers;
+      const containers = [
+        ...found.containers,
+        ...others.map((one) => ({ ...one, name: 'other', running: false })),
+      ];
+      return codes(topology, { ...own, docker02: { ...found, containers } });
+    };
+    const similar = `${topology.id.slice(0, -1)}0`;
+    expect(besides(similar)).toEqual(['id-in-use']);
+    expect(besides(`0${topology.id.slice(1)}`)).toEqual([]);
+    expect(besides(similar, deployed(topology))).toEqual([]);
+  });
+
   it('is not blocked by a jump host without a shell', () => {
     const hosts = topology.hosts.map((host) =>
       host.name === 'docker02' ? { ...host, ssh: { ...host.ssh, jump: ['docker01'] } } : host,
@@ -110,7 +126,11 @@ describe('a datacenter that has run', () => {
     const plan = (hosts: number[], options: PlanOptions = {}) => {
       const topology = documentOf(hosts, { dc1: [node('n1', 1)] });
       const facts = bareFacts(topology);
-      return codes(topology, { ...facts, docker01: { ...(facts['docker01'] as ReachableFacts), movedTo } }, options);
+      return codes(
+        topology,
+        { ...facts, docker01: { ...(facts['docker01'] as ReachableFacts), movedTo } },
+        options,
+      );
     };
     expect(plan([1])).toEqual(UNAVAILABLE);
     expect(plan([1], { known })).toEqual(UNAVAILABLE);

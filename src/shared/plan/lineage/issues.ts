@@ -1,4 +1,5 @@
 /** Keeps two clusters with one `id` from sharing secrets and snapshots. */
+import { CLUSTER_LABEL } from '../../desired/labels.js';
 import { msg, nameList, suggest } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
@@ -8,6 +9,7 @@ import {
   areRelated,
   continuedLineage,
   currentLineages,
+  hasCluster,
   hostsOfCluster,
   isAnotherCluster,
 } from './find.js';
@@ -83,8 +85,35 @@ function otherSecrets(draft: Draft, known: KnownClusters): PlanIssue | null {
   };
 }
 
+/**
+ * Returns the blocker for new hosts that have another cluster whose ID begins like the document's. The names of locks, volumes and firewall
+ * rules contain only the first eight characters.
+ */
+function similarId({ topology, nodes, facts }: Draft): PlanIssue | null {
+  const start = topology.id.slice(0, 8).toLowerCase();
+  const hosts = nodes.flatMap(({ host }) => {
+    const found = facts[host];
+    if (found?.reachable !== true || hasCluster(found, topology.id)) return [];
+    return found.containers.some(({ labels }) => labels[CLUSTER_LABEL]?.toLowerCase().startsWith(start))
+      ? [host]
+      : [];
+  });
+  if (hosts.length === 0) return null;
+  return {
+    severity: 'blocker',
+    code: 'id-in-use',
+    message: msg`The ID of another cluster on ${nameList(hosts)} also begins with ${start}, so the two would share locks, volumes and firewall rules`,
+    hint:
+      hostsOfCluster(topology, facts).length === 0
+        ? msg`Give this document a new ID${suggest('new-id')}.`
+        : msg`Choose other hosts, or remove the other cluster from these first.`,
+  };
+}
+
 /** Adds the issues of a document whose `id` belongs to another deployment. */
 export function lineageIssues(builder: PlanBuilder, draft: Draft): void {
+  const similar = similarId(draft);
+  if (similar !== null) builder.issue(similar);
   const { known } = draft.options;
   if (known === undefined) return;
   const taken = idInUse(draft, known);
