@@ -1,5 +1,5 @@
 /** README sections on keys and certificates, which no exported file contains. */
-import { refuseIgnoredWal } from '../desired/log-store.js';
+
 import {
   baseName,
   type DesiredNode,
@@ -8,6 +8,7 @@ import {
   parent,
   secretPlaceholder,
 } from '../desired/index.js';
+import { refuseIgnoredWal } from '../desired/log-store.js';
 import { flushSecrets, KEY_LENGTHS, testSecret } from '../desired/script-secrets.js';
 import { commandLine, quote } from '../shell/quote.js';
 import type { SecurePart } from '../topology/index.js';
@@ -62,9 +63,15 @@ const put = (from: string, path: string): string[] => [
  * that receives them line by line would start the agent without its secrets, and Consul would run unencrypted and open to everyone.
  * @param data the data directory of an agent without a container
  */
-export function startCommands(node: DesiredNode, commands: readonly string[], data?: string): readonly string[] {
+export function startCommands(
+  node: DesiredNode,
+  commands: readonly string[],
+  data?: string,
+): readonly string[] {
   const check = refuseIgnoredWal(node, data);
-  return node.secret === undefined && check.length === 0 ? commands : ['(', 'set -eu', ...check, ...commands, ')'];
+  return node.secret === undefined && check.length === 0
+    ? commands
+    : ['(', 'set -eu', ...check, ...commands, ')'];
 }
 
 /** Returns commands that put key and certificates where the agent reads them, for formats whose own files do not. */
