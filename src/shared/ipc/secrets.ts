@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import type { MergeOutcome } from '../features/secrets/merge.js';
 import type { KitState } from '../live/index.js';
+import type { ReplacementReview } from '../operations/rotate/review.js';
 import type { ReclaimReview } from '../operations/secrets/reclaim.js';
-import type { ReplacementReview } from '../plan/security/exposed-access.js';
 import type { Message } from '../text/index.js';
 import { ask } from './channel.js';
 import { documentText, task } from './fields.js';

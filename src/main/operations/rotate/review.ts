@@ -1,6 +1,8 @@
 /** What the command line and the window share when they replace all secrets of a cluster. */
+
+import type { ReplacementReview } from '../../../shared/operations/rotate/review.js';
 import { blockingIssues } from '../../../shared/plan/index.js';
-import { type ReplacementReview, revocableTokens } from '../../../shared/plan/security/exposed-access.js';
+import { revocableTokens } from '../../../shared/plan/security/exposed-access.js';
 import { aclSeen } from '../../../shared/plan/security/seen.js';
 import type { Message } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';

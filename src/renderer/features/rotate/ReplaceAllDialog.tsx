@@ -1,11 +1,8 @@
 /** What comes before the plan to replace all secrets: the SSH keys, the tokens that Raftyard did not create, and a new passphrase. */
 import { Badge, Button, Checkbox, Loader, Stack } from '@mantine/core';
 import { useCallback, useEffect, useState } from 'react';
-import {
-  type OtherToken,
-  type ReplacementReview,
-  SSH_KEYS_FIRST,
-} from '../../../shared/plan/security/exposed-access.js';
+import type { ReplacementReview } from '../../../shared/operations/rotate/review.js';
+import { type OtherToken, SSH_KEYS_FIRST } from '../../../shared/plan/security/exposed-access.js';
 import { msg } from '../../../shared/text/index.js';
 import { showPlan } from '../../commands/commands.js';
 import { notify } from '../../commands/notify.js';

@@ -1,6 +1,5 @@
 /** The replacement of all secrets of a cluster after they were exposed: its state, and what it cannot replace. Pure. */
 import { firstOf, type Message, msg, suggest } from '../../text/index.js';
-import type { PlanIssue } from '../types.js';
 
 /**
  * `prepared`: the store has a new passphrase. `tokens`: the plan was confirmed, and the tokens are not replaced yet. `rest`: they are.
@@ -53,14 +52,6 @@ export const SSH_KEYS_FIRST = msg`Remove the exposed SSH keys and passwords from
 export const UNFINISHED = msg`The replacement of all secrets is unfinished, so exposed secrets may still work.`;
 
 export const CONTINUE_REPLACEMENT = msg`Continue it${suggest('rotate-all')}.`;
-
-/** What the user decides on before the passphrase is changed. */
-export interface ReplacementReview {
-  /** The tokens that Raftyard did not create, and that can be revoked. */
-  readonly tokens: readonly OtherToken[];
-  /** What blocks the plan. If anything does, the passphrase stays as it is. */
-  readonly blockers: readonly PlanIssue[];
-}
 
 /** Returns the tokens that can be revoked without breaking the agents. */
 export const revocableTokens = ({ others }: ExposedAccess): readonly OtherToken[] =>

@@ -26,7 +26,7 @@ export function addInitCommand(program: Command, act: Act): void {
       integerOption('--servers', 1, 99),
     )
     .option('--name <name>', msg`Cluster name (default: the name of the output file)`.template)
-    .option('--image <reference>', msg`Consul image (default: the recommended version)`.template)
+    .option('--image <reference>', msg`Consul image (default: the newest known version)`.template)
     .option('--user <name>', msg`SSH user of the hosts that have none`.template)
     .option('--identity <key>', msg`Private key file of the hosts that have none`.template)
     .option(
