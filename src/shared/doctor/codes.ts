@@ -39,7 +39,7 @@ export const NOTE_CODES = {
   ...HISTORY_NOTES,
   'member-left': entry(
     msg`An agent has left the cluster on purpose`,
-    msg`If it should be a member, start it. Otherwise leave its host out.`,
+    msg`If it should be a member, start it. Otherwise leave its host out of the diagnosis.`,
   ),
 } as const;
 

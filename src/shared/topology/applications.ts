@@ -71,24 +71,37 @@ const groupName: rule.Rule = (value) =>
     : { code: 'bad-group', message: msg`"${show(value)}" is neither the name nor the ID of a group` };
 
 export const applicationKeys = z.strictObject({
-  read: z.array(text(keyPrefix)).max(100).optional().describe('Key prefixes that it can read.'),
-  write: z.array(text(keyPrefix)).max(100).optional().describe('Key prefixes that it can read and write.'),
+  read: z.array(text(keyPrefix)).max(100).optional().describe('Key prefixes that the application may read.'),
+  write: z
+    .array(text(keyPrefix))
+    .max(100)
+    .optional()
+    .describe('Key prefixes that the application may read and write.'),
 });
 
 export const application = z.strictObject({
-  name: text(applicationName).describe('Lower-case letters, digits, and inner `-` and `_`.'),
-  hosts: z.array(text(rule.hostEntryName)).optional().describe('Hosts that get its env file.'),
+  name: text(applicationName).describe(
+    'Name of the application. It can contain lowercase letters and digits, with `-` or `_` between them.',
+  ),
+  hosts: z.array(text(rule.hostEntryName)).optional().describe("Hosts that get the application's env file."),
   services: z
     .array(text((value) => ruleText(value) ?? serviceName(value)))
     .max(100)
     .optional()
-    .describe('Services that it can register.'),
-  keys: applicationKeys.optional().describe('Access to the KV store. `/` means all keys.'),
+    .describe('Names of the services that the application may register.'),
+  keys: applicationKeys
+    .optional()
+    .describe("The application's access to the KV store. The prefix `/` stands for all keys."),
   locks: z
     .boolean()
     .optional()
-    .describe('Allow it to create sessions. `consul lock` also needs `readAgent`.'),
-  readAgent: z.boolean().optional().describe("Allow it to read agents' settings, metrics and logs."),
+    .describe(
+      'Let the application create sessions, which locks require. To run `consul lock`, it also needs `readAgent`.',
+    ),
+  readAgent: z
+    .boolean()
+    .optional()
+    .describe("Let the application read the agents' settings, metrics and logs."),
   rules: z
     .string()
     .max(16_384)
@@ -96,11 +109,11 @@ export const application = z.strictObject({
       for (const message of parseRules(value).problems) refuse(context, { code: 'bad-grant', message });
     })
     .optional()
-    .describe('Further ACL rules, in HCL or JSON.'),
+    .describe("Additional ACL rules for the application's token, in HCL or JSON."),
   group: z
     .preprocess((value) => (typeof value === 'number' ? String(value) : value), text(groupName))
     .optional()
-    .meta({ description: 'Name or ID of a group that can read the env file.', type: ['string', 'integer'] }),
+    .meta({ description: 'Name or ID of a group that may read the env file.', type: ['string', 'integer'] }),
 });
 
 /** Returns the applications with their defaults; undefined if there are none. */

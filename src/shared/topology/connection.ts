@@ -54,25 +54,29 @@ export const connectionSchema = z
     token: secret.optional().describe('Reference to the ACL token.'),
     basicAuth: secret
       .optional()
-      .describe('Reference to `USER:PASSWORD` for basic authentication at the address.'),
+      .describe('Reference to `USER:PASSWORD`, if `address` requires HTTP basic authentication.'),
     proxy: text(proxy, 2048)
       .optional()
       .describe(
-        'URL of an HTTP proxy, or `environment` for `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Never used for loopback.',
+        'URL of an HTTP proxy, or the word `environment` to follow `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Raftyard never uses a proxy for a loopback address.',
       ),
     proxyAuth: secret.optional().describe('Reference to `USER:PASSWORD` for the proxy.'),
     caFile: text(localFile, MAX_PATH)
       .optional()
-      .describe('CA certificates that verify the address: a PEM file, or a directory of them.'),
-    certFile: text(localFile, MAX_PATH).optional().describe('Client certificate, in PEM.'),
+      .describe(
+        "Path of a PEM file, or a directory of such files, with the CA that signed the server's certificate.",
+      ),
+    certFile: text(localFile, MAX_PATH).optional().describe('Path of a client certificate in PEM format.'),
     keyFile: text(localFile, MAX_PATH).optional().describe('Private key of the client certificate.'),
     serverName: text(serverName)
       .optional()
-      .describe("Name in the server's certificate, if not that of `address`."),
+      .describe("Name to expect in the server's certificate, if it differs from the host name in `address`."),
     serverIds: z
       .array(text(uuid))
       .optional()
-      .describe('Node IDs of the servers, by which a computer recognizes the cluster at its first contact.'),
+      .describe(
+        "Node IDs of the cluster's servers. When a computer connects for the first time, Raftyard uses them to verify that `address` leads to the right cluster.",
+      ),
   })
   .superRefine((written, context) => {
     if ((written.certFile === undefined) !== (written.keyFile === undefined))

@@ -41,7 +41,7 @@ export const installDockerSetting = group({
         },
       },
       description:
-        "The distribution's package, or Docker's repository. If unset, distributions without a package use Docker's repository.",
+        "Whether to install Docker from the Linux distribution's package or from Docker's own repository. If you leave this key out and the distribution has no package, Raftyard uses Docker's repository.",
     }),
     mirror: string({
       onChange: 'none',

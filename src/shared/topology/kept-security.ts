@@ -16,30 +16,42 @@ const tokenOf = (kind: string) =>
 const agent = z.strictObject({
   encryptVerifyIncoming: off('Accept unencrypted gossip.'),
   encryptVerifyOutgoing: off('Send unencrypted gossip.'),
-  verifyIncoming: off('Accept RPC without a certificate.'),
+  verifyIncoming: off('Accept incoming RPC connections that have no client certificate.'),
   verifyOutgoing: off('Allow outgoing RPC without TLS.'),
-  verifyServerHostname: off('Do not check the names of servers.'),
-  verifyIncomingHttps: on('HTTPS requires a client certificate.'),
-  verifyIncomingGrpc: on('gRPC requires a client certificate.'),
-  grpcAutoCert: on('gRPC uses the auto-encrypt certificate.'),
-  serverName: name.optional().describe("Consul's `server_name`."),
-  autoEncrypt: off('Servers issue no certificates; clients have their own.'),
-  certificate: off('A client without auto-encrypt has no certificate.'),
-  dnsSan: names('More names in an auto-encrypt certificate.'),
-  ipSan: names('More addresses in an auto-encrypt certificate.'),
-  defaultPolicy: z.literal('allow').optional().describe('Allow what no ACL rule denies.'),
-  downPolicy: z.enum(['allow', 'deny', 'async-cache']).optional().describe("Consul's `acl.down_policy`."),
-  keyListPolicy: on('Listing keys needs the `list` permission.'),
+  verifyServerHostname: off("Do not verify the host name in a server's certificate."),
+  verifyIncomingHttps: on('Require a client certificate for HTTPS requests.'),
+  verifyIncomingGrpc: on('Require a client certificate for gRPC requests.'),
+  grpcAutoCert: on('Serve gRPC with the certificate that the agent gets through auto-encrypt.'),
+  serverName: name.optional().describe("Value of Consul's setting `server_name`."),
+  autoEncrypt: off('Turn off auto-encrypt, so that the servers issue no certificates to clients.'),
+  certificate: off('Run a client that does not use auto-encrypt without a certificate of its own.'),
+  dnsSan: names('Additional DNS names for the certificate that a client gets through auto-encrypt.'),
+  ipSan: names('Additional IP addresses for the certificate that a client gets through auto-encrypt.'),
+  defaultPolicy: z.literal('allow').optional().describe('Allow every request that no ACL rule denies.'),
+  downPolicy: z
+    .enum(['allow', 'deny', 'async-cache'])
+    .optional()
+    .describe("Value of Consul's setting `acl.down_policy`."),
+  keyListPolicy: on('Require the ACL permission `list` for listing KV keys.'),
   defaultTokenOf: tokenOf('default'),
   dnsTokenOf: tokenOf('DNS'),
   recoveryTokenOf: tokenOf('agent recovery'),
 });
 
 const schema = z.strictObject({
-  anonymousAccess: on('Do not give the anonymous token the DNS policy.'),
-  servers: agent.optional().describe('Settings of all servers, including new ones.'),
-  clients: agent.optional().describe('Settings of all clients, including new ones.'),
-  nodes: z.record(z.string(), agent).optional().describe('More such settings, by node name.'),
+  anonymousAccess: on(
+    "Keep the anonymous token's permissions as they are, instead of letting it read the nodes and services that DNS needs.",
+  ),
+  servers: agent
+    .optional()
+    .describe('Security settings that all servers keep, including servers that you add later.'),
+  clients: agent
+    .optional()
+    .describe('Security settings that all clients keep, including clients that you add later.'),
+  nodes: z
+    .record(z.string(), agent)
+    .optional()
+    .describe("Security settings of single nodes, by node name. They override those of the node's role."),
 });
 
 /** The kept settings of one agent. */
@@ -50,7 +62,8 @@ export const keptSecuritySetting = custom({
   onChange: ['restart', 'none'],
   schema,
   read: (written): KeptSecurity | undefined => written,
-  description: "Security settings that `adopt` found and keeps. Remove one to use Raftyard's.",
+  description:
+    "Security settings in which an adopted cluster differs from Raftyard's defaults. `raftyard adopt` writes them. To return to a default, remove its key.",
 });
 
 /** Returns the settings whose values a document cannot hold. */

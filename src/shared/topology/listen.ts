@@ -44,15 +44,27 @@ const places = (description: string, least = 0) =>
 
 export const listenShape = z
   .strictObject({
-    bind: text(advertiseAddress).optional().describe('IP address for RPC and gossip. Defaults to all.'),
-    http: places('Such as `[192.0.2.11:8500]`. Loopback is always added.', 1),
-    https: places('Needs `secure.tls`. Loopback is always added.', 1),
-    dns: places('`[]` turns DNS off. Ignored if the document has `dns`.'),
+    bind: text(advertiseAddress)
+      .optional()
+      .describe('IP address on which the agent listens for RPC and gossip. Defaults to all addresses.'),
+    http: places(
+      'Addresses of the HTTP API, such as `[192.0.2.11:8500]`. The agent also listens on loopback.',
+      1,
+    ),
+    https: places(
+      'Addresses of the HTTPS API, which requires `secure.tls`. The agent also listens on loopback.',
+      1,
+    ),
+    dns: places(
+      'Addresses on which the agent serves DNS, or `[]` for none. This key is ignored if the document has `dns`.',
+    ),
     grpc: places('Addresses for gRPC.'),
     grpcTls: places('Addresses for gRPC with TLS.'),
   })
   .optional()
-  .describe('Where the agent listens, overriding `api`. Written by `raftyard adopt`; opens no firewall.');
+  .describe(
+    'Addresses on which the agent listens, instead of those that `api` selects. `raftyard adopt` writes them. Raftyard does not open the firewall for them.',
+  );
 
 /** Returns the address of a host's HTTP API; undefined for port 8500 of loopback. */
 export const httpApiOf = (host: {

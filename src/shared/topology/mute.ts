@@ -42,5 +42,5 @@ export const muteSetting = custom({
   onChange: 'none',
   schema: z.array(mutedRisk).max(1000),
   read: (written): readonly Readonly<z.infer<typeof mutedRisk>>[] | undefined => written,
-  description: 'Risks that `doctor` only counts. It affects no plan.',
+  description: 'Risks that you have accepted. `doctor` counts them, but does not describe them.',
 });

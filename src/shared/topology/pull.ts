@@ -52,7 +52,9 @@ export const pullSetting = custom({
     mirror: line(registryMirror)
       .optional()
       .describe("Registry to use instead of the image's own, without `https://`."),
-    user: line(registryUser).optional().describe('Registry user. Requires `password`.'),
+    user: line(registryUser)
+      .optional()
+      .describe('User name for the registry. You must also set `pull.password`.'),
     password: secret.optional().describe('Reference to the registry password.'),
   }),
   read(written): PullOptions | undefined {
@@ -64,7 +66,7 @@ export const pullSetting = custom({
     };
   },
   section: 'image',
-  description: 'Where hosts pull the image from.',
+  description: "Registry and login that the hosts use to pull Consul's image.",
 });
 
 /** Checks that user and password are both given. */

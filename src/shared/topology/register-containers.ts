@@ -35,7 +35,7 @@ export const registrarOptions = z.strictObject({
     .min(1)
     .max(100)
     .optional()
-    .describe('The only names that containers can claim.'),
+    .describe('If you set this list, containers can register only under these service names.'),
   image: text(rule.imageReference).optional().describe('Node.js image that runs the registrar.'),
 });
 
@@ -60,5 +60,5 @@ export const registerContainersSetting = custom({
   },
   write: (settings) => (Object.keys(settings).length === 0 ? true : settings),
   section: 'containers',
-  description: "Register labelled containers on the nodes' hosts as services.",
+  description: "Run a registrar on each node's host, which registers labeled containers as services.",
 });

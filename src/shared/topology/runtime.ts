@@ -84,22 +84,22 @@ const runtime = z
       .min(1024)
       .max(MAX_OPEN_FILES)
       .optional()
-      .meta({ description: 'Minimum limit of open files, as far as Docker can grant it.', default: 65_536 }),
-    mounts: several(text(mountRule), 'Read-only mounts, as `PATH` or `SOURCE:TARGET`.'),
+      .meta({ description: 'How many files the agent may open, if Docker allows it.', default: 65_536 }),
+    mounts: several(text(mountRule), 'Host paths to mount read-only, as `PATH` or `SOURCE:TARGET`.'),
     env: z
       .partialRecord(z.enum(KEPT_VARIABLES), text(variable, 4096))
       .optional()
       .describe(
-        "`SSL_CERT_FILE`, `SSL_CERT_DIR`, proxy variables without passwords, and Go's tuning variables.",
+        "Environment variables for the agent. You can set only `SSL_CERT_FILE`, `SSL_CERT_DIR`, proxy variables without passwords, and Go's tuning variables, such as `GOGC`.",
       ),
     user: z
       .strictObject({
         uid: id.describe('User ID.'),
         gid: id.describe('Group ID.'),
-        groups: z.array(id).max(64).optional().describe('More group IDs.'),
+        groups: z.array(id).max(64).optional().describe('IDs of additional groups.'),
       })
       .optional()
-      .describe('Runs the agent as a user who may read the mounts.'),
+      .describe('Linux user that runs the agent. Choose one that can read the mounted files.'),
     tls: z
       .strictObject({
         ca: text(plainPath).optional().describe("CA file. Defaults to the cluster's stored CA."),
@@ -107,11 +107,16 @@ const runtime = z
         key: text(plainPath).describe('Private key file.'),
       })
       .optional()
-      .describe('Files in `mounts` that another program renews. The agent reads them at each reload.'),
-    extraHosts: several(like('db:192.0.2.5', isHostEntry), 'More host names, as `NAME:ADDRESS`.'),
+      .describe(
+        'TLS files that another program renews. They must be in a path under `mounts`, and the agent reads them at each reload.',
+      ),
+    extraHosts: several(
+      like('db:192.0.2.5', isHostEntry),
+      "Additional entries for the container's `/etc/hosts`, as `NAME:ADDRESS`.",
+    ),
     dns: several(like('192.0.2.53', isIpAddress), 'Name servers of the container.'),
-    dnsSearch: several(like('example.com', isWord), 'Its search domains.'),
-    dnsOptions: several(like('ndots:2', isWord), 'Its resolver options.'),
+    dnsSearch: several(like('example.com', isWord), 'DNS search domains of the container.'),
+    dnsOptions: several(like('ndots:2', isWord), 'DNS resolver options of the container, such as `ndots:2`.'),
   })
   .superRefine(({ mounts = [], tls = {} }, context) => {
     const targets = mounts.map((mount) => parseMount(mount).target);
@@ -126,7 +131,9 @@ export type HostRuntime = Readonly<z.infer<typeof runtime>>;
 
 export const runtimeShape = runtime
   .optional()
-  .describe("What the agent's container takes from the host. Written by `raftyard adopt`.");
+  .describe(
+    "Docker settings for the agent's container. `raftyard adopt` writes them to match the old agent.",
+  );
 
 /** Returns whether a document can hold these settings. */
 export const isValidRuntime = (value: HostRuntime): boolean => runtime.safeParse(value).success;

@@ -23,11 +23,26 @@ import { DOCUMENT_VERSION } from './types.js';
 import { unmanagedAgent } from './unmanaged.js';
 
 const ssh = z.strictObject({
-  client: z.enum(['builtin', 'openssh']).optional().describe("Raftyard's SSH client, or the `ssh` program."),
-  user: text(rule.sshUser).optional().describe('Login user. Defaults to `~/.ssh/config`, then `root`.'),
-  port: z.int().min(1).max(65535).optional().describe('Defaults to `~/.ssh/config`, then 22.'),
+  client: z
+    .enum(['builtin', 'openssh'])
+    .optional()
+    .describe(
+      "Whether to connect with Raftyard's built-in SSH client or with this computer's `ssh` program.",
+    ),
+  user: text(rule.sshUser)
+    .optional()
+    .describe('User to log in as. Defaults to the user in `~/.ssh/config`, or else to `root`.'),
+  port: z
+    .int()
+    .min(1)
+    .max(65535)
+    .optional()
+    .describe('SSH port. Defaults to the port in `~/.ssh/config`, or else to 22.'),
   identity: text(rule.identityPath).optional().describe('Path of a private key on this computer.'),
-  agent: z.boolean().optional().describe('Use the SSH agent. On unless `identity` or `password` is set.'),
+  agent: z
+    .boolean()
+    .optional()
+    .describe('Log in with your SSH agent. This is the default unless you set `identity` or `password`.'),
   password: secret.optional().describe('Reference to the login password.'),
   passphrase: secret.optional().describe("Reference to the private key's passphrase."),
   sudoPassword: secret.optional().describe('Reference to the sudo password.'),
@@ -35,44 +50,65 @@ const ssh = z.strictObject({
     .array(text(rule.hostKey, 4096))
     .max(16)
     .optional()
-    .describe('Pinned keys: `ssh-ed25519 AAAA…`.'),
-  jump: z.array(text(rule.hostEntryName)).max(8).optional().describe('Jump hosts from `hosts`, in order.'),
+    .describe('Public SSH host keys that Raftyard accepts from this host, such as `ssh-ed25519 AAAA…`.'),
+  jump: z
+    .array(text(rule.hostEntryName))
+    .max(8)
+    .optional()
+    .describe('Names of the jump hosts to connect through, in order. Each must be listed under `hosts`.'),
 });
 
 const sharedSsh = ssh.omit({ hostKeys: true });
 
 const host = z.strictObject({
-  name: text(rule.hostEntryName).describe('Name in this document.'),
-  address: text(rule.sshAddress).describe('IP address, DNS name, or alias in `~/.ssh/config`.'),
-  advertise: text(rule.advertiseAddress).optional().describe('IP address for Consul. Defaults to `address`.'),
+  name: text(rule.hostEntryName).describe('Name by which the rest of the document refers to this host.'),
+  address: text(rule.sshAddress).describe(
+    'Where to connect over SSH: an IP address, a DNS name, or an alias in `~/.ssh/config`.',
+  ),
+  advertise: text(rule.advertiseAddress)
+    .optional()
+    .describe("IP address at which other agents reach this host's agent. Defaults to `address`."),
   advertiseWan: text(rule.advertiseAddress)
     .optional()
-    .describe('IP address for other datacenters. Defaults to `advertise`.'),
+    .describe('IP address at which servers of other datacenters reach this host. Defaults to `advertise`.'),
   httpApi: text(rule.httpApi)
     .optional()
-    .meta({ description: 'HTTP API of an adopted agent.', default: '127.0.0.1:8500' }),
-  token: secret.optional().describe('Reference to an ACL token for an adopted agent.'),
+    .meta({ description: "Address of an imported agent's HTTP API.", default: '127.0.0.1:8500' }),
+  token: secret.optional().describe('Reference to an ACL token for an imported agent.'),
   unmanaged: unmanagedAgent
     .optional()
-    .describe('An imported agent that is only watched until it is adopted.'),
+    .describe('Describes an imported agent, which Raftyard monitors but does not manage until you adopt it.'),
   listen: listenShape,
   runtime: runtimeShape,
-  ssh: ssh.optional().describe('How to log in. Each key overrides the top-level `ssh`.'),
+  ssh: ssh
+    .optional()
+    .describe('SSH settings for this host. Each key overrides the same key of the top-level `ssh`.'),
 });
 
 const node = z.strictObject({
   name: text(rule.nodeName).describe(
     'Node name in Consul. DNS does not resolve names with dots or underscores.',
   ),
-  host: text(rule.hostEntryName).describe('Entry of `hosts`. Each host runs one node.'),
+  host: text(rule.hostEntryName).describe(
+    'Name of the entry in `hosts` that runs this node. A host can run only one node.',
+  ),
   role: z
     .enum(['server', 'client'])
     .optional()
     .meta({ description: 'Role of the agent.', default: 'server' }),
-  bootstrap: z.boolean().optional().describe('In the classic style, the server with `-bootstrap-expect`.'),
+  bootstrap: z
+    .boolean()
+    .optional()
+    .describe('With `bootstrap: classic`, marks the server that the other servers join.'),
   container: text(rule.containerName).optional().describe('Container name. Defaults to `consul-NAME`.'),
-  agentOptions: SETTINGS.agentOptions.schema.optional().describe("Added after the cluster's options."),
-  config: consulConfig.optional().describe('Overrides the configuration of the cluster and the role.'),
+  agentOptions: SETTINGS.agentOptions.schema
+    .optional()
+    .describe("Options for `consul agent`, added after the cluster's `agentOptions`."),
+  config: consulConfig
+    .optional()
+    .describe(
+      "Consul configuration that overrides the cluster's `config`, `serverConfig` and `clientConfig`.",
+    ),
   services: z.array(service).max(1000).optional().describe('Services that this agent registers.'),
 });
 
@@ -81,26 +117,32 @@ const clientGroup = z.strictObject({
     .array(z.string())
     .min(1)
     .max(MAX_HOSTS)
-    .describe('IP addresses and ranges such as `10.0.0.[11:40]`; each is a host with a client.'),
+    .describe(
+      "IP addresses of the group's hosts, or ranges such as `10.0.0.[11:40]`. Each host runs one client.",
+    ),
   name: text(rule.nodeName).optional().meta({
     description: 'Prefix of the node and host names, as in `client-10-0-0-11`.',
     default: DEFAULT_GROUP_NAME,
   }),
   container: text(rule.containerName)
     .optional()
-    .meta({ description: 'Container name.', default: GROUP_CONTAINER }),
+    .meta({ description: "Name of the agent's container on each host.", default: GROUP_CONTAINER }),
   ...node.pick({ agentOptions: true, config: true, services: true }).shape,
-  ssh: sharedSsh.optional().describe('Overrides the top-level `ssh`.'),
+  ssh: sharedSsh
+    .optional()
+    .describe("SSH settings for the group's hosts. They override the top-level `ssh`."),
 });
 
 const datacenter = z.strictObject({
-  name: text(rule.datacenterName).describe('Lower-case letters, digits, `-` and `_`.'),
-  nodes: z.array(node).min(1).max(MAX_HOSTS).describe('Consul agents.'),
+  name: text(rule.datacenterName).describe(
+    'Name of the datacenter. It can contain lowercase letters, digits, `-` and `_`.',
+  ),
+  nodes: z.array(node).min(1).max(MAX_HOSTS).describe('The Consul agents of this datacenter.'),
   clients: z.array(clientGroup).max(256).optional().describe('Groups of clients that are configured alike.'),
 });
 
 export const documentSchema = z.strictObject({
-  raftyard: z.literal(DOCUMENT_VERSION).describe('Format version.'),
+  raftyard: z.literal(DOCUMENT_VERSION).describe('Version of the document format.'),
   id: text(rule.uuid).meta({
     description: 'UUID that identifies the cluster on its hosts.',
     pattern: '^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$',

@@ -47,5 +47,6 @@ export const secureSetting = custom({
   read: secureFrom,
   write: (secure) => (isSecured(secure) ? writeSecure(secure) : undefined),
   section: 'security',
-  description: 'Raftyard creates and stores the secrets and certificates.',
+  description:
+    'Security features to turn on. Raftyard creates and stores the secrets and certificates that they need.',
 });

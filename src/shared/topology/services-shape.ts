@@ -48,12 +48,16 @@ const passedOn = <Shape extends Record<string, z.ZodType>>(shape: Shape): Shape 
 export const check = z.strictObject({
   http: text(rule.httpUrl, 8192).optional().describe('URL to request.'),
   tcp: text(rule.tcpAddress).optional().describe('`host:port` to connect to.'),
-  ttl: text(rule.duration, 32).optional().describe("Longest time between the service's own status reports."),
+  ttl: text(rule.duration, 32)
+    .optional()
+    .describe('How long the service may go without reporting its own status before the check fails.'),
   docker: text(rule.containerReference).optional().describe('Container in which `command` runs.'),
   command: command.optional().describe('Command of a `docker` check.'),
   script: command.optional().describe("Command that runs in Consul's container."),
-  docker_container_id: text(rule.containerReference).optional().describe("Consul's name for `docker`."),
-  args: command.optional().describe("Consul's name for `command` and `script`."),
+  docker_container_id: text(rule.containerReference)
+    .optional()
+    .describe('Same as `docker`, under the name that Consul uses.'),
+  args: command.optional().describe('Same as `command` or `script`, under the name that Consul uses.'),
   interval: text(rule.duration, 32).optional().describe('Time between checks, such as `10s`.'),
   timeout: text(rule.duration, 32).optional().describe('Time limit of one check.'),
   ...passedOn(checkOptions.shape),
@@ -61,18 +65,22 @@ export const check = z.strictObject({
 
 export const service = z.strictObject({
   name: text(rule.serviceName).describe('Service name.'),
-  id: text(rule.serviceId, 1024).optional().describe('Unique on the node. Defaults to `name`.'),
+  id: text(rule.serviceId, 1024)
+    .optional()
+    .describe('ID of the service, which must be unique on its node. Defaults to `name`.'),
   port: z.int().min(1).max(65535).optional().describe('Service port.'),
-  address: text(rule.serviceAddress).optional().describe("Defaults to the node's address."),
+  address: text(rule.serviceAddress)
+    .optional()
+    .describe("Address of the service. Defaults to the node's address."),
   tags: z.array(rule.freeText()).max(1000).optional().describe('Service tags.'),
   // At most 64 pairs, keys of 128 and values of 512 bytes: https://developer.hashicorp.com/consul/docs/reference/service
   meta: z
     .record(z.string(), rule.freeText({ bytes: rule.META_VALUE_BYTES }))
     .superRefine(rule.metaKeys)
     .optional()
-    .describe('Up to 64 key/value pairs.'),
+    .describe('Metadata of the service, as up to 64 key/value pairs.'),
   checks: z.array(check).max(1000).optional().describe('Health checks.'),
-  check: check.optional().describe('One more check, after `checks`.'),
+  check: check.optional().describe('A single health check, which is added after those in `checks`.'),
   ...passedOn(serviceOptions.shape),
 });
 

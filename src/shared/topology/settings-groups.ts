@@ -40,7 +40,7 @@ const dnsHas = (key: string) => (document: Fields) => fields(document['dns'])[ke
 export const dnsSetting = group({
   onChange: 'restart',
   section: 'dns',
-  description: 'Who resolves names such as `web.service.consul`.',
+  description: 'DNS settings that let containers and hosts resolve names such as `web.service.consul`.',
   // The lists have no effect on their own.
   active: ({ containers, hosts }) => containers || hosts,
   settings: {
@@ -53,7 +53,8 @@ export const dnsSetting = group({
         on === true
           ? msg`Every container on these hosts can resolve services by name, such as web.service.consul. Containers send their queries to port 53 of Docker’s bridge. Docker Engine and its containers are restarted once on each host, one host at a time. Containers that keep running use Consul after their next restart.`
           : msg`Containers use the host’s DNS servers, which cannot resolve .consul names.`,
-      description: 'Containers use Consul DNS. Enabling it restarts Docker Engine on each host.',
+      description:
+        "Let containers resolve Consul's names. When you turn this on, Raftyard restarts Docker Engine on each host.",
     }),
     resolver: flag({
       onChange: 'restart',
@@ -64,7 +65,7 @@ export const dnsSetting = group({
           ? msg`A CoreDNS container on each host answers the containers. It asks the host’s agent for .consul names, or the servers while that agent is down.`
           : msg`Containers ask both the agent and the host’s DNS servers. Programs in Alpine images then often fail to resolve services.`,
       description:
-        'Containers ask a CoreDNS container on their host, which also works in Alpine images and while the agent restarts. Needs `containers`. Switching restarts Docker Engine on each host.',
+        "Run a CoreDNS container (the resolver) on each host to answer the containers' queries, so that lookups also work in Alpine images and while the agent restarts. You must also set `dns.containers`. When you change this key, Raftyard restarts Docker Engine on each host.",
     }),
     shortNames: boolean({
       onChange: 'none',
@@ -73,7 +74,7 @@ export const dnsSetting = group({
       label: msg`Answer single names as services`,
       help: msg`The resolver answers web as web.service.consul. It then no longer asks your DNS servers for names without a dot.`,
       description:
-        'Unless `false`, the resolver answers a name without a dot as a service: `web` as `web.service.consul`.',
+        'Let containers look up `web.service.consul` as just `web` through the resolver. This is on unless you set it to `false`.',
     }),
     image: string({
       onChange: 'none',
@@ -82,7 +83,8 @@ export const dnsSetting = group({
       visible: dnsHas('resolver'),
       placeholder: msg`the official CoreDNS image`,
       label: msg`Image of the resolver`,
-      description: 'Image of CoreDNS 1.13 or later that runs the resolver. If absent, the official one.',
+      description:
+        'Docker image for the resolver, with CoreDNS 1.13 or later. Defaults to the official image.',
     }),
     hosts: flag({
       onChange: 'restart',
@@ -93,7 +95,7 @@ export const dnsSetting = group({
         on === true
           ? msg`systemd-resolved on every host forwards .consul names to Consul; other names are resolved as before. Requires systemd-resolved.`
           : msg`The hosts themselves cannot resolve .consul.`,
-      description: 'systemd-resolved on each host forwards `.consul` to Consul.',
+      description: "Let programs on the hosts resolve Consul's names, through systemd-resolved.",
     }),
     upstream: list({
       onChange: 'restart',
@@ -105,7 +107,8 @@ export const dnsSetting = group({
       placeholder: msg`each host’s current servers`,
       label: msg`DNS servers for other names`,
       help: msg`IP addresses, one per line. These servers resolve all names outside .consul.`,
-      description: "IP addresses of DNS servers for other names. If empty, each host's own.",
+      description:
+        "IP addresses of the DNS servers that resolve names outside Consul. If the list is empty, each host's own DNS servers are used.",
     }),
     search: list({
       onChange: 'restart',
@@ -116,7 +119,7 @@ export const dnsSetting = group({
       visible: hasDns,
       label: msg`Search domains`,
       help: msg`With service.consul, a container finds web.service.consul by the short name web.`,
-      description: 'Search domains of containers.',
+      description: 'DNS search domains that Docker gives to containers.',
     }),
   },
 });
@@ -131,7 +134,8 @@ export const UNCHANGED = msg`Keep Consul’s value`;
 export const autopilotSetting = group({
   onChange: 'none',
   section: 'autopilot',
-  description: 'Applied to every datacenter without a restart. A removed key keeps its value in Consul.',
+  description:
+    "Settings of Consul's autopilot in every datacenter. If you remove one of these keys, Consul keeps its last value.",
   settings: {
     cleanupDeadServers: boolean({
       onChange: 'none',

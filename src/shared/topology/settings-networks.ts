@@ -35,7 +35,7 @@ export const networksSetting: Setting<readonly string[] | undefined> = {
     label: msg`Allowed networks`,
     help: msg`One per line. Firewalls allow these networks instead of each host, so adding a client changes no other firewall. Recommended above 32 hosts.`,
     description:
-      'Networks in CIDR notation that firewalls allow instead of each host. They must include every node.',
+      "Networks, in CIDR notation, to which Raftyard opens Consul's ports instead of adding a firewall rule for each host. Every node must be in one of these networks.",
   }),
   read(written) {
     const networks = listOf(written).flatMap((one) => canonicalNetwork(String(one)) ?? []);

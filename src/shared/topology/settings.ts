@@ -41,7 +41,8 @@ const clientsAtOnce: Setting<number | string | undefined> = {
     position: 1,
     label: msg`Clients updated at once`,
     help: msg`How many clients in a datacenter restart at the same time, for example for a new image. Enter a number (3) or a percentage (20%). Servers always restart first, one at a time.`,
-    description: 'Clients per datacenter that restart at the same time: a number, or a share such as `20%`.',
+    description:
+      'How many clients of a datacenter Raftyard restarts at the same time. Give a number, or a percentage such as `20%`.',
   }),
   default: 1,
   schema: z.union([z.int().min(1).max(999), text(rule.atOnce, 16)]),
@@ -56,7 +57,7 @@ export const SETTINGS = {
     rule: rule.clusterName,
     always: true,
     label: msg`Name`,
-    description: 'Display name, at most 64 characters.',
+    description: 'Name under which Raftyard shows the cluster. It can have up to 64 characters.',
   }),
   label: string({
     onChange: 'none',
@@ -66,7 +67,7 @@ export const SETTINGS = {
     label: msg`Label`,
     help: msg`Clusters labeled “production” ask you to type their name before risky changes.`,
     description:
-      "`development`, `staging`, `production` or your own word; sets the window's colour. With `production`, risky changes require the cluster's name.",
+      "Label that sets the window's color: `development`, `staging`, `production` or your own word. With `production`, you must type the cluster's name to confirm a risky change.",
   }),
   image: custom({
     onChange: ['restart', 'refused'],
@@ -74,7 +75,8 @@ export const SETTINGS = {
     required: true,
     read: String,
     section: 'image',
-    description: 'Docker image of Consul. A digest (`@sha256:…`) pins it, and is verified on every host.',
+    description:
+      'Docker image of Consul. If you add a digest (`@sha256:…`), Raftyard verifies the image against it on every host.',
   }),
   pull: pullSetting,
   installDocker: installDockerSetting,
@@ -97,7 +99,7 @@ export const SETTINGS = {
       },
     },
     description:
-      '`robust` gives all servers the same flags. With `classic`, the others join one bootstrap server, and agents have no configuration file.',
+      'How the servers form a cluster. With `robust`, they can start in any order. With `classic`, they join one bootstrap server, and agents get no configuration file.',
   }),
   api: choice({
     onChange: 'restart',
@@ -128,7 +130,8 @@ export const SETTINGS = {
             : msg`Anyone who can reach port 8500 controls the cluster, and through its checks the hosts.`,
       },
     },
-    description: 'Who can reach the HTTP API: the host, also its containers, or the whole network.',
+    description:
+      "Who can reach an agent's HTTP API: only its host (`loopback`), the host and its containers (`containers`), or the whole network (`exposed`).",
   }),
   firewall: choice({
     // Stopping or starting firewalld can flush Docker's chains, which a restart of Docker restores.
@@ -156,7 +159,7 @@ export const SETTINGS = {
       },
     },
     description:
-      "Open each role's ports to the cluster's other hosts, stop the firewall, or leave it unchanged.",
+      "What Raftyard does with each host's firewall: open Consul's ports to the cluster's other hosts (`open`), stop the firewall (`disable`), or leave it unchanged (`leave`).",
   }),
   networks: networksSetting,
   data: choice({
@@ -177,7 +180,7 @@ export const SETTINGS = {
       },
     },
     description:
-      "Consul's data is in a named volume, or in an anonymous one that is lost if the container is replaced without Raftyard.",
+      'Whether Consul keeps its data in a named Docker volume (`volume`) or in an anonymous one. An agent loses an anonymous volume if you replace its container without Raftyard.',
   }),
   secure: secureSetting,
   keptSecurity: keptSecuritySetting,
@@ -193,7 +196,7 @@ export const SETTINGS = {
       writtenAt(document, ['secure', 'tls']) === true || 'certificateLifetime' in document,
     label: msg`Certificate lifetime`,
     help: msg`How long the servers’ certificates are valid, such as 2160h for 90 days. An apply renews them in the last third of that time, at most 30 days before they expire. Nothing is restarted.`,
-    description: 'Validity of the certificates that Raftyard issues.',
+    description: 'How long the certificates that Raftyard issues are valid.',
   }),
   dns: dnsSetting,
   workdir: string({
@@ -226,7 +229,8 @@ export const SETTINGS = {
         ? msg`Balances fast detection and tolerance of slow hosts.`
         : msg`Tolerates slow hosts; detects a failed leader later. 5 is Consul’s default.`;
     },
-    description: "Consul's `performance.raft_multiplier`. Not set in the classic style.",
+    description:
+      "Value of Consul's setting `performance.raft_multiplier`. It has no effect with `bootstrap: classic`.",
   }),
   agentOptions: list({
     onChange: 'restart',
@@ -238,7 +242,8 @@ export const SETTINGS = {
     section: 'start',
     label: msg`Extra agent options`,
     help: msg`For every node, one per line.`,
-    description: 'Extra options of `consul agent`, as `-name=value`. An unknown name causes a warning.',
+    description:
+      'Additional options for `consul agent`, written as `-name=value`. Raftyard warns you about an option that it does not know.',
   }),
   logLimit: string({
     onChange: 'restart',
@@ -249,16 +254,17 @@ export const SETTINGS = {
     placeholder: msg`Docker default`,
     label: msg`Log size limit`,
     help: msg`Disk space for each agent’s log, such as ${DEFAULT_LOG_LIMIT}.`,
-    description: "Disk space for each agent's log, `5MB` to `100GB`. If unset, Docker's setting applies.",
+    description:
+      "Disk space that each agent's log may use, from `5MB` to `100GB`. If you leave this key out, Docker's setting applies.",
   }),
   config: configSetting('Consul configuration for all agents.'),
-  serverConfig: configSetting('Overrides `config` on servers.'),
-  clientConfig: configSetting('Overrides `config` on clients.'),
+  serverConfig: configSetting('Consul configuration for servers. It overrides `config`.'),
+  clientConfig: configSetting('Consul configuration for clients. It overrides `config`.'),
   scriptChecks: flag({
     onChange: 'none',
     label: msg`Allow checks that run commands`,
     help: msg`Applies to the whole cluster, and only to checks in files on the hosts, never from the HTTP API. For a check in a container, the Docker socket is mounted into Consul’s container: anyone who controls Consul there has root access to the host. The affected agents are restarted.`,
-    description: 'Allow watches, and checks that run commands.',
+    description: 'Allow Consul watches and health checks that run commands.',
   }),
   prometheus: flag({
     onChange: 'restart',
@@ -286,7 +292,7 @@ export const SETTINGS = {
     label: msg`Maximum server downtime`,
     help: msg`Sets server_rejoin_age_max in hours (Consul ${firstWith('key', 'server_rejoin_age_max')} and later). A server that was stopped for longer refuses to start because its data is outdated.`,
     description:
-      "Hours that a server can be down and still rejoin, `6h` to `87600h`. Consul's default is `168h`.",
+      "How long a server can be down and still rejoin the cluster, from `6h` to `87600h`. Consul's default is `168h`.",
   }),
   clientsAtOnce,
   hostsAtOnce: integer({
@@ -297,7 +303,7 @@ export const SETTINGS = {
     placeholder: String(HOSTS_AT_ONCE),
     label: msg`Hosts worked on at once`,
     help: msg`How many hosts are checked or changed at the same time. Lower it for a slow link, registry or jump host.`,
-    description: `Hosts that are checked or changed at the same time; ${HOSTS_AT_ONCE} if unset.`,
+    description: `How many hosts Raftyard checks or changes at the same time. Defaults to ${HOSTS_AT_ONCE}.`,
   }),
   autopilot: autopilotSetting,
   dailySnapshots: integer({
@@ -310,7 +316,8 @@ export const SETTINGS = {
       allowsSnapshots(document)
         ? msg`A systemd timer on each server’s host saves Consul’s state once a day. Set to 0 to disable.`
         : msg`With ACLs, no snapshots are saved until you allow a token on the servers’ hosts.`,
-    description: "Daily snapshots to keep on each server's host. With ACLs, requires `snapshotToken`.",
+    description:
+      "Save a snapshot every day on each server's host, and keep this many. If the cluster has ACLs, you must also set `snapshotToken`.",
   }),
   snapshotDays: integer({
     onChange: 'none',
@@ -319,7 +326,7 @@ export const SETTINGS = {
     section: 'data',
     label: msg`Days to keep a daily snapshot`,
     help: msg`The latest snapshot is always kept. Set to 0 to limit by count only.`,
-    description: 'Days until a daily snapshot is deleted. The latest is always kept.',
+    description: 'Number of days after which a daily snapshot is deleted. The latest one is always kept.',
   }),
   snapshotToken: flag({
     onChange: 'none',
@@ -327,7 +334,8 @@ export const SETTINGS = {
     visible: (document) => hasAcl(document) || document['snapshotToken'] === true,
     label: msg`Allow a token for snapshots`,
     help: msg`Stored on each server’s host, readable only by root. Anyone who has it can create a token with full permissions.`,
-    description: "Store a token with `acl:write` on each server's host, for daily snapshots.",
+    description:
+      "Store a token with `acl:write` on each server's host. Daily snapshots need it if the cluster has ACLs.",
   }),
   registerContainers: registerContainersSetting,
   applications: custom({
@@ -335,27 +343,28 @@ export const SETTINGS = {
     schema: z.array(application).max(200),
     read: applicationsFrom,
     write: (applications) => applications.map(writeApplication),
-    description: 'Programs that get an ACL token and an env file.',
+    description: 'Your applications that get an ACL token and an env file from Raftyard.',
   }),
   hostVariables: custom({
     onChange: 'none',
     schema: z.boolean(),
     read: (written): boolean | undefined => written,
-    description: "Add `HOST_ADDRESS` and `HOST_NAME` to applications' env files. New documents set it.",
+    description:
+      "Add the variables `HOST_ADDRESS` and `HOST_NAME` to the applications' env files. New documents set this key.",
   }),
   confirmUnverified: custom({
     onChange: 'none',
     schema: z.boolean(),
     read: (written): boolean | undefined => written,
     description:
-      'Ask once, instead of warning, before a token goes to an unverified listener. New documents set it.',
+      "If Raftyard cannot verify that the program on an agent's port is that agent, ask before sending it a token, instead of only warning. New documents set this key.",
   }),
   checkSecrets: custom({
     onChange: 'none',
     schema: z.boolean(),
     read: (written): boolean | undefined => written,
     description:
-      'Keep an agent from starting if its secret file is missing or incomplete. It applies to containers that are created from then on. New documents set it.',
+      'Keep an agent from starting if its file of secrets is missing or incomplete. An existing agent gets this check when its container is next recreated. New documents set this key.',
   }),
   mute: muteSetting,
 };

@@ -17,19 +17,28 @@ const path = text(absolutePath, 1024).exactOptional();
 
 export const unmanagedAgent = z.strictObject({
   form: z.enum(['systemd', 'process', 'container']).describe('How the agent runs.'),
-  unit: text(unitName).exactOptional().describe('systemd service whose journal has its log.'),
-  container: text(rule.containerName).exactOptional().describe('Container in which it runs.'),
+  unit: text(unitName)
+    .exactOptional()
+    .describe("Name of the systemd service whose journal contains the agent's log."),
+  container: text(rule.containerName)
+    .exactOptional()
+    .describe('Name of the container in which the agent runs.'),
   uid: z
     .int()
     .min(0)
     .max(2 ** 32 - 1)
     .exactOptional()
-    .meta({ description: 'User ID that must own the port of its API.', default: 0 }),
-  logFile: path.describe('Its log file on the host.'),
-  inside: z.boolean().exactOptional().describe('`httpApi` is reachable only inside the container.'),
-  https: z.boolean().exactOptional().describe('`httpApi` accepts only HTTPS.'),
-  certFile: path.describe('Client certificate for `verify_incoming`, on the host or in the container.'),
-  keyFile: path.describe('Private key of `certFile`.'),
+    .meta({ description: "ID of the Linux user that must own the agent's API socket.", default: 0 }),
+  logFile: path.describe("Path of the agent's log file on the host."),
+  inside: z
+    .boolean()
+    .exactOptional()
+    .describe("Set this if `httpApi` is reachable only from inside the agent's container."),
+  https: z.boolean().exactOptional().describe('Set this if `httpApi` accepts only HTTPS.'),
+  certFile: path.describe(
+    'Path, on the host or in the container, of a client certificate for an agent that requires one.',
+  ),
+  keyFile: path.describe('Path of the private key that belongs to `certFile`.'),
 });
 
 export type UnmanagedAgent = Readonly<z.infer<typeof unmanagedAgent>>;

@@ -33,7 +33,7 @@ export const START_CODES = {
   ),
   /** Target: `address:port`. */
   'port-in-use': entry(
-    msg`Another program has a port of the agent`,
+    msg`Another program uses one of the agent’s ports`,
     msg`Stop that program, or give Consul another port.`,
     'bind: address already in use',
     'port is already allocated',
@@ -91,7 +91,10 @@ export const START_CODES = {
     'dial tcp 127.0.0.1:8500: connect: connection refused',
   ),
   'host-unreachable': entry(msg`A host cannot be reached`, msg`Check its power, its network and sshd.`),
-  'no-agent': entry(msg`A host has no Consul agent`, msg`Start its agent, or leave this host out.`),
+  'no-agent': entry(
+    msg`A host has no Consul agent`,
+    msg`Start its agent, or leave this host out of the diagnosis.`,
+  ),
   'address-unreachable': entry(
     msg`The address does not answer`,
     msg`Check the address, its scheme, and client_addr of the agent, or diagnose the hosts over SSH.`,
@@ -148,7 +151,7 @@ export const JOIN_CODES = {
   /** Target: a node that has the cluster's key, if one is known. */
   'dev-mode': entry(
     msg`An agent runs in development mode`,
-    msg`Start it with its own flags in place of -dev, which the image uses if it is given no command.`,
+    msg`Start the agent without -dev. Consul’s image uses -dev unless you give the container a command.`,
   ),
   'gossip-key-mismatch': entry(
     msg`An agent has another gossip key, or none`,
@@ -165,7 +168,7 @@ export const JOIN_CODES = {
   ),
   'node-id-duplicate': entry(
     msg`Two agents have the same node ID`,
-    msg`Stop the copy, move node-id out of its data directory, then start it.`,
+    msg`Stop the agent that was cloned from the other, move node-id out of its data directory, then start it.`,
     'has conflicting node ID',
   ),
   'node-name-duplicate': entry(

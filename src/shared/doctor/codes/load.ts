@@ -36,7 +36,7 @@ export const LOAD_FAULTS = {
   ),
   'reads-slow': entry(
     msg`An agent answers reads slowly`,
-    msg`Reduce the number or size of the reads. Add stale to spread them over the servers.`,
+    msg`Reduce the number or size of the reads. Add the query parameter stale, so that any server can answer them.`,
   ),
 } as const;
 
@@ -61,7 +61,7 @@ export const LOAD_RISKS = {
 
 export const LOAD_NOTES = {
   'load-elsewhere': entry(
-    msg`A server gets many requests from agents that were not read`,
+    msg`A server gets many requests from agents that doctor did not examine`,
     msg`Run doctor on the hosts of the client agents too, to find where the requests come from.`,
   ),
 } as const;

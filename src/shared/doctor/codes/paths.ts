@@ -4,11 +4,11 @@ import { entry } from './entry.js';
 
 export const PATH_FAULTS = {
   'dns-disabled': entry(
-    msg`DNS is turned off on an agent that is asked for it`,
+    msg`DNS queries go to an agent that has DNS turned off`,
     msg`Set ports.dns to 8600 in the agent’s configuration, and restart the agent.`,
   ),
   'dns-domain-differs': entry(
-    msg`An agent serves another DNS domain than the one that is asked for`,
+    msg`Queries use a different DNS domain than the agent serves`,
     msg`Use the agent’s domain in the applications and forwarders, or set the agent’s domain or alt_domain to theirs.`,
   ),
   'dns-forward-wrong': entry(
@@ -16,7 +16,7 @@ export const PATH_FAULTS = {
     msg`Forward Consul’s domain to the address and port on which the agent serves DNS.`,
   ),
   'dns-not-listening': entry(
-    msg`No DNS server listens where an application asks`,
+    msg`Nothing listens at the address of an application’s name server`,
     msg`Run a forwarder on port 53 of that address, or correct the application’s name server.`,
   ),
   'dns-blocked': entry(
@@ -32,7 +32,7 @@ export const PATH_FAULTS = {
     msg`Check that the forwarder loads the file with this route, and restart it, which also empties its cache. Then read its log.`,
   ),
   'nameserver-order': entry(
-    msg`A name server that does not know Consul is asked too`,
+    msg`An application also queries a name server that cannot resolve Consul’s names`,
     msg`List only name servers that resolve Consul’s names, and let them forward all other names.`,
   ),
   'dns-bypassed': entry(
@@ -73,7 +73,7 @@ export const PATH_FAULTS = {
     msg`Start the application, correct the registered address and port, or deregister the instance. Give it a TCP or HTTP check on that address and port.`,
   ),
   'instance-unroutable': entry(
-    msg`An instance’s address does not lead to it from elsewhere`,
+    msg`Other hosts cannot reach an instance at its registered address`,
     msg`Register the host’s address, and a port that is published on it.`,
   ),
   'instance-blocked': entry(

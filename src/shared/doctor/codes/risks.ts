@@ -27,30 +27,39 @@ export const CLUSTER_RISKS = {
     msg`Anyone on the network can use the API`,
     msg`Enable ACLs with a default policy of deny, or restrict port 8500.`,
   ),
-  'port-open': entry(msg`A port listens beyond loopback`, msg`Restrict it.`),
+  'port-open': entry(
+    msg`The API of Consul or Docker listens on a non-loopback address`,
+    msg`Restrict access to that port.`,
+  ),
   'quorum-at-risk': entry(msg`The cluster has no fault tolerance`, msg`Run three or five healthy servers.`),
   'certificate-ends': entry(msg`A certificate expires soon`, msg`Renew it.`),
-  'certificate-not-loaded': entry(msg`An agent has not loaded its renewed certificate`, msg`Reload it.`),
+  'certificate-not-loaded': entry(
+    msg`An agent has not loaded its renewed certificate`,
+    msg`Reload the agent.`,
+  ),
   'settings-differ': entry(msg`Settings differ among the servers`, msg`Use the same value on all servers.`),
   'bootstrap-left-on': entry(
-    msg`A server can still elect itself`,
+    msg`A server would start a second cluster if it lost its data`,
     msg`Replace bootstrap with bootstrap_expect and the number of servers.`,
   ),
   'keyring-differs': entry(
-    msg`A keyring differs from the configuration`,
-    msg`Set the cluster’s key in encrypt.`,
+    msg`An agent’s keyring lacks the gossip key in its configuration`,
+    msg`Set encrypt in the agent’s configuration to the cluster’s gossip key.`,
     'keyring exists but -encrypt given',
   ),
   'peer-address-old': entry(
     msg`Raft has an old address of a running server`,
-    msg`Do not remove the peer. The leader corrects the address, and its own once another server leads.`,
+    msg`Do not remove the peer. The leader corrects the address by itself. If the leader’s own address is old, the next leader corrects it.`,
   ),
   'former-datacenter': entry(
     msg`The servers list a datacenter that no longer exists`,
     msg`Remove its servers with consul force-leave -wan -prune.`,
     'Remote DC has no server currently reachable',
   ),
-  'adoption-unfinished': entry(msg`An adoption is not finished`, msg`Finish it, or go back.`),
+  'adoption-unfinished': entry(
+    msg`An adoption is not finished`,
+    msg`Finish the adoption, or undo it to return to the old agents.`,
+  ),
   'udp-filtered': entry(
     msg`A firewall admits only replies on the gossip port`,
     msg`Open 8301/udp between all agents.`,
@@ -62,13 +71,16 @@ export const CLUSTER_RISKS = {
     'rpc error making call: EOF',
   ),
   'disk-filling': entry(msg`A disk is nearly full`, msg`Free up space.`),
-  'clock-apart': entry(msg`A clock is off`, msg`Turn on time synchronization.`),
+  'clock-apart': entry(msg`A host’s clock is wrong`, msg`Turn on time synchronization.`),
   'autopilot-unhealthy': entry(msg`A server lags behind`, msg`Check its disk and its network.`),
-  'not-a-voter': entry(msg`A server does not vote`, msg`Wait ten seconds, unless it is a read replica.`),
+  'not-a-voter': entry(
+    msg`A server does not vote`,
+    msg`A new server normally becomes a voter after ten seconds. A read replica never votes.`,
+  ),
   'env-file-outdated': entry(msg`An application’s env file is outdated`, APPLY),
   'old-file-changed': entry(
-    msg`A file of an adopted agent is no longer read`,
-    msg`Change the document instead.`,
+    msg`Someone changed a file that the agent has not read since its adoption`,
+    msg`Make the change in the cluster’s document instead.`,
   ),
   'snapshot-old': entry(msg`The last snapshot is old`, msg`Save a snapshot.`),
   'identity-unknown': entry(

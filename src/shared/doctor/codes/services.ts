@@ -128,7 +128,7 @@ export const SERVICE_CODES = {
     msg`Deregister them. Give the service a stable ID, or set deregister_critical_service_after.`,
   ),
   'check-misdirected': entry(
-    msg`A check asks the wrong address`,
+    msg`A health check connects to the wrong address`,
     msg`Point the check at an address that the agent can reach. For a container with a network of its own, register the host’s address and the published port. In Spring Cloud, set ip-address and port to those, and turn on prefer-ip-address.`,
     'dial tcp 127.0.0.1',
     'no such host',
@@ -169,11 +169,11 @@ export const SERVICE_CODES = {
   'node-differs': entry(msg`An agent differs from the document`, APPLY),
   'not-in-topology': entry(msg`A member is not in the document`, msg`Add it to the document, or remove it.`),
   'registrar-down': entry(msg`A registrar does not run`, APPLY),
-  'registrar-lagging': entry(msg`A registrar does not keep up`, msg`Read its log.`),
+  'registrar-lagging': entry(msg`A registrar is not keeping the catalog up to date`, msg`Read its log.`),
   'resolver-down': entry(msg`A resolver does not run`, APPLY),
   'resolver-silent': entry(msg`A resolver does not answer`, msg`Read its log, and restart its container.`),
   unexplained: entry(
-    msg`No rule explains these symptoms`,
+    msg`Raftyard found no cause for these symptoms`,
     msg`Read the agents’ logs, or send a report to someone who can help.`,
   ),
 } as const;
