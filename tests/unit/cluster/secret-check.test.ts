@@ -1,7 +1,7 @@
 /** The entrypoint that checks an agent's secret file is used only if a container of the image can run it. */
-import { expect, it, vi } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import type { StepContext } from '../../../src/main/engine/apply/context.js';
-import { runOneOff } from '../../../src/main/engine/apply/steps/one-off.js';
+import * as oneOff from '../../../src/main/engine/apply/steps/one-off.js';
 import { installSecretCheck } from '../../../src/main/engine/apply/steps/secret-check.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import type { ReachableFacts } from '../../../src/shared/plan/facts.js';
@@ -11,7 +11,7 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 import { threeServers } from '../plan/fixture.js';
 import { applied, at, KNOWN, secured, stepsOfKind } from '../plan/secured.js';
 
-vi.mock('../../../src/main/engine/apply/steps/one-off.js');
+afterEach(() => vi.restoreAllMocks());
 
 const PATH = '/opt/consul/.secret/agent/docker-entrypoint.sh';
 
@@ -26,13 +26,13 @@ async function install(change: Partial<Topology> = { checkSecrets: true }) {
 }
 
 it('is installed only for a document with checkSecrets', async () => {
-  vi.mocked(runOneOff).mockResolvedValue({ code: 0, output: '' });
+  vi.spyOn(oneOff, 'runOneOff').mockResolvedValue({ code: 0, output: '' });
   expect(await install()).toEqual({ path: PATH, files: 1, notes: 0 });
   expect(await install({})).toEqual({ path: undefined, files: 0, notes: 0 });
 });
 
 it('is left out with a note if the image cannot run it, but not if the connection is lost', async () => {
-  vi.mocked(runOneOff)
+  vi.spyOn(oneOff, 'runOneOff')
     .mockResolvedValueOnce({ code: 127, output: '' })
     .mockRejectedValueOnce(Object.assign(new Error('permission denied'), { statusCode: 400 }))
     .mockRejectedValueOnce(new Error('connection lost'));
