@@ -19,10 +19,10 @@ export const STORIES = [
   ['restart', 'Restart Docker, reboot all hosts and recreate every server'],
   ['restart-dns', 'Run `restart --all` on a secured cluster that serves DNS to containers'],
   ['metrics', 'Check that Consul reports every metric that Raftyard’s alerts and charts use'],
-  ['large-requests', 'Import keys and restore a snapshot of more than 512 KiB'],
-  ['upgrade', 'Upgrade without losing an acknowledged write', { second: true }],
+  ['large-requests', 'Import KV data and restore a snapshot, each larger than 512 KiB'],
+  ['upgrade', 'Upgrade Consul without losing an acknowledged write', { second: true }],
   ['adopt-systemd', 'Take over secured agents that run under systemd, even if `adopt` is killed midway'],
-  ['adopt-patroni', 'Check that Patroni keeps its leader while Raftyard restarts and takes over the agents'],
+  ['adopt-patroni', 'Check that Patroni keeps its leader while Raftyard restarts and adopts the agents'],
   ['adopt-containers', 'Take over Consul containers that were started by hand, and secure them'],
   [
     'adopt-upgrade',
@@ -33,7 +33,7 @@ export const STORIES = [
   ['firewalls', 'Deploy, reboot and destroy a cluster on hosts with iptables, nftables and ufw'],
   ['sudo-ufw', 'Deploy, back up and destroy a secured cluster on hosts with ufw and a sudo password'],
   ['image-archive', 'Copy the Consul image as a file to a host that cannot reach a registry'],
-  ['traefik', 'Have Traefik route to containers on two hosts, and lose no request when some stop'],
+  ['traefik', 'Have Traefik route to containers on two hosts, and lose no request when some of them stop'],
   ['spring', 'Register a Spring Cloud application and reload its configuration'],
   ['prometheus', 'Have Prometheus find labeled containers through Consul, and scrape them'],
   ['patroni', 'Have Patroni elect a PostgreSQL primary through Consul, and fail over'],
@@ -42,7 +42,7 @@ export const STORIES = [
     'Run HashiCorp Vault and three Nomad servers with tokens from Raftyard, and fail Vault over',
   ],
   ['windows', 'Deploy, operate and destroy a cluster with the CLI on Node for Windows, under Wine'],
-  ['destroy', 'Destroy a secured cluster and restore the hosts'],
+  ['destroy', 'Destroy a secured cluster and clean up its hosts'],
 ].map(([name, about, { extra = false, second = false } = {}]) => ({ name, about, extra, second }));
 
 /** Earlier names of stories, which `--story` and stored results may still use. */
@@ -153,16 +153,18 @@ export function compatibilityPage(all) {
     ...results(versions),
     '## Hosts',
     '',
-    'The tests in this table ran on hosts with other releases than Debian 12.',
+    'The tests in this table ran on hosts with Debian 11, 13 or sid.',
     '',
     ...results(columns.filter((column) => suiteOf(column) !== DEFAULT_SUITE)),
     ...Object.entries(SUITES).map(([name, about]) => `- \`${name}\` is ${about}.`),
     '',
-    'Raftyard [refuses Podman](limits.md#hosts).',
+    'Raftyard [refuses hosts that run Podman](limits.md#hosts).',
     '',
     '## Stories',
     '',
-    ...STORIES.map(({ name, about }) => `- \`${name}\`: ${about}.`),
+    'Each story is an automated test with these steps:',
+    '',
+    ...STORIES.map(({ name, about }) => `- \`${name}\` test: ${about}.`),
     '',
   ].join('\n');
 }

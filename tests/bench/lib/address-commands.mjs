@@ -58,7 +58,8 @@ export const addressCommandsPart = (hosts, image, rounds) =>
       },
     );
     const body = `This benchmark compares two Raftyard commands with Consul's own CLI. Both programs connect to the HTTP address of one Consul ${version} server, which runs
-on the same computer without ACLs. The server's keys have small JSON values, and its snapshot is ${Math.round(statSync(path('consul.snap')).size / 1000)} kB in size. Each service has one health check.
+on the same computer without ACLs. The server's KV store holds small JSON values, and its snapshot is ${Math.round(statSync(path('consul.snap')).size / 1000)} kB in size. Each service in its catalog has
+one health check.
 
 As the equivalent of \`raftyard status\`, Consul's CLI runs \`members\`, \`operator raft list-peers\` and \`watch -type=checks\` one after another. The two
 programs take turns for ${rounds} rounds, and the times include each program's startup. The load average was ${loadavg()[0].toFixed(1)} at the end.

@@ -73,13 +73,12 @@ export async function addressPart(folder, rounds) {
   for (const page of pages)
     console.log(row(`${page}: longest time between frames`, (run) => run[page].longest));
   const connections = Math.max(...runs.large.map((run) => run.connections));
-  const body = `This benchmark connects the app to the HTTP address of a mock, which imitates a cluster on the same computer with responses recorded from Consul
-${RECORDED}. Each service has ${INSTANCES_PER_SERVICE} instances, and each instance has one health check. Every second, the mock changes the status of one check in the whole
-cluster.
+  const body = `This benchmark connects the app to a mock, a local HTTP server that imitates a cluster with responses recorded from Consul ${RECORDED}. Each service has ${INSTANCES_PER_SERVICE}
+instances, and each instance has one health check. Every second, the mock changes the status of one check in the whole cluster.
 
-The app (Electron ${version}) connects from its first screen, and then stays for ${STAY_MS / 1000} s on each of the pages Topology, Services and Overview. The mock then
-makes a check fail, and the benchmark waits until the Overview lists that event. The large and the small cluster are measured alternately for ${rounds}
-rounds. The app had at most ${connections} connections to the large cluster open at a time. The load average was ${loadavg()[0].toFixed(1)} at the end.
+The app (Electron ${version}) connects to a mock of Consul's API, and then stays for ${STAY_MS / 1000} s on each of the pages Topology, Services and Overview. The mock
+then makes a check fail, and the benchmark waits until the Overview lists that event. The table's large and small clusters are measured alternately
+for ${rounds} rounds. The app had at most ${connections} connections to the large cluster open at a time. The load average was ${loadavg()[0].toFixed(1)} at the end.
 
 | Time, ms | 1,000 nodes, 10,000 instances | 10 nodes, 100 instances |
 |---|---|---|

@@ -64,12 +64,12 @@ export async function backgroundPart(hosts, text, rounds) {
     ({ count, percent, mb }) => `| ${count} | ${percent.toFixed(2)} | ${mb.toFixed(0)} |`,
   );
   const body = `The *background watch* lets the app monitor clusters from the system tray. In this benchmark, three instances of the app (Electron ${version}) run at the
-same time, and each watches a different number of clusters. Every watched cluster is a copy of the same document, which describes a healthy cluster of
-three servers.
+same time, and each watches a different number of clusters. To simulate several clusters, an instance watches copies of one document, which describes
+a healthy cluster of three servers.
 
-The benchmark measures CPU use for ${ms / 60_000} minutes, beginning one minute after the apps start. The memory is the proportional set size (PSS) of all of an
-app's processes at the end. The first watched cluster needs more memory than each further one, because the app then also loads the tray icon and its
-code for connecting to hosts.
+The benchmark measures CPU use for ${ms / 60_000} minutes, beginning one minute after it has started three instances of the Raftyard app. The column "Memory"
+shows the proportional set size (PSS) of each instance's processes at the end. The first watched cluster needs more memory than each further one,
+because the app then also loads the tray icon and its code for connecting to hosts.
 
 | Clusters | Share of a core, % | Memory, MB |
 |---|---|---|

@@ -96,10 +96,12 @@ export async function connectPart(hosts, image, rounds) {
   const cluster = await largeCluster(NODES, INSTANCES);
   const mock = await measure(withApp, hosts.folder, cluster.url, rounds).finally(cluster.close);
   const body = `This benchmark measures the time from a click on Connect until the app's Overview page has counted all ${SERVICES} services of a large cluster. The app
-(Electron ${version}) is started anew for each of ${rounds} rounds. The baseline is a plain Node program that fetches and parses the same responses.
+(Electron ${version}) is started anew for each of ${rounds} rounds. The column "Baseline" shows how long a plain Node program takes to fetch and parse the same
+data from Consul.
 
-The benchmark uses first a real Consul server and then a mock, both on the same computer as the app. The real server's nodes exist only in its
-catalog, and have no agents. The mock also lists its nodes as members of the cluster, as if each had an agent. The load average was ${loadavg()[0].toFixed(1)} at the end.
+The benchmark uses first a real Consul server and then a mock of Consul's API, both on the same computer as the app. The real server's nodes exist
+only in its catalog, and have no agents. The mock also lists its nodes as members of the cluster, as if each had an agent. The load average was ${loadavg()[0].toFixed(1)} at
+the end.
 
 | 1,000 nodes, 10,000 instances | Overview, ms | Baseline, ms |
 |---|---|---|

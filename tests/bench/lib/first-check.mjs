@@ -93,9 +93,10 @@ function report([registrar, other], version, loads) {
   const body = `This benchmark measures how soon other hosts can find a new container in DNS. The time begins when the container's port starts to answer, and ends
 when the agent on another host returns the container in a DNS answer. The benchmark queries that agent every ${POLL_MS} ms.
 
-Each method registers ${registrar.times.length} containers with a Consul ${version} client in a secured cluster, and gives each container an HTTP check that runs every ${INTERVAL_SECONDS} s. The
-programs in the containers take 2 to ${2 + INTERVAL_SECONDS} s to start. If you pass a binary of gliderlabs/registrator with \`--registrator FILE\`, the benchmark compares
-Raftyard's registrar with that program instead of with a plain registration. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)} after it.
+For each row of the table, ${registrar.times.length} containers are registered with a Consul ${version} client in a secured cluster, each with an HTTP check that runs every ${INTERVAL_SECONDS}
+s. The programs in the containers take 2 to ${2 + INTERVAL_SECONDS} s to start. If you pass a binary of gliderlabs/registrator with \`--registrator FILE\`, the benchmark
+compares Raftyard's registrar with that program instead of with direct calls to Consul's API. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)}
+after it.
 
 | Registered by | Median, s | p95 | Maximum |
 |---|---|---|---|

@@ -82,8 +82,8 @@ export function fleetPart({ applies, plan, add, playbook }) {
   const row = (title, size, time) => `| ${title} | ${size} | ${s(time)} |`;
   const title = 'Time to deploy a cluster';
   const body = `This benchmark deploys clusters without gossip encryption, TLS or ACLs. In each cluster, three hosts run servers and the others run clients. The hosts
-run firewalld and already have the Consul image. The document sets \`networks\`, so each firewall allows the hosts' whole network instead of each host.
-For comparison, Ansible deploys the largest cluster with the playbook that \`raftyard export\` writes.
+run firewalld and already have the Consul image. The document lists the hosts' subnet under \`networks\`, so each firewall allows that subnet instead of
+each host. For comparison, Ansible deploys the largest cluster with the playbook that \`raftyard export\` writes.
 
 Each command is measured once. All ${most} hosts stay booted even while a smaller cluster is measured, and the hosts and their agents share the computer's
 cores with the measured command.

@@ -177,11 +177,11 @@ export async function keysPart(hosts, text, rounds) {
   };
   const body = `This benchmark measures the app's Key/value page on a Consul ${consul} server that stores ${KEYS.toLocaleString('en')} small JSON values in ${FOLDERS} folders. The app (Electron
 ${version}) connects to Consul's HTTP address through an SSH tunnel to a practice host, and is started anew for each of ${rounds} rounds. In each round, the
-benchmark opens the page, reviews a move of all keys to another folder, searches the values, and then lists and selects all keys.
+benchmark opens the page, previews moving all keys to another folder, searches the values, and then lists and selects all keys.
 
-The rows marked "baseline" show how long a plain Node program takes to read or search the same data, which it requests through the same tunnel. The
-time of the search includes the moment for which the app waits in case you type more. The row "longest pause of the page or the main process" also
-refers to that search. The load average was ${loadavg()[0].toFixed(1)} at the end.
+The rows marked "baseline" show how long a plain Node program takes to read or search the keys through an SSH tunnel, as the app does. The app's time
+for searching the values includes a short wait in case you type more. The row "longest pause of the page or the main process" shows how long the
+window freezes during that search. The load average was ${loadavg()[0].toFixed(1)} at the end.
 
 | Median | ms |
 |---|---|

@@ -202,6 +202,6 @@ Electron ${version}. Meanwhile, a separate program asks each server every ${POLL
 loss first. The measured time begins at the last answer in which that server still named the old leader. The benchmark does not cover a host that
 disappears without closing its connections.
 
-The app's diagram of the cluster shows the loss after a median of ${at('shown', 0.5)} ms, and after ${at('shown', 0.95)} ms at the 95th percentile.`;
+The app's diagram of the cluster shows the loss of the leader after a median of ${at('shown', 0.5)} ms, and after ${at('shown', 0.95)} ms at the 95th percentile.`;
   return section('leader', 'Showing a lost leader', verdicts, body);
 }

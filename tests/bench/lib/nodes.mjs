@@ -77,7 +77,7 @@ pixels, and measures how long each frame takes. Raftyard draws a large diagram i
 tiles. The drag lasts ${FRAMES} frames in Electron ${version}, with the frame rate limit turned off.
 
 For comparison, the graph library vis-network ${VIS} draws labeled boxes at the same positions and zoom level, without physics simulation or edges.
-Both are measured at the zoom level at which Raftyard opens the document, and again with all nodes in view.
+Raftyard and vis-network are each measured at the zoom level at which Raftyard opens the document, and again with all nodes in view.
 
 | Frame, 95th percentile, ms | Raftyard | vis-network |
 |---|---|---|
@@ -141,8 +141,8 @@ Raftyard takes to read and check the document's text. The column "open" shows th
 once. The column "frame of a pan" shows the 95th percentile of the time per frame while the diagram is dragged, at the slower of two zoom levels.
 
 The chart also shows how long Raftyard takes to lay out the diagram and to compute a plan, but omits the plans of the largest documents. Validation,
-layout and planning are each measured in up to ${rounds} rounds. Their times include only computation, because the benchmark generates the facts about the
-hosts instead of connecting to any.
+layout and planning are each measured in up to ${rounds} rounds. These times include only computation, because the benchmark uses made-up host data instead of
+connecting to hosts.
 
 ${row(['nodes', ...shown.map((cost) => COSTS[cost])])}
 |---|${'---|'.repeat(shown.length)}

@@ -63,12 +63,12 @@ export async function planningPart(folder, rounds, sizes = SIZES) {
       })),
     });
   for (const { name, size, cpu } of rows) console.log(`${name}, ${size} hosts: ${s(cpu)} s of CPU time`);
-  const body = `This benchmark computes the plan for deploying a new cluster with gossip encryption, TLS and ACLs on hosts that run firewalld. It connects to no host,
-and generates the facts about the hosts instead. The time includes computing the plan, checking those facts, and grouping the plan's steps for
-display. Each of the ${rounds} rounds runs in a new process, and the table shows that process's peak memory.
+  const body = `This benchmark computes the plan for deploying a new cluster with gossip encryption, TLS and ACLs on hosts that run firewalld. It uses made-up host
+data instead of connecting to hosts. The time includes computing the plan, checking that data for problems, and grouping the plan's steps for display.
+Each of the ${rounds} rounds runs in a new process, and the table shows that process's peak memory.
 
-In the rows marked "networks", the document sets \`networks\`, so each firewall allows whole networks. In the other rows, each firewall gets rules for
-the individual hosts of the cluster.
+In the rows marked "networks", the document lists subnets under \`networks\`, so each host's firewall allows those subnets. In the other rows, each
+firewall gets rules for the individual hosts of the cluster.
 
 | Firewall | Hosts | Time, s | Memory, MB |
 |---|---|---|---|

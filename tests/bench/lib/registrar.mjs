@@ -210,13 +210,13 @@ function report({ programs, wipes, idle, versions, loads }) {
   ];
   const cells = (values) => [median(values), p95(values)].map((ms) => ms.toFixed(0)).join(' | ');
   const body = `The *registrar* is the container that Raftyard runs on each host to register that host's containers as Consul services. This benchmark starts and
-stops ${registrar.start.length} containers, and measures how soon Consul's catalog shows each change. The time begins at Docker's \`start\` event, or at its first \`kill\`
-event for a stop. It ends when a blocking query, which waits on the Consul server for a change, returns that change. The containers ignore SIGTERM, so
-Docker kills them 1 s after it has asked them to stop.
+stops ${registrar.start.length} containers, and measures how soon Consul's catalog shows each change. The time begins when Docker emits a container's \`start\` event or first
+\`kill\` event. It ends when a blocking query to a Consul server returns the change. The containers ignore SIGTERM, so Docker kills them 1 s after it
+has asked them to stop.
 
-The containers run on the host of a Consul ${versions.consul} client in a secured cluster. That host has Docker Engine ${versions.docker}, and the registrar
-runs on Node ${versions.node}. To measure gliderlabs/registrator as well, pass its binary with \`--registrator FILE\`; the benchmark runs it directly on the
-host. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)} after it.
+The test containers all run on one host, whose agent is a Consul ${versions.consul} client in a secured cluster. That host has Docker Engine
+${versions.docker}, and the registrar runs on Node ${versions.node}. To measure gliderlabs/registrator as well, pass its binary with \`--registrator FILE\`; the
+benchmark runs it directly on the host. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)} after it.
 
 | Program | Start: median, ms | p95 | Stop: median, ms | p95 |
 |---|---|---|---|---|

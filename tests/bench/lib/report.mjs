@@ -150,8 +150,8 @@ hosts run firewalld. The time of \`raftyard apply\` includes opening Consul's po
 ${lives.join('\n')}
 
 The next table shows the *time to quorum*, which starts when the first container is created and ends when all agents report the same leader. For this
-measurement, firewalld is stopped. The first two methods use the classic bootstrap style, in which the other servers join the first one. If one of
-them starts before the first server is ready, it waits 30 s before it tries to join again. That wait is most of Ansible's time.
+measurement, firewalld is stopped. The first two rows use "classic" shell scripts, which start one server and tell the other two to join it. If a
+server starts before the first one is ready, it waits 30 s before it tries to join again. That wait is most of Ansible's time.
 
 | Method | Time to quorum, s |
 |---|---|

@@ -118,9 +118,9 @@ function report({ paths, without, withResolver, updates, resolver, consul, loads
 CoreDNS ${resolver.version}, and a Consul ${consul} cluster of three servers and one client without security. One of the hosts also runs the upstream name server,
 which gets the queries for names outside Consul. A service named \`web\` has healthy instances on two hosts.
 
-On the client's host, a Go program looks up the service's A and AAAA records in each of the three ways that the table lists. It alternates between
-them, and uses each ${direct.times.length} times. Afterwards, the resolver uses ${resolver.mb.toFixed(0)} MB of resident memory. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)} after
-it.
+On the Consul client's host, a Go program looks up the A and AAAA records of the service \`web\`. It takes turns among the three kinds of lookup in the
+table, and makes each ${direct.times.length} times. Afterwards, the resolver uses ${resolver.mb.toFixed(0)} MB of resident memory. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)}
+after it.
 
 | Asking | Median, ms | p95 |
 |---|---|---|

@@ -99,7 +99,7 @@ because loading the certificates that it names takes longer than the rest of Nod
 ${commandRows.join('\n')}
 
 The second table shows the time from the start of the desktop app until its window has drawn its content. The app runs unpackaged, on Electron ${version}.
-Each window is measured in ${count} runs, after ${UNCACHED} runs that only fill Electron's cache of compiled code. The memory is the proportional set size (PSS) of
+Each row is measured in ${count} starts, after ${UNCACHED} starts that only fill Electron's cache of compiled code. The memory is the proportional set size (PSS) of
 all the app's processes, one second after the content appears.
 
 | Window | Time, s | Memory, MB |
