@@ -5,8 +5,9 @@ const PAGES = {
     path: 'docs/reference/codes.md',
     intro: `# Codes of findings
 
-Each finding of [\`raftyard doctor\`](../guide/en/when-it-breaks.md) has one of these codes. Faults are listed with the most fundamental first. The last column
-has what Consul, Docker or the system prints in that case; one error can have several causes. [中文](codes.zh.md)`,
+Each finding of [\`raftyard doctor\`](../guide/en/when-it-breaks.md) has one of the codes on this page. Faults that can cause other
+faults are listed first. The column **Error text** quotes the messages that Consul, Docker or Linux prints when the problem occurs. The same message
+can appear under several codes, because it can have several causes. [中文](codes.zh.md)`,
     sections: ['Faults', 'Risks', 'Notes'],
     head: ['Code', 'Meaning and next step', 'Error text'],
     stop: '. ',

@@ -141,7 +141,7 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
     .option('--accept-new-host-keys', msg`Trust unknown host keys (changed keys are still rejected)`.template)
     .option(
       '--allow-secret-references',
-      msg`Send referenced secrets (env:, file:) to the document’s hosts or address, and cluster secrets to new hosts, without prompting`
+      msg`Do not ask before sending env: and file: secrets to the document’s hosts or address, or the cluster’s secrets to new hosts`
         .template,
     )
     .option(
@@ -150,7 +150,7 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
     )
     .option(
       '--allow-unverified-agents',
-      msg`Send ACL tokens to other users’ agents or proxies, or to unverified ones, without prompting`
+      msg`Do not ask before sending an ACL token to a proxy, another Linux user’s agent, or a program that cannot be verified as the agent`
         .template,
     )
     .option(

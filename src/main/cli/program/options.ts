@@ -39,7 +39,8 @@ export const BREAK_LOCK = [
 ] as const;
 export const CONTINUE_PAST = [
   '--continue-past <id>',
-  msg`Continue even if this check or service, dns or catalog does not recover (repeatable)`.template,
+  msg`Continue even if this does not recover after an agent is changed: a check’s or service’s ID, dns or catalog (repeatable)`
+    .template,
   (id: string, earlier: readonly string[] = []): string[] => [...earlier, id],
 ] as const;
 export const ARCHIVE = [
@@ -48,11 +49,13 @@ export const ARCHIVE = [
 ] as const;
 export const WITHOUT_LEADER = [
   '--without-leader <name>',
-  msg`Cluster name, to confirm recreating agents without a leader; --yes does not cover this`.template,
+  msg`Recreate agents although the cluster has no leader; give the cluster’s name to confirm. --yes does not cover this`
+    .template,
 ] as const;
 export const ADOPT = [
   '--adopt',
-  msg`Record existing containers with matching names as they are; prefer raftyard adopt`.template,
+  msg`Take over existing Consul containers with the expected names, without changing them; raftyard adopt is usually better`
+    .template,
 ] as const;
 export const KEEP_DATA = ['--keep-data', msg`Keep the data volumes of removed nodes`.template] as const;
 export const NO_SNAPSHOT = [
@@ -65,12 +68,12 @@ export const EXPOSE = [
 ] as const;
 export const CONSUL = [
   '--consul <file...>',
-  msg`Consul to install on the hosts: a Linux binary or a docker save archive; topologies use the first one`
+  msg`Consul for the practice hosts: a Linux binary or a docker save archive; generated documents use the first file`
     .template,
 ] as const;
 export const CONSUL_IMAGE = [
   '--consul-image <reference...>',
-  msg`Consul image to pull from a registry for the hosts`.template,
+  msg`Consul image to pull from a registry for the practice hosts`.template,
 ] as const;
 export const IDENTITY = ['--identity <key>', msg`Private key file for all hosts`.template] as const;
 export const FORCE = ['--force', msg`Overwrite existing files`.template] as const;

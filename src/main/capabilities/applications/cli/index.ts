@@ -23,19 +23,25 @@ export function addApplicationCommands(program: Command, act: Act): void {
       .description(description.template)
       .addArgument(documentArgument())
       .argument('<name>', msg`Application name`.template);
-  command('env', msg`Print an application’s env file, including its token`)
+  command(
+    'env',
+    msg`Print an application’s env file, which holds Consul’s address and the application’s ACL token`,
+  )
     .option(
       '--host <host>',
-      msg`Host whose address to print (default: the application’s first host)`.template,
+      msg`Host whose env file to print (default: the application’s first host)`.template,
     )
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await commands()).printEnv));
-  command('check', msg`Test each of an application’s grants from inside a container`)
+  command('check', msg`Test each ACL permission of an application’s token from inside a container`)
     .option('--host <host>', msg`Host to test on (default: all of the application’s hosts)`.template)
     .option('--network <name>', msg`Docker network to test from (default: the default bridge)`.template)
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await commands()).checkAccess));
-  command('rotate', msg`Rotate an application’s token; the previous token stays valid until --finish`)
+  command(
+    'rotate',
+    msg`Give an application a new ACL token; the old token stays valid until you run this command with --finish`,
+  )
     .option('--finish', msg`Revoke the previous token`.template)
     .option(...DRY_RUN)
     .option(...YES)

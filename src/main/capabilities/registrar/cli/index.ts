@@ -14,7 +14,7 @@ export function addContainersCommand(program: Command, act: Act): void {
     .option('--all', msg`Also list Raftyard’s own containers`.template)
     .option(
       '--deregister <id>',
-      msg`Deregister this stale instance from the agent selected by --node`.template,
+      msg`Deregister this leftover service instance from the agent selected by --node`.template,
     )
     .option(...YES)
     .option(...JSON_OPTION)

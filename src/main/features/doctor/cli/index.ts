@@ -19,11 +19,15 @@ import type { DoctorOptions } from './commands.js';
 export function addDoctorCommand(program: Command, act: Act): void {
   const command = vaultOptions(program.command('doctor'))
     .description(
-      msg`Find the cause of a cluster’s problems; exit code 1 if it has a fault. Without a cluster, check this computer`
+      msg`Find the cause of a cluster’s problems; exit code 1 if it has a fault. If you name no cluster, check this computer’s setup`
         .template,
     )
     // Not a `documentArgument`, which would have a default.
-    .argument('[document]', msg`Topology document; never chosen automatically`.template)
+    .argument(
+      '[document]',
+      msg`The cluster’s document; unlike other commands, doctor does not look for one if you omit it`
+        .template,
+    )
     .addOption(
       new Option(
         '--address [url]',
@@ -39,11 +43,12 @@ export function addDoctorCommand(program: Command, act: Act): void {
     )
     .option(
       '--load',
-      msg`Listen to the agents for ten seconds, and list the callers that send the most requests`.template,
+      msg`Follow the agents’ logs for ten seconds, and list the programs that send the most requests`
+        .template,
     )
     .option(
       '--since <duration>',
-      msg`List the episodes of this period, such as 24h: elections, restarts, failed members, failing checks and repeated errors`
+      msg`List the incidents of this past period, such as 24h: elections, restarts, failed members, failing checks and repeated errors`
         .template,
     )
     .option('--report <file>', msg`Save the findings and the evidence, without secrets or KV values`.template)
@@ -51,7 +56,7 @@ export function addDoctorCommand(program: Command, act: Act): void {
     .addOption(
       new Option(
         '--from <file>',
-        msg`Evaluate a saved report, without contacting anything`.template,
+        msg`Diagnose from a file that --report saved, without contacting the cluster`.template,
       ).conflicts([
         'address',
         'host',
@@ -74,7 +79,8 @@ export function addDoctorCommand(program: Command, act: Act): void {
     )
     .option(
       '--keep <node>',
-      msg`With --fix, print the commands that keep this server’s side of a split cluster`.template,
+      msg`With --fix, if the cluster has split in two, print the commands that keep the part with this server`
+        .template,
     )
     .option(...DRY_RUN)
     .option(...YES)

@@ -8,7 +8,8 @@ import { type Act, JSON_OPTION, lazily, vaultOptions } from '../../../cli/progra
 export function addDriftCommand(program: Command, act: Act): void {
   vaultOptions(program.command('drift'))
     .description(
-      msg`Show configuration drift; exit code 2 if there is drift, 1 if it cannot be determined`.template,
+      msg`Show where the cluster differs from its document; exit code 2 if it differs, 1 if that cannot be determined`
+        .template,
     )
     .addArgument(documentArgument())
     .option(...JSON_OPTION)

@@ -9,7 +9,10 @@ import { type Act, FORCE, JSON_OPTION, lazily } from '../../../cli/program/optio
 export function addExportCommand(program: Command, act: Act): void {
   program
     .command('export')
-    .description(msg`Export start scripts or files for other tools without connecting to the hosts`.template)
+    .description(
+      msg`Write shell scripts, Compose files or a playbook that run the cluster without Raftyard, or Consul or Prometheus configuration`
+        .template,
+    )
     .addArgument(documentArgument())
     .requiredOption('--out <dir>', msg`Output directory`.template)
     .addOption(
@@ -18,12 +21,12 @@ export function addExportCommand(program: Command, act: Act): void {
         .default(EXPORT_FORMATS[0]),
     )
     .addOption(
-      new Option('--style <style>', msg`Override the document’s bootstrap style`.template).choices([
-        'classic',
-        'robust',
-      ]),
+      new Option(
+        '--style <style>',
+        msg`How the servers form a cluster, instead of the document’s bootstrap setting`.template,
+      ).choices(['classic', 'robust']),
     )
-    .option('--zip', msg`Also write DIR.zip`.template)
+    .option('--zip', msg`Also pack the output directory into a zip file`.template)
     .option(...FORCE)
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./commands.js')).exportFiles));

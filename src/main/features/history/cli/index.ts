@@ -8,9 +8,7 @@ import { type Act, JSON_OPTION, lazily } from '../../../cli/program/options.js';
 export function addHistoryCommand(program: Command, act: Act): void {
   program
     .command('history')
-    .description(
-      msg`Show run history: who changed the cluster, when, with which plan, and the result`.template,
-    )
+    .description(msg`Show who changed the cluster, when, with which plan, and with what result`.template)
     .addArgument(documentArgument())
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./commands.js')).history));

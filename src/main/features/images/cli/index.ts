@@ -8,7 +8,10 @@ import { type Act, FORCE, JSON_LINES, JSON_OPTION, lazily } from '../../../cli/p
 export function addImageCommands(program: Command, act: Act): void {
   program
     .command('fetch-image')
-    .description(msg`Pull the image with Docker on this computer and save it for --image-archive`.template)
+    .description(
+      msg`Pull the document’s Consul image on this computer, and save it as a file for apply --image-archive`
+        .template,
+    )
     .addArgument(documentArgument())
     .requiredOption('--out <tar>', msg`Output archive`.template)
     .option(
@@ -22,7 +25,7 @@ export function addImageCommands(program: Command, act: Act): void {
   program
     .command('pin')
     .description(
-      msg`Pin the document’s image to its current digest so that all hosts run the same image; does not change the hosts`
+      msg`Write the Consul image’s current digest into the document, so that all hosts get the same image; does not change the hosts`
         .template,
     )
     .addArgument(documentArgument())

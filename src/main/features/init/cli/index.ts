@@ -22,16 +22,16 @@ export function addInitCommand(program: Command, act: Act): void {
     .option(...HOSTS_FROM)
     .option(
       '--servers <n>',
-      msg`Number of servers in each datacenter, unless the list has roles (default: 3)`.template,
+      msg`Number of servers in each datacenter, unless the host list assigns roles (default: 3)`.template,
       integerOption('--servers', 1, 99),
     )
     .option('--name <name>', msg`Cluster name (default: the name of the output file)`.template)
     .option('--image <reference>', msg`Consul image (default: the newest known version)`.template)
-    .option('--user <name>', msg`SSH user of the hosts that have none`.template)
-    .option('--identity <key>', msg`Private key file of the hosts that have none`.template)
+    .option('--user <name>', msg`SSH user for the hosts that are listed without one`.template)
+    .option('--identity <key>', msg`SSH private key file for the hosts that are listed without one`.template)
     .option(
       '--detect-advertise',
-      msg`Connect to hosts that have only a name or a forwarded port, and read their advertise address`
+      msg`Log in to hosts that are listed by name or forwarded port, to find the IP address that Consul should advertise`
         .template,
     )
     .option(

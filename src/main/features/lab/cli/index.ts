@@ -7,9 +7,12 @@ import { type Act, CONSUL, CONSUL_IMAGE, JSON_LINES, lazily, YES } from '../../.
 export function addLabCommand(program: Command, act: Act): void {
   program
     .command('lab')
-    .description(msg`Learn Consul by breaking a cluster on practice hosts`.template)
+    .description(msg`Learn Consul by breaking a temporary cluster in local containers`.template)
     .argument('[experiments...]', msg`Experiments to run; omit to list them`.template)
-    .option('--by-hand', msg`Print the commands and login details instead of running the commands`.template)
+    .option(
+      '--by-hand',
+      msg`Print the experiment’s commands and SSH logins, so that you can run the commands yourself`.template,
+    )
     .option(...CONSUL)
     .option(...CONSUL_IMAGE)
     .option(...YES)

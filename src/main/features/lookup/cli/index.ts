@@ -7,7 +7,10 @@ import { type Act, integerOption, JSON_OPTION, lazily, vaultOptions } from '../.
 /** Adds `lookup` to the program. */
 export function addLookupCommand(program: Command, act: Act): void {
   vaultOptions(program.command('lookup'))
-    .description(msg`Resolve a name over DNS and HTTP, and show why any instances are excluded`.template)
+    .description(
+      msg`Look up a service or node through Consul’s DNS and HTTP API, and show why any instances are left out`
+        .template,
+    )
     .addArgument(documentArgument())
     .argument(
       '<name>',
@@ -15,7 +18,7 @@ export function addLookupCommand(program: Command, act: Act): void {
     )
     .option(
       '--from <host[/container]>',
-      msg`Follow the name from this host or container to each instance; exit code 1 if a hop is broken`
+      msg`Resolve the name on this host or container and connect to each instance; exit code 1 if a step fails`
         .template,
     )
     .option('--node <node>', msg`Node to query (default: a healthy server)`.template)

@@ -11,17 +11,21 @@ export function addPullCommands(program: Command, act: Act): void {
   program
     .command('pull')
     .description(
-      msg`Merge the document that was last applied into yours, or recover a lost document`.template,
+      msg`Fetch the last applied document from the hosts and merge it into yours, or recover a lost document`
+        .template,
     )
     .argument('[file]', msg`Topology document`.template)
     .addOption(new Option('--ours', msg`Keep your value in every conflict`.template).conflicts('theirs'))
-    .option('--theirs', msg`Take the applied value in every conflict`.template)
+    .option('--theirs', msg`Take the applied document’s value in every conflict`.template)
     .option(
       '--resolve <key=side>',
       msg`Decide one conflict: KEY=ours or KEY=theirs; can be repeated`.template,
       list,
     )
-    .option('--host <user@address[:port]>', msg`Host of a server to read the document from`.template)
+    .option(
+      '--host <user@address[:port]>',
+      msg`Consul server’s host from which to recover the document`.template,
+    )
     .option('--identity <key>', msg`Private key file for --host`.template)
     .option('--out <file>', msg`File to write the recovered document to`.template)
     .option('--cluster <name>', msg`Name or ID of the cluster to recover, if the host has several`.template)

@@ -15,7 +15,8 @@ import {
   YES,
 } from '../../../cli/program/options.js';
 
-const NAME = () => new Option('--name <name>', msg`Practice range name`.template).default('default');
+const NAME = () =>
+  new Option('--name <name>', msg`Name of the range, a set of practice hosts`.template).default('default');
 
 export function addRangeCommands(program: Command, act: Act): void {
   const choice = (flags: string, about: string, ...values: string[]): Option =>
@@ -25,7 +26,10 @@ export function addRangeCommands(program: Command, act: Act): void {
     .description(msg`Manage practice hosts: disposable containers on this computer`.template);
   range
     .command('up')
-    .description(msg`Start practice hosts, installing and building anything missing`.template)
+    .description(
+      msg`Start practice hosts (local containers that act as Docker hosts), after installing or building what they need`
+        .template,
+    )
     .addOption(NAME())
     .option(
       '--hosts <n>',
@@ -50,27 +54,32 @@ export function addRangeCommands(program: Command, act: Act): void {
     .action(lazily(act, async () => (await import('./commands.js')).rangeUp));
   range
     .command('status')
-    .description(msg`Show the hosts and their login details; exit code 1 if they are not running`.template)
+    .description(
+      msg`Show the practice hosts and their SSH logins; exit code 1 if they are not running`.template,
+    )
     .addOption(NAME())
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./commands.js')).rangeStatus));
   range
     .command('down')
-    .description(msg`Remove the hosts and everything on them`.template)
+    .description(msg`Remove the practice hosts and everything on them`.template)
     .addOption(NAME())
     .option(...JSON_LINES)
     .action(lazily(act, async () => (await import('./commands.js')).rangeDown));
   range
     .command('tidy')
-    .description(msg`Clean up after an interrupted rehearsal, drill or lab`.template)
+    .description(
+      msg`Remove the local containers left by an interrupted rehearse, snapshot drill or lab command`
+        .template,
+    )
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('../../rehearsal/cli/commands.js')).tidy));
   range
     .command('topology')
-    .description(msg`Generate a topology document for the running hosts`.template)
+    .description(msg`Write a document for a cluster on the running practice hosts`.template)
     .addOption(NAME())
     .option('--out <file>', msg`Output file (default: standard output)`.template)
-    .option('--image <reference>', msg`Image to use (default: the range’s first image)`.template)
+    .option('--image <reference>', msg`Consul image (default: the first one on the practice hosts)`.template)
     .addOption(choice('--bootstrap <style>', msg`Bootstrap style`.template, 'robust', 'classic'))
     .addOption(
       choice(

@@ -16,7 +16,10 @@ import {
 /** Adds `rehearse` to the program. */
 export function addRehearseCommand(program: Command, act: Act): void {
   vaultOptions(program.command('rehearse'))
-    .description(msg`Rehearse the plan on a twin of the cluster; exit code 1 if the rehearsal fails`.template)
+    .description(
+      msg`Try the plan on a temporary copy of the cluster in local containers; exit code 1 if it fails there`
+        .template,
+    )
     .addArgument(documentArgument())
     .option(...CONSUL)
     .option(...CONSUL_IMAGE)

@@ -17,7 +17,10 @@ import {
 
 export function addAdoptCommand(program: Command, act: Act): void {
   vaultOptions(program.command('adopt'))
-    .description(msg`Replace imported agents with containers that Raftyard manages, one at a time`.template)
+    .description(
+      msg`Replace the agents that raftyard import found with containers that Raftyard manages, one at a time`
+        .template,
+    )
     .addArgument(documentArgument('[file]', msg`Topology document; updated when all agents are replaced`))
     .option(
       '--token <reference>',
@@ -27,12 +30,15 @@ export function addAdoptCommand(program: Command, act: Act): void {
       '--ca-key <file>',
       msg`Private key of the cluster’s CA, so that Raftyard can issue certificates`.template,
     )
-    .option('--undo', msg`Go back to the old agents, with the current data`.template)
+    .option(
+      '--undo',
+      msg`Undo the adoption: run the original agents again, with the cluster’s current data`.template,
+    )
     .option(...DRY_RUN)
     .option(...YES)
     .option(
       '--accept-loss <name>',
-      msg`Accept one loss that the plan names, such as check:disk; can be repeated`.template,
+      msg`Accept that one item in the plan, such as check:disk, will stop working; can be repeated`.template,
       (name, earlier: string[] = []) => [...earlier, name],
     )
     .option(

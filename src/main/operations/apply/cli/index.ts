@@ -75,7 +75,8 @@ export function addApplyCommands(program: Command, act: Act): void {
 export function addMinQuorumCommand(program: Command, act: Act): void {
   vaultOptions(program.command('min-quorum'))
     .description(
-      msg`Set autopilot’s MinQuorum to the number of servers and keep it updated on every apply`.template,
+      msg`Keep Consul’s autopilot from removing failed servers, by setting MinQuorum to the number of servers now and on every apply`
+        .template,
     )
     .addArgument(documentArgument())
     .option(...DRY_RUN)

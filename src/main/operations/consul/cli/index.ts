@@ -14,7 +14,10 @@ export function addConsulCommand(program: Command, act: Act): void {
       msg`Arguments for consul, after --. The command runs in the agent’s container. Local files that it reads, such as @app.yml, are copied there`
         .template,
     )
-    .option('--write', msg`Allow changes using a temporary token; recorded in the history`.template)
+    .option(
+      '--write',
+      msg`Allow changes, using a temporary ACL token; raftyard history records the command`.template,
+    )
     .option('--node <node>', msg`Node to query (default: a healthy server)`.template)
     .option(
       '--datacenter <name>',

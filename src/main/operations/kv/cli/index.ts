@@ -16,12 +16,18 @@ import type { KvOptions } from './common.js';
 
 const PATH = msg`Key, or folder ending with /`.template;
 const PATHS = msg`Keys, or folders ending with /`.template;
-const SNAPSHOT = ['--snapshot <archive>', msg`Snapshot path, or its name in the list`.template] as const;
+const SNAPSHOT = [
+  '--snapshot <archive>',
+  msg`Snapshot file, or a name that raftyard snapshot list shows`.template,
+] as const;
 const BUCKET = [
   '--bucket <url>',
   msg`S3-compatible storage for encrypted copies: https://SERVER/BUCKET`.template,
 ] as const;
-const PRUNE = ['--prune', msg`Also delete the keys that the source does not have`.template] as const;
+const PRUNE = [
+  '--prune',
+  msg`Also delete the keys under the path that the snapshot or source cluster does not have`.template,
+] as const;
 const PARTIAL = ['--allow-partial', msg`Continue even if ACLs may hide some of the keys`.template] as const;
 const ONLY = ['--only <key...>', msg`Change only these keys of the folder`.template] as const;
 
@@ -63,7 +69,7 @@ export function addKvCommands(program: Command, act: Act): void {
   const folder = ['[folder]', msg`Folder (default: all keys)`.template] as const;
 
   reading('list')
-    .description(msg`List a folder, with the number of keys in each subfolder`.template)
+    .description(msg`List a folder of the KV store, with the number of keys in each subfolder`.template)
     .argument(...folder)
     .action(lazily(act, async () => (await reads()).list));
   reading('get')
@@ -77,18 +83,21 @@ export function addKvCommands(program: Command, act: Act): void {
     .action(lazily(act, async () => (await gets()).get));
   reading('export')
     .description(msg`Print keys in the format of consul kv export`.template)
-    .argument('[prefix]', msg`Beginning of the names (default: all keys)`.template)
+    .argument('[prefix]', msg`Export only the keys that begin with this prefix (default: all keys)`.template)
     .option(...PARTIAL)
     .action((file: string, prefix: string | undefined, options: KvOptions) =>
       act(options, async (app) => (await gets()).exportKeys(app, file, prefix ?? '/', options)),
     );
   reading('search')
     .description(msg`Search the names and values of keys`.template)
-    .argument('<text>', msg`Text to find, in any case`.template)
+    .argument('<text>', msg`Text to find, ignoring case`.template)
     .argument(...folder)
     .action(lazily(act, async () => (await reads()).search));
   writing('put')
-    .description(msg`Validate a value, show its difference and write it`.template)
+    .description(
+      msg`Write a KV key, after validating the new value and showing how it differs from the old one`
+        .template,
+    )
     .argument('<key>', msg`Key to write`.template)
     .argument('<input>', msg`File containing the value, or - for standard input`.template)
     .action(lazily(act, async () => (await writes()).put));
@@ -115,7 +124,7 @@ export function addKvCommands(program: Command, act: Act): void {
     .action(lazily(act, async () => (await writes()).remove));
   writing('import')
     .description(msg`Review and import a file written by consul kv export`.template)
-    .argument('<input>', msg`Exported keys`.template)
+    .argument('<input>', msg`File of exported keys`.template)
     .action(lazily(act, async () => (await writes()).importKeys));
   kitOptions(reading('history'))
     .description(msg`Show the values that a key has in the cluster’s snapshots`.template)
@@ -130,11 +139,13 @@ export function addKvCommands(program: Command, act: Act): void {
     .option('--detailed-exitcode', msg`Exit with code 2 if there are differences`.template)
     .action(lazily(act, async () => (await reads()).diff));
   const restore = kitOptions(writing('restore', documentArgument('<file>')))
-    .description(msg`Restore a key or folder from a snapshot, and nothing else`.template)
+    .description(
+      msg`Restore one KV key or folder from a snapshot, and leave all other data as it is`.template,
+    )
     .requiredOption(...SNAPSHOT)
     .option(...BUCKET);
   const sync = otherCluster(writing('sync')).description(
-    msg`Copy the differences of a key or folder from another cluster`.template,
+    msg`Copy the keys under a path from another cluster, where they differ from this cluster’s`.template,
   );
   for (const command of [restore, sync])
     command
@@ -144,13 +155,14 @@ export function addKvCommands(program: Command, act: Act): void {
       .option(...PARTIAL)
       .action(lazily(act, async () => (await writes()).sync));
   otherVault(kitOptions(writing('resume')))
-    .description(msg`Review and finish an interrupted operation on keys`.template)
-    .argument('[id]', msg`Operation, if several are unfinished`.template)
+    .description(msg`Review and finish a change to the KV store that was interrupted`.template)
+    .argument('[id]', msg`ID of the change to finish, if several were interrupted`.template)
     .option(...PARTIAL)
     .addOption(
-      new Option('--discard', msg`Forget the operation and leave the keys as they are`.template).conflicts(
-        'dryRun',
-      ),
+      new Option(
+        '--discard',
+        msg`Forget the interrupted change and leave the keys as they are`.template,
+      ).conflicts('dryRun'),
     )
     .action(lazily(act, async () => (await writes()).resume));
 }

@@ -17,12 +17,16 @@ import {
 export function addRestartCommand(program: Command, act: Act): void {
   vaultOptions(program.command('restart'))
     .description(
-      msg`Restart one agent or all in turn when quorum allows, and verify their applications`.template,
+      msg`Restart one agent, or all one at a time, without losing quorum, and check that their services come back`
+        .template,
     )
     .addArgument(documentArgument())
     .argument('[node]', msg`Node name`.template)
     .option('--all', msg`Restart every agent: servers first with the leader last, then clients`.template)
-    .option('--from-start', msg`With --all, also restart the agents that an unfinished run has done`.template)
+    .option(
+      '--from-start',
+      msg`With --all, do not skip the agents that an interrupted restart has already restarted`.template,
+    )
     .option(...DRY_RUN)
     .option(
       '--restart-dependents',

@@ -29,11 +29,12 @@ export function addRotateCommand(program: Command, act: Act): void {
     .option('--ca', msg`Replace the CA and all certificates instead, with a rolling restart`.template)
     .option(
       '--all',
-      msg`Replace the passphrase, all tokens, the gossip key and the CA, after a leak`.template,
+      msg`After a leak, replace the passphrase that protects the secrets, all tokens, the gossip key and the CA`
+        .template,
     )
     .option(
       '--revoke <token>',
-      msg`With --all, also revoke tokens that Raftyard did not create: an accessor ID, privileged or all (repeatable)`
+      msg`With --all, also revoke tokens that Raftyard did not create; give an accessor ID, or the word privileged or all (repeatable)`
         .template,
       (token: string, earlier: readonly string[] = []): string[] => [...earlier, token],
     )

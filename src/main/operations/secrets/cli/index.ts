@@ -28,7 +28,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     .option('--force', msg`Replace this cluster’s secrets in the vault`.template)
     .option(
       '--into <file>',
-      msg`Topology document whose secrets file gets the secrets, if it has one`.template,
+      msg`Import into this document’s shared secrets file instead, if it has one`.template,
     )
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./commands.js')).restoreKit));
@@ -42,20 +42,28 @@ export function addSecretCommands(program: Command, act: Act): void {
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./sharing.js')).share));
   kitOptions(vaultOptions(secrets.command('merge')))
-    .description(msg`Merge diverged versions of a secrets file, such as after a git conflict`.template)
+    .description(
+      msg`Merge two versions of the encrypted file that secrets share created, such as after a git conflict`
+        .template,
+    )
     .addArgument(documentArgument())
     .argument('[other]', msg`Another version of the secrets file, or a recovery kit`.template)
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./sharing.js')).merge));
   vaultOptions(secrets.command('reclaim'))
-    .description(msg`Take a cluster’s secrets from its hosts, if yours are outdated or lost`.template)
+    .description(
+      msg`Copy a cluster’s keys and tokens from its hosts, if those on this computer are outdated or lost`
+        .template,
+    )
     .addArgument(documentArgument())
     .option('--confirm <name>', msg`Confirm in advance with the cluster’s name`.template)
     .option(...DRY_RUN)
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./reclaim.js')).reclaim));
   vaultOptions(secrets.command('prometheus'))
-    .description(msg`Create a metrics token and write it to a directory with the CA certificate`.template)
+    .description(
+      msg`Create an ACL token for Prometheus, and write it and the CA certificate to a directory`.template,
+    )
     .addArgument(documentArgument())
     .requiredOption('--out <folder>', msg`Output directory`.template)
     .option('--renew', msg`Revoke the current token and overwrite its file`.template)
@@ -64,7 +72,8 @@ export function addSecretCommands(program: Command, act: Act): void {
     .action(lazily(act, async () => (await import('./commands.js')).writeScrapeCredentials));
   vaultOptions(secrets.command('ca'))
     .description(
-      msg`Use your own CA for the cluster’s certificates; the next apply replaces an existing one`.template,
+      msg`Use your own CA for the cluster’s certificates; if the cluster already has a CA, the next apply replaces it`
+        .template,
     )
     .addArgument(documentArgument())
     .requiredOption('--cert <pem>', msg`CA certificate`.template)
@@ -72,7 +81,10 @@ export function addSecretCommands(program: Command, act: Act): void {
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./certificates.js')).importOwnCa));
   vaultOptions(secrets.command('supply'))
-    .description(msg`Import a node’s certificate, if Raftyard does not have the CA’s key`.template)
+    .description(
+      msg`Give Raftyard a certificate that you issued for a node, if Raftyard cannot issue one because it lacks the CA’s key`
+        .template,
+    )
     .addArgument(documentArgument())
     .argument('<node>', msg`Node name`.template)
     .requiredOption('--cert <pem>', msg`Certificate, followed by any intermediates`.template)
@@ -81,7 +93,8 @@ export function addSecretCommands(program: Command, act: Act): void {
     .action(lazily(act, async () => (await import('./certificates.js')).supplyCertificate));
   vaultOptions(secrets.command('certificates'))
     .description(
-      msg`Write each host’s certificates to a directory, for exported scripts and playbooks`.template,
+      msg`Write each host’s TLS certificates to a directory, for the scripts and playbooks from raftyard export`
+        .template,
     )
     .addArgument(documentArgument())
     .requiredOption('--out <folder>', msg`Output directory`.template)

@@ -23,10 +23,10 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     .description(
       msg`Save, verify and restore snapshots of Consul’s state: keys, services, ACLs and sessions`.template,
     );
-  const archive = msg`Snapshot path, or its name in the list`.template;
+  const archive = msg`Snapshot file, or a name that raftyard snapshot list shows`.template;
   const encrypt = [
     '--encrypt',
-    msg`Encrypt the snapshot with the cluster’s recovery kit, or with a passphrase if it has no managed secrets`
+    msg`Encrypt the snapshot so that the cluster’s recovery kit opens it; uses a passphrase if Raftyard stores no secrets for the cluster`
       .template,
   ] as const;
   const bucket = [
@@ -56,7 +56,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./commands.js')).listOfSnapshots));
   kitOptions(vaultOptions(snapshot.command('upload')))
-    .description(msg`Upload an encrypted copy of a snapshot to a bucket`.template)
+    .description(msg`Upload an encrypted copy of a snapshot to an S3-compatible bucket`.template)
     .addArgument(documentArgument())
     .argument('<archive>', archive)
     .requiredOption(...bucket)
@@ -69,7 +69,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
   kitOptions(vaultOptions(snapshot.command('download')))
     .description(msg`Download a snapshot from a host or bucket and verify it`.template)
     .addArgument(documentArgument())
-    .argument('<name>', msg`Snapshot name in the list`.template)
+    .argument('<name>', msg`Name that raftyard snapshot list shows`.template)
     .option('--out <file>', msg`Output archive (default: in the Raftyard data directory)`.template)
     .option(...encrypt)
     .option(...bucket)
@@ -102,7 +102,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     .action(lazily(act, async () => (await import('./restore.js')).restoreSnapshot));
   kitOptions(vaultOptions(snapshot.command('drill')))
     .description(
-      msg`Restore a snapshot on practice hosts and verify the data; exit code 1 if anything is missing`
+      msg`Test a snapshot by restoring it in a temporary cluster in local containers; exit code 1 if any data is missing`
         .template,
     )
     .addArgument(documentArgument())

@@ -20,7 +20,7 @@ import {
 export function addUpgradeCommand(program: Command, act: Act): void {
   vaultOptions(program.command('upgrade'))
     .description(
-      msg`Upgrade Consul, including required intermediate versions, and update the document at each one`
+      msg`Upgrade Consul through any required intermediate versions, and write each version into the document`
         .template,
     )
     .addArgument(documentArgument())
