@@ -10,6 +10,7 @@ import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
 import { actionsOf } from '../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { changesLeft, secretsFor } from '../secured.js';
 import { afterEarlierTests, more } from '../steps.js';
 import {
@@ -23,6 +24,7 @@ import {
   sharedContext,
 } from '../support.js';
 
+withSteadyLeader();
 beforeEach(afterEarlierTests);
 let base: Topology;
 let secrets: ClusterSecrets;
