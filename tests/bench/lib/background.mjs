@@ -68,7 +68,7 @@ same time, and each watches a different number of clusters. To simulate several 
 a healthy cluster of three servers.
 
 The benchmark measures CPU use for ${ms / 60_000} minutes, beginning one minute after it has started three instances of the Raftyard app. The column "Memory"
-shows the proportional set size (PSS) of each instance's processes at the end. The first watched cluster needs more memory than each further one,
+shows each instance's memory after the measurement, with shared memory divided among the processes that use it. The first watched cluster needs more memory than each further one,
 because the app then also loads the tray icon and its code for connecting to hosts.
 
 | Clusters | Share of a core, % | Memory, MB |
