@@ -123,3 +123,8 @@ it('reads roles and datacenters from the names of groups and outputs', () => {
   for (const text of [ini, output(groups)])
     expect(hosts(text)).toEqual(['docker01 10.0.0.1 server dc1', 'docker02 10.1.0.1 server dc2']);
 });
+
+it('names a backslash that continues a host’s line in an inventory', () => {
+  const problems = said('[consul]\nc1 ansible_host=192.0.2.1 \\\n  ansible_user=root\n').split('\n');
+  expect(problems).toEqual([expect.stringContaining('this line ends with a backslash')]);
+});

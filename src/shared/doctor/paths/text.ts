@@ -6,12 +6,14 @@ const SHOWN = 4;
 
 export function pathsText(paths: PathsSummary, verbose = false): Message {
   const { services, servicesTried, instancesTried, dnsFrom } = paths;
+  if (services === 0 && dnsFrom.length === 0)
+    return msg`No service is registered yet, and DNS was not tested.`;
   const dns =
     dnsFrom.length === 0
-      ? msg`DNS was not tried, because nothing on these hosts is set up to use it.`
+      ? msg`DNS was not tested, because Raftyard found no host or running container that uses Consul’s DNS.`
       : verbose || dnsFrom.length <= SHOWN
-        ? msg`DNS was followed from ${dnsFrom}.`
-        : msg`DNS was followed from ${dnsFrom.length} hosts and containers.`;
+        ? msg`DNS was tested from ${dnsFrom}.`
+        : msg`DNS was tested from ${dnsFrom.length} hosts and containers.`;
   const connections = plural(instancesTried, msg`1 instance`, msg`${instancesTried} instances`);
   const tried =
     services === 0

@@ -128,6 +128,10 @@ export function readLines(text: string): Item[] {
       .replace(/^\$ +/, '');
     // Rules, and the title of the AWS CLI's table.
     if (/^[\s,;|+-]*$|^\| +DescribeInstances +\|$/.test(content)) continue;
+    if (isInventory && kind === 'hosts' && content.endsWith(' \\'))
+      return [
+        error(line, msg`this line ends with a backslash; put each host with its variables on one line`),
+      ];
     const section = SECTION.exec(content.replace(/\s+;.*$/, ''));
     const words = shellWords(content);
     const [first = '', ...rest] = words;

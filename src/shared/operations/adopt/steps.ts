@@ -127,7 +127,7 @@ export const unreachableBlockers = ({ nodes, facts }: Cluster): PlanIssue[] =>
         code: 'adoption-not-ready',
         host,
         message: msg`${host} is unreachable: ${found.error.message}; nothing is changed there`,
-        hint: msg`Restore it, or remove it from the document; then plan again.`,
+        hint: msg`Get the agent running again, or remove its node from the document; then plan again. \`raftyard doctor\` shows why an agent is down.`,
       },
     ];
   });

@@ -87,7 +87,7 @@ export function reportCaConsequences(builder: PlanBuilder, { topology, nodes, op
   builder.issue({
     severity: 'warning',
     code: 'ca-clients',
-    message: msg`Programs that verify the servers’ HTTPS certificates need the new CA from round 2 on. Raftyard, its snapshot timers and registrars, and programs that use HTTP need nothing`,
+    message: msg`Programs that verify the servers’ HTTPS certificates need the new CA from round 2 on. Raftyard, its snapshot timers and registrars, and programs that use HTTP are not affected`,
     hint:
       topology.prometheus !== true
         ? msg`Give them ${path} from any host. It has the new CA from round 1 on.`

@@ -246,7 +246,7 @@ export function secretIssues(
       rolling
         ? msg`all agents must be running when encryption is turned on, and ${node.node} does not respond`
         : msg`all agents must be running when the gossip key is rotated, and ${node.node} does not respond`,
-      msg`Restore it, or remove it from the document; then plan again.`,
+      msg`Get the agent running again, or remove its node from the document; then plan again. \`raftyard doctor\` shows why an agent is down.`,
       node.host,
     );
   }

@@ -47,7 +47,9 @@ function countServers(app: App, hosts: readonly ListedHost[], wanted: number | u
       new RaftyardError('usage', datacenters.size > 1 ? msg`${name}: ${message}` : message);
     if (servers === 0) throw refuse(msg`the list has only clients; add a server`);
     if (wanted !== undefined && servers !== wanted && !members.some(({ role }) => role === 'server'))
-      throw refuse(msg`--servers is ${wanted}, but only ${servers} of the hosts can be servers`);
+      throw refuse(
+        msg`--servers is ${wanted}, but only ${servers} of the hosts can be servers; give more hosts the role server in the list`,
+      );
     const others = [...new Set(members.flatMap(({ otherRole }) => otherRole ?? []))].map((role) =>
       show(role),
     );

@@ -30,7 +30,8 @@ export function addRestartCommand(program: Command, act: Act): void {
     .option(...DRY_RUN)
     .option(
       '--restart-dependents',
-      msg`Let systemd stop or restart the units that depend on an agent; --yes does not cover this`.template,
+      msg`If an agent runs as a systemd unit, let systemd also stop or restart the units that depend on it; --yes alone does not allow this`
+        .template,
     )
     .option(
       '--anyway',
