@@ -29,7 +29,6 @@ import { fileError } from '../store/file-error.js';
 import { documentListener } from './document-listener.js';
 import { EXIT, exitCodeOf, InvalidTopology } from './exit.js';
 import type { Io } from './io.js';
-import { consentLines, hostKeyLines } from './print/consent.js';
 import { findingLine } from './print/findings.js';
 import { Screen } from './print/screen.js';
 import { type Style, styleFor } from './print/style.js';
@@ -284,6 +283,7 @@ export class App {
 
   #trustKeys(keys: readonly HostKeyQuestion[]): Promise<boolean> {
     return this.#one(async () => {
+      const { hostKeyLines } = await import('./print/consent.js');
       for (const line of hostKeyLines(keys, this.errStyle)) this.err.line(line);
       return await this.#agreed(
         plural(keys.length, msg`Trust and save this key?`, msg`Trust and save these keys?`),
@@ -308,6 +308,7 @@ export class App {
         if (options === true && !question.hosts.some(({ openssh }) => openssh)) return 'given';
         if (!this.io.interactive) return 'nobody';
         return await this.#one(async () => {
+          const { consentLines } = await import('./print/consent.js');
           for (const line of consentLines(question, this.errStyle)) this.err.line(line);
           const agreed = await this.#agreed(
             released
