@@ -128,3 +128,11 @@ it('names a backslash that continues a host’s line in an inventory', () => {
   const problems = said('[consul]\nc1 ansible_host=192.0.2.1 \\\n  ansible_user=root\n').split('\n');
   expect(problems).toEqual([expect.stringContaining('this line ends with a backslash')]);
 });
+
+it('names a host after consul_node_name, and reports a value that cannot be a name', () => {
+  const text = '[consul]\n192.0.2.1 consul_node_name=c1\n192.0.2.2 consul_node_name="{{ ansible_hostname }}"';
+  expect(hosts(text)).toEqual(['c1 192.0.2.1', 'docker01 192.0.2.2']);
+  expect(said(text)).toBe(
+    'warning ignored consul_node_name "{{ ansible_hostname }}", which is not a DNS label',
+  );
+});

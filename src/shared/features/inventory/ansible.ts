@@ -1,7 +1,7 @@
 /** An Ansible inventory in any of its forms: groups, and the variables that each host inherits from them. */
 import { msg } from '../../text/message.js';
 import { show } from '../../topology/text.js';
-import { expandRanges, isIpAddress, MAX_HOSTS, parseLogin } from '../../values/index.js';
+import { expandRanges, isDnsLabel, isIpAddress, MAX_HOSTS, parseLogin } from '../../values/index.js';
 import { isForwarded } from './advertise.js';
 import { error, type Item, isPlaceholder, warning } from './entries.js';
 
@@ -141,14 +141,15 @@ function itemsOf(line: number, name: string, variables: Variables): Item[] {
   const unread = [...ADVERTISE, 'consul_iface'].find(
     (key) => !isPlaceholder(value(key) ?? '') && !isIpAddress(value(key) ?? ''),
   );
+  const ownName =
+    login.address === undefined || isIpAddress(listed?.address ?? '') ? undefined : (listed?.address ?? name);
+  const nodeName = value('consul_node_name');
+  const isUsable = nodeName !== undefined && isDnsLabel(nodeName);
   const entry = {
     ...login,
     line,
     address: login.address ?? name,
-    name:
-      login.address === undefined || isIpAddress(listed?.address ?? '')
-        ? undefined
-        : (listed?.address ?? name),
+    name: isUsable ? nodeName : ownName,
     advertise: ADVERTISE.map((key) => value(key)).find(
       (text) => isIpAddress(text ?? '') && text !== '0.0.0.0',
     ),
@@ -158,7 +159,12 @@ function itemsOf(line: number, name: string, variables: Variables): Item[] {
     hasSudoPassword:
       value('ansible_become_password', 'ansible_become_pass', 'ansible_sudo_pass') !== undefined,
   };
-  return unread === undefined || entry.advertise !== undefined
-    ? [entry]
-    : [entry, warning(line, msg`ignored ${unread}, which is not an IP address; check the advertise address`)];
+  const items: Item[] = [entry];
+  if (unread !== undefined && entry.advertise === undefined)
+    items.push(
+      warning(line, msg`ignored ${unread}, which is not an IP address; check the advertise address`),
+    );
+  if (nodeName !== undefined && !isUsable)
+    items.push(warning(line, msg`ignored consul_node_name "${show(nodeName)}", which is not a DNS label`));
+  return items;
 }
