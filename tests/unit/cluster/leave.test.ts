@@ -21,13 +21,15 @@ let answers: boolean;
 let requests: string[];
 /** node4 leads a Raft cluster of its own. */
 let apart: boolean;
+/** The other servers in Raft, by number. */
+let others: readonly number[];
 
 function gone(): void {
   status = 'left';
   peer = false;
 }
 
-const peers = (): number[] => (peer ? [1, 2, 3, 4] : [1, 2, 3]);
+const peers = (): number[] => [...others, ...(peer ? [4] : [])];
 const READS: Readonly<Record<string, () => unknown>> = {
   '/v1/status/leader': () => `${address(1)}:8300`,
   '/v1/agent/members': () =>
@@ -140,6 +142,7 @@ beforeEach(() => {
   });
   engine.start(container);
   [status, peer, sick, answers, requests, apart] = ['alive', true, [], true, [], false];
+  others = [1, 2, 3];
 });
 
 describe('a server that leaves', () => {
@@ -190,6 +193,13 @@ describe('a server that leaves', () => {
     ]);
     expect(engine.containers).toEqual(['consul04 exited no']);
   }, 60_000);
+
+  it('is started again if it stops as one of two voters, because the other one has no quorum alone', async () => {
+    [others, answers] = [[1], false];
+    await expect(leave('docker04')).rejects.toMatchObject({ code: 'conflict', retryable: true });
+    expect(requests).toEqual([]);
+    expect(engine.containers).toEqual(['consul04 running always']);
+  });
 
   it('is removed by the others if it is dead, first from gossip and then from Raft', async () => {
     status = 'failed';

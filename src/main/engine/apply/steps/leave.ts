@@ -15,7 +15,7 @@ import { verifiedAgent } from '../../agents/verified-agent.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
 import { oneServerAtATime, waitUntilSafeToLeave } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
-import { ensureStopped, inspectOrNull } from './containers.js';
+import { ensureStopped, inspectOrNull, startContainer } from './containers.js';
 import { forgetLastSeen } from './rejoin.js';
 
 type Leave = Action<'leave'>;
@@ -56,15 +56,21 @@ async function askToLeave(
   return true;
 }
 
-/** Lets the agent leave and exit, and keeps Docker from starting it again. */
+/** Starts an agent that was stopped to leave, with its former restart policy. */
+type StartAgain = () => Promise<void>;
+
+/**
+ * Lets the agent leave and exit, and keeps Docker from starting it again.
+ * @returns undefined if the agent was not running
+ */
 async function leaveAndStop(
   action: Leave,
   { id, name }: NonNullable<Leave['container']>,
   context: StepContext,
-): Promise<void> {
+): Promise<StartAgain | undefined> {
   const docker = await context.connection.docker();
   const was = await inspectOrNull(docker, id);
-  if (was === null) return;
+  if (was === null) return undefined;
   const container = docker.getContainer(id);
   await setRestartPolicy(container, NEVER);
   if (was.State.Running && (await askToLeave(action, name, context)))
@@ -79,6 +85,11 @@ async function leaveAndStop(
   const mountedAt = imageFamily(was.Config.Image).dataDir;
   if (action.server && was.Mounts.some(({ Destination }) => Destination === mountedAt))
     await forgetLastSeen(context, name, { container: id, mountedAt });
+  if (!was.State.Running) return undefined;
+  return async () => {
+    await setRestartPolicy(container, was.HostConfig.RestartPolicy ?? NEVER);
+    await startContainer({ kind: 'container-start', id, name }, context);
+  };
 }
 
 /** A member's status as reported by a server. */
@@ -90,6 +101,8 @@ interface MemberState {
   readonly status: string | undefined;
   /** Its address in Raft's configuration; undefined if Raft does not list it. */
   readonly peer: string | undefined;
+  /** Raft lists it as one of two voters, so the other one can neither elect a leader nor remove it. */
+  readonly isNeeded: boolean;
 }
 
 /** Queries the first server that responds; servers of other datacenters see a server through the WAN pool. */
@@ -108,9 +121,10 @@ async function readMemberState(
       // Without a token that can read them, Consul omits all members, even itself.
       if (members.length === 0) throw new RaftyardError('consul-api', msg`cannot list its members`);
       const found = members.find((one) => one.name === name && (wan || sameAddress(one.address, address)));
-      const peers = wan ? [] : (await readRaftServers(api)).map((server) => server.address);
-      const peer = peers.find((one) => sameAddress(addressOf(one), address));
-      return { place, name, status: found?.status, peer };
+      const peers = wan ? [] : await readRaftServers(api);
+      const peer = peers.find((one) => sameAddress(addressOf(one.address), address));
+      const isNeeded = peer?.voter === true && peers.filter(({ voter }) => voter).length === 2;
+      return { place, name, status: found?.status, peer: peer?.address, isNeeded };
     } catch (error) {
       problems.push(msg`${place.name}: ${errorText(error)}`);
     }
@@ -130,10 +144,12 @@ async function force({ place, name, status, peer }: MemberState, context: StepCo
   else if (peer !== undefined) await api.removePeer(peer);
 }
 
+/** Waits until neither gossip nor Raft lists the agent. A server that stopped before Raft removed it is started again if quorum needs it. */
 async function waitUntilLeft(
   action: Leave,
   places: readonly NodeLocation[],
   context: StepContext,
+  startAgain: StartAgain | undefined,
 ): Promise<void> {
   const { member, container } = action;
   // A stopped agent may still be listed as alive for a few seconds.
@@ -145,6 +161,18 @@ async function waitUntilLeft(
         host: context.connection.host.name,
         hint: msg`Plan again.`,
       });
+    if (standing.isNeeded && startAgain !== undefined) {
+      await startAgain();
+      throw new RaftyardError(
+        'conflict',
+        msg`${member} stopped before Raft removed it, and was started again because quorum needs it`,
+        {
+          host: context.connection.host.name,
+          hint: msg`Apply again when the cluster has a leader.`,
+          retryable: true,
+        },
+      );
+    }
     const reason = whyStillMember(standing, member);
     if (reason === null || performance.now() < next) return reason;
     next = performance.now() + AGAIN_MS;
@@ -170,7 +198,7 @@ async function waitUntilLeft(
 /**
  * Makes an agent leave: a server only while the others hold quorum without it. Switches Docker's restart policy off first, and waits until
  * neither gossip nor Raft lists the agent. Servers remove a member that is dead.
- * @throws RaftyardError quorum-not-reached; conflict if a dead member is alive again
+ * @throws RaftyardError quorum-not-reached; conflict if a dead member is alive again, or a server had to be started again
  */
 export async function makeLeave(action: Leave, context: StepContext): Promise<StepResult> {
   const servers = [...context.nodes.values()].filter(
@@ -185,11 +213,12 @@ export async function makeLeave(action: Leave, context: StepContext): Promise<St
     // A datacenter that the document no longer has needs no quorum.
     if (action.server && remaining.length > 0) await waitUntilSafeToLeave(context, action, remaining);
     const { container } = action;
-    if (container !== undefined)
-      await leaveAndStop(action, container, context).catch((error: unknown) => {
+    const startAgain =
+      container &&
+      (await leaveAndStop(action, container, context).catch((error: unknown) => {
         throw dockerError(context.connection.host.name, msg`cannot stop ${container.name}`, error);
-      });
-    await waitUntilLeft(action, remaining.length > 0 ? remaining : servers, context);
+      }));
+    await waitUntilLeft(action, remaining.length > 0 ? remaining : servers, context, startAgain);
     return 'done';
   };
   return action.server ? await oneServerAtATime(context, action.datacenter, work) : await work();
