@@ -102,7 +102,9 @@ describe('DNS for containers', () => {
     expect([tells.at(0), tells.at(-1)]).toEqual([true, false]);
     const gone = planDestroy(topology, then);
     expect(stepsOfKind(gone, 'engine-dns-undo')).toHaveLength(3);
-    expect(codes(gone)).toContain('engine-restart');
+    const restart = renderMessages(gone.issues).find(({ code }) => code === 'engine-restart');
+    expect(restart?.message).toMatch(/^Docker Engine is restarted/);
+    expect(restart?.message).not.toContain('consul01');
   });
 
   it('keeps existing settings, and uses their DNS servers for all other names', () => {

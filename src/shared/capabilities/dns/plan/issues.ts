@@ -216,6 +216,7 @@ export function restartIssue(
   node: DesiredNode,
   facts: ReachableFacts,
   need: DnsNeed | undefined,
+  removed: readonly string[] = [],
 ): PlanIssue[] {
   if ((need?.engine === undefined && need?.engineUndo === undefined) || isIdle(node, facts)) return [];
   return [
@@ -223,21 +224,30 @@ export function restartIssue(
       severity: facts.docker?.liveRestore === true ? 'note' : 'confirm',
       code: 'engine-restart',
       host: node.host,
-      message: restartText(node, facts),
+      message: restartText(node, facts, removed),
     },
   ];
 }
 
-/** Describes in one sentence how an engine restart affects the host's containers. */
-export function restartText(node: DesiredNode, facts: ReachableFacts): Message {
+/**
+ * Describes in one sentence how an engine restart affects the host's containers.
+ * @param removed the containers that the plan removes before the restart
+ */
+export function restartText(
+  node: DesiredNode,
+  facts: ReachableFacts,
+  removed: readonly string[] = [],
+): Message {
   if (facts.docker?.liveRestore === true)
     return msg`Docker Engine is restarted; live-restore keeps all containers running.`;
   if (isIdle(node, facts)) return msg`Docker Engine is restarted; no container runs on this host yet.`;
-  const running = facts.dns?.running ?? [];
+  const running = (facts.dns?.running ?? []).filter(({ name }) => !removed.includes(name));
   const back = running.filter(({ returns }) => returns).map(({ name }) => name);
   const own = node.container.name;
-  const all = restartsBeforeAgent(node, facts) ? back : [own, ...back];
+  const all = restartsBeforeAgent(node, facts) || removed.includes(own) ? back : [own, ...back];
   const stays = running.filter(({ returns }) => !returns).map(({ name }) => name);
+  if (all.length + stays.length === 0)
+    return msg`Docker Engine is restarted; no container is running by then.`;
   if (all.length === 0)
     return msg`Docker Engine is restarted; the restart policy would leave ${stays} stopped, so Raftyard starts each one again.`;
   return stays.length === 0

@@ -12,6 +12,7 @@ import { hasRule, isOpenable, opening, ruleTarget } from '../../../shell/firewal
 import { commandLine } from '../../../shell/quote.js';
 import { type Message, msg, rulesIn } from '../../../text/index.js';
 import { defined } from '../../../values/defined.js';
+import { registrarName } from '../../registrar/desired/paths.js';
 import { resolverPaths } from '../desired/resolver.js';
 import { restartIssue, restartText } from './issues.js';
 import { wantedRules } from './need.js';
@@ -112,6 +113,13 @@ export function addEngine(
 
 type Place = Pick<NodeWork, 'node' | 'facts'>;
 
+/** Returns the containers that the host's steps so far remove. */
+const removedOn = ({ builder, node }: Lane): string[] =>
+  builder.stepsOn(node.host).flatMap(({ action }) => {
+    if (action.kind === 'registrar-remove') return registrarName(node.clusterId);
+    return action.kind === 'container-remove' && action.successor === undefined ? action.name : [];
+  });
+
 /** Adds the step that removes our resolvers from the engine. */
 export function addEngineUndo(
   lane: Lane,
@@ -133,7 +141,7 @@ export function addEngineUndo(
       before: listed({ dns, search }),
       after: msg`the original settings, with later changes by others; containers no longer resolve service names`,
       risk: 'medium',
-      note: restartText(node, facts),
+      note: restartText(node, facts, removedOn(lane)),
       needsRoot: true,
       commands: [
         existed
@@ -230,8 +238,8 @@ export function undoDns(lane: Lane, facts: ReachableFacts, recorded: DnsHostStat
   if (!isPresent) addDnsRules(lane, facts, { open: [], close: rules });
   if (resolved !== undefined) addResolvedUndo(lane, resolved);
   if (engine !== undefined) {
-    for (const issue of restartIssue(node, facts, { rules: { open: [], close: [] }, engineUndo: engine }))
-      builder.issue(issue);
+    const need = { rules: { open: [], close: [] }, engineUndo: engine };
+    for (const issue of restartIssue(node, facts, need, removedOn(lane))) builder.issue(issue);
     addEngineUndo(lane, { node, facts }, engine, { needs: [] });
   }
   if (keptFor !== undefined) builder.issue(keptIssue(node, keptFor));
