@@ -29,9 +29,10 @@ export function detailOf(app: App, verbose: boolean): Detail {
 }
 
 /** Prints a plan, and how its rehearsal ended. */
-export function showPlan(app: App, planned: PlannedChange, verbose: boolean): void {
+export function showPlan(app: App, planned: PlannedChange, verbose: boolean, isApplying = false): void {
   const { plan, rehearsal } = planned;
-  if (!app.json) for (const line of planLines(planned, app.style, detailOf(app, verbose))) app.out.line(line);
+  const detail = { ...detailOf(app, verbose), isApplying };
+  if (!app.json) for (const line of planLines(planned, app.style, detail)) app.out.line(line);
   // With --json, the plan's issues are still shown on standard error, next to the question.
   else for (const line of issueLines(plan.issues, app.errStyle)) app.err.line(line);
   for (const { severity, code, message, hint } of plan.issues) {
@@ -118,7 +119,7 @@ export async function runChange(
   };
   const show = (planned: PlannedChange): boolean => {
     if (execution.hasNothingToDo?.(planned) === true) return false;
-    showPlan(app, planned, options.verbose === true);
+    showPlan(app, planned, options.verbose === true, true);
     execution.shown?.(planned.plan);
     if (planned.applicable) refuseOpenApi(topology, planned.plan, exposeApi);
     return true;

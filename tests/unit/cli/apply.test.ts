@@ -71,6 +71,7 @@ describe('apply', () => {
     const { code, stdout, stderr } = await raftyard(['apply', document, '--yes'], fakeIo(), services);
     expect([code, error.code]).toEqual([1, 'blocked']);
     expect(stdout).toContain(error.message);
+    expect(stdout).not.toContain('cannot be applied');
     expect(stderr).toMatch(/^error: stopped because of the issue docker-[a-z-]+ above\n$/);
   });
 

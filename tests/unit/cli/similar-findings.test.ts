@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { issueLines } from '../../../src/main/cli/print/plan.js';
 import { styleIn } from '../../../src/main/cli/print/style.js';
 import { statusLines } from '../../../src/main/features/status/cli/print.js';
+import type { LiveProblem } from '../../../src/shared/live/index.js';
 import { msg } from '../../../src/shared/text/index.js';
 
 const plain = styleIn('en', false);
@@ -54,20 +55,34 @@ it('shows an equal sentence once, with its hosts', () => {
   expect(issueLines(notes, plain)).toEqual(['confirm host-unreachable: ant, bee, cat, dog, eel: no route']);
 });
 
+const problemLines = (problems: readonly Omit<LiveProblem, 'datacenter' | 'severity'>[]): string[] =>
+  statusLines(
+    {
+      cluster: 'shop',
+      healthy: false,
+      datacenters: [],
+      problems: problems.map((one) => ({ ...one, datacenter: 'dc1', severity: 'error' })),
+      warnings: [],
+      notes: [],
+      asOf: '',
+    },
+    plain,
+  ).slice(2);
+
 it('reports a problem shared by many hosts once', () => {
-  const problems = FOUND.map((one) => ({ ...one, datacenter: 'dc1', severity: 'error' as const }));
-  const status = {
-    cluster: 'shop',
-    healthy: false,
-    datacenters: [],
-    problems,
-    warnings: [],
-    notes: [],
-    asOf: '',
-  };
-  expect(statusLines(status, plain).slice(2)).toEqual([
+  expect(problemLines(FOUND)).toEqual([
     'problem: ant at 192.0.2.0: refused',
     OTHERS,
     'problem: bee at 192.0.2.1: timeout',
   ]);
+});
+
+it('reports a stopped agent once, and still reports another agent that has failed', () => {
+  expect(
+    problemLines([
+      { code: 'node-failed', node: 'ant', message: msg`${'ant'} has failed` },
+      { code: 'node-failed', node: 'bee', message: msg`${'bee'} has failed` },
+      { code: 'container-not-running', node: 'ant', message: msg`the container of ${'ant'} has stopped` },
+    ]),
+  ).toEqual(['problem: bee has failed', 'problem: the container of ant has stopped']);
 });

@@ -54,6 +54,8 @@ export interface Detail {
   readonly checks?: readonly HostCheck[];
   /** The notes of the command's earlier plans, which are not repeated; those of this plan are added. */
   readonly noted?: Set<string>;
+  /** The command is about to apply the plan, so its error replaces the summary line of a blocked plan. */
+  readonly isApplying?: boolean;
 }
 
 function commandText(step: Pick<Step, 'commands'>, style: Style, { verbose, columns }: Detail): string[] {
@@ -201,7 +203,7 @@ export function planLines(planned: Shown, style: Style, detail: Detail): string[
   return [
     ...parts.flatMap((part) => [...part, '']),
     ...issueLines(others, style, verbose),
-    `${style.say(planSummary(planned))}${more}`,
+    ...(isBlocked && detail.isApplying === true ? [] : [`${style.say(planSummary(planned))}${more}`]),
   ];
 }
 

@@ -51,6 +51,13 @@ export function healthText(healthy: boolean, unknown: boolean, style: Style): st
   return healthy ? style('green', msg`healthy`) : style('red', msg`unhealthy`);
 }
 
+/** Omits that a node has failed if its container does not run: that problem is the cause, and the table shows the failure. */
+function withoutExplained(problems: readonly LiveProblem[]): LiveProblem[] {
+  const keyOf = ({ datacenter, node }: LiveProblem): string => `${node}.${datacenter}`;
+  const stopped = new Set(problems.filter(({ code }) => code === 'container-not-running').map(keyOf));
+  return problems.filter((one) => one.code !== 'node-failed' || !stopped.has(keyOf(one)));
+}
+
 /** Returns every datacenter with its nodes, services in maintenance, and the problems. */
 export function statusLines(raw: ClusterStatus, style: Style, verbose = false): string[] {
   const { say } = style;
@@ -90,7 +97,7 @@ export function statusLines(raw: ClusterStatus, style: Style, verbose = false): 
     style('yellow', msg`service:`),
     raw.notes.filter(({ code }) => code === 'service-maintenance'),
   );
-  list(style('red', msg`problem:`), raw.problems);
+  list(style('red', msg`problem:`), withoutExplained(raw.problems));
   list(style('yellow', msg`warning:`), raw.warnings);
   list(
     style('yellow', msg`note:`),
