@@ -1,5 +1,5 @@
 /** The codes of risks: the cluster works, but can fail or be abused. */
-import { msg } from '../../text/index.js';
+import { msg, suggest } from '../../text/index.js';
 import { RPC_ISSUE } from '../../versions/rpc-issue.js';
 import { APPLY, entry } from './entry.js';
 
@@ -87,5 +87,8 @@ export const CLUSTER_RISKS = {
     msg`The cluster cannot be identified`,
     msg`Use a token that may read operator data.`,
   ),
-  'version-unsupported': entry(msg`The version of Consul is no longer supported`, msg`Upgrade it.`),
+  'version-unsupported': entry(
+    msg`The version of Consul is no longer supported`,
+    msg`Upgrade to a supported version${suggest('upgrade')}.`,
+  ),
 } as const;

@@ -64,7 +64,7 @@ function addRevocation(
       node,
       title: own.length === 0 ? msg`Revoke the tokens that you chose` : both,
       before: msg`still valid: ${[...own, ...(chosen.length === 0 ? [] : [otherTokensText(chosen)])]}`,
-      after: msg`these tokens no longer have any permissions`,
+      after: msg`revoked`,
       risk: 'medium',
       commands: [
         ...own.map((name) => `consul acl token delete -id …   # ${name}`),
