@@ -104,7 +104,7 @@ const KEYS: readonly Capability[] = [
   ...rows('key', '1.4.0', 'acl'),
   ...rows('key', '1.5.2', 'auto_encrypt'),
   // https://github.com/hashicorp/consul/pull/6654, which was backported to 1.6.
-  { kind: 'key', name: 'autopilot.min_quorum', since: '1.6.2', note: 'MinQuorum in the API' },
+  { kind: 'key', name: 'autopilot.min_quorum', since: '1.6.2', note: 'called MinQuorum in the API' },
   ...rows('key', '1.9.0', 'ui_config read_replica'),
   ...moved('1.9.0', {
     ui: 'ui_config.enabled',
@@ -120,7 +120,7 @@ const KEYS: readonly Capability[] = [
     since: '1.12.0',
     // Every tested version accepts the older keys, with a warning from 1.12 on.
     unknown: false,
-    note: 'prevents older agents from starting',
+    note: 'an older agent does not start with this key',
   },
   ...moved('1.12.0', {
     ca_file: 'tls.defaults.ca_file',
@@ -148,7 +148,7 @@ const KEYS: readonly Capability[] = [
 /** Default ports of an agent. https://developer.hashicorp.com/consul/docs/install/ports */
 const PORTS: readonly Capability[] = [
   ...rows('port', undefined, '8300 8301 8302 8500 8600'),
-  { kind: 'port', name: '8400', until: '0.8.0', note: 'CLI RPC' },
+  { kind: 'port', name: '8400', until: '0.8.0', note: 'was the RPC port for the Consul CLI' },
   { kind: 'port', name: '8501', note: 'off by default' },
   { kind: 'port', name: '8502', since: '1.3.0', note: 'off by default' },
   {
@@ -180,7 +180,7 @@ const RIGHTS: readonly Capability[] = [
     kind: 'right',
     name: 'client agents: operator:read',
     since: '2.1.0',
-    note: 'feature gates; https://developer.hashicorp.com/consul/docs/manage/feature-gates',
+    note: 'needed to read the feature gates of the servers; https://developer.hashicorp.com/consul/docs/manage/feature-gates',
     // Without this permission a 2.1 client fails; granting it to an older client lets that client read operator data of the servers.
     unknown: false,
   },
@@ -200,18 +200,18 @@ const DATA: readonly Capability[] = [
 const FEATURES: readonly Capability[] = [
   { kind: 'feature', name: 'secure.gossip', since: '1.4.0' },
   { kind: 'feature', name: 'secure.tls', since: '1.4.0' },
-  { kind: 'feature', name: 'secure.acl', since: '1.5.0', note: 'needs tokens with preset secrets' },
+  { kind: 'feature', name: 'secure.acl', since: '1.5.0', note: 'Raftyard must choose token secrets' },
   {
     kind: 'feature',
     name: 'dns',
     since: '1.0.0',
-    note: 'also listens on Docker’s bridge; progrium/consul listens on every address',
+    note: 'Consul must also listen on Docker’s bridge; the image progrium/consul listens on every address',
   },
   {
     kind: 'feature',
     name: 'api: containers',
     since: '1.0.0',
-    note: 'the HTTP API listens on several addresses',
+    note: 'the HTTP API must listen on several addresses',
   },
   {
     kind: 'feature',
