@@ -113,7 +113,7 @@ export const DAILY: Readonly<Record<string, Message>> = {
   status: msg`Show whether the cluster is healthy`,
   doctor: msg`Find the cause of a problem`,
   logs: msg`Print the logs of one agent or all agents`,
-  watch: msg`Watch clusters and report problems as they occur and resolve`,
+  watch: msg`Watch clusters, and report when a problem begins or ends`,
   consul: msg`Run the Consul CLI against the cluster`,
   restart: msg`Restart one agent, or all agents in turn`,
   maintenance: msg`Take a node or service out of DNS, or put it back`,

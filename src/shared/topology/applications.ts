@@ -83,7 +83,10 @@ export const application = z.strictObject({
   name: text(applicationName).describe(
     'Name of the application. It can contain lowercase letters and digits, with `-` or `_` between them.',
   ),
-  hosts: z.array(text(rule.hostEntryName)).optional().describe("Hosts that get the application's env file."),
+  hosts: z
+    .array(text(rule.hostEntryName))
+    .optional()
+    .describe("Hosts that get the application's env file, which holds Consul's address and the token."),
   services: z
     .array(text((value) => ruleText(value) ?? serviceName(value)))
     .max(100)
@@ -113,7 +116,10 @@ export const application = z.strictObject({
   group: z
     .preprocess((value) => (typeof value === 'number' ? String(value) : value), text(groupName))
     .optional()
-    .meta({ description: 'Name or ID of a group that may read the env file.', type: ['string', 'integer'] }),
+    .meta({
+      description: 'Name or ID of a Linux group that may read the env file.',
+      type: ['string', 'integer'],
+    }),
 });
 
 /** Returns the applications with their defaults; undefined if there are none. */

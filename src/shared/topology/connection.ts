@@ -51,16 +51,18 @@ export const connectionSchema = z
     address: text(address, 2048).describe(
       'URL of an agent or a load balancer, optionally with a path prefix.',
     ),
-    token: secret.optional().describe('Reference to the ACL token.'),
+    token: secret.optional().describe('Where to get the ACL token: `env:NAME`, `file:PATH` or `prompt`.'),
     basicAuth: secret
       .optional()
-      .describe('Reference to `USER:PASSWORD`, if `address` requires HTTP basic authentication.'),
+      .describe('Where to get `USER:PASSWORD` for HTTP basic authentication, written like `token`.'),
     proxy: text(proxy, 2048)
       .optional()
       .describe(
         'URL of an HTTP proxy, or the word `environment` to follow `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Raftyard never uses a proxy for a loopback address.',
       ),
-    proxyAuth: secret.optional().describe('Reference to `USER:PASSWORD` for the proxy.'),
+    proxyAuth: secret
+      .optional()
+      .describe('Where to get `USER:PASSWORD` for the proxy, written like `token`.'),
     caFile: text(localFile, MAX_PATH)
       .optional()
       .describe(

@@ -53,7 +53,7 @@ export const installDockerSetting = group({
         writtenAt(document, ['installDocker', 'mirror']) !== undefined,
       placeholder: DOCKER_DOWNLOADS,
       label: msg`Mirror of Docker’s repository`,
-      help: msg`Replaces download.docker.com. Only packages that Docker signed are accepted.`,
+      help: msg`Mirror to use instead of download.docker.com. Only packages that Docker signed are accepted.`,
     }),
   },
 });

@@ -24,7 +24,7 @@ const agent = z.strictObject({
   grpcAutoCert: on('Serve gRPC with the certificate that the agent gets through auto-encrypt.'),
   serverName: name.optional().describe("Value of Consul's setting `server_name`."),
   autoEncrypt: off('Turn off auto-encrypt, so that the servers issue no certificates to clients.'),
-  certificate: off('Run a client that does not use auto-encrypt without a certificate of its own.'),
+  certificate: off('Give a client no certificate of its own, even though it does not use auto-encrypt.'),
   dnsSan: names('Additional DNS names for the certificate that a client gets through auto-encrypt.'),
   ipSan: names('Additional IP addresses for the certificate that a client gets through auto-encrypt.'),
   defaultPolicy: z.literal('allow').optional().describe('Allow every request that no ACL rule denies.'),

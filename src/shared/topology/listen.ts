@@ -63,7 +63,7 @@ export const listenShape = z
   })
   .optional()
   .describe(
-    'Addresses on which the agent listens, instead of those that `api` selects. `raftyard adopt` writes them. Raftyard does not open the firewall for them.',
+    'Addresses on which the agent listens, instead of those that the top-level key `api` selects. `raftyard adopt` sets them to match the old agent. Raftyard does not open the firewall for them.',
   );
 
 /** Returns the address of a host's HTTP API; undefined for port 8500 of loopback. */

@@ -25,7 +25,7 @@ const riskCode: Rule = (code) => {
 const place = (what: string) =>
   text(() => undefined)
     .exactOptional()
-    .describe(`Only for this ${what}.`);
+    .describe(`Mute the risk only for this ${what}.`);
 
 export const mutedRisk = z.strictObject({
   code: text(riskCode).meta({

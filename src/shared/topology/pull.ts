@@ -55,7 +55,9 @@ export const pullSetting = custom({
     user: line(registryUser)
       .optional()
       .describe('User name for the registry. You must also set `pull.password`.'),
-    password: secret.optional().describe('Reference to the registry password.'),
+    password: secret
+      .optional()
+      .describe('Where to get the registry password: `env:NAME`, `file:PATH` or `prompt`.'),
   }),
   read(written): PullOptions | undefined {
     const { mirror, user, password } = written ?? {};

@@ -43,9 +43,13 @@ const ssh = z.strictObject({
     .boolean()
     .optional()
     .describe('Log in with your SSH agent. This is the default unless you set `identity` or `password`.'),
-  password: secret.optional().describe('Reference to the login password.'),
-  passphrase: secret.optional().describe("Reference to the private key's passphrase."),
-  sudoPassword: secret.optional().describe('Reference to the sudo password.'),
+  password: secret
+    .optional()
+    .describe('Where to get the login password: `env:NAME`, `file:PATH` or `prompt`.'),
+  passphrase: secret
+    .optional()
+    .describe("Where to get the private key's passphrase, written like `password`."),
+  sudoPassword: secret.optional().describe('Where to get the sudo password, written like `password`.'),
   hostKeys: z
     .array(text(rule.hostKey, 4096))
     .max(16)
@@ -74,7 +78,9 @@ const host = z.strictObject({
   httpApi: text(rule.httpApi)
     .optional()
     .meta({ description: "Address of an imported agent's HTTP API.", default: '127.0.0.1:8500' }),
-  token: secret.optional().describe('Reference to an ACL token for an imported agent.'),
+  token: secret
+    .optional()
+    .describe('Where to get the ACL token for an imported agent: `env:NAME`, `file:PATH` or `prompt`.'),
   unmanaged: unmanagedAgent
     .optional()
     .describe('Describes an imported agent, which Raftyard monitors but does not manage until you adopt it.'),

@@ -157,7 +157,7 @@ export const autopilotSetting = group({
       max: 1_000_000,
       placeholder: UNCHANGED,
       label: msg`Maximum trailing log entries`,
-      help: msg`A server is unhealthy if it trails the leader by more entries than this.`,
+      help: msg`A server is unhealthy if it trails the leader by more Raft log entries than this.`,
     }),
     serverStabilizationTime: duration({
       onChange: 'none',

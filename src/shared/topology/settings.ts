@@ -208,7 +208,7 @@ export const SETTINGS = {
     section: 'start',
     label: msg`Working directory`,
     help: msg`Holds the start script and configuration on every host.`,
-    description: 'Directory for the start script and the configuration on every host.',
+    description: "Directory on every host for the agent's configuration and the script that starts it.",
   }),
   raftMultiplier: integer({
     onChange: 'restart',
@@ -364,7 +364,7 @@ export const SETTINGS = {
     schema: z.boolean(),
     read: (written): boolean | undefined => written,
     description:
-      'Keep an agent from starting if its file of secrets is missing or incomplete. An existing agent gets this check when its container is next recreated. New documents set this key.',
+      'Keep an agent from starting if `secret.json`, the file with its keys and tokens, is missing or incomplete. An existing agent gets this check when its container is next recreated. New documents set this key.',
   }),
   mute: muteSetting,
 };

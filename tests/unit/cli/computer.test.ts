@@ -52,7 +52,7 @@ it.each(['en', 'zh'])(
 describe('the manual page', () => {
   it('has nested commands with their options, in the language of the help', async () => {
     expect((await raftyard(['man'])).stdout).toMatch(
-      /^\.SS "raftyard snapshot save .*\\fB\\-\\-stale\\fR\nSave from the most up/ms,
+      /^\.SS "raftyard snapshot save .*\\fB\\-\\-stale\\fR\nIf the cluster has no leader/ms,
     );
     expect((await raftyard(['--lang', 'zh', 'man'])).stdout).toContain(
       '.SS "raftyard man [选项]"\n输出手册页',

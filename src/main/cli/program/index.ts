@@ -155,7 +155,7 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
     )
     .option(
       '--accept-new-cluster',
-      msg`Accept that the document’s address now leads to a different cluster; --yes does not cover this`
+      msg`Accept that the document’s HTTP address now leads to a different cluster (--yes is not enough)`
         .template,
     )
     .addOption(
@@ -167,7 +167,7 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
     )
     .option(
       '--production <name>',
-      msg`Name of a production cluster, to confirm stopping agents, opening ports or destroying it without a prompt`
+      msg`If the document has label: production, give the cluster’s name to confirm stopping agents, opening ports or destroying data`
         .template,
     )
     .option('--no-color', msg`Disable colored output`.template)

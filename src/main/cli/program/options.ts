@@ -30,16 +30,16 @@ export const VERBOSE = [
 ] as const;
 export const OVERWRITE = [
   '--overwrite',
-  msg`Go on although this undoes changes that were applied from another computer; --yes does not cover this`
+  msg`Continue even if that undoes changes that were applied from another computer (--yes is not enough)`
     .template,
 ] as const;
 export const BREAK_LOCK = [
   '--break-lock',
-  msg`Remove locks left on the hosts by another run`.template,
+  msg`Remove the lock that another Raftyard command left on the hosts`.template,
 ] as const;
 export const CONTINUE_PAST = [
   '--continue-past <id>',
-  msg`Continue even if this does not recover after an agent is changed: a check’s or service’s ID, dns or catalog (repeatable)`
+  msg`Go on even if the check or service with this ID does not recover after its agent is changed; also accepts dns and catalog (repeatable)`
     .template,
   (id: string, earlier: readonly string[] = []): string[] => [...earlier, id],
 ] as const;
@@ -49,12 +49,12 @@ export const ARCHIVE = [
 ] as const;
 export const WITHOUT_LEADER = [
   '--without-leader <name>',
-  msg`Recreate agents although the cluster has no leader; give the cluster’s name to confirm. --yes does not cover this`
+  msg`Recreate agents even if the cluster has no leader; confirm with the cluster’s name (--yes is not enough)`
     .template,
 ] as const;
 export const ADOPT = [
   '--adopt',
-  msg`Take over existing Consul containers with the expected names, without changing them; raftyard adopt is usually better`
+  msg`Keep your existing Consul containers as the nodes, if their names match the document; raftyard adopt is usually better`
     .template,
 ] as const;
 export const KEEP_DATA = ['--keep-data', msg`Keep the data volumes of removed nodes`.template] as const;
@@ -64,11 +64,11 @@ export const NO_SNAPSHOT = [
 ] as const;
 export const EXPOSE = [
   '--expose-api',
-  msg`Expose the Consul API to the network without ACLs`.template,
+  msg`Allow Consul’s API to be open to the network without ACLs`.template,
 ] as const;
 export const CONSUL = [
   '--consul <file...>',
-  msg`Consul for the practice hosts: a Linux binary or a docker save archive; generated documents use the first file`
+  msg`Consul for the local containers: a Linux binary or a docker save archive; new documents use the first file`
     .template,
 ] as const;
 export const CONSUL_IMAGE = [

@@ -25,7 +25,7 @@ export function addApplicationCommands(program: Command, act: Act): void {
       .argument('<name>', msg`Application name`.template);
   command(
     'env',
-    msg`Print an application’s env file, which holds Consul’s address and the application’s ACL token`,
+    msg`Print the env file (Consul’s address and an ACL token) that Raftyard writes for an application listed in the document`,
   )
     .option(
       '--host <host>',
@@ -33,14 +33,17 @@ export function addApplicationCommands(program: Command, act: Act): void {
     )
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await commands()).printEnv));
-  command('check', msg`Test each ACL permission of an application’s token from inside a container`)
+  command(
+    'check',
+    msg`Test from a container that an application listed in the document has its ACL permissions`,
+  )
     .option('--host <host>', msg`Host to test on (default: all of the application’s hosts)`.template)
     .option('--network <name>', msg`Docker network to test from (default: the default bridge)`.template)
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await commands()).checkAccess));
   command(
     'rotate',
-    msg`Give an application a new ACL token; the old token stays valid until you run this command with --finish`,
+    msg`Issue a new ACL token for an application listed in the document; the old token stays valid until you run this command with --finish`,
   )
     .option('--finish', msg`Revoke the previous token`.template)
     .option(...DRY_RUN)

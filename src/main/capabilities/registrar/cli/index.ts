@@ -7,14 +7,15 @@ import { type Act, JSON_OPTION, lazily, vaultOptions, YES } from '../../../cli/p
 export function addContainersCommand(program: Command, act: Act): void {
   vaultOptions(program.command('containers'))
     .description(
-      msg`List the containers on each host with their services, or why they are not registered`.template,
+      msg`List each host’s containers, with their Consul services or the reason why they are not registered`
+        .template,
     )
     .addArgument(documentArgument())
     .option('--node <node>', msg`List only this node’s host`.template)
     .option('--all', msg`Also list Raftyard’s own containers`.template)
     .option(
       '--deregister <id>',
-      msg`Deregister this leftover service instance from the agent selected by --node`.template,
+      msg`Remove a service instance that no longer runs from Consul; also name its node with --node`.template,
     )
     .option(...YES)
     .option(...JSON_OPTION)

@@ -19,7 +19,7 @@ import type { DoctorOptions } from './commands.js';
 export function addDoctorCommand(program: Command, act: Act): void {
   const command = vaultOptions(program.command('doctor'))
     .description(
-      msg`Find the cause of a cluster’s problems; exit code 1 if it has a fault. If you name no cluster, check this computer’s setup`
+      msg`Find the cause of a cluster’s problems; exit code 1 if it has a fault. If you name no cluster, doctor checks this computer’s setup`
         .template,
     )
     // Not a `documentArgument`, which would have a default.
@@ -48,7 +48,7 @@ export function addDoctorCommand(program: Command, act: Act): void {
     )
     .option(
       '--since <duration>',
-      msg`List the incidents of this past period, such as 24h: elections, restarts, failed members, failing checks and repeated errors`
+      msg`Look back this far, such as 24h, and list the elections, restarts, failed members, failing checks and repeated errors`
         .template,
     )
     .option('--report <file>', msg`Save the findings and the evidence, without secrets or KV values`.template)
@@ -71,21 +71,24 @@ export function addDoctorCommand(program: Command, act: Act): void {
         'dryRun',
       ]),
     )
-    .option('--fix', msg`Run the repairs that Raftyard can run itself, then diagnose again`.template)
+    .option(
+      '--fix',
+      msg`Repair the problems that Raftyard can fix automatically, then diagnose again`.template,
+    )
     .option(
       '--gone <name...>',
-      msg`Servers, members, instances or sessions that --fix may remove as permanently gone. --yes does not cover this`
+      msg`Confirm that these servers, nodes, service instances or sessions will not come back, so that --fix may remove them (--yes is not enough)`
         .template,
     )
     .option(
       '--keep <node>',
-      msg`With --fix, if the cluster has split in two, print the commands that keep the part with this server`
+      msg`If the cluster has split in two, name a server of the part to keep; --fix prints commands to rejoin the rest`
         .template,
     )
     .option(...DRY_RUN)
     .option(...YES)
     .option(...BREAK_LOCK)
-    .option('-v, --verbose', msg`Show all symptoms and evidence, and why something was not checked`.template)
+    .option('-v, --verbose', msg`Show all symptoms and evidence, and why any checks were skipped`.template)
     .option(...JSON_OPTION);
   command.action((file: string | undefined, options: DoctorOptions) =>
     act(options, async (app) => (await import('./commands.js')).doctor(app, file, options)),

@@ -8,7 +8,7 @@ import { type Act, JSON_OPTION, lazily, vaultOptions } from '../../../cli/progra
 export function addDriftCommand(program: Command, act: Act): void {
   vaultOptions(program.command('drift'))
     .description(
-      msg`Show where the cluster differs from its document; exit code 2 if it differs, 1 if that cannot be determined`
+      msg`Show where the cluster differs from its document; exit code 2 if it differs, 1 if the comparison is incomplete`
         .template,
     )
     .addArgument(documentArgument())

@@ -10,7 +10,7 @@ export function addExportCommand(program: Command, act: Act): void {
   program
     .command('export')
     .description(
-      msg`Write shell scripts, Compose files or a playbook that run the cluster without Raftyard, or Consul or Prometheus configuration`
+      msg`Write shell scripts, Compose files or an Ansible playbook that run the cluster without Raftyard. Other formats give Consul or Prometheus configuration`
         .template,
     )
     .addArgument(documentArgument())

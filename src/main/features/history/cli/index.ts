@@ -8,7 +8,7 @@ import { type Act, JSON_OPTION, lazily } from '../../../cli/program/options.js';
 export function addHistoryCommand(program: Command, act: Act): void {
   program
     .command('history')
-    .description(msg`Show who changed the cluster, when, with which plan, and with what result`.template)
+    .description(msg`List past changes to the cluster, with the user, time, plan and result of each`.template)
     .addArgument(documentArgument())
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./commands.js')).history));

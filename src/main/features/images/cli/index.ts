@@ -25,7 +25,7 @@ export function addImageCommands(program: Command, act: Act): void {
   program
     .command('pin')
     .description(
-      msg`Write the Consul image’s current digest into the document, so that all hosts get the same image; does not change the hosts`
+      msg`Write the Consul image’s current digest into the document, so that the next apply uses exactly that image on every host`
         .template,
     )
     .addArgument(documentArgument())

@@ -9,19 +9,20 @@ export function addImportCommand(program: Command, act: Act): void {
   program
     .command('import')
     .description(
-      msg`Generate a topology document from running Consul agents, without changing the hosts`.template,
+      msg`Write a document for a Consul cluster that you already run, without changing its hosts`.template,
     )
     .addOption(hostOption(msg`Host to import; repeat for each host`))
     .addOption(
       new Option(
         '--address [url]',
-        msg`Connect to this HTTP API instead of hosts, without SSH (default: CONSUL_HTTP_ADDR)`.template,
+        msg`Connect to Consul’s HTTP API at this URL instead of using SSH (default: CONSUL_HTTP_ADDR)`
+          .template,
       ).conflicts(['host', 'identity']),
     )
     .option(...IDENTITY)
     .option(
       '--token <reference>',
-      msg`ACL token, if ACLs are enabled: env:NAME, file:PATH or prompt; the document stores only the reference`
+      msg`Where to get the ACL token: env:NAME, file:PATH or prompt. The token itself is not written into the document`
         .template,
     )
     .option('--out <file>', msg`Output file (default: standard output)`.template)

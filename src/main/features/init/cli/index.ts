@@ -31,7 +31,7 @@ export function addInitCommand(program: Command, act: Act): void {
     .option('--identity <key>', msg`SSH private key file for the hosts that are listed without one`.template)
     .option(
       '--detect-advertise',
-      msg`Log in to hosts that are listed by name or forwarded port, to find the IP address that Consul should advertise`
+      msg`Log in to each host whose IP address the list does not give, to find the address that Consul should advertise`
         .template,
     )
     .option(

@@ -8,7 +8,7 @@ import { type Act, integerOption, JSON_OPTION, lazily, vaultOptions } from '../.
 export function addLookupCommand(program: Command, act: Act): void {
   vaultOptions(program.command('lookup'))
     .description(
-      msg`Look up a service or node through Consul’s DNS and HTTP API, and show why any instances are left out`
+      msg`Look up a service or node through Consul’s DNS and HTTP API, and explain why an instance is missing from the answer`
         .template,
     )
     .addArgument(documentArgument())
@@ -18,7 +18,7 @@ export function addLookupCommand(program: Command, act: Act): void {
     )
     .option(
       '--from <host[/container]>',
-      msg`Resolve the name on this host or container and connect to each instance; exit code 1 if a step fails`
+      msg`Test from this host or container: resolve the name there and connect to each instance; exit code 1 if either fails`
         .template,
     )
     .option('--node <node>', msg`Node to query (default: a healthy server)`.template)

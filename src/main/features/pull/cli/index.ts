@@ -11,7 +11,7 @@ export function addPullCommands(program: Command, act: Act): void {
   program
     .command('pull')
     .description(
-      msg`Fetch the last applied document from the hosts and merge it into yours, or recover a lost document`
+      msg`Fetch the last applied document from the hosts, and merge it into your copy. With --host, recover a lost document`
         .template,
     )
     .argument('[file]', msg`Topology document`.template)
@@ -24,14 +24,14 @@ export function addPullCommands(program: Command, act: Act): void {
     )
     .option(
       '--host <user@address[:port]>',
-      msg`Consul server’s host from which to recover the document`.template,
+      msg`Recover the document from this host, which must run one of the cluster’s servers`.template,
     )
     .option('--identity <key>', msg`Private key file for --host`.template)
     .option('--out <file>', msg`File to write the recovered document to`.template)
     .option('--cluster <name>', msg`Name or ID of the cluster to recover, if the host has several`.template)
     .option(
       '--workdir <path>',
-      msg`Working directory of the cluster to recover (default: found from its containers)`.template,
+      msg`The cluster’s directory on that host (default: detected from its containers)`.template,
     )
     .option(...FORCE)
     .option(...DRY_RUN)
@@ -40,7 +40,9 @@ export function addPullCommands(program: Command, act: Act): void {
     .action(lazily(act, async () => (await import('./commands.js')).pull));
   program
     .command('new-id')
-    .description(msg`Give a copy of a document its own ID, so that it describes a separate cluster`.template)
+    .description(
+      msg`Give a copied document a new ID, so that Raftyard treats it as a separate cluster`.template,
+    )
     .addArgument(documentArgument())
     .option(...YES)
     .option(...JSON_OPTION)

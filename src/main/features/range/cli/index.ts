@@ -55,32 +55,41 @@ export function addRangeCommands(program: Command, act: Act): void {
   range
     .command('status')
     .description(
-      msg`Show the practice hosts and their SSH logins; exit code 1 if they are not running`.template,
+      msg`List the practice hosts (the local containers that range up started) and their SSH logins; exit code 1 if they are not running`
+        .template,
     )
     .addOption(NAME())
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./commands.js')).rangeStatus));
   range
     .command('down')
-    .description(msg`Remove the practice hosts and everything on them`.template)
+    .description(
+      msg`Remove the practice hosts (the local containers that range up started) and everything on them`
+        .template,
+    )
     .addOption(NAME())
     .option(...JSON_LINES)
     .action(lazily(act, async () => (await import('./commands.js')).rangeDown));
   range
     .command('tidy')
     .description(
-      msg`Remove the local containers left by an interrupted rehearse, snapshot drill or lab command`
+      msg`Remove the local containers that an interrupted raftyard rehearse, snapshot drill or lab left behind`
         .template,
     )
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('../../rehearsal/cli/commands.js')).tidy));
   range
     .command('topology')
-    .description(msg`Write a document for a cluster on the running practice hosts`.template)
+    .description(
+      msg`Write a document for deploying a cluster on the practice hosts (the local containers that range up started)`
+        .template,
+    )
     .addOption(NAME())
     .option('--out <file>', msg`Output file (default: standard output)`.template)
     .option('--image <reference>', msg`Consul image (default: the first one on the practice hosts)`.template)
-    .addOption(choice('--bootstrap <style>', msg`Bootstrap style`.template, 'robust', 'classic'))
+    .addOption(
+      choice('--bootstrap <style>', msg`How the servers form a cluster`.template, 'robust', 'classic'),
+    )
     .addOption(
       choice(
         '--api <exposure>',
@@ -92,7 +101,17 @@ export function addRangeCommands(program: Command, act: Act): void {
     )
     .addOption(choice('--firewall <mode>', msg`Firewall mode`.template, 'open', 'disable', 'leave'))
     .addOption(choice('--data <mode>', msg`Data volume type`.template, 'volume', 'anonymous'))
-    .addOption(choice('--user <user>', msg`Login user`.template, 'root', 'op', 'nodocker', 'pw'))
+    .addOption(
+      choice(
+        '--user <user>',
+        msg`SSH user; op has sudo without a password, pw has sudo with a password, and nodocker can use neither sudo nor Docker`
+          .template,
+        'root',
+        'op',
+        'nodocker',
+        'pw',
+      ),
+    )
     .option(
       '--servers <n>',
       msg`Number of servers (default: 3)`.template,

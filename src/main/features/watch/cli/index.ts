@@ -8,15 +8,15 @@ import type { WatchOptions } from './commands.js';
 /** Adds `watch` to the program. */
 export function addWatchCommand(program: Command, act: Act): void {
   vaultOptions(program.command('watch'))
-    .description(msg`Watch clusters and report problems as they occur and resolve`.template)
+    .description(msg`Watch clusters, and report when a problem begins or ends`.template)
     .addArgument(documentArgument('[file...]'))
     .option(
       '--on-change <command>',
-      msg`Shell command to run on each change; receives JSON on standard input and a summary in RAFTYARD_SUMMARY`
+      msg`Shell command to run when a problem begins or ends; it gets JSON on standard input, and a summary in the variable RAFTYARD_SUMMARY`
         .template,
     )
     .option('--until-problem', msg`Exit with code 1 at the first problem`.template)
-    .option('-v, --verbose', msg`Show why something was not checked`.template)
+    .option('-v, --verbose', msg`Show why any checks were skipped`.template)
     .option(...JSON_LINES)
     .action((files: string[], options: WatchOptions) =>
       act(options, async (app) => (await import('./commands.js')).watch(app, files, options)),

@@ -16,7 +16,7 @@ import {
 
 export function addAclResetCommand(program: Command, act: Act): void {
   vaultOptions(program.command('acl-reset'))
-    .description(msg`Reset the cluster’s ACL tokens if its management token is lost`.template)
+    .description(msg`Replace all ACL tokens that Raftyard created, if they are lost or have leaked`.template)
     .addArgument(documentArgument('<file>'))
     .option(...DRY_RUN)
     .option(...YES)

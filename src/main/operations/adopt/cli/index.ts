@@ -18,13 +18,14 @@ import {
 export function addAdoptCommand(program: Command, act: Act): void {
   vaultOptions(program.command('adopt'))
     .description(
-      msg`Replace the agents that raftyard import found with containers that Raftyard manages, one at a time`
+      msg`After raftyard import, take over the cluster: replace each agent in turn with a container that Raftyard manages`
         .template,
     )
     .addArgument(documentArgument('[file]', msg`Topology document; updated when all agents are replaced`))
     .option(
       '--token <reference>',
-      msg`Management token: env:NAME, file:PATH or prompt (default: the document’s)`.template,
+      msg`Where to get a management token: env:NAME, file:PATH or prompt (default: the token that the document refers to)`
+        .template,
     )
     .option(
       '--ca-key <file>',
@@ -38,15 +39,17 @@ export function addAdoptCommand(program: Command, act: Act): void {
     .option(...YES)
     .option(
       '--accept-loss <name>',
-      msg`Accept that one item in the plan, such as check:disk, will stop working; can be repeated`.template,
+      msg`Accept that a check, watch or service will stop working after the adoption; give its name from the plan, such as check:disk (repeatable)`
+        .template,
       (name, earlier: string[] = []) => [...earlier, name],
     )
     .option(
       '--accept-losses',
-      msg`Go on although checks, watches or services would stop working; --yes does not cover this`.template,
+      msg`Accept everything that the plan says will stop working after the adoption (--yes is not enough)`
+        .template,
     )
     .option('--no-snapshot', msg`Skip the snapshot before the first agent is stopped`.template)
-    .option('--install-docker', msg`Install Docker on hosts that have none, then plan again`.template)
+    .option('--install-docker', msg`First install Docker on the hosts that do not have it`.template)
     .option(...ARCHIVE)
     .option(...CONTINUE_PAST)
     .option(...BREAK_LOCK)

@@ -22,11 +22,15 @@ import {
   YES,
 } from '../../../cli/program/options.js';
 
-const LIMIT = ['--limit <host...>', msg`Check and change only the servers and these hosts`.template] as const;
+const LIMIT = [
+  '--limit <host...>',
+  msg`Skip the hosts of all clients, except the hosts that you name here`.template,
+] as const;
 
 const START_EMPTY = [
   '--start-empty <datacenter>',
-  msg`Start this datacenter without data although its former servers cannot be checked; repeatable`.template,
+  msg`If the hosts of this datacenter’s former servers are gone for good, start the datacenter without their data (repeatable)`
+    .template,
   (name: string, names: readonly string[] = []): string[] => [...names, name],
 ] as const;
 
@@ -35,7 +39,7 @@ export function addApplyCommands(program: Command, act: Act): void {
   vaultOptions(program.command('plan'))
     .description(msg`Check the hosts and show what apply would change`.template)
     .addArgument(documentArgument())
-    .option('--out <plan>', msg`Save the plan to a file for raftyard apply PLAN`.template)
+    .option('--out <plan>', msg`Save the plan to a file that you can pass to raftyard apply`.template)
     .option('--host <name>', msg`Show only the steps for this host`.template)
     .option('--detailed-exitcode', msg`Exit with code 2 if there are changes`.template)
     .option(...LIMIT)
@@ -62,7 +66,7 @@ export function addApplyCommands(program: Command, act: Act): void {
     .option(...START_EMPTY)
     .option(...NO_SNAPSHOT)
     .option(...EXPOSE)
-    .option('--install-docker', msg`Install Docker on hosts that have none, then plan again`.template)
+    .option('--install-docker', msg`First install Docker on the hosts that do not have it`.template)
     .option(...ARCHIVE)
     .option(...CONTINUE_PAST)
     .option(...BREAK_LOCK)
@@ -75,7 +79,7 @@ export function addApplyCommands(program: Command, act: Act): void {
 export function addMinQuorumCommand(program: Command, act: Act): void {
   vaultOptions(program.command('min-quorum'))
     .description(
-      msg`Keep Consul’s autopilot from removing failed servers, by setting MinQuorum to the number of servers now and on every apply`
+      msg`Keep Consul’s autopilot from removing failed servers. Raftyard sets autopilot’s MinQuorum to the number of servers, and updates it on every apply`
         .template,
     )
     .addArgument(documentArgument())

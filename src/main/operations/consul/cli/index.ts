@@ -6,7 +6,9 @@ import { type Act, JSON_OPTION, lazily, vaultOptions } from '../../../cli/progra
 
 export function addConsulCommand(program: Command, act: Act): void {
   vaultOptions(program.command('consul'))
-    .description(msg`Run the Consul CLI against the cluster; read-only without --write`.template)
+    .description(
+      msg`Run the Consul CLI against the cluster; commands that change something need --write`.template,
+    )
     .usage('[options] [file] -- <args...>')
     .addArgument(documentArgument())
     .argument(

@@ -42,7 +42,7 @@ const otherVault = (command: Command): Command =>
 const otherCluster = (command: Command): Command =>
   otherVault(
     command
-      .option('--from <file>', msg`Document of the other cluster (default: the same cluster)`.template)
+      .option('--from <file>', msg`Document of the cluster to read from (default: this cluster)`.template)
       .option('--from-datacenter <name>', msg`Datacenter to read from`.template)
       .option('--from-path <path>', msg`Path to read from (default: the same path)`.template),
   );
@@ -61,8 +61,11 @@ export function addKvCommands(program: Command, act: Act): void {
       .option(...JSON_LINES)
       .option(...YES)
       .option(...DRY_RUN)
-      .option('--anyway', msg`With --yes, also accept risks such as locked keys`.template)
-      .option('-v, --verbose', msg`Show every key, with the difference of its value`.template);
+      .option(
+        '--anyway',
+        msg`With --yes, also confirm risky changes, such as to a key that an application has locked`.template,
+      )
+      .option('-v, --verbose', msg`Show how the value of each key changes`.template);
   const reads = () => import('./read.js');
   const gets = () => import('./get.js');
   const writes = () => import('./write.js');
@@ -73,10 +76,13 @@ export function addKvCommands(program: Command, act: Act): void {
     .argument(...folder)
     .action(lazily(act, async () => (await reads()).list));
   reading('get')
-    .description(msg`Print a value or several keys, as consul kv get does`.template)
+    .description(msg`Print the value of one KV key, or all keys with a prefix, like consul kv get`.template)
     .argument('<key>', msg`Key, or a prefix with --recurse or --keys; / for all keys`.template)
     .option('--recurse', msg`Print all keys that begin with the prefix`.template)
-    .option('--keys', msg`Print only the names, up to the next / unless --recurse is set`.template)
+    .option(
+      '--keys',
+      msg`Print only the keys’ names; add --recurse to include the keys in subfolders`.template,
+    )
     .option('--detailed', msg`Also print the flags, indexes and session`.template)
     .option('--base64', msg`Encode the values as base64`.template)
     .option(...PARTIAL)
@@ -89,50 +95,48 @@ export function addKvCommands(program: Command, act: Act): void {
       act(options, async (app) => (await gets()).exportKeys(app, file, prefix ?? '/', options)),
     );
   reading('search')
-    .description(msg`Search the names and values of keys`.template)
+    .description(msg`Search the names and values of KV keys`.template)
     .argument('<text>', msg`Text to find, ignoring case`.template)
     .argument(...folder)
     .action(lazily(act, async () => (await reads()).search));
   writing('put')
     .description(
-      msg`Write a KV key, after validating the new value and showing how it differs from the old one`
-        .template,
+      msg`Validate a KV key’s new value, show how it differs from the old value, and write it`.template,
     )
     .argument('<key>', msg`Key to write`.template)
     .argument('<input>', msg`File containing the value, or - for standard input`.template)
     .action(lazily(act, async () => (await writes()).put));
   for (const [kind, description] of [
-    ['copy', msg`Copy keys and folders`],
-    ['move', msg`Move or rename keys and folders`],
+    ['copy', msg`Copy KV keys and folders`],
+    ['move', msg`Move or rename KV keys and folders`],
   ] as const)
     writing(kind)
       .option(...PARTIAL)
       .description(description.template)
       .argument('<path...>', PATHS)
       .addOption(new Option('--to <path>', msg`New name of one key or folder`.template).conflicts('into'))
-      .option(
-        '--into <folder>',
-        msg`Folder that receives the keys and folders under their own names`.template,
-      )
+      .option('--into <folder>', msg`Destination folder; the keys and folders keep their names`.template)
       .action((file: string, paths: string[], options: KvOptions) =>
         act(options, async (app) => (await writes()).copy(app, file, kind, paths, options)),
       );
   writing('delete')
     .option(...PARTIAL)
-    .description(msg`Delete keys and folders`.template)
+    .description(msg`Delete KV keys and folders`.template)
     .argument('<path...>', PATHS)
     .action(lazily(act, async () => (await writes()).remove));
   writing('import')
-    .description(msg`Review and import a file written by consul kv export`.template)
+    .description(msg`Review and import the keys in a file from consul kv export`.template)
     .argument('<input>', msg`File of exported keys`.template)
     .action(lazily(act, async () => (await writes()).importKeys));
   kitOptions(reading('history'))
-    .description(msg`Show the values that a key has in the cluster’s snapshots`.template)
+    .description(msg`Show a KV key’s earlier values, as found in the cluster’s snapshots`.template)
     .argument('<key>', msg`Key to look for`.template)
     .option(...BUCKET)
     .action(lazily(act, async () => (await reads()).history));
   otherCluster(kitOptions(reading('diff')))
-    .description(msg`Compare a key or folder with a snapshot or another cluster`.template)
+    .description(
+      msg`Compare a KV key or folder with its version in a snapshot or in another cluster`.template,
+    )
     .argument('<path>', PATH)
     .addOption(new Option(...SNAPSHOT).conflicts(['from', 'fromDatacenter', 'fromPath']))
     .option(...BUCKET)
@@ -145,7 +149,8 @@ export function addKvCommands(program: Command, act: Act): void {
     .requiredOption(...SNAPSHOT)
     .option(...BUCKET);
   const sync = otherCluster(writing('sync')).description(
-    msg`Copy the keys under a path from another cluster, where they differ from this cluster’s`.template,
+    msg`Copy a KV key or folder from another cluster into this one; only the keys that differ are written`
+      .template,
   );
   for (const command of [restore, sync])
     command
@@ -155,7 +160,7 @@ export function addKvCommands(program: Command, act: Act): void {
       .option(...PARTIAL)
       .action(lazily(act, async () => (await writes()).sync));
   otherVault(kitOptions(writing('resume')))
-    .description(msg`Review and finish a change to the KV store that was interrupted`.template)
+    .description(msg`Review and finish an interrupted change to the KV store`.template)
     .argument('[id]', msg`ID of the change to finish, if several were interrupted`.template)
     .option(...PARTIAL)
     .addOption(

@@ -8,11 +8,12 @@ import { type Act, DRY_RUN, JSON_OPTION, lazily, vaultOptions, YES } from '../..
 export function addMaintenanceCommand(program: Command, act: Act): void {
   vaultOptions(program.command('maintenance'))
     .description(
-      msg`Set maintenance mode on a node or service, which excludes it from DNS and health queries`.template,
+      msg`Turn maintenance mode on or off for a node or service; while it is on, DNS answers omit that node or service`
+        .template,
     )
     .addArgument(documentArgument())
     .requiredOption('--node <node>', msg`Node name`.template)
-    .option('--service <id>', msg`Limit to this service on the node`.template)
+    .option('--service <id>', msg`Change the mode of only this service, instead of the whole node`.template)
     .option('--on', msg`Enable maintenance mode`.template)
     .option('--off', msg`Disable maintenance mode`.template)
     .option('--reason <text>', msg`Reason, visible to other operators`.template)

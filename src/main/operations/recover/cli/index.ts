@@ -18,13 +18,13 @@ import {
 export function addRecoverCommand(program: Command, act: Act): void {
   vaultOptions(program.command('recover'))
     .description(
-      msg`Recover from the permanent loss of most servers; keeps a copy of the remaining servers’ data`
+      msg`Restore quorum after half or more of the servers are lost for good. Raftyard first backs up the remaining servers’ data`
         .template,
     )
     .addArgument(documentArgument('<file>'))
     .option(
       '--gone <node...>',
-      msg`Servers that are permanently lost; in a terminal, Raftyard prompts for each. --yes does not cover this`
+      msg`Confirm that these servers are lost for good, instead of typing each name at a prompt (--yes is not enough)`
         .template,
     )
     .option(...NO_SNAPSHOT)

@@ -17,7 +17,7 @@ import {
 export function addRestartCommand(program: Command, act: Act): void {
   vaultOptions(program.command('restart'))
     .description(
-      msg`Restart one agent, or all one at a time, without losing quorum, and check that their services come back`
+      msg`Restart one agent, or all agents in turn. Raftyard keeps quorum, and checks that each agent’s services come back`
         .template,
     )
     .addArgument(documentArgument())
@@ -25,7 +25,8 @@ export function addRestartCommand(program: Command, act: Act): void {
     .option('--all', msg`Restart every agent: servers first with the leader last, then clients`.template)
     .option(
       '--from-start',
-      msg`With --all, do not skip the agents that an interrupted restart has already restarted`.template,
+      msg`If an earlier restart --all was interrupted, start over instead of continuing where it stopped`
+        .template,
     )
     .option(...DRY_RUN)
     .option(
@@ -35,7 +36,7 @@ export function addRestartCommand(program: Command, act: Act): void {
     )
     .option(
       '--anyway',
-      msg`Restart a server even if the cluster would lose quorum; --yes does not cover this`.template,
+      msg`Restart a server even if the cluster would lose quorum (--yes is not enough)`.template,
     )
     .option(...NO_SNAPSHOT)
     .option(...YES)

@@ -17,7 +17,8 @@ import {
 export function addRotateCommand(program: Command, act: Act): void {
   vaultOptions(program.command('rotate'))
     .description(
-      msg`Rotate the gossip key without restarting agents, or replace the CA or all secrets`.template,
+      msg`Replace the gossip key, without restarting agents. With --ca, replace the CA instead; with --all, replace all secrets`
+        .template,
     )
     .addArgument(documentArgument())
     .option(...DRY_RUN)
@@ -26,15 +27,15 @@ export function addRotateCommand(program: Command, act: Act): void {
     .option(...BREAK_LOCK)
     .option(...VERBOSE)
     .option(...JSON_LINES)
-    .option('--ca', msg`Replace the CA and all certificates instead, with a rolling restart`.template)
+    .option('--ca', msg`Replace the CA and all certificates, with a rolling restart of the agents`.template)
     .option(
       '--all',
-      msg`After a leak, replace the passphrase that protects the secrets, all tokens, the gossip key and the CA`
+      msg`After a leak, replace all tokens, the gossip key, the CA, and the passphrase that protects these secrets`
         .template,
     )
     .option(
       '--revoke <token>',
-      msg`With --all, also revoke tokens that Raftyard did not create; give an accessor ID, or the word privileged or all (repeatable)`
+      msg`With --all, also revoke tokens that Raftyard did not create. Give one token’s accessor ID, or a group of tokens: privileged or all (repeatable)`
         .template,
       (token: string, earlier: readonly string[] = []): string[] => [...earlier, token],
     )

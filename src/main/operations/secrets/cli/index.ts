@@ -28,12 +28,16 @@ export function addSecretCommands(program: Command, act: Act): void {
     .option('--force', msg`Replace this cluster’s secrets in the vault`.template)
     .option(
       '--into <file>',
-      msg`Import into this document’s shared secrets file instead, if it has one`.template,
+      msg`Document of the cluster; if you ran raftyard secrets share for it, import into the shared file instead of the vault`
+        .template,
     )
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./commands.js')).restoreKit));
   vaultOptions(secrets.command('share'))
-    .description(msg`Keep a cluster’s secrets in an encrypted file beside its document, for a team`.template)
+    .description(
+      msg`Store a cluster’s secrets in an encrypted file next to its document, so that your team can share them`
+        .template,
+    )
     .addArgument(documentArgument())
     .option(
       '--new-passphrase-file <file>',
@@ -43,7 +47,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     .action(lazily(act, async () => (await import('./sharing.js')).share));
   kitOptions(vaultOptions(secrets.command('merge')))
     .description(
-      msg`Merge two versions of the encrypted file that secrets share created, such as after a git conflict`
+      msg`Merge two versions of your team’s encrypted secrets file (see raftyard secrets share), for example after a git conflict`
         .template,
     )
     .addArgument(documentArgument())
@@ -52,11 +56,11 @@ export function addSecretCommands(program: Command, act: Act): void {
     .action(lazily(act, async () => (await import('./sharing.js')).merge));
   vaultOptions(secrets.command('reclaim'))
     .description(
-      msg`Copy a cluster’s keys and tokens from its hosts, if those on this computer are outdated or lost`
+      msg`Copy a cluster’s secrets from its hosts to this computer, if your own copy is outdated or lost`
         .template,
     )
     .addArgument(documentArgument())
-    .option('--confirm <name>', msg`Confirm in advance with the cluster’s name`.template)
+    .option('--confirm <name>', msg`Confirm with the cluster’s name, instead of at a prompt`.template)
     .option(...DRY_RUN)
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./reclaim.js')).reclaim));
@@ -72,7 +76,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     .action(lazily(act, async () => (await import('./commands.js')).writeScrapeCredentials));
   vaultOptions(secrets.command('ca'))
     .description(
-      msg`Use your own CA for the cluster’s certificates; if the cluster already has a CA, the next apply replaces it`
+      msg`Use your own CA for the cluster’s certificates; a running cluster switches to your CA at the next apply`
         .template,
     )
     .addArgument(documentArgument())
@@ -82,7 +86,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     .action(lazily(act, async () => (await import('./certificates.js')).importOwnCa));
   vaultOptions(secrets.command('supply'))
     .description(
-      msg`Give Raftyard a certificate that you issued for a node, if Raftyard cannot issue one because it lacks the CA’s key`
+      msg`Import a TLS certificate that you issued for a node. You need this if Raftyard does not have your CA’s private key`
         .template,
     )
     .addArgument(documentArgument())
@@ -93,7 +97,7 @@ export function addSecretCommands(program: Command, act: Act): void {
     .action(lazily(act, async () => (await import('./certificates.js')).supplyCertificate));
   vaultOptions(secrets.command('certificates'))
     .description(
-      msg`Write each host’s TLS certificates to a directory, for the scripts and playbooks from raftyard export`
+      msg`Write each host’s TLS certificates to a directory; you need them to deploy with the files that raftyard export writes`
         .template,
     )
     .addArgument(documentArgument())

@@ -26,16 +26,19 @@ export function addSnapshotCommands(program: Command, act: Act): void {
   const archive = msg`Snapshot file, or a name that raftyard snapshot list shows`.template;
   const encrypt = [
     '--encrypt',
-    msg`Encrypt the snapshot so that the cluster’s recovery kit opens it; uses a passphrase if Raftyard stores no secrets for the cluster`
+    msg`Encrypt the snapshot; the cluster’s recovery kit decrypts it. If Raftyard stores no secrets for the cluster, you choose a passphrase`
       .template,
   ] as const;
   const bucket = [
     '--bucket <url>',
     msg`S3-compatible storage for encrypted copies: https://SERVER/BUCKET`.template,
   ] as const;
-  const of = ['--of <file>', msg`Topology document of the cluster whose snapshot is named`.template] as const;
+  const of = [
+    '--of <file>',
+    msg`Document of the cluster, if you give a snapshot’s name instead of a file`.template,
+  ] as const;
   kitOptions(vaultOptions(snapshot.command('save')))
-    .description(msg`Save and verify a snapshot on this computer`.template)
+    .description(msg`Take a snapshot of the cluster, save it on this computer and verify it`.template)
     .addArgument(documentArgument())
     .option('--out <file>', msg`Output archive (default: in the Raftyard data directory)`.template)
     .option('--datacenter <name>', msg`Datacenter to save (default: the first)`.template)
@@ -46,7 +49,10 @@ export function addSnapshotCommands(program: Command, act: Act): void {
       integerOption('--keep', 1, 9999),
     )
     .option(...bucket)
-    .option('--stale', msg`Save from the most up-to-date server when there is no leader`.template)
+    .option(
+      '--stale',
+      msg`If the cluster has no leader, take the snapshot from the server that has the newest data`.template,
+    )
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./commands.js')).saveSnapshot));
   vaultOptions(snapshot.command('list'))
@@ -94,7 +100,8 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     .option('--datacenter <name>', msg`Datacenter to restore (default: the snapshot’s datacenter)`.template)
     .option(
       '--replace <name>',
-      msg`Cluster name, to confirm without a terminal; --yes does not cover this`.template,
+      msg`In a script, give the cluster’s name to confirm that its data will be replaced (--yes is not enough)`
+        .template,
     )
     .option(...DRY_RUN)
     .option(...BREAK_LOCK)

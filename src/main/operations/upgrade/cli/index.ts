@@ -20,7 +20,7 @@ import {
 export function addUpgradeCommand(program: Command, act: Act): void {
   vaultOptions(program.command('upgrade'))
     .description(
-      msg`Upgrade Consul through any required intermediate versions, and write each version into the document`
+      msg`Upgrade Consul, in several steps if intermediate versions are required, and update the version in the document`
         .template,
     )
     .addArgument(documentArgument())
