@@ -61,8 +61,9 @@ export const addressCommandsPart = (hosts, image, rounds) =>
 on the same computer without ACLs. The server's KV store holds small JSON values, and its snapshot is ${Math.round(statSync(path('consul.snap')).size / 1000)} kB in size. Each service in its catalog has
 one health check.
 
-As the equivalent of \`raftyard status\`, Consul's CLI runs \`members\`, \`operator raft list-peers\` and \`watch -type=checks\` one after another. The two
-programs take turns for ${rounds} rounds, and the times include each program's startup. The load average was ${loadavg()[0].toFixed(1)} at the end.
+The benchmark compares \`raftyard status\` with three Consul commands that it runs one after another: \`consul members\`,
+\`consul operator raft list-peers\` and \`consul watch -type=checks\`. Raftyard and Consul's CLI are measured alternately, ${rounds} times each, and the times
+include each program's startup. The load average was ${loadavg()[0].toFixed(1)} at the end.
 
 | Median, ms | Raftyard | Consul |
 |---|---|---|

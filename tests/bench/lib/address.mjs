@@ -76,9 +76,10 @@ export async function addressPart(folder, rounds) {
   const body = `This benchmark connects the app to a mock, a local HTTP server that imitates a cluster with responses recorded from Consul ${RECORDED}. Each service has ${INSTANCES_PER_SERVICE}
 instances, and each instance has one health check. Every second, the mock changes the status of one check in the whole cluster.
 
-The app (Electron ${version}) connects to a mock of Consul's API, and then stays for ${STAY_MS / 1000} s on each of the pages Topology, Services and Overview. The mock
-then makes a check fail, and the benchmark waits until the Overview lists that event. The table's large and small clusters are measured alternately
-for ${rounds} rounds. The app had at most ${connections} connections to the large cluster open at a time. The load average was ${loadavg()[0].toFixed(1)} at the end.
+The benchmark connects the app (Electron ${version}) to a simulated Consul cluster, and shows the app's Topology, Services and Overview pages for ${STAY_MS / 1000} s
+each. It then makes a health check fail, and measures how soon the Overview page lists that failure. It does this ${rounds} times each for a cluster of
+1,000 nodes and a cluster of 10, alternating between them. The app never had more than ${connections} HTTP connections open to the large cluster. The load
+average was ${loadavg()[0].toFixed(1)} at the end.
 
 | Time, ms | 1,000 nodes, 10,000 instances | 10 nodes, 100 instances |
 |---|---|---|

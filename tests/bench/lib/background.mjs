@@ -67,9 +67,9 @@ export async function backgroundPart(hosts, text, rounds) {
 same time, and each watches a different number of clusters. To simulate several clusters, an instance watches copies of one document, which describes
 a healthy cluster of three servers.
 
-The benchmark measures CPU use for ${ms / 60_000} minutes, beginning one minute after it has started three instances of the Raftyard app. The column "Memory"
-shows each instance's memory after the measurement, with shared memory divided among the processes that use it. The first watched cluster needs more memory than each further one,
-because the app then also loads the tray icon and its code for connecting to hosts.
+The benchmark starts three instances of the Raftyard app, waits one minute, and then measures their CPU use for ${ms / 60_000} minutes. The column "Memory"
+shows how much memory each instance uses after those ${ms / 60_000} minutes. Memory that several processes share is split evenly among them. Watching the first
+cluster costs more memory than each further one, because the app must first load its tray icon and its code for connecting to hosts.
 
 | Clusters | Share of a core, % | Memory, MB |
 |---|---|---|

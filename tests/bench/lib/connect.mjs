@@ -95,13 +95,13 @@ export async function connectPart(hosts, image, rounds) {
   });
   const cluster = await largeCluster(NODES, INSTANCES);
   const mock = await measure(withApp, hosts.folder, cluster.url, rounds).finally(cluster.close);
-  const body = `This benchmark measures the time from a click on Connect until the app's Overview page has counted all ${SERVICES} services of a large cluster. The app
-(Electron ${version}) is started anew for each of ${rounds} rounds. The column "Baseline" shows how long a plain Node program takes to fetch and parse the same
-data from Consul.
+  const body = `This benchmark measures the time from a click on the app's Connect button until its Overview page shows that a large cluster has ${SERVICES} services. The
+app (Electron ${version}) is started anew for each of ${rounds} rounds. The column "Baseline" shows how long a plain Node program takes to fetch and parse the
+same data from Consul.
 
-The benchmark uses first a real Consul server and then a mock of Consul's API, both on the same computer as the app. The real server's nodes exist
-only in its catalog, and have no agents. The mock also lists its nodes as members of the cluster, as if each had an agent. The load average was ${loadavg()[0].toFixed(1)} at
-the end.
+The benchmark connects the app first to a real Consul server, and then to a mock that imitates Consul's API. Both run on the same computer as the app,
+and hold a catalog of made-up nodes. No agents run for those nodes, so the real server does not list them as cluster members. The mock does list them
+as members, as a real cluster would. The load average was ${loadavg()[0].toFixed(1)} at the end.
 
 | 1,000 nodes, 10,000 instances | Overview, ms | Baseline, ms |
 |---|---|---|

@@ -87,12 +87,13 @@ export async function episodesPart(hosts, rounds) {
     day.mib.toFixed(0),
     (day.skipped / 1e6).toFixed(0),
   ];
-  const body = `This benchmark runs \`raftyard doctor\` on one server whose log file consists of error lines from the last 23 hours. Raftyard filters logs on the host
-before transferring them, but these error lines all pass its filters. The host must therefore process every line that it reads, and combine the
-repeated ones into a count.
+  const body = `This benchmark runs \`raftyard doctor\` on one server whose log file consists of error lines from the last 23 hours. \`doctor\` normally discards
+irrelevant lines on the host, before it transfers a log. In this log it can discard none, so it has to examine every line that it reads and count the
+repeated ones.
 
-The figures are medians of ${rounds} rounds, and the times include the command's startup. The last three columns refer to \`doctor --since 24h\`. That command
-limits how long and how much it reads, and reports how much of the log it has skipped.
+The figures are medians of ${rounds} rounds, and the times include the command's startup. The table's last three columns are for \`doctor --since 24h\`,
+which examines the last 24 hours of the log. That command stops reading when it reaches a time or size limit, and reports how much of the log it has
+skipped.
 
 | Log | \`doctor\`, s | \`doctor --since 24h\`, s | Its peak memory, MiB | Reported as skipped, MB |
 |---|---|---|---|---|

@@ -94,9 +94,9 @@ function report([registrar, other], version, loads) {
 when the agent on another host returns the container in a DNS answer. The benchmark queries that agent every ${POLL_MS} ms.
 
 For each row of the table, ${registrar.times.length} containers are registered with a Consul ${version} client in a secured cluster, each with an HTTP check that runs every ${INTERVAL_SECONDS}
-s. The programs in the containers take 2 to ${2 + INTERVAL_SECONDS} s to start. If you pass a binary of gliderlabs/registrator with \`--registrator FILE\`, the benchmark
-compares Raftyard's registrar with that program instead of with direct calls to Consul's API. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)}
-after it.
+s. To simulate a slow start, each container waits 2 to ${2 + INTERVAL_SECONDS} s before it opens its port; the measured time does not include that wait. By default, the
+benchmark compares Raftyard's registrar with registering the containers directly through Consul's API. To compare it with the similar tool
+gliderlabs/registrator instead, pass that tool's binary with \`--registrator FILE\`. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)} after it.
 
 | Registered by | Median, s | p95 | Maximum |
 |---|---|---|---|

@@ -85,8 +85,8 @@ export function fleetPart({ applies, plan, add, playbook }) {
 run firewalld and already have the Consul image. The document lists the hosts' subnet under \`networks\`, so each firewall allows that subnet instead of
 each host. For comparison, Ansible deploys the largest cluster with the playbook that \`raftyard export\` writes.
 
-Each command is measured once. All ${most} hosts stay booted even while a smaller cluster is measured, and the hosts and their agents share the computer's
-cores with the measured command.
+Each command is measured once. The ${most} test hosts are containers on the computer that runs the command, so they compete with it for CPU time. All of
+them keep running even while the benchmark deploys a smaller cluster.
 
 | Command | Hosts | Time, s |
 |---|---|---|

@@ -22,9 +22,9 @@ export async function hostsPart(hosts, image, rounds) {
   const line = (name, what) => ({ name, points: rows.map((row) => [row.size, median(row[what]) / 1000]) });
   const title = 'Time to check and plan all hosts';
   const series = [line('raftyard plan', 'look'), line('ansible -m setup', 'ansible')];
-  const body = `This benchmark compares \`raftyard plan\` with Ansible's gathering of facts, as in [Deploying three servers](#deploying-three-servers). It simulates
-many hosts by giving the test hosts extra IP addresses, which both programs treat as separate hosts. Rows with up to ${REPEATED} addresses are measured ${rounds} times,
-and the others once. Raftyard checks 64 hosts at a time.
+  const body = `This benchmark compares how long \`raftyard plan\` and \`ansible -m setup\` take to inspect many hosts. To simulate many hosts, it gives a few test hosts
+extra IP addresses, and both programs treat each address as a separate host. Rows with up to ${REPEATED} addresses are measured ${rounds} times, and the others
+once. Raftyard checks 64 hosts at a time.
 
 ${preflightTable(rows.filter(({ size }) => !REPORTED.includes(size)))}
 

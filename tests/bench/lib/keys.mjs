@@ -179,9 +179,9 @@ export async function keysPart(hosts, text, rounds) {
 ${version}) connects to Consul's HTTP address through an SSH tunnel to a practice host, and is started anew for each of ${rounds} rounds. In each round, the
 benchmark opens the page, previews moving all keys to another folder, searches the values, and then lists and selects all keys.
 
-The rows marked "baseline" show how long a plain Node program takes to read or search the keys through an SSH tunnel, as the app does. The app's time
-for searching the values includes a short wait in case you type more. The row "longest pause of the page or the main process" shows how long the
-window freezes during that search. The load average was ${loadavg()[0].toFixed(1)} at the end.
+For comparison, the rows marked "baseline" show how long a minimal Node program takes to read or search the same keys, also through an SSH tunnel. The
+app starts a search only after you have stopped typing for a moment, and its search time includes that delay. The row "longest pause of the page or
+the main process" shows how long the app's window freezes during that search. The load average was ${loadavg()[0].toFixed(1)} at the end.
 
 | Median | ms |
 |---|---|

@@ -89,9 +89,9 @@ export async function latencyPart(hosts, text, rounds) {
 network round trip, except to the TCP handshake. The cluster has three servers with gossip encryption, TLS and ACLs, on hosts that run firewalld.
 Raftyard logs in as root with a key file, and each command is measured in ${rounds} rounds. The time of \`destroy\` includes the snapshot that it saves first.
 
-For comparison, the Ansible playbook from \`raftyard export\` deploys three servers without encryption or ACLs. It runs once with the added network
-delay and once without. The last column estimates the number of round trips by dividing the added time by ${ROUND_TRIP_MS} ms, so it does not count round trips
-that overlap with other work.
+For comparison, the Ansible playbook from \`raftyard export\` deploys three servers without encryption or ACLs. The playbook runs once with a simulated
+network delay of ${ROUND_TRIP_MS} ms, and once without. The table's last column estimates each command's network round trips, by dividing the extra time that the
+command took by ${ROUND_TRIP_MS} ms. The estimate misses round trips that happen while the command does other work.
 
 | Command | Without latency, s | At ${ROUND_TRIP_MS} ms, s | Round trips |
 |---|---|---|---|

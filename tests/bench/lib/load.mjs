@@ -57,9 +57,9 @@ async function compareTurns(server, rounds) {
 export const loadPart = (hosts, image, rounds) =>
   withServer(hosts, image, async (server) => {
     const [alone, heard] = await compareTurns(server, rounds);
-    const body = `\`raftyard doctor --load\` listens to an agent's debug log, and this benchmark measures how much such a listener slows the agent down. One Consul ${server.version}
-server runs on the same computer as ${CALLERS} HTTP clients, which request the health of a service as fast as the server answers. In each of ${rounds} rounds, the
-clients run for ${TURN_MS / 1000} s with a listener and for ${TURN_MS / 1000} s without one. The load average was ${loadavg()[0].toFixed(1)} at the end.
+    const body = `\`raftyard doctor --load\` finds out what overloads a Consul agent by listening to the agent's debug log. This benchmark measures how much that
+listening slows the agent down. One Consul ${server.version} server runs on the same computer as ${CALLERS} HTTP clients, which request the health of a service as fast
+as the server answers. In each of ${rounds} rounds, the HTTP clients run for ${TURN_MS / 1000} s while a program listens to the log, and for ${TURN_MS / 1000} s while none does. The load average was ${loadavg()[0].toFixed(1)} at the end.
 
 | Listener | Requests per second | The agent’s CPU time per request, µs |
 |---|---|---|

@@ -72,12 +72,14 @@ export async function canvasPart(folder, rounds) {
   const rows = Object.entries(VIEWS).map(([view, title]) =>
     row([title, ...[own, vis].map((runs) => ms(median(of(runs, view))))]),
   );
-  const body = `The *canvas* is the app's diagram of a cluster. This benchmark opens one datacenter of 1,000 nodes, drags the view in a figure eight of 700 by 400
-pixels, and measures how long each frame takes. Raftyard draws a large diagram in square tiles, and this drag is short enough that it needs no new
-tiles. The drag lasts ${FRAMES} frames in Electron ${version}, with the frame rate limit turned off.
+  const body = `The *canvas* is the app's diagram of a cluster. This benchmark opens a cluster of 1,000 nodes in one datacenter, drags the diagram around, and
+measures how long the app takes to draw each frame. The drag follows a figure eight of 700 by 400 pixels. That path stays within the part of the
+diagram that the app has already prepared, so the times do not include preparing new parts. The drag lasts ${FRAMES} frames in Electron ${version}, with the
+frame rate limit turned off.
 
-For comparison, the graph library vis-network ${VIS} draws labeled boxes at the same positions and zoom level, without physics simulation or edges.
-Raftyard and vis-network are each measured at the zoom level at which Raftyard opens the document, and again with all nodes in view.
+For comparison, the benchmark draws the same nodes as labeled boxes with vis-network ${VIS}, a JavaScript library for diagrams. The library draws no
+connecting lines, and its automatic layout (physics) is off. Both programs are measured twice: at Raftyard's initial zoom level, and zoomed out to
+show all nodes.
 
 | Frame, 95th percentile, ms | Raftyard | vis-network |
 |---|---|---|
@@ -138,11 +140,12 @@ export async function nodesPart(folder, rounds) {
   const longest = Math.max(...blocked.map(([, time]) => time));
   const body = `This benchmark measures how Raftyard slows down as a document gets more nodes. All times are in milliseconds. The column "validate" shows how long
 Raftyard takes to read and check the document's text. The column "open" shows the time from starting the app until it displays the nodes, measured
-once. The column "frame of a pan" shows the 95th percentile of the time per frame while the diagram is dragged, at the slower of two zoom levels.
+once. The column "frame of a pan" shows how long the app takes to draw one frame while its diagram is dragged (95th percentile). Dragging is measured
+at two zoom levels, and the column shows the slower result.
 
-The chart also shows how long Raftyard takes to lay out the diagram and to compute a plan, but omits the plans of the largest documents. Validation,
-layout and planning are each measured in up to ${rounds} rounds. These times include only computation, because the benchmark uses made-up host data instead of
-connecting to hosts.
+The chart below also shows how long Raftyard takes to arrange the nodes in the app's diagram, and to compute a plan. It has no planning times for the
+largest documents. Validation, layout and planning are each measured in up to ${rounds} rounds. These times include only computation, because the benchmark
+uses made-up host data instead of connecting to hosts.
 
 ${row(['nodes', ...shown.map((cost) => COSTS[cost])])}
 |---|${'---|'.repeat(shown.length)}
@@ -150,8 +153,8 @@ ${rows.map((one) => row(['size', ...shown].map((column) => ms(one[column])))).jo
 
 ![${title}](${PICTURE})
 
-The benchmark also makes ${blocked.length} kinds of edit, such as renaming a node, in the document with 5,000 nodes. The slowest kind keeps the window from responding
-for ${ms(longest)} ms. That figure is the longest pause of the window's event loop in the four seconds after the edit.`;
+The benchmark also makes ${blocked.length} kinds of edit, such as renaming a node, in the document with 5,000 nodes. The slowest kind keeps the window from
+responding for ${ms(longest)} ms. That figure is the longest single freeze in the four seconds after the edit.`;
   const verdicts = [
     within('frame of 5,000 nodes, 95th percentile', rows.at(-1).pan, 50, 'ms', 1),
     within('window blocked by an edit of 5,000 nodes', longest, 100, 'ms'),

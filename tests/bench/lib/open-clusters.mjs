@@ -114,15 +114,17 @@ export async function openClustersPart(folder, rounds) {
   for (const what of ['ms', 'pause', 'mainPause']) console.log(`${what}: ${of(what).join(' ')}`);
   const pause = Math.max(...of('pause'), ...of('mainPause'));
   const body = `This benchmark compares the app (Electron ${version}) with one cluster open and with five. Each cluster is simulated with responses recorded from Consul
-${RECORDED}. The app shows the Services page of a cluster with 1,000 nodes and 10,000 service instances, and the other four clusters have 10 nodes each.
-The table shows the app's CPU use during one minute without input, and the proportional set size (PSS) of all its processes at the end of that minute.
+${RECORDED}. The app shows the Services page of a cluster with 1,000 nodes and 10,000 service instances, and the other four clusters have 10 nodes each. The
+table shows the app's CPU use during one minute without input, and the total memory of its processes at the end of that minute. Memory that processes
+share counts only once (PSS).
 
 | Open clusters | Share of a core, % | Memory, MB |
 |---|---|---|
 ${rows.map(({ count, percent, mb }) => `| ${count} | ${percent.toFixed(1)} | ${mb.toFixed(0)} |`).join('\n')}
 
-The benchmark then switched between the five clusters ${switches.length} times. From the click until the app drew the chosen cluster, a switch took a median of ${median(of('ms'))} ms,
-and at most ${Math.max(...of('ms'))} ms. In the ${STAY_MS / 1000} s after each switch, the app's window never froze for longer than ${pause} ms.`;
+With five clusters open in the app, the benchmark also switched from one cluster to another ${switches.length} times. From the click until the app drew the chosen
+cluster, a switch took a median of ${median(of('ms'))} ms, and at most ${Math.max(...of('ms'))} ms. In the ${STAY_MS / 1000} s after each switch, the app's window never froze for longer than ${pause}
+ms.`;
   return section(
     'open-clusters',
     'Five open clusters',

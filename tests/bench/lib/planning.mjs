@@ -64,11 +64,11 @@ export async function planningPart(folder, rounds, sizes = SIZES) {
     });
   for (const { name, size, cpu } of rows) console.log(`${name}, ${size} hosts: ${s(cpu)} s of CPU time`);
   const body = `This benchmark computes the plan for deploying a new cluster with gossip encryption, TLS and ACLs on hosts that run firewalld. It uses made-up host
-data instead of connecting to hosts. The time includes computing the plan, checking that data for problems, and grouping the plan's steps for display.
-Each of the ${rounds} rounds runs in a new process, and the table shows that process's peak memory.
+data instead of connecting to hosts. The measured time covers checking the made-up hosts for problems, computing the plan, and preparing it for
+display. Each of the ${rounds} rounds runs in a new process, and the table shows that process's peak memory.
 
-In the rows marked "networks", the document lists subnets under \`networks\`, so each host's firewall allows those subnets. In the other rows, each
-firewall gets rules for the individual hosts of the cluster.
+In the table's rows marked "networks", the document lists the cluster's subnets under its \`networks\` key, so each host's firewall needs rules only for
+those subnets. In the other rows, each firewall needs rules for every other host of the cluster.
 
 | Firewall | Hosts | Time, s | Memory, MB |
 |---|---|---|---|

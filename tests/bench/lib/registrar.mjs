@@ -210,21 +210,21 @@ function report({ programs, wipes, idle, versions, loads }) {
   ];
   const cells = (values) => [median(values), p95(values)].map((ms) => ms.toFixed(0)).join(' | ');
   const body = `The *registrar* is the container that Raftyard runs on each host to register that host's containers as Consul services. This benchmark starts and
-stops ${registrar.start.length} containers, and measures how soon Consul's catalog shows each change. The time begins when Docker emits a container's \`start\` event or first
-\`kill\` event. It ends when a blocking query to a Consul server returns the change. The containers ignore SIGTERM, so Docker kills them 1 s after it
-has asked them to stop.
+stops ${registrar.start.length} containers, and measures how soon Consul's catalog shows each change. The time begins when Docker emits a container's \`start\` event or
+first \`kill\` event. It ends when a blocking query to a Consul server returns the change. Each container keeps running for 1 s after that \`kill\` event,
+because it ignores SIGTERM and Docker has to force it to stop.
 
-The test containers all run on one host, whose agent is a Consul ${versions.consul} client in a secured cluster. That host has Docker Engine
-${versions.docker}, and the registrar runs on Node ${versions.node}. To measure gliderlabs/registrator as well, pass its binary with \`--registrator FILE\`; the
-benchmark runs it directly on the host. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)} after it.
+The test containers all run on one host, whose agent is a Consul ${versions.consul} client in a secured cluster. That host has Docker Engine ${versions.docker}, and the registrar
+runs on Node ${versions.node}. To compare the registrar with gliderlabs/registrator, another tool that registers containers, give the benchmark that tool's binary
+with \`--registrator FILE\`. The benchmark runs the binary directly on the host. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)} after it.
 
 | Program | Start: median, ms | p95 | Stop: median, ms | p95 |
 |---|---|---|---|---|
 ${programs.map(({ title, start, stop }) => `| ${title} | ${cells(start)} | ${cells(stop)} |`).join('\n')}
 
-The benchmark also deletes the data of an agent whose host runs ${FLEET} registered containers. After that agent starts again, it takes ${withRange(wipes)} s
-until all the containers are back in the catalog. While those containers then run unchanged for ${IDLE_SECONDS} s, the registrar uses ${idle.mb.toFixed(1)} MB of memory and ${idle.percent.toFixed(2)}%
-of one core, and causes ${idle.writes} writes to the servers' Raft log.`;
+To measure recovery, the benchmark also deletes the data of an agent, so that the agent forgets the ${FLEET} containers that were registered with it.
+After that agent starts again, it takes ${withRange(wipes)} s until all the containers are back in the catalog. While those containers then run unchanged for ${IDLE_SECONDS} s,
+the registrar uses ${idle.mb.toFixed(1)} MB of memory and ${idle.percent.toFixed(2)}% of one core, and causes ${idle.writes} writes to the servers' Raft log.`;
   return section('registrar', 'Registering containers', verdicts, body);
 }
 

@@ -141,17 +141,18 @@ export function deploySection({ rounds, results, versions }, speed) {
   const body = `This benchmark deploys three Consul servers on clean hosts that already have the Consul image, and runs for ${rounds} rounds. It uses Consul ${versions.consul}, Docker
 Engine ${versions.docker}, and ansible-core ${versions.ansible} with SSH pipelining turned on.
 
-The first table shows how long Raftyard's commands take from start to exit, beside plain Docker commands that start and stop the same containers. The
-hosts run firewalld. The time of \`raftyard apply\` includes opening Consul's ports in that firewall, whereas the ports are already open when
-\`docker run\` is timed.
+The first table shows how long Raftyard's commands take from start to exit, compared with plain Docker commands that start and stop the same
+containers. The hosts run firewalld. The time of \`raftyard apply\` includes opening Consul's ports in that firewall, whereas the ports are already open
+when \`docker run\` is timed.
 
 | Whole command | Time, s |
 |---|---|
 ${lives.join('\n')}
 
 The next table shows the *time to quorum*, which starts when the first container is created and ends when all agents report the same leader. For this
-measurement, firewalld is stopped. The first two rows use "classic" shell scripts, which start one server and tell the other two to join it. If a
-server starts before the first one is ready, it waits 30 s before it tries to join again. That wait is most of Ansible's time.
+measurement, firewalld is stopped. The first two rows use conventional ("classic") shell scripts, which start one server and tell the other two to
+join it. A server that tries to join before the first one is ready waits 30 s before it tries again. Ansible runs the scripts on all hosts at once, so
+that wait makes up most of its time.
 
 | Method | Time to quorum, s |
 |---|---|

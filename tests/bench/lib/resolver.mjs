@@ -118,8 +118,9 @@ function report({ paths, without, withResolver, updates, resolver, consul, loads
 CoreDNS ${resolver.version}, and a Consul ${consul} cluster of three servers and one client without security. One of the hosts also runs the upstream name server,
 which gets the queries for names outside Consul. A service named \`web\` has healthy instances on two hosts.
 
-On the Consul client's host, a Go program looks up the A and AAAA records of the service \`web\`. It takes turns among the three kinds of lookup in the
-table, and makes each ${direct.times.length} times. Afterwards, the resolver uses ${resolver.mb.toFixed(0)} MB of resident memory. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)}
+On a host that runs a Consul client, a Go program looks up the A and AAAA records of a service named \`web\`. The program alternates between three kinds
+of lookup, and makes each ${direct.times.length} times. It asks the Consul agent directly, asks Raftyard's DNS resolver for the service's full name, and asks the
+resolver for just \`web\`. After these lookups, the resolver uses ${resolver.mb.toFixed(0)} MB of resident memory. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)}
 after it.
 
 | Asking | Median, ms | p95 |
@@ -127,9 +128,9 @@ after it.
 ${paths.map(timeRow).join('\n')}
 
 The second table counts the lookups that fail while \`raftyard apply\` replaces the container of every agent. The benchmark runs that update ${updates === 1 ? 'once' : `${updates} times`}
-without the resolver and ${updates === 1 ? 'once' : `${updates} times`} with it. Meanwhile, containers on the default Docker bridge of each host call \`getaddrinfo\` for \`${WEB}\`
-every 100 ms, with the C libraries glibc and musl. Without the resolver, lookups with musl also fail while no agent is restarting, because musl uses
-the upstream name server's answer if it arrives before Consul's.
+without Raftyard's DNS resolver and ${updates === 1 ? 'once' : `${updates} times`} with it. Meanwhile, containers on each host's default Docker bridge look up \`${WEB}\` every
+100 ms, using \`getaddrinfo\` from either glibc or musl (Alpine's C library). Without the resolver, musl's lookups often fail even when no agent is
+restarting. musl queries Consul and the ordinary name server at the same time, and uses whichever answer arrives first.
 
 | Failed lookups | ${WATCHED_LIBRARIES.join(' | ')} |
 |---|---|---|

@@ -266,8 +266,8 @@ export function rollingSection(measured) {
 |---|---|---|---|---|
 ${[...rows(measured.servers, 0), ...rows(measured.all, CLIENTS)].join('\n')}
 
-Across all runs of all methods, ${total(runs, 'lost')} writes were lost after Consul had acknowledged them.
-In Raftyard's runs with clients, the clients lost ${total(own, 'lostLocks')} locks, and Raftyard waited ${s(median(each(own, 'waited')))} s for the applications to work again.`;
+Across all runs of all methods, ${total(runs, 'lost')} writes were lost after Consul had acknowledged them. When Raftyard also replaced the client agents, ${total(own, 'lostLocks')} of the
+Consul locks held through those agents were lost. In those runs, Raftyard spent ${s(median(each(own, 'waited')))} s waiting for the clients' services to become healthy again.`;
   return section(
     'rolling --consul FILE',
     `Rolling updates on Consul ${measured.consul}`,

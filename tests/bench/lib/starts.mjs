@@ -90,17 +90,17 @@ export async function startPart(folder, rounds) {
   const windowRows = Object.entries(windows).map(
     ([name, { times, mb }]) => `| ${WINDOWS[name].title} | ${s(median(times))} | ${median(mb).toFixed(0)} |`,
   );
-  const body = `The first table shows how long each command takes from its start to its exit, as the median of ${count} runs. For comparison, it includes Node with an empty
-program, and Node with only the two libraries that \`raftyard validate\` needs. The commands run without the environment variable \`NODE_EXTRA_CA_CERTS\`,
-because loading the certificates that it names takes longer than the rest of Node's startup.
+  const body = `The first table shows how long two Raftyard commands take from start to exit, as the median of ${count} runs. For comparison, it also times two Node
+programs: an empty one, and one that only loads the two libraries that \`raftyard validate\` needs. The benchmark unsets the environment variable
+\`NODE_EXTRA_CA_CERTS\`, because loading extra CA certificates would more than double Node's startup time.
 
 | Command | Time, ms |
 |---|---|
 ${commandRows.join('\n')}
 
-The second table shows the time from the start of the desktop app until its window has drawn its content. The app runs unpackaged, on Electron ${version}.
-Each row is measured in ${count} starts, after ${UNCACHED} starts that only fill Electron's cache of compiled code. The memory is the proportional set size (PSS) of
-all the app's processes, one second after the content appears.
+The second table shows the time from the start of the desktop app until its window has drawn its content. The app runs from a clone of the repository,
+on Electron ${version}. For each row, the benchmark starts the app ${UNCACHED} times to warm up its caches, and then measures ${count} more starts. The column "Memory"
+shows how much memory all the app's processes use together, one second after the content appears. Memory that processes share counts only once (PSS).
 
 | Window | Time, s | Memory, MB |
 |---|---|---|
