@@ -115,7 +115,7 @@ async function leave(
     signal: controller.signal,
     cutOff: controller.signal,
     progress: (_fraction: unknown, reason: Text) => onProgress(english(reason), () => controller.abort()),
-    apply: { away: new Map(), former: new Map(), restartQueues: new Map() },
+    apply: { away: new Map(), former: new Map(), restartQueues: new Map(), firstCreate: new Map() },
     nodes: new Map(
       [1, 2, 3].map((n) => [
         `node${n}`,
