@@ -45,6 +45,8 @@ const GRACE_MS = { agent: 10_000, engine: 60_000 };
 const USUAL_PERIOD_MS = 30_000;
 /** How long Consul lets a check without a `timeout` run. Source: Consul's agent/checks/check.go */
 const DEFAULT_TIMEOUT_MS = { command: 30_000, request: 10_000 };
+/** An alias check is not told when a check of the whole node changes, and reads it again after a minute. Source: Consul's agent/checks/alias.go */
+const ALIAS_REFRESH_MS = 60_000;
 /** An agent repeats a failed sync after 15 to 30 seconds. */
 const SYNC_MS = 45_000;
 
@@ -149,11 +151,12 @@ function shortfall(
     // An alias fails for as long as its target has no result.
     const isWaiting = is.type === 'alias' && now.checks.some((one) => rankOf(one) === 0 && one.output === '');
     // One failure may be caused by the restart itself, so the check gets another run.
+    const nextRun = is.type === 'alias' ? ALIAS_REFRESH_MS : cycle;
     if (output !== '' && !isWaiting)
       return {
         kind: 'failing',
         message: msg`the check ${check} is ${status}: ${excerpt(output)}`,
-        withinMs: Math.max(grace, ttl || isLong(period) ? 0 : Math.min(LONGEST_MS, cycle + 2000)),
+        withinMs: Math.max(grace, ttl || isLong(period) ? 0 : Math.min(LONGEST_MS, nextRun + 2000)),
         outcome: 'regression',
       };
     // Its application could not send a heartbeat before the check existed.
