@@ -64,8 +64,10 @@ const nodeSubject = ({ name, role }: Node): Subject => ({
 /** Returns the changes from one topology to another: settings, applications, then nodes with their services. */
 export function pendingChanges(before: Topology, after: Topology): readonly PendingChange[] {
   if (before === after) return [];
+  // The first application brings `hostVariables` with it, and no env file exists yet that this key could change.
+  const isImplied = (key: keyof Topology): boolean => key === 'hostVariables' && !before.applications?.length;
   const settings = DEPLOYED.flatMap(({ key, label }): PendingChange[] =>
-    differs(before[key], after[key])
+    differs(before[key], after[key]) && !isImplied(key)
       ? [{ kind: 'changed', subject: label, target: { type: 'setting', key } }]
       : [],
   );
