@@ -3,6 +3,7 @@
  * https://developer.hashicorp.com/consul/docs/manage/disaster-recovery#manual-recovery-using-peers-json
  */
 
+import { because } from '../../live/problems.js';
 import { PlanBuilder } from '../../plan/builder.js';
 import { leadershipOf } from '../../plan/cluster/leadership.js';
 import { noteOldHosts } from '../../plan/cluster/old-hosts.js';
@@ -88,11 +89,15 @@ function obstacles(topology: Topology, outage: Outage): PlanIssue[] {
       message: msg`${datacenter} does not need recovery: ${there} of its ${voters} servers have or may have their data, and electing a leader needs ${needed}`,
       hint: msg`Apply the document to start stopped agents${suggest('apply')}. If a server can no longer start, stop its container and confirm that it is gone${suggest('gone')}.`,
     });
-  if (!known)
+  if (!known) {
+    const [reason] = survivors.flatMap(
+      ({ found }) => found.unread?.agent?.reason ?? found.agentProblem?.message ?? [],
+    );
     return blocker('voters-unknown', {
-      message: msg`no server of ${datacenter} responds, so its voters are unknown`,
+      message: because(msg`no server of ${datacenter} responds, so its voters are unknown`, reason),
       hint: msg`Apply the document to start the stopped agents${suggest('apply')}, then try again.`,
     });
+  }
   return survivors.flatMap(({ node, id, found }) => {
     if (!has(node.version, 'feature', 'raftyard recover'))
       return blocker('too-old', {
