@@ -53,7 +53,9 @@ more.describe('a secured sole server', () => {
     const reset = await applyTo(documentWith(), { secrets, asked: 'reset-acl' });
     expect(reset.summary).toMatchObject({ result: 'partial', applications: { regressions } });
     const again = await applyTo(documentWith(), { secrets });
-    expect(again.summary).toMatchObject({ result: 'failed', applications: { regressions } });
+    // If the check failed during the reload, the reset has rolled the services' file back, and this run writes it again.
+    const result = expect.stringMatching(/^(failed|partial)$/);
+    expect(again.summary).toMatchObject({ result, applications: { regressions } });
 
     await request('-X PUT', 'agent/service/deregister/reader');
     expect((await applyTo(documentWith(), { secrets })).summary.failed).toEqual([]);
