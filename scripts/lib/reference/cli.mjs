@@ -142,8 +142,10 @@ function commandSections(program, groups) {
       .reverse(),
   );
   const sharedName = ({ long, description }) => {
-    if (long === '--json') return description === shared.get('--json').description ? [] : '`--json` (events)';
-    return code(long.replace(/^(--vault|--kit-passphrase).*/, '$1*'));
+    if (long === '--json')
+      return description === shared.get('--json').description ? [] : '`--json` (prints one event per line)';
+    const family = /^(--vault|--kit-passphrase)/.exec(long)?.[1];
+    return family === undefined ? code(long) : `the options that begin with ${code(family)}`;
   };
   const entry = (command) => {
     const names = [...new Set(optionsOf(command).filter(isShared).flatMap(sharedName))];
@@ -156,7 +158,9 @@ function commandSections(program, groups) {
         .map(
           (option) => `- ${code(option.flags)}${option.mandatory ? ' (required)' : ''}: ${describe(option)}`,
         ),
-      ...(names.length === 0 ? [] : [`- Shared: ${names.join(', ')}`]),
+      ...(names.length === 0
+        ? []
+        : [`- This command also takes these [shared options](#shared-options): ${names.join(', ')}`]),
     ];
     const usage = help.commandUsage(command).replace('raftyard ', '').replace(' [options]', '');
     return [`**${code(usage)}**: ${help.commandDescription(command)}.`, items.join('\n')].join('\n\n').trim();

@@ -199,7 +199,7 @@ export async function leaderPart(hosts, text, rounds) {
   ];
   const body = `This benchmark measures how soon the app shows that a cluster has lost its leader. It kills the leader's container ${kills} times, with Consul ${consul} and
 Electron ${version}. The measured time begins when the first surviving server notices the loss. To find that moment, a separate program asks each server for
-its leader every ${POLL_MS} ms, and uses the time of that server's last answer that named the old leader. The benchmark does not measure the case in which
+its leader every ${POLL_MS} ms, and uses the last time at which that first server still named the old leader. The benchmark does not measure the case in which
 the leader's whole host goes silent, as in a power failure.
 
 The app's diagram of the cluster shows the loss of the leader a median of ${at('shown', 0.5)} ms after a server notices it, and within ${at('shown', 0.95)} ms in 95% of the cases.`;

@@ -11,7 +11,7 @@ export function addStatusCommand(program: Command, act: Act): void {
     .description(msg`Show cluster status; exit code 1 if the cluster is unhealthy`.template)
     .addArgument(documentArgument())
     .option('--detailed-exitcode', msg`Exit with code 2 if the cluster is healthy but has warnings`.template)
-    .option('-v, --verbose', msg`Show why any checks were skipped`.template)
+    .option('-v, --verbose', msg`List what Raftyard could not inspect, and why`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: StatusOptions) =>
       act(options, async (app) => (await import('./commands.js')).status(app, file, options)),

@@ -16,7 +16,7 @@ export function addWatchCommand(program: Command, act: Act): void {
         .template,
     )
     .option('--until-problem', msg`Exit with code 1 at the first problem`.template)
-    .option('-v, --verbose', msg`Show why any checks were skipped`.template)
+    .option('-v, --verbose', msg`List what Raftyard could not inspect, and why`.template)
     .option(...JSON_LINES)
     .action((files: string[], options: WatchOptions) =>
       act(options, async (app) => (await import('./commands.js')).watch(app, files, options)),
