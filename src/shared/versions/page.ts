@@ -142,7 +142,11 @@ export function versionsPage(): string {
     `New clusters get Consul ${RECOMMENDED}. What this page says about Consul ${UNTRIED_SINCE} and later comes from HashiCorp’s documentation, and was not tested.`,
     'In Consul’s community edition, HashiCorp fixes bugs only in the newest release line (major and minor version). It supports some Enterprise lines for longer.',
     '',
-    ...head('Release line', `Community support as of ${RELEASES_AS_OF}`, 'Version that Raftyard upgrades through'),
+    ...head(
+      'Release line',
+      `Community support as of ${RELEASES_AS_OF}`,
+      'Version that Raftyard upgrades through',
+    ),
     ...releaseRows(),
     '',
     '## Security advisories',
