@@ -145,7 +145,7 @@ function commandSections(program, groups) {
     if (long === '--json')
       return description === shared.get('--json').description ? [] : '`--json` (prints one event per line)';
     const family = /^(--vault|--kit-passphrase)/.exec(long)?.[1];
-    return family === undefined ? code(long) : `the options that begin with ${code(family)}`;
+    return family === undefined ? code(long) : `the ${code(`${family}*`)} options`;
   };
   const entry = (command) => {
     const names = [...new Set(optionsOf(command).filter(isShared).flatMap(sharedName))];
