@@ -3,7 +3,6 @@
  * https://developer.hashicorp.com/consul/docs/manage/disaster-recovery#manual-recovery-using-peers-json
  */
 
-import { because } from '../../live/problems.js';
 import { PlanBuilder } from '../../plan/builder.js';
 import { leadershipOf } from '../../plan/cluster/leadership.js';
 import { noteOldHosts } from '../../plan/cluster/old-hosts.js';
@@ -93,8 +92,9 @@ function obstacles(topology: Topology, outage: Outage): PlanIssue[] {
     const [reason] = survivors.flatMap(
       ({ found }) => found.unread?.agent?.reason ?? found.agentProblem?.message ?? [],
     );
+    const message = msg`no server of ${datacenter} responds, so its voters are unknown`;
     return blocker('voters-unknown', {
-      message: because(msg`no server of ${datacenter} responds, so its voters are unknown`, reason),
+      message: reason === undefined ? message : msg`${message}: ${reason}`,
       hint: msg`Apply the document to start the stopped agents${suggest('apply')}, then try again.`,
     });
   }
