@@ -29,7 +29,11 @@ export function detailOf(app: App, verbose: boolean): Detail {
 }
 
 /** Prints a plan, and how its rehearsal ended. */
-export function showPlan(app: App, planned: PlannedChange, verbose: boolean, isApplying = false): void {
+export function showPlan(
+  app: App,
+  planned: PlannedChange,
+  { verbose = false, isApplying = false }: Partial<Pick<Detail, 'verbose' | 'isApplying'>>,
+): void {
   const { plan, rehearsal } = planned;
   const detail = { ...detailOf(app, verbose), isApplying };
   if (!app.json) for (const line of planLines(planned, app.style, detail)) app.out.line(line);
@@ -57,7 +61,7 @@ export async function previewChange(
   const planned = await (await app.cluster()).plan(topology, change, { signal: app.signal, imageArchive });
   const { changes, applicable, checks, plan } = planned;
   if (app.json) await app.largeResult<'plan'>({ changes, applicable, checks, plan });
-  else showPlan(app, planned, verbose);
+  else showPlan(app, planned, { verbose });
   return isFailedPlan(planned) ? EXIT.failed : EXIT.good;
 }
 
@@ -119,7 +123,7 @@ export async function runChange(
   };
   const show = (planned: PlannedChange): boolean => {
     if (execution.hasNothingToDo?.(planned) === true) return false;
-    showPlan(app, planned, options.verbose === true, true);
+    showPlan(app, planned, { verbose: options.verbose === true, isApplying: true });
     execution.shown?.(planned.plan);
     if (planned.applicable) refuseOpenApi(topology, planned.plan, exposeApi);
     return true;

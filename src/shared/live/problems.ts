@@ -77,6 +77,3 @@ export const problem = (
   message,
   ...(hint === undefined ? {} : { hint: typeof hint === 'string' ? msg`${hint}` : hint }),
 });
-
-export const because = (message: Message, why: Text | undefined): Message =>
-  why === undefined || why === '' ? message : msg`${message}: ${why}`;

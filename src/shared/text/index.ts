@@ -2,7 +2,7 @@ export { actionsOf, type HintAction, ifManaged, suggest, withoutCommands } from 
 export * from './counts.js';
 export { format, formatAll, type Language, loadLanguage, resolveLanguage } from './format.js';
 export * from './locale.js';
-export { joinReasons, mergeTexts, type NamedText, nameList, patternOf } from './merge.js';
+export { because, joinReasons, mergeTexts, type NamedText, nameList, patternOf } from './merge.js';
 export {
   english,
   isMessage,

@@ -73,3 +73,7 @@ export function mergeTexts(items: readonly NamedText[], most = MAX_NAMED): Text 
 export function joinReasons([first = '', ...others]: readonly Text[]): Text {
   return others.reduce<Text>((all, one) => msg`${all}; ${one}`, first);
 }
+
+/** Appends a reason to a message as `message: reason`, if there is one. */
+export const because = (message: Message, reason: Text | undefined): Message =>
+  reason === undefined || reason === '' ? message : msg`${message}: ${reason}`;

@@ -2,9 +2,8 @@
 import { groupBy } from '../../group-by.js';
 import { isResolvableLabel } from '../../live/lookup-name.js';
 import { isMaintenanceCheck, maintenanceOf } from '../../live/maintenance.js';
-import { because } from '../../live/problems.js';
 import { visibleIn } from '../../reading.js';
-import { firstOf, msg } from '../../text/index.js';
+import { because, firstOf, msg } from '../../text/index.js';
 import { type Case, type Cause, type CauseRule, observed, running, SLACK_MS } from '../rules/case.js';
 import {
   type Catalog,

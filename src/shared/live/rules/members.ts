@@ -1,13 +1,13 @@
 /** Rules on the members of a datacenter, and on how they differ from the document. */
 import { isEnterprise } from '../../consul/image-config.js';
 import { visibleIn } from '../../reading.js';
-import { type Message, msg, suggest } from '../../text/index.js';
+import { because, type Message, msg, suggest } from '../../text/index.js';
 import { canonicalAddress, isIpAddress } from '../../values/index.js';
 import { isOutOfSupport } from '../../versions/index.js';
 import { answers, failureOf, PENDING, type PlannedNode } from '../evidence.js';
 import { leaderIn, mergedMembers } from '../merge.js';
 import type { ObservedMember } from '../observations.js';
-import { because, problem } from '../problems.js';
+import { problem } from '../problems.js';
 import { membersOf } from '../sight.js';
 import type { LiveNode, LiveProblem, LiveProblemCode } from '../types.js';
 import { confirmedLeader } from './raft.js';

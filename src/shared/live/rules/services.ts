@@ -1,12 +1,12 @@
 /** Rules on what applications see: services, their health, and the agents that they query. */
 import { groupBy } from '../../group-by.js';
 import type { Reading } from '../../reading.js';
-import { type Message, msg, suggest } from '../../text/index.js';
+import { because, type Message, msg, suggest } from '../../text/index.js';
 import { isPending, PENDING } from '../evidence.js';
 import { SERF } from '../lookup.js';
 import { isMaintenanceCheck, maintenanceOf } from '../maintenance.js';
 import type { ObservedCheck } from '../observations.js';
-import { because, problem } from '../problems.js';
+import { problem } from '../problems.js';
 import { checksOf, instancesOf } from '../sight.js';
 import type { UnsyncedCheck } from '../survey.js';
 import type { LiveProblem } from '../types.js';

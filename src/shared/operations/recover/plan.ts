@@ -28,7 +28,7 @@ import { type SnapshotOptions, withSafetySnapshots } from '../../plan/safety-sna
 import { addRevokeAgain } from '../../plan/security/revoke-again.js';
 import type { Plan, PlanIssue } from '../../plan/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { msg, suggest } from '../../text/index.js';
+import { because, msg, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { firstWith, has } from '../../versions/index.js';
 
@@ -92,9 +92,8 @@ function obstacles(topology: Topology, outage: Outage): PlanIssue[] {
     const [reason] = survivors.flatMap(
       ({ found }) => found.unread?.agent?.reason ?? found.agentProblem?.message ?? [],
     );
-    const message = msg`no server of ${datacenter} responds, so its voters are unknown`;
     return blocker('voters-unknown', {
-      message: reason === undefined ? message : msg`${message}: ${reason}`,
+      message: because(msg`no server of ${datacenter} responds, so its voters are unknown`, reason),
       hint: msg`Apply the document to start the stopped agents${suggest('apply')}, then try again.`,
     });
   }

@@ -96,7 +96,7 @@ export async function rehearsePlan(
     { kind: 'apply', options: {} },
     { signal: app.signal },
   );
-  showPlan(app, planned, app.options.verbose === true);
+  showPlan(app, planned, { verbose: app.options.verbose === true });
   if (planned.applicable && planned.changes === 0) {
     if (app.json) app.event({ type: 'rehearsal', report: null });
     return EXIT.good;

@@ -29,7 +29,7 @@ export async function adopt(app: App, file: string, options: AdoptOptions): Prom
   if (app.dryRun) return await previewChange(app, topology, options, change);
   if (blockingIssues(adoption).length > 0) {
     const planned = await cluster.plan(topology, change, { signal: app.signal, imageArchive });
-    showPlan(app, planned, options.verbose === true);
+    showPlan(app, planned, { verbose: options.verbose === true });
     const [blocker] = blockingIssues(planned.plan);
     if (blocker === undefined) return planned.applicable ? EXIT.good : EXIT.failed;
     throw new RaftyardError('blocked', blocker.message, { host: blocker.host, hint: blocker.hint });
