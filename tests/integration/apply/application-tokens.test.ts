@@ -1,7 +1,7 @@
 /** The application check around token steps and a sole server's rename, on a secured cluster of one host. */
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import type { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
-import { MANAGEMENT_TOKEN, READ_TOKEN } from '../../../src/shared/desired/index.js';
+import { agentToken, MANAGEMENT_TOKEN, READ_TOKEN } from '../../../src/shared/desired/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
 import { ALL, secretsFor } from '../secured.js';
 import { afterEarlierSteps, more } from '../steps.js';
@@ -13,8 +13,8 @@ more.describe('a secured sole server', () => {
   let base: Topology;
   let secrets: ClusterSecrets;
 
-  function documentWith(node: Partial<Node> = {}): Topology {
-    const checks = [{ tcp: '127.0.0.1:22', interval: '1s' }];
+  function documentWith(node: Partial<Node> = {}, tcp = '127.0.0.1:22'): Topology {
+    const checks = [{ tcp, interval: '1s' }];
     const services = [{ name: 'shell', id: 'shell', port: 22, tags: [], meta: {}, checks }];
     const datacenters = base.datacenters.map((one) => ({
       ...one,
@@ -53,13 +53,24 @@ more.describe('a secured sole server', () => {
     const reset = await applyTo(documentWith(), { secrets, asked: 'reset-acl' });
     expect(reset.summary).toMatchObject({ result: 'partial', applications: { regressions } });
     const again = await applyTo(documentWith(), { secrets });
-    // If the check failed during the reload, the reset has rolled the services' file back, and this run writes it again.
-    const result = expect.stringMatching(/^(failed|partial)$/);
-    expect(again.summary).toMatchObject({ result, applications: { regressions } });
+    expect(again.summary).toMatchObject({ result: 'failed', applications: { regressions } });
 
     await request('-X PUT', 'agent/service/deregister/reader');
     expect((await applyTo(documentWith(), { secrets })).summary.failed).toEqual([]);
     expect(await rootScript(base, 'docker01', 'ls /var/lib')).not.toContain('raftyard-baseline');
+  });
+
+  it('does not roll its services back to a token that the reset has revoked', async () => {
+    const { summary } = await applyTo(documentWith({}, '127.0.0.1:1'), { secrets, asked: 'reset-acl' });
+
+    const file = await rootScript(base, 'docker01', `cat ${base.workdir}/.secret/agent/services.json`);
+    expect(file).toContain(secrets.value(agentToken(base.datacenters[0]?.nodes[0]?.name ?? '')));
+    expect(summary.failed[0]?.error).toMatchObject({
+      code: 'regression',
+      message: expect.stringContaining('not rolled back'),
+    });
+    expect((await applyTo(documentWith(), { secrets })).summary.failed).toEqual([]);
+    await passes('shell');
   });
 
   it.each([

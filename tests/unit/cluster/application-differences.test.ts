@@ -7,7 +7,8 @@ import { keptOf, reportOf } from '../../../src/main/engine/apply/applications/ke
 import type { AgentReport } from '../../../src/main/engine/apply/applications/report.js';
 import { ApplicationRun } from '../../../src/main/engine/apply/applications/run.js';
 import type { Stored } from '../../../src/main/probes/stored-definitions.js';
-import type { PlanIssue } from '../../../src/shared/plan/types.js';
+import { agentToken } from '../../../src/shared/desired/index.js';
+import type { PlanIssue, Step } from '../../../src/shared/plan/types.js';
 import { complete, unavailable } from '../../../src/shared/reading.js';
 import { msg } from '../../../src/shared/text/index.js';
 import { answer } from '../consul-client/stand-in.js';
@@ -140,6 +141,12 @@ it('excuses stale health only for the announced services, and not at the end of 
   expect(allowed([WEB.id])).toEqual(['node false', 'web-1 true']);
   expect(allowed(['other'])).toEqual(['node false', 'web-1 false']);
   expect(allowed([WEB.id], true)).toEqual(['node false', 'web-1 false']);
+});
+
+it('knows the agents whose tokens a plan replaces, since their previous files must not return', () => {
+  const action = { kind: 'acl-tokens', policies: [], tokens: [], renew: [agentToken('node1')] } as const;
+  const run = new ApplicationRun({ issues: [], steps: [{ action } as unknown as Step] });
+  expect(['node1', 'node2'].map((node) => run.replacesTokenOf(node))).toEqual([true, false]);
 });
 
 describe('a failing check', () => {

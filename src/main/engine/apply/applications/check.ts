@@ -188,7 +188,10 @@ export class Check implements ApplicationCheck {
           services: report.services.map(({ id }) => id),
           checks: report.checks.map(({ check }) => check),
         });
-      throw new Regression(context.connection.host.name, node, regressions, whyIrreversible(before, report));
+      const irreversible = run.replacesTokenOf(node)
+        ? msg`its previous files contain a token that this run replaces`
+        : whyIrreversible(before, report);
+      throw new Regression(context.connection.host.name, node, regressions, irreversible);
     }
     const [oldest] = file.earlier;
     const first = oldest && report ? reportOf(oldest, report) : before;

@@ -1,4 +1,5 @@
 /** What the application checks of one run share: what may be lost, whose turn it is, and the results for the summary. */
+import { agentToken } from '../../../../shared/desired/index.js';
 import { traitsOf } from '../../../../shared/plan/step-kinds.js';
 import type { Affected, Plan } from '../../../../shared/plan/types.js';
 import type { ApplicationFinding, ApplySummary } from '../../../../shared/run/types.js';
@@ -42,6 +43,7 @@ export class ApplicationRun {
   readonly #announced: Plan['issues'];
   readonly #started: ReadonlySet<string | undefined>;
   readonly #edited: ReadonlySet<string | undefined>;
+  readonly #renewedTokens: ReadonlySet<string>;
 
   /**
    * @param plan with the issues that the user was shown
@@ -65,6 +67,9 @@ export class ApplicationRun {
         : 'path' in action && action.path.endsWith('/services.json'),
     );
     this.#edited = new Set(isHandover ? [] : edits.map(({ node }) => node));
+    this.#renewedTokens = new Set(
+      steps.flatMap(({ action }) => (action.kind === 'acl-tokens' ? (action.renew ?? []) : [])),
+    );
   }
 
   /** Returns whether a node's agent did not run before this run. */
@@ -75,6 +80,11 @@ export class ApplicationRun {
   /** Returns whether the plan changes the services and checks that the document gives a node. */
   editsDefinitions(node: string): boolean {
     return this.#edited.has(node);
+  }
+
+  /** Returns whether the plan revokes the token in a node's previous files, and gives its agent a new one. */
+  replacesTokenOf(node: string): boolean {
+    return this.#renewedTokens.has(agentToken(node));
   }
 
   /** @param isFinal leaves out the services that get their tokens by the end of the run */
