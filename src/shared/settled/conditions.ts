@@ -84,6 +84,9 @@ export function whyNotMembers(
   );
 }
 
+/** How long the leader may take to record a member's state: it compares gossip with the catalog once a minute. */
+export const RECORDED_WITHIN_MS = 90_000;
+
 /**
  * A part of the condition `catalog`: the leader has recorded a member's state in the check `serfHealth`. Until then DNS returns the
  * services of a failed node, and no session can be created on a new one.

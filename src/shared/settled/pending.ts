@@ -31,7 +31,7 @@ export interface Expectation {
    * is not waited for.
    */
   readonly nodes?: {
-    /** The change starts, restarts or removes their agents. */
+    /** The change starts, restarts, registers or removes their agents. */
     readonly changed: readonly string[];
     /** They worked before and must work afterwards. Their catalog entries and DNS are not judged, since nobody has read them before. */
     readonly others?: readonly string[];

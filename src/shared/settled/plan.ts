@@ -5,10 +5,8 @@ import type { Plan, Step, StepKind } from '../plan/types.js';
 import { allNodes } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import { addressOf, sameAddress } from '../values/index.js';
+import { RECORDED_WITHIN_MS } from './conditions.js';
 import { ALL_CONDITIONS, type Expectation } from './pending.js';
-
-/** The leader compares members and catalog once a minute. */
-const WITHIN_MS = 90_000;
 
 /**
  * These steps change who is a member. They ask one server for the result, while the other agents and the catalog follow later. A restart is
@@ -20,6 +18,7 @@ const CHANGES_MEMBERS: ReadonlySet<StepKind> = new Set<StepKind>([
   'leave',
   'server-rename',
   'raft-peers',
+  'node-register',
 ]);
 
 const needsWait = ({ action }: Step): boolean =>
@@ -39,7 +38,12 @@ export function expectationAfter(topology: Topology, plan: Plan, facts: Facts): 
     const steps = plan.steps.filter((step) => step.host === host.name);
     return { name: node.name, datacenter: datacenter.name, address: host.advertise, agent, steps };
   });
-  const changed = nodes.filter(({ steps }) => steps.some(leavesAgentRunning));
+  const registered = plan.steps.flatMap(({ action }) =>
+    action.kind === 'node-register' ? action.nodes : [],
+  );
+  const changed = nodes.filter(
+    ({ name, steps }) => steps.some(leavesAgentRunning) || registered.some((one) => one.name === name),
+  );
   // Without a leader, agents are restarted without the gate.
   if (!plan.steps.some(needsWait) && changed.every(({ agent }) => agent?.leader !== '')) return undefined;
   const led = new Set(nodes.flatMap(({ agent, datacenter }) => (agent?.leader ? datacenter : [])));
@@ -61,7 +65,7 @@ export function expectationAfter(topology: Topology, plan: Plan, facts: Facts): 
   return {
     datacenters: [...new Set(affected.map(({ datacenter }) => datacenter))],
     conditions: ALL_CONDITIONS,
-    withinMs: WITHIN_MS,
+    withinMs: RECORDED_WITHIN_MS,
     nodes: { changed: affected.map(({ name }) => name), others: others.map(({ name }) => name) },
     away: Object.values(facts).flatMap((found) => (found.reachable ? [] : found.host)),
   };

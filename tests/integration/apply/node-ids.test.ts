@@ -57,6 +57,7 @@ more.it(
       'app/leader',
     );
     expect(JSON.parse(await onServer(`curl -s ${API}/catalog/service/web`))).toHaveLength(2);
+    for (const Node of ['node2', 'node3']) expect(await put('session/create', { Node })).toContain('ID');
     expect(await changesLeft(topology)).toBe(0);
   },
   600_000,

@@ -57,6 +57,7 @@ const CASES: readonly (readonly [title: string, before: AgentReport, now: AgentR
   ['a check that fails', agent(), agent(FAILS), 'failing: regression after 32 s'],
   ['a check that now warns', agent(), agent({ status: 'warning' }), 'failing: regression after 32 s'],
   ['an alias that has not read its target again', agent(), agent({ ...FAILS, type: 'alias', interval: '' }), 'failing: regression after 62 s'],
+  ['a node that the leader has not recorded as alive again', agent(), agent({}, { catalog: complete({ services: [WEB.id], checks: [CHECK] }) }), 'unsynced: regression after 90 s'],
   ['a check that failed before', agent(FAILS), agent(FAILS), ''],
   ['a failing check that the catalog lists as passing', agent(), agent(FAILS, { catalog: agent().catalog }), 'failing: regression after 32 s, unsynced: regression after 45 s'],
   ['a check without a result', agent(), agent(NOT_RUN), 'pending: regression after 120 s'],

@@ -41,6 +41,17 @@ it('waits for an agent that it starts, and for those that worked before', () => 
   });
 });
 
+it('waits for a node that it registers again, whose liveness only the leader records', () => {
+  const [leader, other] = [running['docker01'], running['docker03']];
+  if (!leader?.reachable || !leader.agent || !other?.reachable || !other.agent) throw new Error('no agents');
+  const facts = {
+    ...running,
+    docker01: { ...leader, agent: { ...leader.agent, reserved: [{ name: 'node3', id: 'new' }] } },
+    docker03: { ...other, agent: { ...other.agent, nodeId: 'new' } },
+  };
+  expect(afterApply(topology, facts)).toMatchObject({ nodes: { changed: ['node3'] } });
+});
+
 it('does not wait for the node of a host that could not be reached', () => {
   const facts = stopped('docker03');
   const plan = planApply(topology, facts);

@@ -2,6 +2,7 @@
 import { NOTES_PREFIX } from '../../../../shared/desired/services.js';
 import { SERF } from '../../../../shared/live/index.js';
 import { visibleIn } from '../../../../shared/reading.js';
+import { RECORDED_WITHIN_MS } from '../../../../shared/settled/conditions.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { durationMs } from '../../../../shared/values/duration.js';
 import type { AgentCheck } from '../../../consul/lookup.js';
@@ -244,10 +245,10 @@ function unsynced({ before, now }: Comparison): Difference[] {
   ]);
   return [...(is ?? [])]
     .filter(([key]) => existed.has(key) && was?.has(key) !== true)
-    .map(([, lag]) => ({
+    .map(([key, lag]) => ({
       ...found,
       ...lag,
-      withinMs: SYNC_MS,
+      withinMs: key === SERF ? RECORDED_WITHIN_MS : SYNC_MS,
       outcome: was === undefined ? 'unverified' : 'regression',
     }));
 }
