@@ -109,7 +109,12 @@ more.describe('a cluster whose containers ask the agent and the upstream', () =>
       const duringRestart = ({ at, ms }: Lookup) =>
         at < switchedAt && restarts.some((restart) => at + ms > restart.began && at < restart.ended);
       const failed = failedLookups(lookups).filter((lookup) => lookup.host === host);
-      expect.soft(failed.filter((lookup) => !duringRestart(lookup))).toEqual([]);
+      expect
+        .soft(
+          failed.filter((lookup) => !duringRestart(lookup)),
+          JSON.stringify({ restarts, switchedAt }),
+        )
+        .toEqual([]);
     }
     expect(codes(result.plan)).toContain('resolver-short-names');
     expect(codes(result.plan)).not.toContain('resolver-servers-open');

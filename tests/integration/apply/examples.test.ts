@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
-import { rangeDown, rangeTopology, rangeUp } from '../../../src/main/range/index.js';
+import { preparePracticeHosts, rangeDown, rangeTopology, rangeUp } from '../../../src/main/range/index.js';
 import { imageFamily } from '../../../src/shared/consul/index.js';
 import { FULLY_SECURED, isSecured, readTopology, setField } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
@@ -71,6 +71,7 @@ const webHosts = (topology: Topology): string[] =>
 /** Asserts that the document deploys healthy, plans no changes afterwards, and can be destroyed. */
 async function deployCluster(text: string): Promise<void> {
   const topology = onRange(text);
+  await preparePracticeHosts(topology);
   const web = webHosts(topology);
   await Promise.all(web.map((host) => rootScript(topology, host, startWeb(80))));
   try {

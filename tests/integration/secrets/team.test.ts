@@ -6,16 +6,18 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ClusterSecrets } from '../../../src/main/engine/index.js';
+import { canReadAgent } from '../../../src/main/engine/secrets/accepted.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { presetApplication } from '../../../src/shared/capabilities/applications/desired/presets.js';
+import { READ_TOKEN } from '../../../src/shared/desired/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { createQuickVault } from '../../quick-vault.js';
 import { temporaryFolder } from '../../temporary.js';
-import { ALL, secretsFor } from '../secured.js';
+import { ALL, asking, secretsFor } from '../secured.js';
 import { afterEarlierSteps, more } from '../steps.js';
-import { bareHosts, firstNodes, raftyard, rangeDocument, serverAndClient } from '../support.js';
+import { bareHosts, firstNodes, raftyard, rangeDocument, serverAndClient, until } from '../support.js';
 
 const PASSPHRASE = 'a passphrase for the team';
 
@@ -147,6 +149,15 @@ describe('two operators', { timeout: 400_000 }, () => {
 
   more.it('recover from the forced restore of an old kit', async () => {
     await ann.run(0, 'acl-reset FILE --yes');
+    // A client accepts a revoked token from its cache for 30 seconds, although the servers reject it.
+    const revoked = (await ClusterSecrets.of(withClient, await Vault.open(kit, PASSPHRASE))).token(
+      READ_TOKEN,
+    );
+    await until(
+      'the client rejects the token of the kit',
+      60_000,
+      async () => !(await asking(withClient, 'docker02', revoked, canReadAgent)),
+    );
     await ann.run(0, 'secrets restore KIT --force --into FILE --kit-passphrase-file PASSPHRASE');
     await ann.run(0, 'status FILE');
     await ann.run(0, SETTLED);
