@@ -90,31 +90,39 @@ more.describe('a cluster whose containers ask the agent and the upstream', () =>
     expect(blockers(plan)).toEqual([portTaken('127.0.0.86')]);
   });
 
-  it('switches with one key, and loses lookups only while Docker restarts', {
+  it('switches with one key, and loses lookups only while Docker or a server restarts', {
     timeout: LONG_MS,
   }, async () => {
-    const restarts: { host: string; began: number; ended: number }[] = [];
+    const steps: { step: string; host: string; began: number; ended: number }[] = [];
     const { result, lookups } = await cluster.watching('glibc', [WEB, OUTSIDE_NAME], () =>
       cluster.apply(cluster.withDns({ resolver: true }), (event) => {
-        if (event.type === 'step' && event.state === 'done' && event.step.includes('/engine-dns'))
-          restarts.push({ host: event.host, began: Date.now() - (event.ms ?? 0), ended: Date.now() });
+        if (event.type === 'step' && event.state === 'done')
+          steps.push({
+            step: event.step,
+            host: event.host,
+            began: Date.now() - (event.ms ?? 0),
+            ended: Date.now(),
+          });
       }),
     );
     hasResolver = true;
+    const restarts = steps.filter(({ step }) => step.includes('/engine-dns'));
+    const servers = steps.filter(({ step, host }) => step.includes('/container-replace') && host !== CLIENT);
+    const during = (some: typeof steps, { at, ms }: Lookup) =>
+      some.some(({ began, ended }) => at + ms > began && at < ended);
     expect(restarts).toHaveLength(HOSTS.length);
     for (const [index, { host, ended }] of restarts.entries()) {
       // The first host must wait for its own agent, because no other server answers on port 8600 yet.
       const switchedAt = index === 0 ? ended : (await cluster.dockerReadyAt(host)) + CONTAINER_START_MS;
       // Until then, the host's agent can also fail a query when the server that it uses restarts.
-      const duringRestart = ({ at, ms }: Lookup) =>
-        at < switchedAt && restarts.some((restart) => at + ms > restart.began && at < restart.ended);
-      const failed = failedLookups(lookups).filter((lookup) => lookup.host === host);
-      expect
-        .soft(
-          failed.filter((lookup) => !duringRestart(lookup)),
-          JSON.stringify({ restarts, switchedAt }),
-        )
-        .toEqual([]);
+      const failed = failedLookups(lookups).filter(
+        (lookup) => lookup.host === host && !(lookup.at < switchedAt && during(restarts, lookup)),
+      );
+      // A client's agent still can afterwards. The practice hosts' CoreDNS then asks no other agent, and glibc does not ask again.
+      const excused = failed
+        .filter((lookup) => host === CLIENT && during(servers, lookup))
+        .slice(0, servers.length);
+      expect.soft(failed, JSON.stringify({ restarts, servers, switchedAt })).toEqual(excused);
     }
     expect(codes(result.plan)).toContain('resolver-short-names');
     expect(codes(result.plan)).not.toContain('resolver-servers-open');
