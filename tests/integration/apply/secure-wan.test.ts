@@ -4,10 +4,12 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { putToken } from '../../../src/main/engine/acl/write.js';
 import type { ClusterSecrets } from '../../../src/main/engine/index.js';
+import { accessorOf } from '../../../src/main/engine/secrets/tokens.js';
 import { setMaintenance } from '../../../src/main/operations/maintenance/mode.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { reaches } from '../../../src/shared/values/index.js';
 import { withFirewalld, withSteadyLeader } from '../../shortcuts.js';
 import { putKey } from '../keys.js';
 import { ALL, asking, changesLeft, kinds, secretsFor, withEast } from '../secured.js';
@@ -15,6 +17,7 @@ import { afterEarlierSteps, more } from '../steps.js';
 import {
   applyTo,
   bareHosts,
+  consulVersion,
   destroyAll,
   rangeDocument,
   rootScript,
@@ -111,31 +114,44 @@ describe('two fully secured datacenters', () => {
   });
 
   more.it(
-    'resets the tokens in both, also if the second has missed a deletion and no longer replicates',
+    'resets the tokens in both, also if the second has missed a deletion',
     async () => {
       const secrets = await secretsFor(both, store);
       const worksInEast = (token: string | null): Promise<boolean> =>
         asking(both, 'docker03', token, async (api) => (await api.aclSelf()) !== null);
       const [old, missed] = [secrets.token(WRITE_TOKEN), randomUUID()];
+      const marker = randomUUID();
       await rootScript(both, 'docker03', 'docker pause consul03');
       await asking(both, 'docker01', secrets.token(MANAGEMENT_TOKEN), async (api) => {
         // The first write ends the request for changes that the second datacenter has left open.
         await api.aclPutToken({ accessor: randomUUID(), description: 'unused', policies: [] }, false);
-        await putToken(api, both.id, { name: WRITE_TOKEN, secret: missed, description: '', policies: [] });
+        const { description = '', policies = [] } =
+          (await api.aclToken(accessorOf(both.id, WRITE_TOKEN))) ?? {};
+        // A token that changes in more than its secret is the harder case. Its repair needs a Consul that lists secrets.
+        const changed = reaches(consulVersion(), '1.10.0') ? '' : description;
+        await putToken(api, both.id, { name: WRITE_TOKEN, secret: missed, description: changed, policies });
+        await api.aclPutToken(
+          { accessor: randomUUID(), secret: marker, description: 'marker', policies: [] },
+          false,
+        );
       }).finally(() => rootScript(both, 'docker03', 'docker unpause consul03'));
-      await until('replication fails', 60_000, async () =>
-        (await rootScript(both, 'docker03', 'docker logs consul03 2>&1')).includes(
-          'SecretID field is immutable',
-        ),
+      await until(
+        'the second datacenter has replicated the changes, or refused them',
+        60_000,
+        async () =>
+          (await worksInEast(marker)) ||
+          (await rootScript(both, 'docker03', 'docker logs consul03 2>&1')).includes(
+            'SecretID field is immutable',
+          ),
       );
-      expect([await worksInEast(old), await worksInEast(missed)]).toEqual([true, false]);
+      expect(await worksInEast(old)).toBe(true);
 
       const { summary } = await applyTo(both, { secrets, asked: 'reset-acl' });
       expect(summary).toMatchObject({ result: 'done', failed: [] });
-      expect(await worksInEast(old)).toBe(false);
+      expect([await worksInEast(old), await worksInEast(missed)]).toEqual([false, false]);
       await secured(secrets);
     },
-    400_000,
+    500_000,
   );
 
   it('destroys both cleanly, and deploys both in one apply', async () => {

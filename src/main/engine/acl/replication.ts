@@ -1,14 +1,16 @@
 /**
  * Waits until other datacenters have replicated the deletion of a token whose accessor ID is about to get another secret. If one misses the
- * deletion, it sees a token whose secret has changed, refuses that, and replicates no token from then on: the old ones stay valid there.
- * Source: aclTokenSetTxn in agent/consul/state/acl.go of Consul 1.16.
+ * deletion, the old secret stays valid there. If the token's permissions have changed too, Consul 1.15 and later refuse it and replicate no
+ * token from then on. Source: aclTokenSetTxn in agent/consul/state/acl.go of Consul 1.14 and 1.16.
  */
 
 import { withOverlappingTokens } from '../../../shared/desired/acl.js';
 import { formerToken, primaryDatacenter } from '../../../shared/desired/index.js';
+import { visibleIn } from '../../../shared/reading.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
+import { attempt } from '../../consul/reading.js';
 import { UnknownToken } from '../../consul/refusals.js';
 import { pollUntil } from '../../lib/wait.js';
 import { accessorOf } from '../secrets/tokens.js';
@@ -25,6 +27,28 @@ const unconfirmedDeletion = (datacenter: string): Message =>
   msg`${datacenter} did not confirm that it has dropped the replaced tokens. If it rejects the new ones, reset the tokens while it is reachable${suggest('acl-reset')}.`;
 
 /**
+ * Before 1.15, a datacenter stores such a changed token beside the old one, which it then cannot find by its accessor ID to delete it.
+ * Replicating the old secret once more, without any permission, lets the datacenter delete it.
+ * @returns whether the datacenter had such a token
+ */
+async function deleteOrphans(
+  api: ConsulApi,
+  datacenter: string,
+  accessors: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  let found = false;
+  for (const { accessor, secret } of await api.aclTokenSecrets({ datacenter })) {
+    const read = () => api.aclToken(accessor, { datacenter });
+    if (!accessors.includes(accessor) || secret === '' || (await read()) !== null) continue;
+    await api.aclPutToken({ accessor, secret, description: 'Revoked by Raftyard', policies: [] }, false);
+    await pollUntil({ ...REPLICATED, signal }, read, Boolean).finally(() => api.aclDeleteToken(accessor));
+    found = true;
+  }
+  return found;
+}
+
+/**
  * Returns the function that waits. An exposed token must be replaced regardless, so it gives up on a datacenter instead of failing.
  * @param api uses the management token in the primary datacenter
  */
@@ -36,7 +60,7 @@ export function deletionWaiter(
 ): UntilDeleted {
   const others = new Set(topology.datacenters.map(({ name }) => name));
   others.delete(primaryDatacenter(topology));
-  const waitFor = async (datacenter: string, accessors: readonly string[]): Promise<void> => {
+  const waitFor = async (datacenter: string, accessors: readonly string[]): Promise<string[]> => {
     let answered = performance.now();
     const ask = async (): Promise<'deleted' | 'present' | 'silent'> => {
       try {
@@ -51,11 +75,23 @@ export function deletionWaiter(
       return 'present';
     };
     const state = await pollUntil({ ...REPLICATED, signal }, ask, (now) => now !== 'present');
-    if (state === 'silent') others.delete(datacenter);
-    if (state !== 'deleted') onUnconfirmed(unconfirmedDeletion(datacenter));
+    if (state === 'silent') {
+      others.delete(datacenter);
+      onUnconfirmed(unconfirmedDeletion(datacenter));
+    }
+    return state === 'present' ? [datacenter] : [];
   };
+  /** Waits for all datacenters, and returns those that still list one of the tokens. */
+  const waitForAll = async (accessors: readonly string[]): Promise<string[]> =>
+    (await Promise.all([...others].map((datacenter) => waitFor(datacenter, accessors)))).flat();
   return async (accessors) => {
-    await Promise.all([...others].map((datacenter) => waitFor(datacenter, accessors)));
+    let late = await waitForAll(accessors);
+    let mayHaveWritten = false;
+    for (const datacenter of late)
+      if (visibleIn(await attempt(deleteOrphans(api, datacenter, accessors, signal))) !== false)
+        mayHaveWritten = true;
+    if (mayHaveWritten) late = await waitForAll(accessors);
+    for (const datacenter of late) onUnconfirmed(unconfirmedDeletion(datacenter));
   };
 }
 
