@@ -10,6 +10,7 @@ import { describe, expect, it } from 'vitest';
 import { agentOn } from '../../../src/main/engine/preflight/agent.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
 import { withRaftData } from '../../../src/main/probes/data-directory/raft-data.js';
+import { RaftyardError } from '../../../src/shared/errors.js';
 import type { ContainerFacts } from '../../../src/shared/plan/facts.js';
 import { answer } from '../consul-client/stand-in.js';
 
@@ -144,11 +145,12 @@ describe('a data directory', () => {
 
 describe('inspecting an agent', () => {
   /** A real agent's responses, with a leader only after some number of requests. */
-  function agent(ledFrom: number) {
+  function agent(ledFrom: number, failsAt?: number) {
     let asked = 0;
     const http = async (request: HttpRequest) => {
       if (!request.path.startsWith('/v1/status/leader')) return answer('1.21.4', 'plain', request);
       asked += 1;
+      if (asked === failsAt) throw new RaftyardError('consul-api', 'port 8500 did not respond');
       return { status: 200, headers: {}, body: asked < ledFrom ? '""' : '"10.0.0.1:8300"' };
     };
     const connection = {
@@ -160,5 +162,10 @@ describe('inspecting an agent', () => {
 
   it('waits for the end of an election', async () => {
     expect((await agent(4)).agent?.leader).toBe('10.0.0.1:8300');
+  });
+
+  it('goes on waiting after a failed read, unless the agent has never answered', async () => {
+    expect((await agent(3, 2)).agent?.leader).toBe('10.0.0.1:8300');
+    expect(await agent(3, 1)).toEqual({ unread: { agent: expect.objectContaining({ cause: 'failed' }) } });
   });
 });

@@ -165,9 +165,16 @@ export async function agentOn(
 ): Promise<Inspected> {
   const running = findAgentContainer(containers);
   if (running === undefined) return {};
+  let latest: Inspected | undefined;
+  // An agent without a leader is read dozens of times, and one failure among them must not discard its answers.
+  const read = async (): Promise<Inspected> => {
+    const now = await readAgent(connection, { container: running.id, timeoutMs: TIMEOUT_MS, ...signal });
+    if (latest === undefined || now.agent !== undefined) latest = now;
+    return latest;
+  };
   return await pollUntil(
     { everyMs: PAUSE_MS, withinMs: ELECTION_MS, ...signal },
-    () => readAgent(connection, { container: running.id, timeoutMs: TIMEOUT_MS, ...signal }),
+    read,
     ({ agent, unread }) =>
       agent?.leader !== '' || agent.peers.length === 0 || (!agent.server && unread?.raft !== undefined),
   );
