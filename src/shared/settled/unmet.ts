@@ -25,6 +25,8 @@ export interface Unmet extends Pending {
   readonly key: string;
   /** Only the user can change it, so waiting for its node or datacenter is useless. */
   readonly lasts?: boolean;
+  /** It normally ends by itself, so it is waited for even if it existed before, as after an interrupted restore. */
+  readonly passes?: boolean;
 }
 
 /** The problems of `status` that can be the passing effect of a change. */
@@ -114,13 +116,14 @@ function ofMembers({ seen, live }: DatacenterScope): Found[] {
 }
 
 const ofServices = ({ node, differing }: ServiceComparison): Found[] => [
-  ...(visibleIn(differing) ?? []).flatMap((id) =>
-    unmet(
-      'catalog',
+  ...(visibleIn(differing) ?? []).map(
+    (id): Found => ({
+      condition: 'catalog',
       node,
-      `service ${id}`,
-      msg`the catalog and DNS are outdated for service ${id} on ${node}`,
-    ),
+      key: `service ${id}`,
+      message: msg`the catalog and DNS are outdated for service ${id} on ${node}`,
+      passes: true,
+    }),
   ),
   ...unread('catalog', node, differing),
 ];
@@ -171,14 +174,14 @@ function covers(
 
 /**
  * Returns what an operation still waits for, with one entry for each node and condition, and whether waiting longer can change that.
- * @param before the faults that existed before the change, which are ignored
+ * @param before the faults that existed before the change, which are ignored unless they pass by themselves
  */
 export function stillPending(
   now: readonly Unmet[],
   expectation: Expectation,
   before: readonly Unmet[] = [],
 ): { readonly pending: Pending[]; readonly isOver: boolean } {
-  const known = new Set(before.map(({ key }) => key));
+  const known = new Set(before.flatMap(({ key, passes }) => (passes === true ? [] : key)));
   const open = now.filter((one) => covers(expectation, one) && !known.has(one.key));
   const lasting = open.filter(({ lasts }) => lasts === true);
   const isExplained = (one: Unmet): boolean =>
@@ -186,7 +189,7 @@ export function stillPending(
   const shown = [...lasting, ...open.filter((one) => !isExplained(one))];
   const groups = groupBy(shown, ({ datacenter, node, condition }) => [datacenter, node, condition].join('/'));
   return {
-    pending: [...groups.values()].map(([{ key: _key, lasts: _lasts, ...first }]) => first),
+    pending: [...groups.values()].map(([{ key: _key, lasts: _lasts, passes: _passes, ...first }]) => first),
     isOver: open.every(isExplained),
   };
 }

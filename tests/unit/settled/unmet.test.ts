@@ -107,8 +107,12 @@ describe('a cluster has not settled', () => {
           unmetIn(settled, services(complete(['a']))),
         ).pending,
       ).map(english);
-    expect(after(complete(['a']))).toEqual([]);
-    expect(after(complete(['a', 'web']))).toEqual([
+    expect(after(complete([]))).toEqual([]);
+    // An interrupted restore may have left this entry outdated before.
+    expect(after(complete(['a']))).toEqual([
+      'Still pending: the catalog and DNS are outdated for service a on node4',
+    ]);
+    expect(after(complete(['web']))).toEqual([
       'Still pending: the catalog and DNS are outdated for service web on node4',
     ]);
     expect(after(failed('timeout'))).toEqual(['Still pending: the state of node4 is unknown: timeout']);
