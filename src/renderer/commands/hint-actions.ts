@@ -29,6 +29,10 @@ const applications = { label: msg`Show applications`, run: () => useUi.getState(
 
 /** null: the view that shows the hint has its own control for it, or the app prompts when it needs to. */
 export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
+  'abandon-recovery': {
+    label: msg`Abandon the recovery…`,
+    run: () => showPlan({ recover: [], abandon: true }),
+  },
   'accept-host-keys': null,
   'accept-new-cluster': { label: msg`Review the new cluster…`, run: reviewNewCluster },
   'acl-reset': { label: msg`Reset tokens…`, run: () => showPlan({ resetAcl: true }) },

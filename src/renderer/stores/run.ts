@@ -260,6 +260,7 @@ export function applyOptions(): PlanOptionsInput {
   const {
     adoption: _adoption,
     recover: _gone,
+    abandon: _abandon,
     image: _later,
     rotate: _key,
     rotateCa: _ca,

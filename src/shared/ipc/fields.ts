@@ -36,6 +36,7 @@ export const options = z.strictObject({
   snapshot: z.boolean().optional(),
   withoutLeader: z.string().max(255).optional(),
   recover: z.array(name).max(100).readonly().optional(),
+  abandon: z.boolean().optional(),
   image: z.string().min(1).max(512).optional(),
   upgrade: z.boolean().optional(),
   overwrite: z.boolean().optional(),

@@ -140,6 +140,8 @@ export interface PlanOptionsInput {
   readonly limit?: readonly string[] | undefined;
   /** Recover datacenters that have lost quorum. Lists the servers that the user declared permanently lost by typing their names. */
   readonly recover?: readonly string[] | undefined;
+  /** With `recover`: abandons the unfinished recovery instead. */
+  readonly abandon?: boolean | undefined;
   readonly adopt?: boolean | undefined;
   /** Only distribute this image to every host, for a later version in an upgrade. */
   readonly image?: string | undefined;

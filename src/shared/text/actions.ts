@@ -3,6 +3,7 @@ import { copyOf, isList, isMessage, type Message, type MessageValue, msg, type T
 
 /** The command or option of each action. `*` stands for its argument. */
 const COMMANDS = {
+  'abandon-recovery': 'raftyard recover FILE --abandon',
   'accept-host-keys': '--accept-new-host-keys',
   'accept-new-cluster': '--accept-new-cluster',
   'acl-reset': 'raftyard acl-reset',
