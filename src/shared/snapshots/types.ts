@@ -138,6 +138,9 @@ export interface PlannedRestore {
   readonly oldCredentials: OldCredentials;
 }
 
+/** The parts of a restore, in their order. `--json` prints these names. */
+export type RestorePart = 'save' | 'send' | 'leader' | 'tokens' | 'agents' | 'verify' | 'settle';
+
 /** Result of a restore. */
 export interface Restored {
   /** The state before the restore. */

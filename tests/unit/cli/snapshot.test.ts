@@ -13,6 +13,7 @@ import {
 } from '../../../src/main/store/snapshots/index.js';
 import type { Pending } from '../../../src/shared/settled/pending.js';
 import type { Restored, SavedSnapshot, StoredSnapshot } from '../../../src/shared/snapshots/index.js';
+import { msg } from '../../../src/shared/text/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { threeServers } from '../plan/fixture.js';
@@ -59,7 +60,8 @@ const services = fakeServices({
     oldCredentials: OLD,
   }),
   expectSettled: async () => async () => pending,
-  restoreSnapshot: async (_topology, { archive }, { signal }, _secrets, { onSend }) => {
+  restoreSnapshot: async (_topology, { archive }, { signal }, _secrets, { onPart, onSend }) => {
+    onPart(msg`Restoring`, 'send');
     restores.push(archive);
     onSend?.({ path: '/before.snap' } as SavedSnapshot);
     onArchive();
@@ -95,7 +97,15 @@ describe('raftyard snapshot restore', () => {
       stdout: expect.stringContaining('Still pending: web is outdated'),
     });
     const { code, stdout } = await restore(fakeIo(), ...confirmed, '--json');
-    expect([code, JSON.parse(stdout)]).toMatchObject([0, { type: 'restored', pending }]);
+    const events = stdout
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    expect([code, ...events]).toMatchObject([
+      0,
+      { type: 'progress', title: 'Restoring', part: 'send' },
+      { type: 'restored', pending },
+    ]);
   });
 
   it('names old credentials in a preview, as text and as JSON', async () => {

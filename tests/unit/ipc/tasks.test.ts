@@ -92,7 +92,7 @@ describe('a task', () => {
         onSend?.({} as SavedSnapshot);
         if (when === 'before') tasks.cancel('restore');
         const early = signal.aborted;
-        onPart(msg`Restoring`);
+        onPart(msg`Restoring`, 'send');
         onWait?.();
         if (when === 'during') tasks.cancel('restore');
         return [early, signal.aborted];

@@ -51,7 +51,7 @@ export function define(
             conditions: ALL_CONDITIONS,
             withinMs: SETTLED_WITHIN_MS,
             onWait: () => {
-              options.onPart(msg`Waiting until the catalog and DNS describe the running services`);
+              options.onPart(msg`Waiting until the catalog and DNS describe the running services`, 'settle');
               onWait?.();
             },
           },

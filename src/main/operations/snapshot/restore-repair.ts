@@ -10,7 +10,13 @@ import {
 } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { complete, gapOf, type Reading, visibleIn } from '../../../shared/reading.js';
-import type { PlannedRestore, Receiver, Restored, SavedSnapshot } from '../../../shared/snapshots/index.js';
+import type {
+  PlannedRestore,
+  Receiver,
+  Restored,
+  RestorePart,
+  SavedSnapshot,
+} from '../../../shared/snapshots/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi, OtherDatacenter } from '../../consul/client.js';
@@ -110,7 +116,7 @@ export function readPresent(
 
 export interface RepairOptions {
   /** Called when a part of the restore begins. */
-  readonly onPart: (what: Message) => void;
+  readonly onPart: (title: Message, part: RestorePart) => void;
   /** Leaves the catalog as the archive has it, including the nodes that this cluster lacks. */
   readonly keepCatalog?: boolean;
 }
@@ -140,7 +146,7 @@ export function repair(
     if (carried !== null && revocations !== null && secrets !== undefined) {
       const { revoked, gap } = revocations;
       await refuseUnknownHost(connection, null, secrets);
-      onPart(msg`Restoring this computer’s tokens`);
+      onPart(msg`Restoring this computer’s tokens`, 'tokens');
       const other = mayHaveForeignTokens(topology, { datacenter, record });
       tokens = await restoreTokens(reach, apiWith, secrets, carried, other, { revoked, seen });
       if (datacenter !== primaryDatacenter(topology) && revoked.size > 0)
@@ -157,7 +163,7 @@ export function repair(
     notes.push(...revokedAgainNotes([...seen.values()]));
     const revokedAgain = [...seen.keys()];
     if (keepCatalog) return { tokens, notes, revokedAgain };
-    onPart(msg`Registering the agents again`);
+    onPart(msg`Registering the agents again`, 'agents');
     await retryUntilReady(reach, () => releaseNodeNames(apiWith(WRITE_TOKEN), ids, place));
     await retryUntilReady(reach, async () => {
       let filtered = false;

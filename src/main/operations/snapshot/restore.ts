@@ -171,7 +171,7 @@ export async function restoreSnapshot(
   const { connector } = context;
   const cluster = openManagement(topology, { connector }, secrets);
   const hasUserToken = planned.mayLoseToken !== undefined;
-  onPart(msg`Saving the current state`);
+  onPart(msg`Saving the current state`, 'save');
   const present =
     cluster.hosts && (await readPresent(openManagement(topology, context, secrets), datacenter));
   const notes: Message[] = [];
@@ -182,6 +182,7 @@ export async function restoreSnapshot(
     secrets,
   );
   const settle = async (receiver: Manager): Promise<Restored> => {
+    onPart(msg`Waiting for a leader`, 'leader');
     await awaitLeader(cluster, receiver, datacenter);
     const lost = hasUserToken ? await attempt(isTokenLost(receiver.api)) : null;
     if (lost?.state === 'unavailable')
@@ -200,7 +201,7 @@ export async function restoreSnapshot(
     const revokedAgain = repaired?.revokedAgain ?? [];
     const restored = { before, tokens: repaired?.tokens ?? isValid, revokedAgain, notes, found: null };
     if (keepCatalog) return restored;
-    onPart(msg`Verifying the restored data`);
+    onPart(msg`Verifying the restored data`, 'verify');
     // Only for the report: a store with very many keys cannot be listed.
     const data = await attempt(readData(cluster, datacenter));
     return data.state === 'complete'
@@ -217,7 +218,7 @@ export async function restoreSnapshot(
       { cause, hint },
     );
   };
-  onPart(msg`Restoring`);
+  onPart(msg`Restoring`, 'send');
   const [outcome] = await cluster.manage({ datacenter, node: to?.node }, async (receiver) => {
     await refuseUnknownHost(receiver.asked.login, to, secrets);
     stopIfAborted(context);

@@ -59,7 +59,8 @@ export async function restoreSnapshot(
       topology,
       {
         agreed: planned,
-        onPart: (what) => app.notify(msg`${what}…`),
+        onPart: (title, part) =>
+          app.json ? app.event({ type: 'progress', title, part }) : app.notify(msg`${title}…`),
         onSend: ({ path }) => {
           app.err.line(msg`The current state is saved in ${path}`);
           app.completing = true;
