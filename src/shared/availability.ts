@@ -55,6 +55,7 @@ export const AVAILABILITY = [
       'lookup --from',
       'maintenance',
       'restart',
+      'abandon',
       'containers',
       'adopt',
       'pull',

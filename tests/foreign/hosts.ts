@@ -67,7 +67,7 @@ export async function removeAgents(machines: readonly Machine[]): Promise<void> 
     [...machines, ...others].map(async (machine) => {
       await machine.run(REMOVE_UNIT);
       await machine.wipe();
-      await machine.run('rm -rf /opt/raftyard* /var/lib/raftyard-adoption-*');
+      await machine.run('rm -rf /opt/raftyard* /var/lib/raftyard-work-* /var/lib/raftyard-adoption-*');
       await machine.close();
     }),
   );

@@ -9,4 +9,4 @@ docker volume ls -q | xargs -r docker volume rm
 iptables -F INPUT
 iptables -F OUTPUT
 iptables -t nat -F PREROUTING
-rm -rf /opt/consul /var/lib/raftyard-baseline-* /var/lib/raftyard-moved-* /mnt/small /etc/firewalld/zones/public.xml
+rm -rf /opt/consul /var/lib/raftyard-baseline-* /var/lib/raftyard-moved-* /var/lib/raftyard-work-* /mnt/small /etc/firewalld/zones/public.xml

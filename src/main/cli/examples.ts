@@ -55,6 +55,7 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
   'snapshot delete': 'shop.snap',
   recover: 'shop.raftyard --gone node2 node3',
   rotate: 'shop.raftyard',
+  abandon: 'shop.raftyard --dry-run',
   'acl-reset': 'shop.raftyard',
   'secrets kit': 'shop.raftyard --out shop.kit',
   'secrets restore': 'shop.kit',

@@ -122,7 +122,7 @@ export async function runChange(
     continuePast: options.continuePast,
   };
   const show = (planned: PlannedChange): boolean => {
-    if (execution.hasNothingToDo?.(planned) === true) return false;
+    if (!planned.closes?.length && execution.hasNothingToDo?.(planned) === true) return false;
     showPlan(app, planned, { verbose: options.verbose === true, isApplying: true });
     execution.shown?.(planned.plan);
     if (planned.applicable) refuseOpenApi(topology, planned.plan, exposeApi);

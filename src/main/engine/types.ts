@@ -1,6 +1,8 @@
 /** Inputs and results of the use cases, shared by the command line and the app. */
+import type { Operation } from '../../shared/plan/operation.js';
 import type { Plan } from '../../shared/plan/types.js';
 import type { NamedRun } from '../../shared/run/history.js';
+import type { WorkDetails } from '../../shared/run/open-work.js';
 import type { ProgressEvent } from '../../shared/run/types.js';
 import type { Topology } from '../../shared/topology/types.js';
 import type { HostConnector } from '../host/types.js';
@@ -50,8 +52,15 @@ export interface RunHistory {
   readonly journal: Journal;
   /** The record up to now. */
   readonly run: NamedRun;
-  /** Marks the moment before the first change, for an operation whose record starts later. */
-  start(): void;
+  /**
+   * Marks the moment before the first change, for an operation whose record starts later. An operation that locks hosts must wait for it,
+   * because it writes the open record. Only the first call counts.
+   */
+  start(details?: WorkDetails): Promise<void>;
+  /** Declares that the run has changed nothing, so that its failure leaves no open record. */
+  unchanged(): void;
+  /** Records that only an apply is left of an operation. */
+  complete(operation: Operation): Promise<void>;
   /** Changes the description of the run, or the hosts that store its record. */
   update(
     progress: Partial<Pick<NamedRun, 'what' | 'titles' | 'mainStep' | 'agents'>> & {

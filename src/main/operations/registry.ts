@@ -5,6 +5,7 @@ import type { PlanDefinition } from '../engine/runner/plan-definition.js';
 
 /** Each module exports `define(topology, request)`, which returns a {@link PlanDefinition} or an {@link Operation}. */
 export const OPERATIONS = {
+  abandon: () => import('./abandon/definition.js'),
   'acl-reset': () => import('./acl-reset/definition.js'),
   adopt: () => import('./adopt/definition.js'),
   apply: () => import('./apply/definition.js'),

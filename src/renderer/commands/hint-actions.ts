@@ -25,6 +25,13 @@ export interface HintButton {
 }
 
 const plan = { label: msg`Show the plan`, run: () => showPlan() };
+const destroy = (keepData: boolean): HintButton => ({
+  label: msg`Destroy…`,
+  run: () => {
+    useUi.getState().show('plan');
+    void useRun.getState().planDestroy({ keepData, snapshot: true });
+  },
+});
 const applications = { label: msg`Show applications`, run: () => useUi.getState().show('access') };
 
 /** null: the view that shows the hint has its own control for it, or the app prompts when it needs to. */
@@ -50,6 +57,9 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   apply: plan,
   'break-lock': null,
   'continue-past': null,
+  abandon: { label: msg`Abandon…`, run: () => showPlan({ abandon: true }) },
+  destroy: destroy(false),
+  'destroy-keep-data': destroy(true),
   'drill-consul': null,
   'fetch-image': null,
   gone: null,
@@ -86,6 +96,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   recover: { label: msg`Recover…`, run: () => showPlan({ recover: [] }) },
   'rehearsal-consul': null,
   'replace-kit': null,
+  restart: { label: msg`Restart all agents…`, run: () => showPlan({ restart: {} }) },
   'restart-from-start': {
     label: msg`Restart all from the start…`,
     run: () => showPlan({ restart: { fromStart: true } }),

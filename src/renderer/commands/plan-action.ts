@@ -11,6 +11,7 @@ const actionLabels = (count: number, name: string) => ({
   restart: msg`Restart`,
   recovery: msg`Recover ${name}`,
   upgrade: msg`Upgrade ${name}`,
+  abandon: msg`Abandon the unfinished change`,
   images: msg`Transfer the images`,
   'key-rotation': msg`Rotate the gossip key`,
   adoption: msg`Adopt the cluster`,
@@ -25,6 +26,7 @@ const actionLabels = (count: number, name: string) => ({
 export function actionLabel(view: PlanView): Message {
   const name = view.plan.clusterName;
   if (view.changes === 0 && verifiesBaseline(view.plan)) return msg`Verify the applications`;
+  if (view.changes === 0 && view.closesWork && view.operation === 'apply') return msg`Finish the change`;
   return isNewCluster(view.request)
     ? msg`Deploy ${name}`
     : actionLabels(view.request.count, name)[view.operation];

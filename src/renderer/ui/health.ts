@@ -39,6 +39,8 @@ function errorHeadline({ code, problems: [first] }: ProblemRow): Message {
       return msg`A server cannot vote`;
     case 'token-rejected':
       return msg`A token is rejected`;
+    case 'work-unfinished':
+      return msg`A change is not finished`;
     case 'token-revived':
       return msg`A revoked token works again`;
     case 'certificate-expired':

@@ -21,6 +21,10 @@ const SIGHT_CODES = {
 } as const;
 
 export const FAULT_CODES = {
+  'work-unfinished': entry(
+    msg`A change to data or secrets is not finished`,
+    msg`Repeat its command, or abandon it.`,
+  ),
   ...START_CODES,
   ...JOIN_CODES,
   ...RAFT_CODES,

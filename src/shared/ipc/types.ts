@@ -140,7 +140,7 @@ export interface PlanOptionsInput {
   readonly limit?: readonly string[] | undefined;
   /** Recover datacenters that have lost quorum. Lists the servers that the user declared permanently lost by typing their names. */
   readonly recover?: readonly string[] | undefined;
-  /** With `recover`: abandons the unfinished recovery instead. */
+  /** Abandons the newest unfinished change; with `recover`, the recovery. */
   readonly abandon?: boolean | undefined;
   readonly adopt?: boolean | undefined;
   /** Only distribute this image to every host, for a later version in an upgrade. */
@@ -153,6 +153,8 @@ export interface PlanOptionsInput {
 
 /** A plan as the renderer sees it. Main holds the plan itself; `cluster:apply` refers to it by `plan.id`. */
 export interface PlanView {
+  /** The plan closes the record of an unfinished change, so it can run although it has no changes. */
+  readonly closesWork?: boolean;
   readonly plan: Plan;
   readonly request: PlanRequest;
   readonly operation: PlannedOperation;

@@ -4,6 +4,8 @@ import { type Message, msg, type Text } from '../text/index.js';
 import type { LiveProblem, LiveProblemCode, ProblemSeverity } from './types.js';
 
 const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
+  'work-unfinished': 'error',
+  'run-unfinished': 'warning',
   stale: 'error',
   'no-leader': 'error',
   'leader-disputed': 'error',

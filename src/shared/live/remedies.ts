@@ -2,7 +2,7 @@
 
 import { canFollow, canRun, type Offers } from '../availability.js';
 import { actionsOf, english, type HintAction, type Message, msg, type Text } from '../text/index.js';
-import { isSplit, REMOVES_SERVERS } from './server-sets.js';
+import { unsafeActions } from './server-sets.js';
 import type { LiveProblem, LiveProblemCode } from './types.js';
 
 /** An action that resolves a problem, or leads to the place where it can be resolved. */
@@ -135,6 +135,8 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'port-open': () => [PLAN],
   'keyring-differs': suggestedOrPlan,
   'adoption-unfinished': suggestedOrPlan,
+  'work-unfinished': suggestedBy,
+  'run-unfinished': suggestedBy,
   'old-file-changed': { manual: msg`Raftyard does not change the old agent’s files.` },
   'certificate-not-loaded': (problem) => [log(problem)],
   'clock-apart': { manual: msg`Raftyard does not change the clocks of hosts.` },
@@ -147,17 +149,17 @@ export function ownRemedies(problem: LiveProblem): readonly Remedy[] {
   return typeof rule === 'function' ? rule(problem) : [];
 }
 
-/** Returns a test for the remedies that a cluster can run, and that cannot remove one of several sets of servers. */
+/** Returns a test for the remedies that a cluster can run, and that are safe beside its other problems. */
 export function remedyTest(
   problems: readonly LiveProblem[],
   offersFor: (node?: string) => Offers,
 ): (remedy: Remedy) => boolean {
-  const split = isSplit(problems);
+  const unsafe = unsafeActions(problems);
   const offers = offersFor();
   return (remedy) => {
     switch (remedy.kind) {
       case 'hint':
-        return canFollow(remedy.action, offers) && !(split && REMOVES_SERVERS.has(remedy.action));
+        return canFollow(remedy.action, offers) && !unsafe.has(remedy.action);
       case 'start':
         return remedy.nodes.every(({ node }) => offersFor(node).agent);
       case 'log':

@@ -62,7 +62,7 @@ export const isSplit = (problems: readonly LiveProblem[]): boolean =>
   problems.some(({ code }) => code === 'split-servers');
 
 /** Actions that run a plan, which may remove a set of servers. */
-export const REMOVES_SERVERS: ReadonlySet<HintAction> = new Set<HintAction>([
+const REMOVES_SERVERS: ReadonlySet<HintAction> = new Set<HintAction>([
   'apply',
   'acl-reset',
   'recover',
@@ -70,12 +70,18 @@ export const REMOVES_SERVERS: ReadonlySet<HintAction> = new Set<HintAction>([
   'wipe-returned',
 ]);
 
-/** Returns the problems without hints that could remove a set of servers, if a datacenter has several. */
+/** Returns the actions that could remove one of several sets of servers, or that must wait for an unfinished change. */
+export function unsafeActions(problems: readonly LiveProblem[]): ReadonlySet<HintAction> {
+  if (isSplit(problems)) return REMOVES_SERVERS;
+  const newest = problems.find(({ code }) => code === 'work-unfinished');
+  return new Set(newest === undefined || actionsOf(newest.hint ?? '').includes('apply') ? [] : ['apply']);
+}
+
+/** Returns the problems without the hints that suggest {@link unsafeActions}. */
 export function withSafeHints(problems: readonly LiveProblem[]): readonly LiveProblem[] {
-  if (!isSplit(problems)) return problems;
+  const unsafe = unsafeActions(problems);
+  if (unsafe.size === 0) return problems;
   return problems.map(({ hint, ...rest }) =>
-    hint === undefined || actionsOf(hint).some((action) => REMOVES_SERVERS.has(action))
-      ? rest
-      : { ...rest, hint },
+    hint === undefined || actionsOf(hint).some((action) => unsafe.has(action)) ? rest : { ...rest, hint },
   );
 }

@@ -1,8 +1,11 @@
 /** The part of the evidence that takes a visit to every host and agent, and that watches therefore renew less often. */
+
 import { z } from 'zod';
 import type { IgnoredChange } from '../plan/adopted/old-files.js';
 import type { GoneServer } from '../plan/facts.js';
+import { OPERATIONS } from '../plan/operation.js';
 import type { KeyringFacts } from '../plan/security/keyring-types.js';
+import { WORK_STATES } from '../plan/work-record.js';
 import { msg } from '../text/index.js';
 import {
   date,
@@ -80,6 +83,18 @@ const disk = z.object({
   free: number,
 });
 
+/** A host's record of an unfinished change, without the values that only its operation reads. */
+export const workSummary = z.object({
+  run: name,
+  operation: z.enum([...OPERATIONS, 'unknown']),
+  who: name,
+  at: date,
+  state: z.enum(WORK_STATES),
+  scope: name.optional(),
+  arguments: names.optional(),
+  onlyApplyLeft: flag.optional(),
+});
+
 /** What a host reports about itself. */
 const health = z.object({
   vitals: z.object({ clockOffsetMs: time, latencyMs: time, diskFreeBytes: number }),
@@ -96,6 +111,7 @@ const health = z.object({
   adopted: z.literal(true).exactOptional(),
   /** An adoption, or the return from one, has begun and not ended. */
   adopting: z.literal(true).exactOptional(),
+  work: list(workSummary, 1000).exactOptional(),
 });
 
 /** A certificate that an agent reads from its host. */

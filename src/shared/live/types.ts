@@ -171,6 +171,8 @@ export type LiveProblemCode =
   | 'keyring-differs'
   | 'old-file-changed'
   | 'adoption-unfinished'
+  | 'work-unfinished'
+  | 'run-unfinished'
   | 'certificate-not-loaded'
   | 'snapshot-old'
   | 'node-id-differs'

@@ -20,6 +20,7 @@ import type { Lineage, RevisionMark } from './lineage/types.js';
 import type { ObstacleFacts } from './obstacle-facts.js';
 import type { InstallerFacts } from './operation-data/install-docker.js';
 import type { KeyringFacts } from './security/keyring-types.js';
+import type { OpenWork } from './work-record.js';
 import type { WorkdirMove } from './workdir-facts.js';
 
 export type { AclFacts, TokenFacts } from './acl-facts.js';
@@ -183,6 +184,8 @@ export type Unread = {
 };
 
 export interface ReachableFacts extends ObstacleFacts {
+  /** The host's records of unfinished changes, including closed ones. */
+  readonly work?: readonly OpenWork[];
   readonly host: string;
   readonly reachable: true;
   readonly latencyMs: number;

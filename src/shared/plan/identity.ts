@@ -22,6 +22,7 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   ...EFFECT_CODES,
   'host-unreachable',
   'image-unavailable',
+  'work-unfinished',
   // Saved plans of releases lack these.
   'application-services-stay',
   'keyring-queued',

@@ -45,6 +45,7 @@ export type IssueCode =
   | 'exposure-waits'
   | 'not-replaced'
   | 'ssh-keys-first'
+  | 'work-unfinished'
   | 'unknown-members'
   | 'data-loss'
   | 'data-moves'

@@ -1,4 +1,4 @@
-/** The paths of the locks on a host. */
+/** The paths of the locks on a host, and of the records that they guard. */
 
 /** Returns the path of a cluster's lock on a host. /run is emptied by a reboot, so a lock never outlives the boot in which it was taken. */
 export function lockPath(clusterId: string): string {
@@ -7,3 +7,6 @@ export function lockPath(clusterId: string): string {
 
 /** Lock for host-wide changes (firewall, engine, resolver), since two clusters may share a host. */
 export const HOST_LOCK = '/run/raftyard-host.lock';
+
+/** Returns the start of the paths of a cluster's records of unfinished changes. Unlike the locks, they survive a reboot. */
+export const workPrefix = (clusterId: string): string => `/var/lib/raftyard-work-${clusterId.slice(0, 8)}-`;

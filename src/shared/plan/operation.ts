@@ -14,6 +14,7 @@ const PLANNED = [
   'docker-install',
   'adoption',
   'adoption-undo',
+  'abandon',
 ] as const;
 
 /** Operations on agents that change no configuration. Of these, only a restart runs a plan. */

@@ -17,7 +17,7 @@ export interface RecordedRun extends PastRun {
   readonly operation?: Operation;
   /** Kind of the step that describes the run best; absent if there is none, and in records of earlier versions. */
   readonly mainStep?: string;
-  /** It has no result, and its process on this computer has exited. Determined when the history is read, and never stored. */
+  /** It has no result, and its process is known to have ended. Determined when the history is read, and never stored. */
   readonly interrupted?: true;
 }
 

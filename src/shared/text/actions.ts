@@ -18,6 +18,9 @@ const COMMANDS = {
   apply: 'raftyard apply',
   'break-lock': '--break-lock',
   'continue-past': '--continue-past ID',
+  abandon: 'raftyard abandon FILE',
+  destroy: 'raftyard destroy FILE',
+  'destroy-keep-data': 'raftyard destroy FILE --keep-data',
   'drill-consul': '--consul FILE, --consul-image REFERENCE',
   'fetch-image': 'raftyard fetch-image',
   gone: '--gone',
@@ -45,6 +48,7 @@ const COMMANDS = {
   recover: 'raftyard recover',
   'rehearsal-consul': '--consul FILE FILE',
   'replace-kit': 'raftyard secrets restore --force KIT',
+  restart: 'raftyard restart FILE --all',
   'restart-from-start': 'raftyard restart FILE --all --from-start',
   'restore-kit': 'raftyard secrets restore KIT',
   'revoke-privileged': 'raftyard rotate --all --revoke privileged',
@@ -80,8 +84,12 @@ export const commandOf = (name: HintAction, argument = 'ARCHIVE'): string =>
  * Returns an action as a value of a message. It follows the words that describe it, and the sentence must be complete without it:
  * ``msg`Rotate the gossip key${suggest('rotate')}.` `` renders as `Rotate the gossip key (raftyard rotate).`
  */
-export function suggest(name: HintAction, argument?: string): Action {
-  const { template, values } = msg` (${commandOf(name, argument)})`;
+export const suggest = (name: HintAction, argument?: string): Action =>
+  suggestCommand(name, commandOf(name, argument));
+
+/** Like {@link suggest}, with a whole command line in place of the action's own. */
+export function suggestCommand(name: HintAction, command: string): Action {
+  const { template, values } = msg` (${command})`;
   return { template, values, action: name };
 }
 

@@ -50,6 +50,11 @@ export class LockHosts {
     return folder;
   }
 
+  /** The folder in place of /var/lib. */
+  lib(name: string): string {
+    return this.run(`${name}-lib`);
+  }
+
   /** Locks a host as an earlier Raftyard does, or as this one. */
   hold(name: string, holder: object, lock = lockPath(topology.id)): void {
     const path = lock.replace('/run', this.run(name));
@@ -63,8 +68,11 @@ export class LockHosts {
 
   connection(name: string): HostConnection {
     const script = async (text: string, args: readonly string[]): Promise<ExecResult> => {
-      const local = args.map((arg) => (arg.startsWith('/run/') ? arg.replace('/run', this.run(name)) : arg));
-      const { stdout } = await execFile('sh', ['-c', this.programs + text, 'sh', ...local]);
+      const here = (words: string): string =>
+        words
+          .replaceAll('/run/raftyard-', `${this.run(name)}/raftyard-`)
+          .replaceAll('/var/lib/raftyard-', `${this.lib(name)}/raftyard-`);
+      const { stdout } = await execFile('sh', ['-c', this.programs + here(text), 'sh', ...args.map(here)]);
       if (stdout.startsWith('taken')) this.log.push(`${args[0] === 'free' ? 'free' : 'lock'} ${name}`);
       if (this.lost > 0) {
         this.lost -= 1;

@@ -247,6 +247,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
       '--new-passphrase-file': because('the app asks for the passphrase'),
     },
   ],
+  abandon: ['cluster:plan'],
   'acl-reset': ['cluster:plan'],
   'secrets kit': ['secrets:kit', { '--out': DIALOG }],
   'secrets restore': ['secrets:restore', { '--force': 'replace', '--into': because('the open document') }],

@@ -44,6 +44,7 @@ const instance = { datacenter: 'dc1', service: 'web', node: 'node1', id: 'web', 
 const ignore = (): void => undefined;
 
 export const CASES: { readonly [N in Name]: Case<RequestOf<N>> } = {
+  abandon: { request: () => ({}), locks: true, recordedAs: 'abandon', command: ['abandon', 'FILE'] },
   'acl-reset': {
     topology: secured,
     request: () => ({}),

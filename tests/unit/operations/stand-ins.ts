@@ -99,7 +99,9 @@ export class RefusingCluster {
       host,
       hostKey: 'SHA256:key',
       script: (text: string, args: readonly string[] = []) =>
-        args[0] === 'take' || args[0] === 'free' ? locks.script(text, args) : this.change(),
+        /^(take$|free$|\/var\/lib\/raftyard-work-)/.test(args[0] ?? '')
+          ? locks.script(text, args)
+          : this.change(),
       exec: this.change,
       readFile: async () => null,
       writeFile: this.change,

@@ -22,6 +22,7 @@ import { addRehearseCommand } from '../../features/rehearsal/cli/index.js';
 import { addStatusCommand } from '../../features/status/cli/index.js';
 import { addValidateCommand } from '../../features/validate/cli/index.js';
 import { addWatchCommand } from '../../features/watch/cli/index.js';
+import { addAbandonCommand } from '../../operations/abandon/cli/index.js';
 import { addAclResetCommand } from '../../operations/acl-reset/cli/index.js';
 import { addAdoptCommand } from '../../operations/adopt/cli/index.js';
 import { addApplyCommands, addMinQuorumCommand } from '../../operations/apply/cli/index.js';
@@ -90,7 +91,7 @@ const GROUPS: readonly (readonly [Message, ...((program: Command, act: Act) => v
     addUpgradeCommand,
     addMinQuorumCommand,
   ],
-  [msg`Backup and recovery commands`, addSnapshotCommands, addRecoverCommand],
+  [msg`Backup and recovery commands`, addSnapshotCommands, addRecoverCommand, addAbandonCommand],
   [msg`Security commands`, addRotateCommand, addAclResetCommand, addSecretCommands],
   [msg`Image and export commands`, addImageCommands, addExportCommand],
   [msg`Practice commands`, addLabCommand, addRangeCommands],

@@ -1,17 +1,20 @@
 /** Runs the steps of a plan. The runner has already locked the hosts, and it records the run. */
+
 import { hooks } from '../../../shared/capabilities/contract/index.js';
 import { RETRY_INTERVAL_SECONDS } from '../../../shared/consul/index.js';
 import type { RaftyardError } from '../../../shared/errors.js';
 import { stepWith } from '../../../shared/plan/builder.js';
 import { hostsAtOnce } from '../../../shared/plan/scale.js';
 import { runsServer } from '../../../shared/plan/server-data.js';
-import { STEP_KINDS } from '../../../shared/plan/step-kinds.js';
+import { changesHost, STEP_KINDS } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { progressAfter } from '../../../shared/run/history.js';
+import { completedBy, isCritical } from '../../../shared/run/open-work.js';
 import { withSavedSnapshots } from '../../../shared/run/snapshots.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { withHosts } from '../../host/with-host.js';
+import { allInOrder } from '../../lib/concurrent.js';
 import { RevocationList } from '../acl/revoked.js';
 import { nodeLocations } from '../agents/servers.js';
 import { MAIN_PARTS } from '../capabilities.js';
@@ -128,7 +131,7 @@ export async function applyPlan(
 
   const archive = imageArchive === undefined ? undefined : new ArchiveSource(imageArchive, topology);
   return await withHosts(topology.hosts, connecting, async (connectionOf) => {
-    await lineage?.recorder.begin(recording, connectionOf);
+    await allInOrder([history.start(), Promise.resolve(lineage?.recorder.begin(recording, connectionOf))]);
     const revocations =
       secrets &&
       new RevocationList(secrets, connectionOf, {
@@ -140,6 +143,7 @@ export async function applyPlan(
     if (topology.secure.acl && plan.kind === 'apply' && locked.length > 0 && lineage)
       await revocations?.spread(hostsWithServers(lineage.baseline)).catch(() => undefined);
     const batches = new FileBatches(steps);
+    let mayHaveChanged = false;
     const outcomes = await runSteps(steps, {
       signal,
       atOnce: hostsAtOnce(topology),
@@ -180,10 +184,17 @@ export async function applyPlan(
           apply: clock,
           nodes,
         };
-        return await executeStep(stepContext, batches, options.steps);
+        mayHaveChanged ||= changesHost(step);
+        const result = await executeStep(stepContext, batches, options.steps);
+        const completed = completedBy(step);
+        if (completed !== undefined) await history.complete(completed);
+        return result;
       },
     });
     const summary = summarise(plan, outcomes, signal.aborted, refused);
+    // A step that has failed may be half done. That counts as a change where data or secrets depend on it.
+    const isInDoubt = mayHaveChanged && (signal.aborted || isCritical(history.run.operation ?? plan.kind));
+    if (summary.changed === 0 && !isInDoubt) history.unchanged();
     const ended = {
       ...(await rechecked(summary, plan, options.planAgain, signal)),
       ...applications.summary(),

@@ -95,7 +95,10 @@ export async function storeRun(
           : amendState(connectionOf(host), statePath(topology.workdir), own),
       );
     }),
-    ...(plan.kind === 'apply' && !aborted && !onlyPrepares(plan)
+    ...(plan.kind === 'apply' &&
+    !aborted &&
+    (plan.steps.length > 0 || lineage !== undefined) &&
+    !onlyPrepares(plan)
       ? hooks(MAIN_PARTS, 'afterApply').map((afterApply) =>
           inTime(BESIDE_MS, afterApply(topology, left, connectionOf, secrets, lineage?.baseline.lineage.id)),
         )

@@ -4,7 +4,7 @@ import { API_PORT } from '../../../shared/consul/index.js';
 import { snapshotPaths } from '../../../shared/desired/index.js';
 import { statePath } from '../../../shared/desired/paths.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import type { HostHealth } from '../../../shared/live/survey.js';
+import { type HostHealth, workSummary } from '../../../shared/live/survey.js';
 import type { ListenerFacts } from '../../../shared/plan/facts.js';
 import { complete, type Reading, visibleIn } from '../../../shared/reading.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
@@ -19,6 +19,7 @@ import { DISKS_SCRIPT, disksOf, dockerDiskScript, dockerFreeBytes } from '../../
 import { LISTENERS_SCRIPT, parseListeners } from '../../probes/network.js';
 import { directoryOf } from '../state/adoption-record.js';
 import { type Identity, PRINT_STATE, parseStateFile } from '../state/state-file.js';
+import { parseWork, printWork } from '../state/work-files.js';
 import { isInDocker } from './containers.js';
 
 /**
@@ -83,7 +84,7 @@ export async function readHostHealth(
     directoryOf(id),
   ];
   let sent = Date.now();
-  const { stdout } = await connection.script(SCRIPT, args, {
+  const { stdout } = await connection.script(SCRIPT + printWork(id), args, {
     timeoutMs: TIMEOUT_MS,
     maxBytes: MAX_BYTES,
     signal,
@@ -124,6 +125,7 @@ export async function readHostHealth(
     open,
     ...(all.has('adopted') && { adopted: true }),
     ...(state?.clusterId === id && state.adopting && { adopting: true }),
+    ...(all.has('work') && { work: parseWork(all).map((one) => workSummary.parse(one)) }),
     disks: disksOf(all, isInDocker(own), dataDir),
     vitals: { clockOffsetMs: offset, latencyMs: received - sent, diskFreeBytes: dockerFreeBytes(all) },
     gone: state?.clusterId === id ? (state.gone ?? []) : [],

@@ -45,6 +45,7 @@ import type { ClusterSecrets } from '../secrets/index.js';
 import { type Registry, registryFor } from '../secrets/registry-login.js';
 import { lineageSchema } from '../state/lineage-formats.js';
 import { MAX_STATE_BYTES, parseStateFile } from '../state/state-file.js';
+import { parseWork, printWork } from '../state/work-files.js';
 import type { UseCaseContext } from '../types.js';
 import { withAclFacts } from './acl.js';
 import { AGENT_REQUESTS, agentOn } from './agent.js';
@@ -80,7 +81,12 @@ function cannotAnswer(connection: HostConnection, { code, stderr }: ExecResult):
  * Runs the preflight script once, as root if possible. The first lines are the host's clock: the first answer includes the start of the
  * session, the second is a round trip within it.
  */
-async function askHost(connection: HostConnection, args: readonly string[], signal: Abortable) {
+async function askHost(
+  connection: HostConnection,
+  clusterId: string,
+  args: readonly string[],
+  signal: Abortable,
+) {
   const watch = new ClockWatch();
   const answer = await connection.script(CLOCK_SCRIPT, args, {
     ...signal,
@@ -89,7 +95,7 @@ async function askHost(connection: HostConnection, args: readonly string[], sign
     onSend: () => watch.begin(),
     stdinRest: () => {
       watch.asked();
-      return PREFLIGHT_SCRIPT;
+      return PREFLIGHT_SCRIPT + printWork(clusterId);
     },
     onOutput: (text, stream) => {
       if (stream === 'stdout') watch.receive(text);
@@ -182,7 +188,7 @@ async function hostFacts(
     ...files,
     ...peers.map((peer) => peer.advertise).filter(isIpAddress),
   ];
-  const asked = askHost(connection, args, signal);
+  const asked = askHost(connection, topology.id, args, signal);
   const client = asked.then(({ all }) => ({
     path: first(all, 'docker-path'),
     version: first(all, 'docker-version'),
@@ -288,6 +294,7 @@ async function hostFacts(
       ...identity,
       ...defined({ proven, restartDue }),
     },
+    ...(all.has('work') && { work: parseWork(all) }),
     ...installerFacts(all),
     ...obstacleFacts(all),
     ...agent,

@@ -98,7 +98,7 @@ if have ip && [ $# -ge 1 ]; then
   lines route "$routes"
 fi
 ${dockerDiskScript()}
-exit 0
+true
 `;
 
 /** Prints the free space of the file system of its argument. */

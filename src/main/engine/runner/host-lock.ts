@@ -2,13 +2,14 @@
 
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import { z } from 'zod';
 import { RaftyardError } from '../../../shared/errors.js';
 import { HOST_LOCK, lockPath } from '../../../shared/plan/index.js';
 import { msg, suggest } from '../../../shared/text/index.js';
+import { sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
-import { jsonAs } from '../../lib/json.js';
-import { isProvenDead, processIdentity, thisProcess } from '../../store/process-identity.js';
+import { thisProcess } from '../../store/process-identity.js';
+import { type Holder, heldLocks, isOver, parseHolder } from '../state/lock-holder.js';
+import { deleteWork, parseWork, printWork, type StoredWork } from '../state/work-files.js';
 
 /**
  * Arguments: $1 `take` or `free`, $2 our holder, $3 the holder that may be replaced (`any` for every holder), then the locks. A lock is a
@@ -54,29 +55,6 @@ const SEEN = `for lock; do
   if [ -d "$lock" ]; then echo held; cat "$lock/holder" 2>/dev/null; exit 0; fi
 done`;
 
-const holderShape = z.object({
-  who: z.string(),
-  since: z.string(),
-  why: z.string().optional(),
-  /** Absent in locks of earlier versions, as is `process`: whether their run has ended cannot be verified. */
-  nonce: z.string().optional(),
-  process: processIdentity.optional(),
-});
-type Holder = z.infer<typeof holderShape>;
-
-/** Nonces of the locks that runs of this process hold. */
-const held = new Set<string>();
-
-const parseHolder = (text: string): Holder | null => jsonAs(holderShape, text) ?? null;
-
-/** Returns whether the run that took a lock ended without releasing it: its process is dead, or is this one and does not hold the nonce. */
-function isOver({ nonce, process: owner }: Holder): boolean {
-  if (owner === undefined || nonce === undefined) return false;
-  const self = thisProcess();
-  const ours = owner.boot === self.boot && owner.pid === self.pid && owner.started === self.started;
-  return isProvenDead(owner) || (ours && owner.computer === self.computer && !held.has(nonce));
-}
-
 function lockHeld(host: string, holder: Holder | null): RaftyardError {
   return new RaftyardError(
     'lock-held',
@@ -101,11 +79,13 @@ export class HostLock {
   readonly #nonce = randomUUID();
   readonly #paths: readonly string[];
   readonly #holder: string;
+  #work: readonly StoredWork[] = [];
+  #closed: readonly string[] = [];
 
   /** @param who name of the holder, shown to other users @param why the command, such as `apply shop` */
   constructor(
     readonly connection: HostConnection,
-    clusterId: string,
+    private readonly clusterId: string,
     who: string,
     why?: string,
   ) {
@@ -115,13 +95,23 @@ export class HostLock {
     this.#holder = JSON.stringify({ ...old, why, nonce: this.#nonce, process: thisProcess() });
   }
 
+  /** The host's records of unfinished changes, which were read when the locks were taken. */
+  get work(): readonly StoredWork[] {
+    return this.#work;
+  }
+
+  /** Deletes these closed records in the request that releases the locks. */
+  deleteAtRelease(runs: readonly string[]): void {
+    this.#closed = runs;
+  }
+
   /**
    * Takes the locks of the cluster and the host. Replaces a lock whose run has verifiably ended.
    * @param force replaces the locks of any holder
    * @throws RaftyardError lock-held, naming the holder
    */
   async take(force: boolean): Promise<void> {
-    held.add(this.#nonce);
+    heldLocks.add(this.#nonce);
     try {
       await this.#take(force ? 'any' : '');
     } catch (error) {
@@ -132,7 +122,7 @@ export class HostLock {
 
   /** Removes only the locks of this run. @throws errors of the connection */
   async release(): Promise<void> {
-    held.delete(this.#nonce);
+    heldLocks.delete(this.#nonce);
     await this.#ask('free', '');
   }
 
@@ -145,7 +135,10 @@ export class HostLock {
   /** @param replaceable holder whose run has ended; each lock may have a different one */
   async #take(replaceable: string): Promise<void> {
     const answer = await this.#ask('take', replaceable);
-    if (answer.startsWith('taken')) return;
+    if (answer.startsWith('taken')) {
+      this.#work = parseWork(sections(answer));
+      return;
+    }
     const found = answer.slice('held'.length).trim();
     const holder = parseHolder(found);
     if (found === replaceable || holder === null || !isOver(holder))
@@ -156,9 +149,10 @@ export class HostLock {
   async #ask(wanted: 'take' | 'free', replaceable: string): Promise<string> {
     const args = [wanted, this.#holder, replaceable, ...this.#paths];
     const options = { root: true, moreFollow: wanted === 'take' };
+    const records = wanted === 'take' ? printWork(this.clusterId) : deleteWork(this.clusterId, this.#closed);
     for (let attempt = 1; ; attempt += 1) {
       try {
-        const { code, stdout, stderr } = await this.connection.script(SCRIPT, args, options);
+        const { code, stdout, stderr } = await this.connection.script(`${SCRIPT}\n${records}`, args, options);
         if (code === 0) return stdout;
         const [path] = this.#paths;
         throw new RaftyardError(

@@ -34,6 +34,11 @@ export class HostLocks {
     return this.#refused;
   }
 
+  /** The locks that the run holds. */
+  get held(): readonly HostLock[] {
+    return this.#locks;
+  }
+
   holds(host: string): boolean {
     return this.#taken.has(host) && !this.#refused.has(host);
   }

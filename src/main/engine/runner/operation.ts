@@ -3,12 +3,14 @@
 import type { RaftyardError } from '../../../shared/errors.js';
 import type { Operation as OperationName } from '../../../shared/plan/operation.js';
 import type { NamedRun } from '../../../shared/run/history.js';
+import type { Intent, OpenWork, WorkDetails } from '../../../shared/run/open-work.js';
 import type { Expectation, Pending } from '../../../shared/settled/pending.js';
 import type { Message } from '../../../shared/text/index.js';
 import type { HostConnector } from '../../host/types.js';
 import type { SecretAccess } from '../secrets/access.js';
 import type { HostsOf } from '../secrets/registry-login.js';
 import type { KeptSecrets, RunHistory, Site } from '../types.js';
+import type { WorkEnd } from './open-work.js';
 
 /** The hosts that no other run may change while an operation runs. */
 export interface Locks {
@@ -42,11 +44,17 @@ export interface HistoryEntry extends Partial<Pick<NamedRun, 'kind' | 'plan'>> {
 
 export interface RunSite extends Site {
   readonly history: RunHistory;
+  /** The unfinished changes that the locked hosts record, newest first. */
+  readonly open: readonly OpenWork[];
   /** The hosts that could not be locked, each with the reason. */
   readonly unlocked: ReadonlyMap<string, RaftyardError>;
 }
 
-export type Outcome = Pick<NonNullable<NamedRun['end']>, 'result' | 'changed'> & Pick<NamedRun, 'request'>;
+export type Outcome = Pick<NonNullable<NamedRun['end']>, 'result' | 'changed'> &
+  Pick<NamedRun, 'request'> & {
+    /** What becomes of the open record. By default, only a run that is done closes it. */
+    readonly work?: WorkEnd;
+  };
 
 /** One change to a cluster. The runner uses the members in the order in which they are listed here. */
 export interface Operation<Prepared, Result> {
@@ -68,6 +76,13 @@ export interface Operation<Prepared, Result> {
   moreLocks?(prepared: Prepared): readonly string[];
   /** Returns undefined for a run that is not part of the history. */
   history?(prepared: Prepared): HistoryEntry | undefined;
+  /**
+   * Describes the open record of a run that locks hosts. By default, it has the operation of the history entry. The table in
+   * `shared/run/open-work.ts` declares which records each operation finishes or refuses.
+   */
+  work?(prepared: Prepared): Intent & WorkDetails;
+  /** `prepare` has already refused the open records that forbid the change. */
+  readonly reviewsOpenWork?: boolean;
   /** The conditions to wait for after `run`. A small operation declares none. */
   settled?(prepared: Prepared, site: RunSite): Expectation | undefined;
   run(prepared: Prepared, site: RunSite): Promise<Result>;

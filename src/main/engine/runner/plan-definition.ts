@@ -6,6 +6,7 @@ import type { LegacyTokens, PlanOptions } from '../../../shared/plan/index.js';
 import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
+import type { OpenWork, WorkDetails } from '../../../shared/run/open-work.js';
 import type { Expectation } from '../../../shared/settled/pending.js';
 import type { Message } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -19,6 +20,8 @@ export interface PlanInputs {
   readonly facts: Facts;
   readonly secrets: KeptSecrets;
   readonly snapshotAccess: SnapshotAccess;
+  /** The unfinished changes that the hosts record, newest first. */
+  readonly open?: readonly OpenWork[];
   readonly legacy?: LegacyTokens | undefined;
   /** What this computer knows about the clusters with the document's ID. */
   readonly known?: PlanOptions['known'];
@@ -60,6 +63,8 @@ export interface PlanDefinition extends Pick<Operation<Plan, never>, 'route'> {
   /** Returns the results of the host checks. By default, every host is checked for an apply. */
   checks?(facts: Facts): readonly HostCheck[];
   plan(inputs: PlanInputs): Plan;
+  /** Returns what the open record needs, so that another computer can finish the change. */
+  work?(plan: Plan, inputs: PlanInputs): WorkDetails;
   /** Present if the operation applies the document. It then records a revision, and must not undo a newer one. */
   readonly revision?: RevisionOptions | undefined;
   /**

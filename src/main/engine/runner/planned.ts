@@ -20,7 +20,7 @@ import type { PlanDefinition } from './plan-definition.js';
 import type { PlannedRun } from './types.js';
 
 export type RunnablePlan = Pick<PlannedRun, 'plan' | 'baseline' | 'needsConfirmation'> &
-  Partial<Pick<PlannedRun, 'request' | 'facts'>>;
+  Partial<Pick<PlannedRun, 'request' | 'facts' | 'work' | 'closes'>>;
 
 export interface PlanRun<Planned extends RunnablePlan>
   extends Pick<Operation<never, never>, 'secrets'>,
@@ -65,6 +65,9 @@ function effectsToConfirm(definition: PlanDefinition, { plan, needsConfirmation 
     ...(outline.length > 0 ? outline : doneTitles(plan.steps).titles),
   ];
 }
+
+const hostsWithRecords = ({ facts = {} }: RunnablePlan): string[] =>
+  Object.values(facts).flatMap((found) => (found.reachable && found.work !== undefined ? found.host : []));
 
 /** Returns the hosts to lock before the inspection. @throws RaftyardError blocked for two agents on one machine */
 function hostsToInspect(topology: Topology, agreed: Plan | undefined): readonly string[] {
@@ -119,22 +122,45 @@ export function planOperation<Planned extends RunnablePlan>(
             hint: msg`Plan again, review the plan, and apply it.`,
           },
         );
+      const isShown = (closed: string): boolean => agreed?.closes?.includes(closed) !== false;
+      if (planned.closes?.every(isShown) === false)
+        throw new RaftyardError(
+          'plan-outdated',
+          msg`another change was interrupted since the plan was created`,
+          {
+            hint: msg`Plan again, review the plan, and apply it.`,
+          },
+        );
       if (!(await run.begin(planned, site))) return { ended: null };
       refuseBlocked(planned.plan);
       return undefined;
     },
-    moreLocks: ({ planned, recorder }) => [...lockedHosts(planned.plan), ...(recorder?.hosts ?? [])],
+    moreLocks: ({ planned, recorder }) => [
+      ...lockedHosts(planned.plan),
+      ...(recorder?.hosts ?? []),
+      ...hostsWithRecords(planned),
+    ],
     settled: ({ planned: { plan, facts } }, site) => {
       const expectation = facts && definition.settled?.(topology, plan, facts);
       return expectation && { ...expectation, onWait: () => report(site, { type: 'settling' }) };
     },
-    history: ({ planned: { plan } }) =>
-      plan.steps.some(changesHost)
-        ? { operation: definition.describe(plan).operation, kind: plan.kind, plan: plan.id, hosts: [] }
+    history: ({ planned: { plan, closes = [] } }) =>
+      plan.steps.some(changesHost) || closes.length > 0
+        ? {
+            operation: definition.describe(plan).operation,
+            kind: plan.kind,
+            plan: plan.id,
+            hosts: [],
+            startsLater: true,
+          }
         : undefined,
+    work: ({ planned }) => ({ ...planned.work, operation: definition.describe(planned.plan).operation }),
+    reviewsOpenWork: true,
     run: ({ planned, recorder }, site) => {
       const { context, secrets, history, unlocked } = site;
       const { planAgain } = run;
+      // The plan's run waits for the record together with its other bookkeeping.
+      void history.start();
       return applyPlan(topology, planned.plan, context, {
         imageArchive,
         continuePast,
@@ -148,11 +174,15 @@ export function planOperation<Planned extends RunnablePlan>(
       });
     },
     // Only a run that is done has achieved its request, and is named after it.
-    outcome: (summary, { planned: { request } }) => {
-      const { result = 'done', changed = 0 } = summary ?? {};
+    outcome: (summary, { planned: { request, plan } }) => {
+      const { result = 'done', changed = 0, failed = [] } = summary ?? {};
+      // A host that a recovery could not reach is left to an apply, which its open record would refuse.
+      const isRecovered =
+        definition.describe(plan).operation === 'recovery' && result !== 'cancelled' && failed.length === 0;
       return {
         result,
         changed,
+        ...(isRecovered && { work: 'finished' }),
         ...(result === 'done' && changed > 0 && request && { request: request.title }),
       };
     },

@@ -13,6 +13,8 @@ import { requestOf } from '../../../shared/plan/request/index.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { lastDuration, mergedRuns } from '../../../shared/run/history.js';
+import { finishes, openAmong } from '../../../shared/run/open-work.js';
+import { openWorkIssues } from '../../../shared/run/open-work-text.js';
 import { isMessage } from '../../../shared/text/index.js';
 import { readTopology } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -79,6 +81,12 @@ export async function checkedHosts(caller: Progress, site: Site): Promise<Prefli
   return { facts, checks: checkHosts(site.topology, facts) };
 }
 
+/** Returns whether a datacenter has no leader. */
+const lacksLeader = ({ datacenters }: Topology, facts: Facts): boolean =>
+  datacenters.some(
+    ({ nodes }) => !nodes.some(({ host }) => facts[host]?.reachable && facts[host].agent?.leader),
+  );
+
 /** Inspects the hosts and plans a change, adding the journal's records of similar plans. */
 export async function planWithoutEffects(
   caller: Progress,
@@ -95,19 +103,14 @@ export async function planWithoutEffects(
   const runs = mergedRuns([journal.runs()]);
   const records = new LocalRecords(context.journalDir, topology.id);
   const known = await knownClusters(topology.id, records, secrets, runs);
+  const open = openAmong(Object.values(facts).flatMap((found) => (found.reachable && found.work) || []));
+  const inputs = { facts, secrets, legacy, known, open, snapshotAccess: snapshotAccessWith(secrets) };
   const made = await withWorkingSnapshots(
-    (refused) =>
-      definition.plan({
-        facts,
-        secrets,
-        legacy,
-        known,
-        snapshotAccess: snapshotAccessWith(secrets, refused),
-      }),
+    (refused) => definition.plan({ ...inputs, snapshotAccess: snapshotAccessWith(secrets, refused) }),
     (plan) => snapshotRefusals(topology, plan, context, secrets),
   );
   if (revision === undefined) await noteRevision({ topology, facts, records }, context);
-  const { plan, baseline } =
+  const { plan: checked, baseline } =
     revision === undefined
       ? { plan: made, baseline: undefined }
       : await checkRevision(
@@ -116,9 +119,14 @@ export async function planWithoutEffects(
           revision.overwrite === true,
           context,
         );
+  const { operation } = definition.describe(checked);
+  const work = definition.work?.(checked, inputs);
+  const intent = { operation, scope: work?.scope };
+  const closes = open.filter((one) => finishes(intent, one)).map(({ run }) => run);
+  const issues = openWorkIssues(intent, open, lacksLeader(topology, facts));
+  const plan = issues.length === 0 ? checked : { ...checked, issues: [...issues, ...checked.issues] };
   const changes = changeCount(plan);
   const applicable = blockingIssues(plan).length === 0;
-  const { operation } = definition.describe(plan);
   // The previous revision is read only if the plan needs it, because reading a large document is slow.
   const previous = revision?.compare === true && changes > 0 ? baseline?.previous : undefined;
   const applied = previous && readTopology(previous.document).topology;
@@ -135,9 +143,12 @@ export async function planWithoutEffects(
     changes,
     applicable,
     ...defined({ lastMs, rehearsal }),
-    needsConfirmation: applicable && (changes > 0 || plan.issues.some(({ code }) => code === NEW_HOLDER)),
+    needsConfirmation:
+      applicable && (changes > 0 || closes.length > 0 || plan.issues.some(({ code }) => code === NEW_HOLDER)),
     imageArchive,
     secrets,
+    work,
+    closes,
     baseline,
   };
 }

@@ -1,18 +1,22 @@
 /** The record of one run in the history: in the journal on this computer, and in the state files of hosts. */
+
 import { randomUUID } from 'node:crypto';
 import { statePath } from '../../../shared/desired/paths.js';
+import type { Operation } from '../../../shared/plan/operation.js';
 import { type NamedRun, recordedTitles } from '../../../shared/run/history.js';
+import type { WorkDetails } from '../../../shared/run/open-work.js';
 import { withHost } from '../../host/with-host.js';
 import { Journal } from '../state/journal.js';
 import { amendState } from '../state/state-file.js';
 import type { RunHistory, Site } from '../types.js';
 import { HostLocks } from './locks.js';
+import type { WorkRecords } from './open-work.js';
 import type { HistoryEntry, Outcome } from './operation.js';
 
 /** A host that does not answer within this time is left without the record. */
 const CONNECT_MS = 5_000;
 
-/** Keeps the journal current, so that the record is true even if the process is killed. Writing the record never fails a run. */
+/** Keeps the journal current, so that the record is true even if the process is killed. Writing the history never fails a run. */
 export class RunRecord implements RunHistory {
   readonly journal: Journal;
   readonly #site: Site;
@@ -21,10 +25,17 @@ export class RunRecord implements RunHistory {
   #hosts: readonly string[];
   #run: NamedRun;
   #hasStarted = false;
+  #isUnchanged = false;
+  #opening: Promise<void> = Promise.resolve();
   #store: ((run: NamedRun) => Promise<void>) | undefined;
 
   /** @param entry undefined for a run that is not part of the history */
-  constructor(site: Site, entry: HistoryEntry | undefined, locks: Pick<HostLocks, 'holds'>) {
+  constructor(
+    site: Site,
+    entry: HistoryEntry | undefined,
+    locks: Pick<HostLocks, 'holds'>,
+    private readonly work?: WorkRecords,
+  ) {
     const { topology, context } = site;
     const { operation, kind = 'apply', plan = '', title, hosts = [] } = entry ?? {};
     this.journal = new Journal(context.journalDir, topology.id);
@@ -50,10 +61,21 @@ export class RunRecord implements RunHistory {
     return this.#run;
   }
 
-  start(): void {
-    if (this.#hasStarted || !this.#isRecorded) return;
+  start(details?: WorkDetails): Promise<void> {
+    if (this.#hasStarted || !this.#isRecorded) return this.#opening;
     this.#hasStarted = true;
     this.journal.run(this.#run);
+    if (this.work !== undefined) this.#opening = this.work.begin(this.#run, details);
+    this.#opening.catch(() => this.unchanged());
+    return this.#opening;
+  }
+
+  unchanged(): void {
+    this.#isUnchanged = true;
+  }
+
+  async complete(operation: Operation): Promise<void> {
+    await this.work?.complete(operation);
   }
 
   update({ hosts = this.#hosts, ...progress }: Parameters<RunHistory['update']>[0]): void {
@@ -69,8 +91,22 @@ export class RunRecord implements RunHistory {
     this.#store = store;
   }
 
-  /** Records the result. */
-  async end({ request, ...result }: Outcome): Promise<void> {
+  /**
+   * Records the result.
+   * @param settled the history waits for it. The open record does not, because the work is done even if that wait is interrupted.
+   */
+  async end({ work, ...outcome }: Outcome, settled?: Promise<unknown>): Promise<void> {
+    const left = this.#isUnchanged ? 'unchanged' : 'unfinished';
+    const [closed = [], run] = await Promise.all([
+      this.#opening
+        .catch(() => undefined)
+        .then(() => this.work?.end(work ?? (outcome.result === 'done' ? 'finished' : left))),
+      Promise.allSettled([settled]).then(() => this.#storeResult(outcome)),
+    ]);
+    await this.work?.keepInHistory(closed, run.operation === 'abandon' ? run : undefined);
+  }
+
+  async #storeResult({ request, ...result }: Omit<Outcome, 'work'>): Promise<NamedRun> {
     const run = {
       ...this.#run,
       ...(request && { request }),
@@ -79,6 +115,7 @@ export class RunRecord implements RunHistory {
     if (this.#hasStarted) this.journal.run(run);
     if (this.#store !== undefined) await this.#store(run);
     else if (this.#hasStarted) await this.#storeOnHosts(run);
+    return run;
   }
 
   /** A host that the run has not locked is locked for the write. */

@@ -1,12 +1,15 @@
 /** The runner. It is the only code that confirms, locks and records a change to a cluster, and it knows no operation by name. */
 
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { refusedBy } from '../../../shared/run/open-work.js';
+import { finishHint, unfinishedText } from '../../../shared/run/open-work-text.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { labelKind } from '../../../shared/values/index.js';
 import type { ClusterSession } from '../session.js';
 import type { Site } from '../types.js';
 import { HostLocks } from './locks.js';
+import { WorkRecords } from './open-work.js';
 import type { Operation } from './operation.js';
 import { RunRecord } from './record.js';
 import type { RunOptions } from './types.js';
@@ -48,22 +51,27 @@ async function runRecorded<Prepared, Result>(
   locks: HostLocks,
 ): Promise<Result> {
   const entry = operation.history?.(prepared);
-  const record = new RunRecord(connected, entry, locks);
-  const site = { ...connected, history: record, unlocked: locks.refused };
+  const intent = operation.work?.(prepared) ?? (entry && { operation: entry.operation });
+  const work = new WorkRecords(connected.topology, locks.held, intent);
+  const refusing = intent && !operation.reviewsOpenWork && refusedBy(intent, work.open);
+  if (refusing) throw new RaftyardError('blocked', unfinishedText(refusing), { hint: finishHint(refusing) });
+  const record = new RunRecord(connected, entry, locks, work);
+  const site = { ...connected, history: record, open: work.open, unlocked: locks.refused };
   const expectation = operation.settled?.(prepared, site);
   const settled =
     expectation && (await (await import('../settle/index.js')).expectSettled(site, expectation));
-  if (entry?.startsLater !== true) record.start();
   let result: Result;
   try {
+    if (entry?.startsLater !== true) await record.start();
     result = await operation.run(prepared, site);
   } catch (error) {
     await record.end({ result: toEnvelope(error).code === 'cancelled' ? 'cancelled' : 'failed', changed: 0 });
     throw error;
   }
   const outcome = operation.outcome?.(result, prepared) ?? { result: 'done', changed: 1 };
-  const pending = outcome.result === 'done' && settled !== undefined ? await settled() : [];
-  await record.end(outcome);
+  const settling = outcome.result === 'done' && settled !== undefined ? settled() : undefined;
+  await record.end(outcome, settling);
+  const pending = (await settling) ?? [];
   return operation.finish === undefined ? result : operation.finish(result, pending, prepared, site);
 }
 

@@ -5,6 +5,7 @@ import type { Facts } from '../../../shared/plan/facts.js';
 import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import type { PlanRequest } from '../../../shared/plan/request/types.js';
 import type { Plan } from '../../../shared/plan/types.js';
+import type { WorkDetails } from '../../../shared/run/open-work.js';
 import type { Rehearsal } from '../../../shared/run/rehearsal.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { Baseline } from '../lineage/check.js';
@@ -30,9 +31,12 @@ export interface PlannedRun extends PreflightResult {
   readonly lastMs?: number;
   /** The last rehearsal of this exact plan. */
   readonly rehearsal?: Rehearsal;
-  /** Whether the plan needs confirmation: it changes hosts, or gives a host the cluster's keys for the first time. */
+  /** Whether the plan needs confirmation: it changes hosts, closes a record, or gives a host the cluster's keys for the first time. */
   readonly needsConfirmation: boolean;
   readonly imageArchive: string | undefined;
+  readonly work?: WorkDetails | undefined;
+  /** The runs whose open records its success closes. */
+  readonly closes?: readonly string[];
   readonly secrets: KeptSecrets;
   /** Absent for a change that does not apply the document, or that cannot tell which lineage it changes. */
   readonly baseline?: Baseline | undefined;

@@ -47,6 +47,14 @@ export function define(topology: Topology, { options }: ApplyRequest): PlanDefin
     },
     checks: (facts) => checkHosts(topology, facts, options),
     plan: (inputs) => withApplicationCheck(topology, inputs, planApplied(topology, inputs, options)),
+    work: () => ({
+      scope: limit?.toSorted().join(),
+      arguments: [
+        ...(options.adopt ? ['--adopt'] : []),
+        ...(options.keepData ? ['--keep-data'] : []),
+        ...(limit ? ['--limit', ...limit] : []),
+      ],
+    }),
     revision: { overwrite, startsEmpty: startEmpty.length > 0, compare: true },
     makeSecrets: async (secrets, plan) => {
       await makeMissingSecrets(secrets, plan);

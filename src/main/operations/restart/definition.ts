@@ -29,5 +29,6 @@ export const define = (topology: Topology, { request, unseen }: Restart): PlanDe
   locks: restartLocks(topology, request),
   inspect: (preflight, { context, secrets }) => restartFacts(topology, request, context, secrets, preflight),
   plan: ({ facts }) => planRestart(topology, facts, request),
+  work: () => ({ scope: request.node, arguments: [request.node ?? '--all'] }),
   steps: { 'agent-restart': restartAgent, 'restart-marks-remove': removeMarks },
 });

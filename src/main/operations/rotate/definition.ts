@@ -1,7 +1,9 @@
 /** `raftyard rotate` replaces the gossip key, the CA, or all secrets. */
 
+import { z } from 'zod';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Exposure } from '../../../shared/plan/security/exposed-access.js';
+import type { OpenWork } from '../../../shared/run/open-work.js';
 import { expectationAfter } from '../../../shared/settled/plan.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -38,10 +40,19 @@ function requireUsed(topology: Topology, replaced: Replaced): void {
     });
 }
 
+const recorded = z.object({ revoke: z.array(z.string()) });
+
+/** Returns the accessor IDs that unfinished replacements were to revoke, which another computer's secrets may lack. */
+const chosenEarlier = (open: readonly OpenWork[] = []): string[] =>
+  open.flatMap(
+    ({ operation, values }) =>
+      (operation === 'secret-replacement' && recorded.safeParse(values).data?.revoke) || [],
+  );
+
 export function define(topology: Topology, { ca, all }: RotateRequest): PlanDefinition {
   const { name } = topology;
   const replaced: Replaced = all !== undefined ? 'all' : ca === true ? 'ca' : 'gossip';
-  const revoke = all?.revoke ?? [];
+  let revoke = all?.revoke ?? [];
   requireUsed(topology, replaced);
   const descriptions = {
     gossip: { operation: 'key-rotation', purpose: msg`This rotates the gossip key of ${name}.` },
@@ -61,6 +72,7 @@ export function define(topology: Topology, { ca, all }: RotateRequest): PlanDefi
       return secrets;
     },
     plan: (inputs) => {
+      if (replaced === 'all') revoke = [...new Set([...revoke, ...chosenEarlier(inputs.open)])];
       const plan = planDocument(topology, inputs, (secrets) => {
         const beside = secrets && besideReplacement(secrets);
         const apart = beside && replaced === 'ca' ? ({ leavesExposure: true } as const) : beside;
@@ -72,6 +84,7 @@ export function define(topology: Topology, { ca, all }: RotateRequest): PlanDefi
       });
       return withApplicationCheck(topology, inputs, plan);
     },
+    work: () => (revoke.length === 0 ? {} : { values: { revoke } }),
     revision: {},
     makeSecrets: async (secrets, plan) => {
       await makeMissingSecrets(secrets, plan, replaced === 'ca');

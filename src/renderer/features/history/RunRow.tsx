@@ -15,6 +15,7 @@ const HISTORY_OPERATION_LABELS = {
   images: msg`Image transfer`,
   'key-rotation': msg`Key rotation`,
   adoption: msg`Adoption`,
+  abandon: msg`Change abandoned`,
   'adoption-undo': msg`Adoption undone`,
   'docker-install': msg`Docker installation`,
   'ca-replacement': msg`CA replacement`,

@@ -29,6 +29,7 @@ const resultLabels = (name: string) => ({
   restart: msg`The restart is complete`,
   recovery: msg`The recovery is complete`,
   upgrade: msg`Consul was upgraded`,
+  abandon: msg`The change was abandoned`,
   images: msg`The images are on the hosts`,
   'key-rotation': msg`The gossip key was rotated`,
   adoption: msg`The cluster was adopted`,

@@ -106,7 +106,7 @@ export function PlanPage() {
             <RehearsalReport report={run.rehearsal} />
           )}
           {summary === null && <Issues view={view} only={hasAside ? 'decisions' : undefined} />}
-          {((view.changes === 0 && !isPending(run)) ||
+          {((view.changes === 0 && !isPending(run) && !view.closesWork) ||
             (summary === null && blockingIssues(view.plan).length > 0)) && (
             <WithoutChanges plan={view.plan} />
           )}

@@ -60,6 +60,7 @@ export const CLUSTER_RISKS = {
     msg`An adoption is not finished`,
     msg`Finish the adoption, or undo it to return to the old agents.`,
   ),
+  'run-unfinished': entry(msg`A change is not finished`, msg`Repeat its command, or abandon it.`),
   'udp-filtered': entry(
     msg`A firewall admits only replies on the gossip port`,
     msg`Open 8301/udp between all agents.`,

@@ -14,6 +14,7 @@ import { FEDERATION_RULES } from './federation.js';
 import { gapProblems } from './gaps.js';
 import { HOST_RULES } from './hosts.js';
 import { MEMBER_RULES } from './members.js';
+import { OPEN_WORK_RULE } from './open-work.js';
 import { RAFT_RULES } from './raft.js';
 import { nodesByHost, type Skipped } from './rule.js';
 import { SECURITY_RULES } from './security.js';
@@ -21,6 +22,7 @@ import { SERVICE_RULES } from './services.js';
 import { SPLIT_RULES } from './split.js';
 
 const RULES = [
+  OPEN_WORK_RULE,
   RAFT_RULES,
   MEMBER_RULES,
   SPLIT_RULES,

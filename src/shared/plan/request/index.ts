@@ -40,6 +40,7 @@ function operationTitle(
     recovery: msg`Recover ${name}`,
     adoption: msg`Adopt the cluster ${name}`,
     'adoption-undo': msg`Go back to the old agents`,
+    abandon: msg`Abandon the unfinished change`,
     images: msg`Transfer ${topology.image} to the hosts`,
     'key-rotation': msg`Rotate the gossip key`,
     'ca-replacement': msg`Replace the CA`,

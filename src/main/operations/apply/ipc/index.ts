@@ -85,6 +85,7 @@ function changeOf({
   rotate,
   rotateCa,
   resetAcl,
+  abandon,
   replaceAll,
   restart,
   installDocker,
@@ -94,6 +95,7 @@ function changeOf({
   imageArchive: _sent,
   ...options
 }: PlanOptionsInput & Pick<PlanOptions, 'limit'>): Change {
+  if (abandon === true && gone === undefined) return { kind: 'abandon' };
   if (installDocker === true) return { kind: 'install-docker' };
   if (
     options.limit !== undefined &&
@@ -128,6 +130,7 @@ const viewOf = ({
   rehearsal,
   change,
   facts,
+  closes = [],
 }: PlannedChange): PlanView => ({
   operation,
   plan: abridged(plan),
@@ -136,6 +139,7 @@ const viewOf = ({
   changes,
   applicable,
   ...defined({ lastMs, rehearsal }),
+  ...(closes.length > 0 && { closesWork: true }),
   // A twin cluster has only containers that Raftyard starts.
   rehearsable: change.kind === 'apply' && plan.steps.every(({ action }) => action.kind !== 'adopt'),
   hostPresence: presenceOn(facts, topology.id),

@@ -1,0 +1,26 @@
+/** The record that hosts keep of a change that has begun and not ended. */
+import type { PastRun } from './host-state.js';
+import type { Operation } from './operation.js';
+
+/** What another computer needs to finish a change. Every user of the hosts can read it, so it must contain no secret. */
+export interface WorkDetails {
+  /** The part of the cluster that it changes, such as a datacenter; absent for the whole cluster. */
+  readonly scope?: string | undefined;
+  /** The arguments of the command that finishes it, after the document. */
+  readonly arguments?: readonly string[] | undefined;
+  /** JSON that only the operation reads. */
+  readonly values?: unknown;
+}
+
+/** `locked`: another computer holds the lock, and may still be running. `running`: this computer is running it. */
+export const WORK_STATES = ['stopped', 'locked', 'running', 'closed'] as const;
+
+export interface OpenWork extends WorkDetails, Pick<PastRun, 'run' | 'who' | 'at'> {
+  /** `unknown` for a record that is damaged, or that a later version of Raftyard wrote. */
+  readonly operation: Operation | 'unknown';
+  /** The hosts that the record was written to. */
+  readonly hosts: readonly string[];
+  /** The operation's own part is done, and any apply does the rest. */
+  readonly onlyApplyLeft?: boolean | undefined;
+  readonly state: (typeof WORK_STATES)[number];
+}
