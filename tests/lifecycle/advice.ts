@@ -1,12 +1,15 @@
 /** An operator who does what `status` and `plan` advise, and agrees to every plan. Following that advice must never lose data. */
 
 import { began, type Computer, type Ended } from './computer.js';
-import { type Advice, adviceIn, type Finding, needsKit } from './hints.js';
+import { type Advice, adviceIn, advisesBreakingLock, type Finding, needsKit } from './hints.js';
 import type { Scene } from './operations.js';
-import type { Operator } from './operator.js';
+import { CLUSTER, type Operator } from './operator.js';
 
 /** The advice is read again after each command that succeeds, at most so often. */
-const ROUNDS = 5;
+const ROUNDS = 8;
+
+/** The issues of a plan that ask for a command without blocking it. */
+const REMINDERS = ['revision-unseen', 'work-unfinished', 'token-overlap'];
 
 export interface Situation {
   readonly computer: Computer;
@@ -14,6 +17,8 @@ export interface Situation {
   readonly kit?: string;
   /** Commands that were just refused, and are not tried again before something has changed. */
   readonly refused?: readonly string[];
+  /** The operator knows that another computer's run was killed, and breaks its lock if that is advised. */
+  readonly isTakeover?: boolean;
   /** The command after which the operator stops. Default: an apply. */
   readonly goal?: (advice: Advice) => boolean;
 }
@@ -52,8 +57,7 @@ async function findingsOn(computer: Computer): Promise<Finding[]> {
       ...warnings,
       ...notes,
       ...(plan?.issues ?? []).filter(
-        ({ severity, code }) =>
-          severity === 'blocker' || severity === 'conflict' || code === 'revision-unseen',
+        ({ severity, code }) => severity === 'blocker' || severity === 'conflict' || REMINDERS.includes(code),
       ),
       ...(applicable === true && changes > 0 ? [{ message: 'The plan has changes (raftyard apply).' }] : []),
     ];
@@ -69,29 +73,47 @@ function serverLogin(operator: Operator): string[] {
   return [`root@127.0.0.1:${host.sshPort}`, '--identity', range.identity, '--accept-new-host-keys'];
 }
 
-function wordsOf(advice: Advice, { computer, kit = '' }: Situation, operator: Operator): string[] {
-  const login = advice === 'pull --host' ? serverLogin(operator) : [];
-  const rest = needsKit(advice)
-    ? [kit, '--kit-passphrase-file', operator.passphraseFile]
-    : [computer.file, '--yes', '--allow-secret-references'];
-  return [...advice.split(' '), ...login, ...rest, '--json'];
+/** Returns the whole command for a piece of advice, with the answers to its questions. */
+export function wordsOf(advice: Advice, { computer, kit = '' }: Situation, operator: Operator): string[] {
+  const words = advice.split(' ');
+  if (needsKit(advice)) return [...words, kit, '--kit-passphrase-file', operator.passphraseFile];
+  words.splice(/^(app|secrets|snapshot) /.test(advice) ? 2 : 1, 0, computer.file);
+  if (advice === 'pull --host') words.push(...serverLogin(operator));
+  if (advice === 'rotate --all') words.push('--new-passphrase-file', operator.newPassphraseFile());
+  if (advice === 'secrets reclaim') words.push('--confirm', CLUSTER);
+  else if (advice.startsWith('snapshot restore')) words.push('--replace', CLUSTER);
+  else words.push('--yes');
+  return [...words, '--allow-secret-references'];
 }
 
 /**
  * Follows the advice until the goal is reached or none is left, and returns the commands that succeeded.
  * @throws Error if an advised command begins and then fails although every host can be reached. It may be refused.
  */
-export async function followAdvice(scene: Scene, situation: Situation): Promise<Advice[]> {
+export async function followAdvice(
+  scene: Pick<Scene, 'operator' | 'application'>,
+  situation: Situation,
+): Promise<Advice[]> {
   const { operator, application } = scene;
-  const { computer, kit, refused = [], goal = (advice) => advice === 'apply' } = situation;
+  const {
+    computer,
+    kit,
+    refused = [],
+    isTakeover = false,
+    goal = (advice) => advice === 'apply',
+  } = situation;
   const done: Advice[] = [];
   const firstToSucceed = async (skipped: readonly string[]): Promise<Advice | undefined> => {
-    const advised = new Set(adviceIn(await findingsOn(computer), kit !== undefined));
+    const findings = await findingsOn(computer);
+    const advised = new Set(adviceIn(findings, kit !== undefined));
     operator.log(`Advice on ${computer.name}: ${[...advised].join(', ') || 'none'}`);
     for (const advice of advised) {
       if (done.includes(advice) || skipped.includes(advice)) continue;
-      const words = wordsOf(advice, situation, operator);
-      const ended = await computer.attempt(...words);
+      const words = [...wordsOf(advice, situation, operator), '--json'];
+      const breaksLock = (said: readonly Finding[]): boolean =>
+        isTakeover && !/^(secrets|pull)/.test(advice) && advisesBreakingLock(said);
+      let ended = await computer.attempt(...words, ...(breaksLock(findings) ? ['--break-lock'] : []));
+      if (breaksLock(errorOf(ended))) ended = await computer.attempt(...words, '--break-lock');
       if (ended.code === 0) return advice;
       if (began(ended) && operator.listed.every((machine) => machine.isReachable))
         throw computer.failure(words, 'was advised, and failed', ended);
@@ -104,7 +126,7 @@ export async function followAdvice(scene: Scene, situation: Situation): Promise<
     const advice = await firstToSucceed(done.length === 0 ? refused : []);
     if (advice === undefined) break;
     done.push(advice);
-    if (advice === 'acl-reset' && scene.operation !== 'acl-reset') await application.restart(operator.busy);
+    if (advice === 'acl-reset' || advice === 'rotate --all') await application.restart(operator.busy);
     if (goal(advice)) break;
   }
   return done;

@@ -37,7 +37,7 @@ export class Application {
   #undone = new Set<string>();
   #written = 0;
 
-  constructor(private token: string) {}
+  constructor(public token: string) {}
 
   /** Starts with the token that apply wrote on its hosts. */
   static async start(machines: readonly Machine[]): Promise<Application> {
@@ -49,12 +49,9 @@ export class Application {
     if ((await tokenOn(machines)) !== this.token) throw new Error('the env files have another token');
   }
 
-  /** Reads its env files again, as after an ACL reset. Returns the token that it had. @throws Error if that is still in them */
-  async restart(machines: readonly Machine[]): Promise<string> {
-    const old = this.token;
-    this.token = await tokenOn(machines);
-    if (this.token === old) throw new Error('the env files still have the old token');
-    return old;
+  /** Reads its env files again, as after an ACL reset. */
+  async restart(machines: readonly Machine[]): Promise<void> {
+    this.token = await tokenOn(machines.filter((machine) => machine.isReachable));
   }
 
   on(machine: Machine): Agent {

@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url';
 
 const PROGRAM = fileURLToPath(new URL('../../bin/raftyard.js', import.meta.url));
 const COMMAND_MS = 15 * 60_000;
-/** Saving, restoring, tokens, agents and verification. `snapshot restore` has no plan, but announces each of them. */
-const RESTORE_PARTS = 5;
+/** `snapshot restore` has no plan, but announces each of its parts. */
+const RESTORE_PARTS = 7;
 
 export interface Ended {
   /** null if it was killed. */
@@ -42,6 +42,8 @@ export class Computer {
   readonly home: string;
   /** What the last command that changed the cluster listed as pending. */
   pending: readonly string[] = [];
+  /** Unlocks its vault. */
+  passphraseFile: string;
 
   constructor(
     readonly name: string,
@@ -50,11 +52,13 @@ export class Computer {
     private readonly workplace: Workplace,
   ) {
     this.home = join(workplace.folder, name);
+    this.passphraseFile = workplace.passphraseFile;
     mkdirSync(this.home, { mode: 0o700 });
   }
 
   async #run(words: readonly string[], watch?: (child: ChildProcess) => void): Promise<Ended> {
-    const { passphraseFile, signal } = this.workplace;
+    const { passphraseFile } = this;
+    const { signal } = this.workplace;
     const program = ['--import', renaming(this.name), PROGRAM, '--lang', 'en'];
     const vault =
       words[0] === 'pull' || words[0] === 'import' ? [] : ['--vault-passphrase-file', passphraseFile];
@@ -71,6 +75,8 @@ export class Computer {
     if (ended.code === 0 && (words.includes('--yes') || words.includes('--replace')))
       this.pending =
         `${ended.stdout}${ended.stderr}`.match(/(?<=Still pending: |More is pending on ).*/g) ?? [];
+    if (ended.stderr.includes('has a new passphrase'))
+      this.passphraseFile = words[words.indexOf('--new-passphrase-file') + 1] ?? passphraseFile;
     const took = Math.round((Date.now() - started) / 1000);
     const end = `${ended.code === null ? 'killed' : `exit ${ended.code}`}, ${took} s`;
     this.workplace.log(`${this.name}$ raftyard ${words.join(' ')}\n${ended.stdout}${ended.stderr}${end}\n`);
@@ -117,22 +123,19 @@ export class Computer {
    * @param choose returns how many of the run's steps may end first, and how many milliseconds pass after that
    */
   kill(words: readonly string[], choose: (steps: number) => { steps: number; ms: number }): Promise<Ended> {
-    // A restore reports its progress only as text.
-    const isRestore = words[0] === 'snapshot';
-    return this.#run(isRestore ? words : [...words, '--json'], (child) => {
+    return this.#run([...words, '--json'], (child) => {
       let moment: { steps: number; ms: number } | undefined;
       let ended = 0;
       const onLine = (line: string): void => {
         const planned = /^\{"type":"plan".*"steps":(\d+)/.exec(line)?.[1];
-        const isPart = isRestore && line.endsWith('…');
+        const isPart = line.startsWith('{"type":"progress"');
         if (moment === undefined && (planned !== undefined || isPart))
           moment = choose(Number(planned ?? RESTORE_PARTS));
         else if (isPart || /^\{"type":"step".*"state":"(done|skipped)"/.test(line)) ended += 1;
         else return;
         if (ended === moment?.steps) setTimeout(() => child.kill('SIGKILL'), moment.ms);
       };
-      for (const input of [child.stdout, child.stderr])
-        if (input !== null) createInterface({ input }).on('line', onLine);
+      if (child.stdout !== null) createInterface({ input: child.stdout }).on('line', onLine);
     });
   }
 }

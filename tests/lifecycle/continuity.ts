@@ -6,7 +6,6 @@ import type { Machine } from './machine.js';
 import type { Node, Operator } from './operator.js';
 import { repeatWhile } from './repeat.js';
 import { Resolver } from './resolver.js';
-import type { Operation } from './shape.js';
 import { eventually, expectSame } from './verifier.js';
 
 const RENEW_EVERY_MS = 5000;
@@ -62,7 +61,7 @@ export class Continuity {
   }
 
   /** Runs an operation. The applications use servers only where clients are lacking. @throws Error for a loss that it must not cause */
-  async during(operation: Operation, work: () => Promise<void>): Promise<void> {
+  async during(operation: string, work: () => Promise<void>): Promise<void> {
     const { operator } = this;
     this.#before = [...operator.withRole('client'), ...operator.withRole('server')].map((node) => ({
       ...node,
@@ -91,7 +90,7 @@ export class Continuity {
       instances: instances.map(fateOf),
       isLockHeld,
       emptyAnswers: resolver.empty,
-      isRestore: operation === 'restore-older' || operation === 'restore-wiped',
+      isRestore: operation.startsWith('restore'),
       output: operator.transcript.slice(logged),
     });
     const places = instances.map((machine) => `${machine.name} (${fateOf(machine)})`).join(', ');

@@ -1,6 +1,5 @@
 /** What each disturbance does before, during and after an operation. */
 import { copyFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { followAdvice } from './advice.js';
 import { began, type Computer } from './computer.js';
 import { type Advice, needsKit } from './hints.js';
@@ -82,9 +81,7 @@ export class Disturbances {
       operator.addGrant();
       await operator.apply();
     });
-    if (!this.has('old-secrets')) return;
-    this.#outdated = operator.newComputer(operator.file);
-    copyFileSync(join(operator.home, 'vault.json'), join(this.#outdated.home, 'vault.json'));
+    if (this.has('old-secrets')) this.#outdated = operator.copyComputer();
   }
 
   /** Takes the current document, as from git, and applies it. */

@@ -65,12 +65,12 @@ export class ClusterLifecycle {
   }
 
   /** Wipes the hosts, creates the cluster and starts the application. @throws Error if verification fails */
-  async begin(): Promise<void> {
+  async begin(shape = START): Promise<void> {
     const { operator } = this;
     await Promise.all(operator.machines.map((machine) => machine.wipe()));
-    const hosts = operator.machines.slice(0, START.servers + START.clients);
+    const hosts = operator.machines.slice(0, shape.servers + shape.clients);
     for (const [index, machine] of hosts.entries())
-      operator.add(index < START.servers ? 'server' : 'client', machine);
+      operator.add(index < shape.servers ? 'server' : 'client', machine);
     await operator.apply();
     // The verifier needs an application, and starting that gives the cluster time to settle.
     await Promise.all([
@@ -85,6 +85,14 @@ export class ClusterLifecycle {
     await this.#judge.judge();
   }
 
+  /** What watches the cluster. @throws Error before {@link begin} */
+  get observers(): { judge: Verifier; continuity: Continuity } {
+    const judge = this.#judge;
+    const continuity = this.#continuity;
+    if (judge === undefined || continuity === undefined) throw new Error('the cluster was not created');
+    return { judge, continuity };
+  }
+
   /**
    * Performs a step and verifies the result.
    * @returns the disturbances that happened
@@ -93,9 +101,7 @@ export class ClusterLifecycle {
   async perform(wanted: Step): Promise<Disturbance[]> {
     const { operation } = wanted;
     const { operator } = this;
-    const judge = this.#judge;
-    const continuity = this.#continuity;
-    if (judge === undefined || continuity === undefined) throw new Error('the cluster was not created');
+    const { judge, continuity } = this.observers;
     const { application } = judge;
     const { seed } = this.options;
     const step = this.sequence.push(wanted);

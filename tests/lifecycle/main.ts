@@ -5,8 +5,9 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { killReport, readScenarios, SCENARIOS } from './kill-coverage.js';
 import { readShard } from './matrix.js';
-import { matrixReport, readResults, report } from './results.js';
+import { matrixReport, readKills, readResults, report } from './results.js';
 import { type RunOptions, runLifecycle } from './run.js';
 import { OPERATIONS, readOperations } from './shape.js';
 import { readSequence } from './steps.js';
@@ -22,6 +23,8 @@ function readOptions(args: string[], signal: AbortSignal): RunOptions & { readon
       consul: { type: 'string', multiple: true, default: [] },
       sequence: { type: 'string' },
       matrix: { type: 'boolean', default: false },
+      kills: { type: 'string' },
+      after: { type: 'string' },
       shard: { type: 'string' },
       without: { type: 'string' },
       results: { type: 'string', default: resolve(root, 'lifecycle.jsonl') },
@@ -30,13 +33,15 @@ function readOptions(args: string[], signal: AbortSignal): RunOptions & { readon
     },
   });
   if (!/^\d{1,10}$/.test(values.seed)) throw new Error('--seed takes a whole number of up to ten digits.');
-  const minutes = Number(values.minutes ?? (values.matrix ? 120 : 30));
+  const minutes = Number(values.minutes ?? (values.matrix || values.kills !== undefined ? 120 : 30));
   if (!(minutes > 0 && Number.isFinite(minutes))) throw new Error('--minutes takes a number above 0.');
   const consul = values.consul.map((file) => resolve(file));
   const missing = consul.find((file) => !existsSync(file));
   if (missing !== undefined) throw new Error(`${missing} does not exist.`);
   const without = values.without === undefined ? [] : readOperations(values.without);
-  if (values.matrix && values.sequence !== undefined) throw new Error('Use either --matrix or --sequence.');
+  if ([values.matrix, values.sequence, values.kills].filter(Boolean).length > 1)
+    throw new Error('Use only one of --matrix, --sequence and --kills.');
+  if (values.kills === undefined && values.after !== undefined) throw new Error('--after needs --kills.');
   if (!values.matrix && values.shard !== undefined) throw new Error('--shard needs --matrix.');
   const operations = values.shard === undefined ? OPERATIONS : readShard(values.shard);
   const shard = values.shard === undefined ? '' : `-${Number.parseInt(values.shard, 10)}`;
@@ -45,6 +50,8 @@ function readOptions(args: string[], signal: AbortSignal): RunOptions & { readon
     minutes,
     sequence: values.sequence === undefined ? undefined : readSequence(values.sequence),
     matrix: values.matrix,
+    kills: values.kills === undefined ? undefined : readScenarios(values.kills),
+    after: values.after?.split(','),
     since: new Date().toISOString(),
     operations: operations.filter((operation) => !without.includes(operation)),
     consul,
@@ -72,9 +79,12 @@ export async function lifecycle(args: string[], stop: (message: string) => Error
   }
   if (options.report) {
     const results = readResults(options.results);
-    if (results.length === 0) throw stop(`${options.results} has no results.`);
+    const kills = readKills(options.results);
+    if (results.length + kills.length === 0) throw stop(`${options.results} has no results.`);
     for (const consul of new Set(results.map((result) => result.consul)))
       for (const table of [report, matrixReport]) console.log(`${table(results, consul).join('\n')}\n`);
+    for (const consul of new Set(kills.map((result) => result.consul)))
+      console.log(`${killReport(kills, consul, SCENARIOS).join('\n')}\n`);
     return 0;
   }
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => controller.abort());

@@ -1,7 +1,6 @@
 /** Each operation with the edits and commands that the guide gives for it, and nothing more. */
 import { join } from 'node:path';
 import { until } from '../until.js';
-import { Agent } from './agent.js';
 import type { Application } from './application.js';
 import type { Continuity } from './continuity.js';
 import type { Disturbances } from './disturbances.js';
@@ -9,6 +8,7 @@ import { expireCertificate } from './expiry.js';
 import type { Machine } from './machine.js';
 import { applyOn, CLUSTER, type Node, type Operator, type Role } from './operator.js';
 import type { SeededRandom } from './random.js';
+import { expectTokensRefused } from './revoked.js';
 import { fatalLoss, type Operation, promotes } from './shape.js';
 import { eventually, membersOf } from './verifier.js';
 
@@ -34,14 +34,13 @@ export interface Scene {
   readonly snapshots: readonly Snapshot[];
 }
 
+type Actors = Pick<Scene, 'operator' | 'application'>;
+
 const all = (nodes: readonly Node[], work: (node: Node) => Promise<unknown>): Promise<unknown> =>
   Promise.all(nodes.map(work));
 
 /** Saves a snapshot. The application must not write meanwhile, so that its content is known. */
-export async function saveSnapshot(
-  { operator, application }: Pick<Scene, 'operator' | 'application'>,
-  name: string,
-): Promise<Snapshot> {
+export async function saveSnapshot({ operator, application }: Actors, name: string): Promise<Snapshot> {
   const file = join(operator.folder, `${name}.snap`);
   await operator.expect(0, 'snapshot', 'save', operator.file, '--out', file);
   return { file, keys: application.acknowledged() };
@@ -69,7 +68,7 @@ const restoring = ({ file }: Operator, snapshot: Snapshot): string[] => [
 ];
 
 /** The application keeps writing through all hosts of the document, also those whose nodes come or go. */
-const writing = ({ operator, application }: Scene, work: () => Promise<void>): Promise<void> =>
+export const writing = ({ operator, application }: Actors, work: () => Promise<void>): Promise<void> =>
   application.writingWhile(() => operator.listed, work);
 
 const apply = (scene: Scene): Promise<void> => writing(scene, () => mainApply(scene));
@@ -169,7 +168,7 @@ async function restoreWiped(scene: Scene): Promise<void> {
 }
 
 /** Cuts the power of servers while the application writes, and notes which writes the survivors hold. */
-async function loseQuorum(scene: Scene, lost: readonly Node[]): Promise<void> {
+export async function loseQuorum(scene: Actors, lost: readonly Node[]): Promise<void> {
   const { operator, application } = scene;
   const survivors = operator.withRole('server').filter((server) => !lost.includes(server));
   // The verifier has seen these on every server.
@@ -191,7 +190,7 @@ async function loseQuorum(scene: Scene, lost: readonly Node[]): Promise<void> {
 }
 
 /** Boots hosts whose servers were given up, and waits until their agents run with the old data. */
-async function bringBack({ application }: Scene, machines: readonly Machine[]): Promise<void> {
+export async function bringBack({ application }: Actors, machines: readonly Machine[]): Promise<void> {
   await Promise.all(
     machines.map(async (machine) => {
       await machine.powerOn();
@@ -242,16 +241,10 @@ async function expireCertificates(scene: Scene): Promise<void> {
 /** The application's token is replaced too, so it is started again with its new env file. */
 async function resetAcls(scene: Scene): Promise<void> {
   const { operator, application } = scene;
+  const old = application.token;
   await writing(scene, () => mainChange(scene, 'acl-reset'));
-  const old = await application.restart(operator.busy);
-  await all(operator.withRole('server'), ({ name, machine }) =>
-    until(`${name} rejects the old token`, NOTICE_MS, () =>
-      new Agent(machine, old).get('acl/token/self').then(
-        () => false,
-        (error: unknown) => String(error).includes('answered 403'),
-      ),
-    ),
-  );
+  await application.restart(operator.busy);
+  await expectTokensRefused(operator, new Map([[old, 'the token of the application']]));
 }
 
 async function reconfigure(scene: Scene): Promise<void> {

@@ -1,6 +1,6 @@
 /** Simulates the cluster's operator, who edits the document and runs commands. */
 import { randomUUID } from 'node:crypto';
-import { appendFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { clusterPrefix } from '../../src/main/engine/secrets/index.js';
@@ -45,7 +45,6 @@ export class Operator {
   #settings = 0;
   #grants: string[] = [];
   #computer: Computer;
-  #vault: Promise<Vault> | undefined;
 
   constructor(
     readonly folder: string,
@@ -76,10 +75,24 @@ export class Operator {
     return new Computer(`computer-${this.#computers}`, file, this);
   }
 
+  /** Returns another computer with the same document, and a copy of the present secrets. */
+  copyComputer(): Computer {
+    const computer = this.newComputer(this.file);
+    copyFileSync(join(this.home, 'vault.json'), join(computer.home, 'vault.json'));
+    computer.passphraseFile = this.#computer.passphraseFile;
+    return computer;
+  }
+
+  newPassphraseFile(): string {
+    const id = randomUUID();
+    const file = join(this.folder, `passphrase-${id}`);
+    writeFileSync(file, `${PASSPHRASE} ${id}\n`, { mode: 0o600 });
+    return file;
+  }
+
   /** Continues on another computer; by default on one that has only the document and the files in {@link folder}. */
   changeComputer(computer = this.newComputer(this.file)): void {
     this.#computer = computer;
-    this.#vault = undefined;
   }
 
   withRole(role: Role): Node[] {
@@ -242,14 +255,22 @@ export class Operator {
   }
 
   #opened(): Promise<Vault> {
-    this.#vault ??= Vault.open(join(this.home, 'vault.json'), PASSPHRASE);
-    return this.#vault;
+    return Vault.open(
+      join(this.home, 'vault.json'),
+      readFileSync(this.#computer.passphraseFile, 'utf8').trim(),
+    );
+  }
+
+  /** Returns the cluster's secrets in the vault, by name. */
+  async secrets(): Promise<Record<string, string>> {
+    const prefix = clusterPrefix(this.#id);
+    const entries = Object.entries(await (await this.#opened()).read(prefix));
+    return Object.fromEntries(entries.map(([key, value]) => [key.slice(prefix.length), value]));
   }
 
   /** Returns a secret of the cluster from the vault. @throws Error if it is missing */
   async secret(name: string): Promise<string> {
-    const key = `${clusterPrefix(this.#id)}${name}`;
-    const value = (await (await this.#opened()).read(key))[key];
+    const value = (await this.secrets())[name];
     if (value === undefined) throw new Error(`the vault has no ${name}`);
     return value;
   }

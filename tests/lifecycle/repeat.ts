@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Machine } from './machine.js';
 
-const EVERY_MS = 200;
+/** The pause between two requests of one kind. */
+export const traffic = { everyMs: 200 };
 
 /** Sends a request through the hosts in turn while `work` runs. Failed requests are ignored. */
 export async function repeatWhile(
@@ -23,7 +24,7 @@ export async function repeatWhile(
           sent.finally(() => busy.delete(machine)),
         );
       }
-      await sleep(EVERY_MS);
+      await sleep(traffic.everyMs);
     }
     await Promise.all(busy.values());
   };

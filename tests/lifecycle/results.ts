@@ -26,16 +26,35 @@ const resultSchema = z.object({
 
 export type Result = z.infer<typeof resultSchema>;
 
-export function appendResult(file: string, result: Result): void {
+const killSchema = resultSchema
+  .omit({ previous: true, operation: true, disturbances: true, during: true })
+  .extend({
+    /** A scenario of `--kills`. */
+    scenario: z.string(),
+    /** The kind of step after which its command was killed; null if it ran to its end. */
+    after: z.string().nullable(),
+    /** The kinds of step that the command ended. */
+    kinds: z.array(z.string()),
+    /** The commands that were advised afterwards, and succeeded. */
+    followed: z.array(z.string()),
+  });
+
+export type KillResult = z.infer<typeof killSchema>;
+
+export function appendResult(file: string, result: Result | KillResult): void {
   appendFileSync(file, `${JSON.stringify(result)}\n`);
 }
 
 /** Reads all results. Text after the last line feed is a line that another run is still writing. */
-export function readResults(file: string): Result[] {
+function readAll(file: string): (Result | KillResult)[] {
   if (!existsSync(file)) return [];
   const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);
-  return lines.map((line) => resultSchema.parse(JSON.parse(line)));
+  return lines.map((line) => resultSchema.or(killSchema).parse(JSON.parse(line)));
 }
+
+export const readResults = (file: string): Result[] => readAll(file).filter((one) => 'operation' in one);
+
+export const readKills = (file: string): KillResult[] => readAll(file).filter((one) => 'scenario' in one);
 
 /** Returns the pairs of one Consul version by their latest result: a pair that fails after it passed is open again. */
 export function coverageOf(results: readonly Result[], consul: string, commit?: string): Coverage {

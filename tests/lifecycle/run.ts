@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { type RangeStatus, rangeDown, rangeUp } from '../../src/main/range/index.js';
 import { commandLine } from '../../src/shared/shell/quote.js';
 import { nextOperation } from './generator.js';
+import { hostsFor, killReport, openKills, type Scenario } from './kill-coverage.js';
+import { Kills } from './kills.js';
 import { ClusterLifecycle, consulOf } from './life.js';
 import { combinationsOf, nextMatrixStep } from './matrix.js';
 import { SeededRandom } from './random.js';
@@ -14,6 +16,7 @@ import {
   matrixCoverageOf,
   matrixReport,
   type Result,
+  readKills,
   readResults,
   report,
 } from './results.js';
@@ -28,7 +31,11 @@ export interface RunOptions {
   readonly sequence: readonly Step[] | undefined;
   /** Runs each of {@link operations} with each disturbance, instead of in ordered pairs. */
   readonly matrix: boolean;
-  /** When the run began (ISO 8601). The matrix does not repeat what failed since then. */
+  /** Kills the command of each of these scenarios after each kind of step, instead. */
+  readonly kills: readonly Scenario[] | undefined;
+  /** Kills only after these kinds, also if they have passed before. */
+  readonly after: readonly string[] | undefined;
+  /** When the run began (ISO 8601). The matrix and the kills do not repeat what failed since then. */
   readonly since: string;
   /** The operations that may be generated. */
   readonly operations: readonly Operation[];
@@ -45,14 +52,24 @@ export interface RunOptions {
 
 /** A cluster is replaced after so many operations, so that a failure can be replayed in reasonable time. */
 const MAX_OPERATIONS = 25;
-/** The matrix gives up after so many clusters in a row that failed before any disturbed operation. */
+/** A run gives up after so many clusters in a row that failed before any disturbed operation. */
 const MAX_FALSE_STARTS = 3;
 
 const secondsSince = (start: number): number => Math.round((Date.now() - start) / 1000);
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-function replayOf({ options, sequence }: ClusterLifecycle, { consul }: RunOptions): string {
-  const steps = sequence.length === 0 ? [] : ['--sequence', sequence.map(nameOf).join(',')];
+/** What a run does with one cluster. */
+interface Work {
+  /** @throws Error at the first failure */
+  run(life: ClusterLifecycle): Promise<void>;
+  /** Returns the options that select what it has begun. */
+  begun(life: ClusterLifecycle): string[];
+}
+
+const sequenceOf = ({ sequence }: ClusterLifecycle): string[] =>
+  sequence.length === 0 ? [] : ['--sequence', sequence.map(nameOf).join(',')];
+
+function replayOf({ options }: ClusterLifecycle, { consul }: RunOptions, steps: readonly string[]): string {
   const files = consul.flatMap((file) => ['--consul', file]);
   return commandLine([
     'npm',
@@ -110,7 +127,7 @@ async function live(life: ClusterLifecycle, options: RunOptions, deadline: numbe
         ...outcome,
       });
     const happened = await life.perform(step).catch((error: unknown) => {
-      const replay = replayOf(life, options);
+      const replay = replayOf(life, options, sequenceOf(life));
       if (!signal.aborted)
         record({ passed: false, during: life.failedDuring, failure: messageOf(error), replay });
       throw error;
@@ -129,21 +146,19 @@ async function oneCluster(
   range: RangeStatus,
   seed: number,
   options: RunOptions,
-  deadline: number,
+  work: Work,
 ): Promise<string | null> {
   const { signal, sequence } = options;
   const operations = sequence?.map(({ operation }) => operation) ?? options.operations;
   const folder = mkdtempSync(join(tmpdir(), 'raftyard-lifecycle-'));
   const life = new ClusterLifecycle({ range, folder, seed, signal, operations });
   try {
-    await live(life, options, deadline);
+    await work.run(life);
   } catch (error) {
     if (!signal.aborted) {
       await life.collectLogs();
-      const replay = replayOf(life, options);
-      console.log(
-        `\nFAILED: ${life.sequence.map(nameOf).join(', ') || 'the new cluster'}\n${messageOf(error)}`,
-      );
+      const replay = replayOf(life, options, work.begun(life));
+      console.log(`\nFAILED: ${work.begun(life).join(' ') || 'the new cluster'}\n${messageOf(error)}`);
       console.log(`Document, commands and logs: ${folder}\nReplay: ${replay}\n`);
       return replay;
     }
@@ -154,16 +169,73 @@ async function oneCluster(
   return null;
 }
 
-/** Runs clusters on a range of its own, and prints the coverage. @returns whether every step passed, and none of a matrix is left */
+/** Runs the open kills of a scenario, with a new cluster after each failure. @returns the commands that replay the failures */
+async function killEach(
+  range: RangeStatus,
+  scenario: Scenario,
+  options: RunOptions,
+  deadline: number,
+): Promise<string[]> {
+  const { results, commit, signal } = options;
+  const consul = consulOf(range).version;
+  const next = (): string | null | undefined =>
+    Date.now() >= deadline || signal.aborted
+      ? undefined
+      : openKills(readKills(results), consul, scenario, options)[0];
+  let after: string | null | undefined;
+  let falseStarts = 0;
+  const run = async (life: ClusterLifecycle): Promise<void> => {
+    after = undefined;
+    falseStarts += 1;
+    console.log(`New cluster for ${scenario}, in ${life.options.folder}`);
+    const kills = await Kills.begin(life, scenario);
+    falseStarts = 0;
+    for (after = next(); after !== undefined; after = next()) {
+      const started = Date.now();
+      const result = { at: new Date().toISOString(), consul, commit, scenario, after };
+      const record = (outcome: Pick<Result, 'passed' | 'failure'>): void =>
+        appendResult(results, { ...result, ...kills.seen, seconds: secondsSince(started), ...outcome });
+      await kills.perform(after).catch((error: unknown) => {
+        if (!signal.aborted) record({ passed: false, failure: messageOf(error) });
+        throw error;
+      });
+      record({ passed: true });
+      const how = after === null ? 'not killed' : `killed after ${after}`;
+      console.log(
+        `${scenario}, ${how}: passed in ${secondsSince(started)} s (advice: ${kills.seen.followed.join(', ') || 'none'})`,
+      );
+    }
+  };
+  const begun = (): string[] => ['--kills', scenario, ...(after ? ['--after', after] : [])];
+  const failures: string[] = [];
+  while (next() !== undefined && falseStarts < MAX_FALSE_STARTS && !(options.keep && failures.length > 0)) {
+    const failure = await oneCluster(range, options.seed, options, { run, begun });
+    if (failure !== null) failures.push(failure);
+  }
+  return failures;
+}
+
+/** Runs clusters on a range of its own, and prints the coverage. @returns whether every step passed, and no combination or kill is left */
 export async function runLifecycle(options: RunOptions): Promise<boolean> {
-  const { range: name, consul, signal, keep } = options;
+  const { range: name, consul, signal, keep, kills } = options;
+  const hosts = kills === undefined ? HOSTS : hostsFor(kills);
   const deadline = Date.now() + options.minutes * 60_000;
   const failures: string[] = [];
   try {
-    console.log(`Starting ${HOSTS} practice hosts in the range ${name}.`);
-    const range = await rangeUp({ name, hosts: HOSTS, consul, pull: false, signal });
+    console.log(`Starting ${hosts} practice hosts in the range ${name}.`);
+    const range = await rangeUp({ name, hosts, consul, pull: false, signal });
     const seeds = new SeededRandom(options.seed, 'clusters');
     const { version } = consulOf(range);
+    if (kills !== undefined) {
+      for (const scenario of kills)
+        if (!keep || failures.length === 0)
+          failures.push(...(await killEach(range, scenario, options, deadline)));
+      const known = readKills(options.results);
+      console.log(`\n${killReport(known, version, kills).join('\n')}`);
+      return (
+        failures.length === 0 && kills.every((one) => openKills(known, version, one, options).length === 0)
+      );
+    }
     const disturbedSteps = (): number =>
       readResults(options.results).filter(
         ({ operation, disturbances }) => disturbances !== undefined && options.operations.includes(operation),
@@ -172,7 +244,10 @@ export async function runLifecycle(options: RunOptions): Promise<boolean> {
     let falseStarts = 0;
     for (let seed = options.seed; !isComplete(); seed = seeds.below(2 ** 31)) {
       const before = disturbedSteps();
-      const failure = await oneCluster(range, seed, options, deadline);
+      const failure = await oneCluster(range, seed, options, {
+        run: (life) => live(life, options, deadline),
+        begun: sequenceOf,
+      });
       if (failure !== null) failures.push(failure);
       falseStarts = options.matrix && disturbedSteps() === before ? falseStarts + 1 : 0;
       const over = options.sequence !== undefined || Date.now() >= deadline || signal.aborted;

@@ -13,7 +13,7 @@ const ELECTIONS = 3;
 const ALIVE = 1;
 const FAILED = 4;
 /** The name of a container on each node's host, and of the service that the registrar derives from its labels. */
-const LABELED = 'web';
+export const LABELED = 'web';
 
 export interface Member {
   readonly Name: string;

@@ -30,6 +30,16 @@ describe('the advice that the lifecycle test follows', () => {
     expect(adviceIn([offering('replace-kit', 'acl-reset')], false)).toEqual(['acl-reset']);
   });
 
+  it.each([
+    ['recover FILE --gone a b --break-lock', 'recover --gone a b'],
+    ['snapshot restore FILE /tmp/a.snap', 'snapshot restore /tmp/a.snap'],
+    ['destroy FILE', 'destroy'],
+  ])('includes %s only to finish unfinished work', (command, advice) => {
+    const message = `Finish it (raftyard ${command}).`;
+    expect(adviceIn([{ message, code: 'work-unfinished' }], false)).toEqual([advice]);
+    expect(adviceIn([{ message }], false)).toEqual([]);
+  });
+
   it('never waives a safeguard', () => {
     const overriding = { message: 'Go on (raftyard apply --overwrite), or pull (raftyard pull FILE).' };
     expect(adviceIn([offering('gone', 'no-snapshot', 'adoption'), overriding], true)).toEqual(['pull']);
