@@ -6,7 +6,7 @@ import { authorised, type TokenSource } from '../../src/main/consul/authorised.j
 import { consulApi } from '../../src/main/consul/client.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { putKey } from './keys.js';
-import { newContext, onHost } from './support.js';
+import { newContext, sharedContext } from './support.js';
 
 const EACH_PUT_MS = 3000;
 const PAUSE_MS = 100;
@@ -79,13 +79,18 @@ export async function writingWhile(
 }
 
 /** Returns the acknowledged writes that are missing on the leader. */
-export async function lostOf(topology: Topology, written: Written): Promise<readonly string[]> {
+export async function lostOf(
+  topology: Topology,
+  written: Written,
+  token: TokenSource = () => null,
+): Promise<readonly string[]> {
   const [host] = topology.hosts;
   const [datacenter] = topology.datacenters;
   if (host === undefined || datacenter === undefined) throw new Error('no host');
-  const keys = await onHost(topology, host.name, (connection) =>
-    consulApi(connection).kvKeys(written.folder, { datacenter: datacenter.name }),
-  );
+  const lease = await authorised(sharedContext(topology).connector, token).connect(host);
+  const keys = await consulApi(lease.connection)
+    .kvKeys(written.folder, { datacenter: datacenter.name })
+    .finally(() => lease.release());
   const kept = new Set(keys);
   return written.acknowledged.filter((key) => !kept.has(key));
 }

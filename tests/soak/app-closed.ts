@@ -1,14 +1,23 @@
 /** An apply in the app, which is closed in the middle. */
-import { rmSync } from 'node:fs';
+import { copyFileSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { RunningApp } from '../e2e/app.js';
 import { PlanPage } from '../e2e/pages/plan.js';
+import { QuestionDialogs } from '../e2e/pages/questions.js';
+import { temporaryFolder } from '../temporary.js';
 import type { Scene } from './moments.js';
 
 /** Applies the document in the app and closes the window, as a user does, after the nth change of a step's state. */
-export async function closedApp(nth: number, { documents }: Scene): Promise<null> {
-  const app = await RunningApp.launch({ args: [documents.same] });
+export async function closedApp(nth: number, { documents, vault }: Scene): Promise<null> {
+  if (vault === undefined) throw new Error('the cluster has no vault');
+  const home = temporaryFolder('raftyard-soak-app-');
+  copyFileSync(vault.path, join(home, 'vault.json'));
+  const app = await RunningApp.launch({ home, args: [documents.same] });
   const plan = new PlanPage(app);
-  await plan.make();
+  await Promise.all([
+    plan.make(),
+    new QuestionDialogs(app).passphrase(readFileSync(vault.passphraseFile, 'utf8')),
+  ]);
   await plan.confirmAll();
   await plan.applyButton.click();
   // Each step begins and ends: two changes.

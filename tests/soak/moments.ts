@@ -8,6 +8,12 @@ import type { Readable } from 'node:stream';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { RESTART_DOCKER, rootScript } from '../integration/support.js';
 
+/** The vault of a secured cluster, which all its computers share. */
+export interface SharedVault {
+  readonly path: string;
+  readonly passphraseFile: string;
+}
+
 /** `raftyard apply`, with a home directory on a small file system of its own. */
 export class CommandApply {
   readonly home = mkdtempSync(join(tmpdir(), 'raftyard-soak-'));
@@ -16,11 +22,13 @@ export class CommandApply {
   /** The last 4,000 characters of standard error. */
   errors = '';
 
-  constructor(document: string) {
+  constructor(document: string, vault?: SharedVault) {
+    const unlock =
+      vault === undefined ? [] : ['--vault', vault.path, '--vault-passphrase-file', vault.passphraseFile];
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'none', this.home]);
     this.#child = spawn(
       process.execPath,
-      ['bin/raftyard.js', '--lang', 'en', 'apply', document, '--yes', '--json'],
+      ['bin/raftyard.js', '--lang', 'en', 'apply', document, '--yes', '--json', ...unlock],
       { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, RAFTYARD_HOME: this.home } },
     );
     this.#ended = once(this.#child, 'exit').then(([code]) => code as number | null);
@@ -78,11 +86,12 @@ export interface Scene {
   readonly documents: { readonly same: string; readonly other: string };
   /** The host that has the fault. */
   readonly host: string;
+  readonly vault: SharedVault | undefined;
 }
 
 /** A second computer does not succeed while the first one is applying. */
-const second = async (apply: CommandApply, document: string): Promise<void> => {
-  const code = await new CommandApply(document).end();
+const second = async (apply: CommandApply, document: string, vault?: SharedVault): Promise<void> => {
+  const code = await new CommandApply(document, vault).end();
   if (code === 0 && apply.isRunning) throw new Error('a second apply succeeded during the first one');
 };
 
@@ -104,8 +113,8 @@ const FAULTS: Readonly<Record<string, (apply: CommandApply, scene: Scene) => Pro
     const cut = 'systemd-run -q --collect pkill -KILL -f "^sshd: [a-z]"';
     await rootScript(topology, host, cut).catch(() => undefined);
   },
-  'second-computer': (apply, { documents }) => second(apply, documents.same),
-  'other-document': (apply, { documents }) => second(apply, documents.other),
+  'second-computer': (apply, { documents, vault }) => second(apply, documents.same, vault),
+  'other-document': (apply, { documents, vault }) => second(apply, documents.other, vault),
 };
 
 /**
@@ -115,7 +124,7 @@ const FAULTS: Readonly<Record<string, (apply: CommandApply, scene: Scene) => Pro
 export async function interruptedApply(kind: string, nth: number, scene: Scene): Promise<number | null> {
   const fault = FAULTS[kind];
   if (fault === undefined) throw new Error(`unknown kind: ${kind}`);
-  const apply = new CommandApply(scene.documents.same);
+  const apply = new CommandApply(scene.documents.same, scene.vault);
   await apply.event(nth);
   await fault(apply, scene);
   return await apply.end();

@@ -1,10 +1,18 @@
-/** Applies that are interrupted at random moments. scripts/soak.mjs says by which faults, and until when. */
-import { appendFileSync } from 'node:fs';
-import { afterEach, beforeAll, beforeEach, it } from 'vitest';
+/** Applies to a secured cluster with service discovery that are interrupted at random moments. scripts/soak.mjs says by which faults, and until when. */
+import { appendFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import type { ClusterSecrets } from '../../src/main/engine/index.js';
+import { preparePracticeHosts } from '../../src/main/range/index.js';
+import { Vault } from '../../src/main/store/secrets/vault.js';
 import type { Topology } from '../../src/shared/topology/types.js';
-import { bareHosts, ensureHealthyCluster, rangeDocument, statusOf } from '../integration/support.js';
+import { secretsIn } from '../integration/secrets.js';
+import { ALL } from '../integration/secured.js';
+import { applyTo, bareHosts, range, rangeDocument, STEADY_LEADER, statusOf } from '../integration/support.js';
+import { createQuickVault } from '../quick-vault.js';
+import { temporaryFolder } from '../temporary.js';
 import { closedApp } from './app-closed.js';
-import { interruptedApply } from './moments.js';
+import { interruptedApply, type SharedVault } from './moments.js';
 import { expectSurvived } from './survived.js';
 
 interface Soak {
@@ -17,16 +25,33 @@ interface Soak {
 }
 
 const soak = JSON.parse(process.env['RAFTYARD_SOAK'] ?? '{"faults":[]}') as Soak;
+const PASSPHRASE = 'the passphrase of the soak test';
 let topology: Topology;
-beforeAll(async () => {
-  topology = await rangeDocument({ raftMultiplier: 1 });
+let vault: SharedVault;
+let secrets: ClusterSecrets;
+
+async function deploy(): Promise<void> {
+  const folder = temporaryFolder('raftyard-soak-vault-');
+  vault = { path: join(folder, 'vault.json'), passphraseFile: join(folder, 'passphrase') };
+  writeFileSync(vault.passphraseFile, PASSPHRASE, { mode: 0o600 });
+  createQuickVault(vault.path, PASSPHRASE);
+  secrets = await secretsIn(topology, await Vault.open(vault.path, PASSPHRASE));
   await bareHosts(topology);
+  expect((await applyTo(topology, { secrets })).summary).toMatchObject({ result: 'done', failed: [] });
+}
+
+beforeAll(async () => {
+  // Nothing answers at this upstream address, but no query leaves the practice hosts.
+  const upstream = range.hosts.slice(0, 1).map(({ address }) => address);
+  const dns = { containers: true, resolver: true, hosts: false, upstream, search: ['service.consul'] };
+  topology = await rangeDocument({ ...ALL, ...STEADY_LEADER, registerContainers: {}, dns });
+  await preparePracticeHosts(topology);
+  await deploy();
 });
 
 beforeEach(async () => {
   // The fault before this one may have left the cluster of the other document.
-  if (!(await statusOf(topology)).healthy) await bareHosts(topology);
-  await ensureHealthyCluster(topology);
+  if (Date.now() <= soak.until && !(await statusOf(topology, secrets)).healthy) await deploy();
 });
 
 afterEach(({ task }) => {
@@ -48,7 +73,10 @@ afterEach(({ task }) => {
 for (const { kind, seed } of soak.faults)
   it(`${kind} ${seed}`, async ({ skip }) => {
     if (Date.now() > soak.until) skip();
-    await expectSurvived(topology, seed, (nth, scene) =>
-      kind === 'app-closed' ? closedApp(nth, scene) : interruptedApply(kind, nth, scene),
+    await expectSurvived(
+      topology,
+      seed,
+      (nth, scene) => (kind === 'app-closed' ? closedApp(nth, scene) : interruptedApply(kind, nth, scene)),
+      { vault, secrets },
     );
   });

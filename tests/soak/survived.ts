@@ -3,12 +3,14 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import type { ClusterSecrets } from '../../src/main/engine/index.js';
+import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
-import { changesLeft, statusOf } from '../integration/support.js';
+import { operationsOn, statusOf } from '../integration/support.js';
 import { lostOf, writingWhile } from '../integration/writing.js';
 import { temporaryFolder } from '../temporary.js';
-import { CommandApply, type Scene } from './moments.js';
+import { CommandApply, type Scene, type SharedVault } from './moments.js';
 
 /** Approximate number of step state changes in a run that re-creates three servers. */
 const EVENTS = 60;
@@ -30,10 +32,23 @@ export async function expectSurvived(
   topology: Topology,
   seed: number,
   interrupt: (nth: number, scene: Scene) => Promise<number | null>,
+  { vault, secrets }: { readonly vault?: SharedVault; readonly secrets?: ClusterSecrets } = {},
 ): Promise<void> {
+  const token = (): string | null => secrets?.token(MANAGEMENT_TOKEN) ?? null;
+  const changesLeft = async (document: Topology): Promise<number> =>
+    (
+      await operationsOn(document, secrets).plan(
+        document,
+        { kind: 'apply', options: {} },
+        { signal: new AbortController().signal },
+      )
+    ).changes;
   // Every run has something to change: the multiplier that the cluster does not have.
   const settled = (await changesLeft(topology)) === 0;
-  const wanted: Topology = { ...topology, raftMultiplier: settled ? 2 : 1 };
+  const wanted: Topology = {
+    ...topology,
+    raftMultiplier: (topology.raftMultiplier ?? 1) + (settled ? 1 : 0),
+  };
   const folder = temporaryFolder('raftyard-soak-documents-');
   const save = (name: string, content: Topology): string => {
     const path = join(folder, `${name}.raftyard`);
@@ -46,14 +61,18 @@ export async function expectSurvived(
   };
   const host = wanted.hosts[Math.floor(random(seed, 1) * wanted.hosts.length)]?.name ?? '';
   const nth = 1 + Math.floor(random(seed, 2) * EVENTS);
-  const written = await writingWhile(wanted, async () => {
-    const code = await interrupt(nth, { topology: wanted, documents, host });
-    if (code === 0) expect(await changesLeft(wanted), 'changes left after exit code 0').toBe(0);
-    const next = new CommandApply(documents.same);
-    expect(await next.end(), next.errors).toBe(0);
-  });
-  expect((await statusOf(wanted)).problems).toEqual([]);
+  const written = await writingWhile(
+    wanted,
+    async () => {
+      const code = await interrupt(nth, { topology: wanted, documents, host, vault });
+      if (code === 0) expect(await changesLeft(wanted), 'changes left after exit code 0').toBe(0);
+      const next = new CommandApply(documents.same, vault);
+      expect(await next.end(), next.errors).toBe(0);
+    },
+    token,
+  );
+  expect((await statusOf(wanted, secrets)).problems).toEqual([]);
   expect(await changesLeft(wanted)).toBe(0);
   expect(written.acknowledged.length).toBeGreaterThan(0);
-  expect(await lostOf(wanted, written)).toEqual([]);
+  expect(await lostOf(wanted, written, token)).toEqual([]);
 }
