@@ -23,6 +23,7 @@ const LINUX = [
   'host/round-trips',
   'host/shell',
   'operations/every-operation',
+  'operations/open-work',
   'plan/earlier-script',
   'plan/snapshots',
   'preflight/changeable',

@@ -29,6 +29,7 @@ const REWRITES: readonly Kind[] = ['restore', 'recovery'];
 const APPLIES: Stance = { finishes: DOCUMENT, refuses: REWRITES };
 const TOLERATES: Stance = {};
 
+/** The refusals must form no cycle, or open records could block each other. */
 const STANCES: Readonly<Record<Operation, Stance>> = {
   apply: APPLIES,
   upgrade: APPLIES,
@@ -37,7 +38,7 @@ const STANCES: Readonly<Record<Operation, Stance>> = {
   'secret-replacement': { ...APPLIES, finishes: [...DOCUMENT, 'token-reset'] },
   // It is the repair for lost tokens, which a restore needs.
   'token-reset': { finishes: DOCUMENT },
-  adoption: { finishes: ADOPTIONS, refuses: REWRITES },
+  adoption: { finishes: ADOPTIONS, refuses: ['recovery'] },
   'adoption-undo': { finishes: DOCUMENT, refuses: ['recovery'] },
   restore: { refuses: ['recovery', ...ADOPTIONS] },
   destroy: { finishes: 'all' },
@@ -76,7 +77,7 @@ export interface Intent extends Pick<WorkDetails, 'scope'> {
 }
 
 /** Returns whether two runs make the same change. */
-export const isSameWork = (a: Intent | WorkSummary, b: WorkSummary): boolean =>
+export const isSameWork = (a: WorkSummary, b: WorkSummary): boolean =>
   a.operation === b.operation && a.scope === b.scope;
 
 /** Returns whether the success of a change closes a record. */
@@ -88,15 +89,9 @@ export function finishes({ operation, scope }: Intent, record: WorkSummary): boo
   return operation === record.operation || others.includes(record.onlyApplyLeft ? 'apply' : record.operation);
 }
 
-/**
- * Returns the record that forbids a change. The newest record can always be finished, so two records never block each other.
- * @param open newest first
- */
-export function refusedBy<T extends WorkSummary>(intent: Intent, open: readonly T[]): T | undefined {
-  const [newest] = open;
-  if (newest !== undefined && isCritical(newest.operation) && isSameWork(intent, newest)) return undefined;
-  return open.find(({ operation }) => STANCES[intent.operation].refuses?.includes(operation));
-}
+/** Returns the first record that forbids a change. */
+export const refusedBy = (intent: Intent, open: readonly WorkSummary[]): WorkSummary | undefined =>
+  open.find(({ operation }) => STANCES[intent.operation].refuses?.includes(operation));
 
 const progressOf = ({ state, onlyApplyLeft }: WorkSummary): number =>
   2 * WORK_STATES.indexOf(state) + Number(onlyApplyLeft === true);

@@ -1,0 +1,200 @@
+/** The records of unfinished changes, written by the runner with its real scripts. */
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { RunSite } from '../../../src/main/engine/runner/operation.js';
+import { type RunnerSession, runOperation } from '../../../src/main/engine/runner/run.js';
+import { readWork } from '../../../src/main/engine/state/work-files.js';
+import { OPERATIONS, type Operation } from '../../../src/shared/plan/operation.js';
+import {
+  finishes,
+  openAmong,
+  refusedBy,
+  toReport,
+  type WorkDetails,
+  type WorkSummary,
+} from '../../../src/shared/run/open-work.js';
+import { finishHint, openWorkIssues } from '../../../src/shared/run/open-work-text.js';
+import { actionsOf, english } from '../../../src/shared/text/index.js';
+import { temporaryFolder } from '../../temporary.js';
+import { LockHosts } from '../cluster/lock-hosts.js';
+import { threeServers } from '../plan/fixture.js';
+
+const topology = threeServers();
+const names = topology.hosts.map(({ name }) => name);
+let hosts: LockHosts;
+
+beforeEach(() => {
+  vi.stubEnv('RAFTYARD_HOME', temporaryFolder('raftyard-home-'));
+  hosts = new LockHosts();
+});
+afterEach(() => vi.unstubAllEnvs());
+
+const succeed = async (): Promise<string> => 'done';
+const fail = (): Promise<never> => Promise.reject(new Error('half done'));
+
+/** Resolves to the result of the change, or to the error of the run. */
+function run(
+  operation: Operation,
+  change: (site: RunSite) => Promise<unknown>,
+  details: WorkDetails = {},
+): Promise<unknown> {
+  const context = {
+    connector: hosts.connector,
+    journalDir: temporaryFolder('raftyard-journal-'),
+    holder: 'ann@laptop',
+  };
+  const session = {
+    caller: {},
+    connections: { use: (_of, _signal, work) => work(context) },
+  } as RunnerSession;
+  return runOperation(
+    session,
+    topology,
+    {
+      locks: { why: operation, unlessDown: names },
+      prepare: async () => undefined,
+      history: () => ({ operation, hosts: [] }),
+      work: () => ({ operation, ...details }),
+      run: (_prepared, site) => change(site),
+    },
+    { signal: new AbortController().signal },
+  ).catch((error: unknown) => error);
+}
+
+const open = async () =>
+  openAmong((await Promise.all(names.map((name) => readWork(hosts.connection(name), topology.id)))).flat());
+const files = (): string[] => names.flatMap((name) => readdirSync(hosts.lib(name)));
+
+describe('the runner', () => {
+  it('writes the record before the change, and leaves no file after a success', async () => {
+    const during = await run('restore', open, { values: { kept: 777 } });
+    expect(during).toMatchObject([
+      { operation: 'restore', who: 'ann@laptop', state: 'running', values: { kept: 777 } },
+    ]);
+    expect(files()).toEqual([]);
+  });
+
+  it('closes the record of a failure that changed nothing, and keeps the earlier one', async () => {
+    await run('restore', fail);
+    const before = await open();
+    await run('restore', ({ history }) => fail().finally(() => history.unchanged()));
+    expect(before).toMatchObject([{ state: 'stopped' }]);
+    expect(await open()).toEqual(before);
+  });
+
+  it('refuses a conflicting change, and gives the values to the run that finishes', async () => {
+    await run('recovery', fail, { values: { index: 907 } });
+    expect(await run('restore', succeed)).toMatchObject({ code: 'blocked' });
+    expect(await run('start', succeed)).toBe('done');
+    expect(await run('recovery', async (site) => site.open)).toMatchObject([{ values: { index: 907 } }]);
+    expect(files()).toEqual([]);
+  });
+
+  it('does not reopen a record when a host returns that missed its end', async () => {
+    await run('restore', fail);
+    hosts.unreachable.add('docker02');
+    await run('restore', succeed);
+    hosts.unreachable.clear();
+    expect(await open()).toEqual([]);
+    expect(await run('apply', succeed)).toBe('done');
+    expect(files()).toEqual([]);
+  });
+
+  it('keeps one record of a command that fails repeatedly', async () => {
+    await run('apply', fail);
+    await run('apply', fail);
+    expect(files()).toHaveLength(names.length);
+  });
+
+  it('lets an apply finish a reset only after the tokens were replaced', async () => {
+    await run('token-reset', fail);
+    await run('apply', succeed);
+    expect(await open()).toMatchObject([{ operation: 'token-reset' }]);
+    await run('token-reset', ({ history }) => history.complete('token-reset').then(fail));
+    await run('apply', succeed);
+    expect(files()).toEqual([]);
+  });
+
+  it('runs a repair on hosts that cannot store its record, but no change that needs stored values', async () => {
+    hosts.programs = 'mv() { return 1; }\n';
+    expect(await run('apply', succeed)).toBe('done');
+    expect(await run('restore', succeed, { values: {} })).toBeInstanceOf(Error);
+    expect(files()).toEqual([]);
+  });
+
+  it.each(['', '{"version":1,', '{"version":2}'])(
+    'names the record %j as unknown until it is abandoned',
+    async (content) => {
+      writeFileSync(join(hosts.lib('docker01'), `raftyard-work-${topology.id.slice(0, 8)}-1.open`), content);
+      await run('apply', succeed);
+      expect(await open()).toMatchObject([{ operation: 'unknown' }]);
+      await run('abandon', succeed, { scope: 'unknown' });
+      expect(files()).toEqual([]);
+    },
+  );
+
+  it('tells the lock of another computer’s run from that of a later run', async () => {
+    await run('destroy', fail);
+    hosts.hold('docker01', { who: 'ann@laptop', since: '2000-01-01T00:00:00.000Z' });
+    expect((await open()).map((one) => english(finishHint(one))).join()).toContain(
+      'raftyard destroy FILE --break-lock',
+    );
+    hosts.hold('docker01', { who: 'ann@laptop', since: '2999-01-01T00:00:00.000Z' });
+    expect(await open()).toMatchObject([{ state: 'stopped' }]);
+  });
+});
+
+describe('the rules', () => {
+  const record = (operation: Operation, more: Partial<WorkSummary> = {}): WorkSummary => ({
+    run: operation,
+    operation,
+    who: 'ann@laptop',
+    at: '2026-01-01T00:00:00.000Z',
+    state: 'stopped',
+    ...more,
+  });
+
+  it('let one of any two records be finished', () => {
+    const all = OPERATIONS.filter((one) => one !== 'abandon');
+    const stuck = all
+      .flatMap((a) => all.map((b) => [a, b]))
+      .filter(
+        (pair) =>
+          !pair.some(
+            (operation) =>
+              finishes({ operation }, record(operation)) &&
+              !refusedBy(
+                { operation },
+                pair.map((one) => record(one)),
+              ),
+          ),
+      );
+    expect(stuck).toEqual([]);
+  });
+
+  it('do not let a part of a change finish the whole, or another part', () => {
+    const one = { operation: 'restart', scope: 'node1' } as const;
+    expect(finishes(one, record('restart'))).toBe(false);
+    expect(finishes(one, record('restart', { scope: 'node2' }))).toBe(false);
+    expect(finishes({ operation: 'restart' }, record('restart', one))).toBe(true);
+  });
+
+  it('block an apply during a restore, unless the restore needs it to get a leader', () => {
+    const severity = (lacksLeader: boolean) =>
+      openWorkIssues({ operation: 'apply' }, [record('restore')], lacksLeader)[0]?.severity;
+    expect([severity(false), severity(true)]).toEqual(['blocker', 'warning']);
+  });
+
+  it('report only the last attempt, and none while this computer repeats it', () => {
+    const first = record('restore', { run: '1' });
+    expect(toReport([record('restore'), first])).toHaveLength(1);
+    expect(toReport([record('restore', { state: 'running' }), first])).toEqual([]);
+  });
+
+  it('keep --keep-data in the command and the button that finish a destroy', () => {
+    const hint = finishHint(record('destroy', { arguments: ['--keep-data'] }));
+    expect(english(hint)).toContain('raftyard destroy FILE --keep-data');
+    expect(actionsOf(hint)).toEqual(['destroy-keep-data', 'abandon']);
+  });
+});
