@@ -80,6 +80,8 @@ const container = z.object({
   cause: cause.optional(),
   /** A server without a container also lacks its data volume. */
   noVolume: flag.exactOptional(),
+  /** A stopped server would read a `raft/peers.json` at its next start. */
+  hasPeerList: flag.exactOptional(),
 });
 
 const host = z.object({ name, login: reading(z.literal(true)), container: reading(container) });
