@@ -1,11 +1,14 @@
 /** Batches of file steps, run by this computer's shells in a temporary directory. */
+
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { StepContext } from '../../../src/main/engine/apply/context.js';
+import { executeStep } from '../../../src/main/engine/apply/executor.js';
 import { FileBatches } from '../../../src/main/engine/apply/file-batches.js';
 import { runSteps } from '../../../src/main/engine/apply/scheduler.js';
+import { restoreBackups } from '../../../src/main/engine/apply/steps/former-files.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Step, StepAction } from '../../../src/shared/plan/types.js';
 import { msg } from '../../../src/shared/text/index.js';
@@ -119,6 +122,16 @@ describe.each(['sh', 'bash'])('a batch under %s', (shell) => {
     expect(readdirSync(dir)).toEqual(['a']);
   });
 
+  it('writes a key with its certificate, or neither', async () => {
+    const pair = [secret('agent.pem'), secret('agent-key.pem')];
+    mkdirSync(`${dir}/.secret/agent-key.pem.raftyard.new`, { recursive: true });
+    expect((await run(pair)).states).toBe('failed cancelled');
+    expect(readdirSync(`${dir}/.secret`)).toEqual(['agent-key.pem.raftyard.new']);
+    rmSync(`${dir}/.secret`, { recursive: true });
+    expect((await run(pair, { second: { needs: ['0', 'gate'] }, abort: true })).commands).toHaveLength(1);
+    expect(readdirSync(`${dir}/.secret`)).toEqual(['agent-key.pem', 'agent.pem']);
+  });
+
   it('reports what it did during a cancellation', async () => {
     const { states } = await run([file('a'), file('b'), { kind: 'volume-remove', name: 'v' }], {
       abort: true,
@@ -131,4 +144,48 @@ describe.each(['sh', 'bash'])('a batch under %s', (shell) => {
     await run([file('b'), removal('a.old')], { cut: 3 });
     expect(readdirSync(dir)).toEqual(['a']);
   });
+});
+
+it('keeps a certificate and its key matching after every command of a restart and its rollback', async () => {
+  const pair = [secret('agent.pem'), secret('agent-key.pem')];
+  const steps = pair.map(
+    (action, index) =>
+      ({
+        id: `${index}`,
+        host: 'h',
+        node: 'n',
+        turn: 'goes on',
+        needs: [`${index - 1}`],
+        action,
+      }) as unknown as Step,
+  );
+  const write = (path: string, content: string | Buffer): void => {
+    rmSync(path, { force: true });
+    writeFileSync(path, content);
+  };
+  mkdirSync(`${dir}/.secret`);
+  for (const { path } of pair) write(path, 'old');
+  const states: string[] = [];
+  const noted = <T>(result: T): T => {
+    const state = pair.map(({ path }) => readFileSync(path, 'utf8')).join(' ');
+    if (state !== states.at(-1)) states.push(state);
+    return result;
+  };
+  const connection = {
+    exec: async ([program = '', ...args]: string[], { stdin = '' }) => {
+      const ran = spawnSync(program, args, { input: stdin, encoding: 'utf8' });
+      return noted({ ...ran, code: ran.status });
+    },
+    readFile: async (path: string) => readFileSync(path),
+    writeFile: async (path: string, content: string | Buffer) => noted(write(path, content)),
+  };
+  const context = {
+    connection,
+    step: steps[0],
+    apply: { former: new Map() },
+    secrets: { givenTo: () => true, render: () => 'new' },
+  } as unknown as StepContext;
+  for (const step of steps) await executeStep({ ...context, step }, new FileBatches(steps));
+  await restoreBackups(context);
+  expect(states).toEqual(['old old', 'new new', 'old old']);
 });

@@ -165,7 +165,13 @@ export async function executeStep(
   // Do not write files that the container reads at its next start until it can be stopped safely.
   if (turn === 'begins' && node !== undefined) await waitUntilSafeToStop(context, node);
   await backUpFile(context);
-  return await handler(action, context).catch(async (error: unknown) => {
+  const key = batches?.keyOf(context.step);
+  if (key !== undefined) await backUpFile({ ...context, step: key });
+  const running =
+    key !== undefined && action.kind === 'secret-file'
+      ? writeSecretFile(action, context, key.action)
+      : handler(action, context);
+  return await running.catch(async (error: unknown) => {
     // Otherwise the agent would get the change at its next start.
     if (error instanceof NotChanged) await restoreBackups(context).catch(() => undefined);
     return await recordFailure(context, error);

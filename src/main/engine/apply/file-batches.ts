@@ -3,32 +3,21 @@
 import { dirname } from 'node:path/posix';
 import type { Step, StepKind } from '../../../shared/plan/types.js';
 import { commandLine } from '../../../shared/shell/quote.js';
-import { WRITE_FILE } from '../../host/ssh/connection.js';
-import { sha256 } from '../../lib/sha256.js';
-import type { StepContext } from './context.js';
+import type { Action, StepContext } from './context.js';
+import { fileScript, keyPathOf, put, putTogether } from './file-script.js';
 import type { StepResult } from './scheduler.js';
 import { CREATE_DIRECTORIES } from './steps/files.js';
 import { needsBackup } from './steps/former-files.js';
-import { CREATE_SECRET_DIRECTORIES, secretsOf } from './steps/secrets.js';
+import { CREATE_SECRET_DIRECTORIES, renderedFile } from './steps/secrets.js';
+
+type KeyStep = Step & { readonly action: Action<'secret-file'> };
 
 const KINDS: ReadonlySet<StepKind> = new Set<StepKind>(['directory', 'file', 'secret-file', 'file-remove']);
 const STEP_MS = 30_000;
 
-/**
- * Each step prints its result, and the first failure ends the script. `put` takes the content in base64, its digest, and the arguments of
- * {@link WRITE_FILE}. Functions and `echo` are part of the shell, so no process has a secret among its arguments.
- */
-const FUNCTIONS = `set -e
-write_file() { ${WRITE_FILE}
-}
-directories() ( ${CREATE_DIRECTORIES} )
+/** Each step prints its result. */
+const FUNCTIONS = `directories() ( ${CREATE_DIRECTORIES} )
 secret_directories() { ${CREATE_SECRET_DIRECTORIES}; }
-put() {
-  content=$1 digest=$2; shift 2
-  found=$(echo "$content" | base64 -d | (write_file "$@"))
-  [ "\${found%% *}" = "$digest" ]
-  echo done
-}
 remove() { rm -f -- "$1"; echo done; }
 remove_unchanged() {
   [ -e "$1" ] || { echo skipped; return; }
@@ -37,25 +26,25 @@ remove_unchanged() {
 }
 remove_empty() { if rmdir -- "$1"; then echo done; else echo skipped; fi; }`;
 
-function put(path: string, content: string, mode: number, parent: string): string {
-  const data = Buffer.from(content);
-  const args = [path, mode.toString(8), String(data.length), parent];
-  return commandLine(['put', data.toString('base64'), sha256(data), ...args]);
-}
-
 /** Returns the lines of the script for one step. */
-function linesOf({ action }: Step, previous: Step | undefined, context: StepContext): string[] {
+function linesOf(
+  { action }: Step,
+  previous: Step | undefined,
+  key: KeyStep | undefined,
+  context: StepContext,
+): string[] {
   switch (action.kind) {
     case 'directory':
       return [commandLine(['directories', action.path]), 'echo done'];
     case 'file':
-      return [put(action.path, action.content, action.mode, dirname(action.path))];
+      return [put(action, dirname(action.path))];
     case 'secret-file': {
       const directory = dirname(action.path);
       const exists = previous?.action.kind === 'secret-file' && dirname(previous.action.path) === directory;
+      const file = renderedFile(action, context);
       return [
         ...(exists ? [] : [commandLine(['secret_directories', action.root, directory])]),
-        put(action.path, secretsOf(context).render(action.template), action.mode, ''),
+        ...(key === undefined ? [put(file)] : putTogether([file, renderedFile(key.action, context)])),
       ];
     }
     case 'file-remove': {
@@ -69,16 +58,15 @@ function linesOf({ action }: Step, previous: Step | undefined, context: StepCont
 }
 
 /** Returns the script for a batch. A step whose content is unavailable ends it, like one that fails. */
-function scriptOf(batch: readonly Step[], context: StepContext): string {
+function scriptOf(batch: readonly Step[], keys: ReadonlyMap<string, KeyStep>, context: StepContext): string {
   const lines = batch.flatMap((step, index) => {
     try {
-      return linesOf(step, batch[index - 1], context);
+      return linesOf(step, batch[index - 1], keys.get(step.id), context);
     } catch {
       return ['exit'];
     }
   });
-  // The shell reads a group to its end first, so a script that was cut off does nothing.
-  return `{\n${FUNCTIONS}\n${lines.join('\n')}\n}\n`;
+  return fileScript([FUNCTIONS, ...lines]);
 }
 
 /** Returns whether a step only changes its file: it has no gate, backup or restart record, and reads nothing first. */
@@ -92,16 +80,30 @@ const isPlain = (step: Step, context: StepContext): boolean =>
 export class FileBatches {
   /** The file step that waits for nothing but a step of its host, by the ID of that step. */
   readonly #next = new Map<string, Step>();
+  readonly #keys = new Map<string, KeyStep>();
   readonly #results = new Map<string, StepResult>();
 
   constructor(steps: readonly Step[]) {
-    const hosts = new Map(steps.map(({ id, host }) => [id, host]));
+    const byId = new Map(steps.map((step) => [step.id, step]));
     for (const step of steps) {
       const { needs, startAfter = [], action, host } = step;
       const [only = ''] = needs;
-      if (KINDS.has(action.kind) && needs.length + startAfter.length === 1 && hosts.get(only) === host)
+      if (KINDS.has(action.kind) && needs.length + startAfter.length === 1 && byId.get(only)?.host === host)
         this.#next.set(only, step);
+      if (action.kind !== 'secret-file') continue;
+      for (const before of needs.map((id) => byId.get(id)))
+        if (
+          before?.host === host &&
+          before.action.kind === 'secret-file' &&
+          keyPathOf(before.action.path) === action.path
+        )
+          this.#keys.set(before.id, { ...step, action });
     }
+  }
+
+  /** Returns the step of the key that follows a certificate's step. The certificate's step writes both, and the key's then changes nothing. */
+  keyOf({ id }: Step): KeyStep | undefined {
+    return this.#keys.get(id);
   }
 
   /** Returns the result of a step that a batch has completed; else undefined. */
@@ -121,7 +123,7 @@ export class FileBatches {
     if (batch.length === 0) return undefined;
     const { stdout } = await context.connection.exec(['sh', '-s'], {
       root: true,
-      stdin: scriptOf(batch, context),
+      stdin: scriptOf(batch, this.#keys, context),
       signal: context.cutOff,
       timeoutMs: batch.length * STEP_MS,
     });

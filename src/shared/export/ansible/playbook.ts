@@ -11,6 +11,7 @@ import { CLUSTER_LABEL, CONFIG_LABEL } from '../../desired/labels.js';
 import { KEY_PATTERN, PEM_END } from '../../desired/script-secrets.js';
 import { freshTemplateOf, GOSSIP_KEY, secretPlaceholder } from '../../desired/secrets.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { flushFile } from '../../shell/flush.js';
 import { EXPORT_PARTS } from '../capabilities.js';
 import { yamlText } from '../yaml.js';
 import { ANYWAY, ask, LEADER, waiting, waitUntilHealthy } from './api.js';
@@ -80,6 +81,27 @@ const KEY = "lookup('ansible.builtin.env', 'CONSUL_GOSSIP_KEY')";
 
 const TLS = "lookup('ansible.builtin.env', 'CONSUL_TLS_DIR')";
 
+/**
+ * Replaces the certificates that differ, once all are on the disk: an agent cannot start with only one file of a new pair. Arguments: the
+ * directory, the mode, and whether to only compare. Each line of the input has a file's name and its content in base64.
+ */
+const COPY_CERTIFICATES = `set -e
+trap '' HUP INT TERM PIPE
+umask 077
+changed=
+trap 'for name in $changed; do rm -f "$1/$name.new"; done' EXIT
+while read -r name content; do
+  [ -n "$name" ] || continue
+  if [ -f "$1/$name" ] && [ "$(base64 <"$1/$name" | tr -d '[:space:]')" = "$content" ] && [ -n "$(find "$1/$name" -perm "$2")" ]; then continue; fi
+  [ "$3" = false ] || { echo "$name"; continue; }
+  changed="$changed $name"
+  echo "$content" | base64 -d >"$1/$name.new"
+  chmod "$2" "$1/$name.new"
+  ${flushFile('"$1/$name.new"')}
+done
+for name in $changed; do mv -f "$1/$name.new" "$1/$name"; done
+echo "$changed"`;
+
 /** File in a host's folder below `files/`: the secret file with a placeholder for the key. */
 export const SECRET_TEMPLATE = 'secret.json.j2';
 
@@ -141,12 +163,21 @@ const SECRETS: readonly Task[] = [
       },
       {
         name: 'Copy certificates',
-        'ansible.builtin.copy': {
-          src: `{{ ${TLS} }}/{{ inventory_hostname }}/{{ item }}`,
-          dest: '{{ raftyard_secret_directory }}/{{ item }}',
-          mode: '{{ raftyard_secret_mode }}',
+        'ansible.builtin.command': {
+          argv: [
+            '/bin/sh',
+            '-c',
+            COPY_CERTIFICATES,
+            'sh',
+            '{{ raftyard_secret_directory }}',
+            '{{ raftyard_secret_mode }}',
+            '{{ ansible_check_mode | lower }}',
+          ],
+          stdin: `{% for name in raftyard_secret_certificates %}{{ name }} {{ lookup('ansible.builtin.file', ${TLS} ~ '/' ~ inventory_hostname ~ '/' ~ name, rstrip=false) | b64encode }}\n{% endfor %}`,
         },
-        loop: '{{ raftyard_secret_certificates }}',
+        register: 'raftyard_replaced',
+        changed_when: 'raftyard_replaced.stdout | length > 0',
+        check_mode: false,
         no_log: true,
         when: `${TLS} | length > 0`,
       },

@@ -62,7 +62,7 @@ function addTrust(builder: PlanBuilder, works: readonly NodeWork[], needs: Needs
   });
 }
 
-/** Adds round 2, for one agent at a time: one that restarts between its two files cannot start. */
+/** Adds round 2, for one agent at a time, so that a certificate that does not load affects only one. */
 function addReissue(builder: PlanBuilder, works: readonly NodeWork[], needs: Needs): Needs {
   let gate = needs;
   for (const work of works) {

@@ -2,10 +2,12 @@
  * Previous versions of the files that an agent restart replaces: an old container that is restored starts with its old files. Kept in
  * memory only, since they include secrets; an interrupted apply does not roll back either.
  */
+
 import { reloadDuePath, settingsPath } from '../../../../shared/desired/agent-config/settings.js';
 import { traitsOf } from '../../../../shared/plan/step-kinds.js';
 import type { Step, StepAction } from '../../../../shared/plan/types.js';
 import type { FormerFile, StepContext } from '../context.js';
+import { keyPathOf, writeTogether } from '../file-script.js';
 import { inspectOrNull } from './containers.js';
 import { runAsRoot } from './files.js';
 
@@ -72,8 +74,17 @@ export const discardBackups = ({ step, apply }: StepContext): boolean => apply.f
  */
 export async function restoreBackups(context: StepContext, key = context.step.node ?? ''): Promise<void> {
   const { apply, connection } = context;
-  for (const [path, was] of apply.former.get(key) ?? [])
+  const files = apply.former.get(key);
+  for (const [path, was] of files ?? []) {
+    const keyPath = keyPathOf(path) ?? '';
+    const formerKey = files?.get(keyPath);
     if (was === null) await runAsRoot(connection, ['rm', '-f', path]);
+    else if (formerKey)
+      await writeTogether(context, [
+        { path, ...was },
+        { path: keyPath, ...formerKey },
+      ]);
     else await connection.writeFile(path, was.content, was.mode, { signal: context.cutOff });
+  }
   apply.former.delete(key);
 }

@@ -18,6 +18,7 @@ import { gossipKeySchema, keyDigest } from '../../../probes/data-directory/keyri
 import { verifiedAgent } from '../../agents/verified-agent.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { type Action, agentWith, pollInStep, type StepContext } from '../context.js';
+import { writeTogether } from '../file-script.js';
 import type { StepResult } from '../scheduler.js';
 import { reloadCertificate } from './certificates.js';
 import { runAsRoot } from './files.js';
@@ -86,14 +87,26 @@ async function withOwnKey(
   });
 }
 
-/** Writes a file with secrets into a directory that only root can open. @throws RaftyardError io, secrets-needed */
+/** Returns a step's file with its secrets. @throws RaftyardError secrets-needed */
+export const renderedFile = ({ path, mode, template }: Action<'secret-file'>, context: StepContext) => ({
+  path,
+  mode,
+  content: secretsOf(context).render(template),
+});
+
+/**
+ * Writes a file with secrets into a directory that only root can open.
+ * @param key is written in the same command, if the file is its certificate
+ * @throws RaftyardError io, secrets-needed
+ */
 export async function writeSecretFile(
   action: Action<'secret-file'>,
   context: StepContext,
+  key?: Action<'secret-file'>,
 ): Promise<StepResult> {
   const { connection, cutOff } = context;
   const template = action.keepsGossipKey ? await withOwnKey(action, context) : action.template;
-  const content = secretsOf(context).render(template);
+  const file = renderedFile({ ...action, template }, context);
   // Create the protected directory before anything is written into it.
   await runAsRoot(connection, [
     'sh',
@@ -104,7 +117,8 @@ export async function writeSecretFile(
     dirname(action.path),
   ]);
   const noted = await noteRestartDue(action, context);
-  await connection.writeFile(action.path, content, action.mode, { signal: cutOff });
+  if (key === undefined) await connection.writeFile(file.path, file.content, file.mode, { signal: cutOff });
+  else await writeTogether(context, [file, renderedFile(key, context)]);
   // The container was restarted meanwhile, with the old or the new file: record that start too.
   if (noted !== null && (await noteOf(action, context)) !== noted) await noteRestartDue(action, context);
   return 'done';
