@@ -1,6 +1,6 @@
 /**
- * Removes secrets from the texts that other programs wrote: logs, check outputs, errors and tags. It serves reports and findings alike, and the
- * words that rules need remain.
+ * Removes secrets from the texts that other programs wrote: logs, check outputs, errors and tags. It serves reports, findings and everything
+ * that shows a check, and the words that rules need remain.
  */
 import { clean } from '../clean.js';
 import { MAX_TEXT } from '../live/fields.js';
@@ -100,6 +100,10 @@ function redactorFor(data: unknown): (text: string) => string {
       .replace(LONG_BASE64, (word) => (isOfKey(word) && !isKnown(word) ? HIDDEN : word))
       .replace(RANDOM, (word) => (!isRandom(word) || isKnown(word) ? word : HIDDEN));
 }
+
+/** Returns the output of a health check without secrets. The IDs of the check itself remain. */
+export const redactedOutput = (check: { readonly output: string }): string =>
+  redactorFor(check)(check.output);
 
 /** Returns plain data without secrets. */
 export function redacted(data: unknown): unknown {

@@ -128,7 +128,7 @@ describe('a service with an http check', () => {
     const is = (status: string) => async () => seen()?.status === status;
     try {
       await until('it passes', 30_000, is('passing'));
-      expect(seen()?.output).toContain('well');
+      expect(seen()?.output).toMatch(/^HTTP GET \S+ 200 OK$/);
       await rootScript(plain, HOST, STOP_WEB);
       try {
         await until('it is critical', 30_000, is('critical'));

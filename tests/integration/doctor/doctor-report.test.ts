@@ -75,6 +75,15 @@ it('by address, and import and status lead to it', async () => {
   expect(imported.text).toContain(`To find the cause: raftyard doctor ${target.join(' ')}`);
   const status = await computer.run('status', computer.file);
   expect(status.text).toContain(`To find the cause: raftyard doctor ${computer.file}`);
+  for (const command of [
+    ['status', computer.file],
+    ['lookup', computer.file, 'web'],
+  ])
+    for (const form of [[], ['--json']]) {
+      const { text } = await computer.run(...command, ...form);
+      expect(text).toContain('404 Not Found');
+      for (const secret of [encrypt, BODY, PASSWORD]) expect(text).not.toContain(secret);
+    }
 
   const risksOf = async () => {
     const { findings, muted } = JSON.parse((await computer.run('doctor', computer.file, '--json')).stdout);

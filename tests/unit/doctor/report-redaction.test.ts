@@ -1,5 +1,7 @@
 /** Secrets leave the texts of a report, and the words that rules need stay. */
+
 import { expect, it } from 'vitest';
+import { toCheck } from '../../../src/main/engine/agents/answers.js';
 import { CODES } from '../../../src/shared/doctor/codes.js';
 import { redacted, withoutKeyLines } from '../../../src/shared/doctor/report-redaction.js';
 
@@ -8,6 +10,21 @@ const NODE_ID = '8b2e6c1d-04af-4f3b-a7d9-61c0e5f4b2aa';
 const GOSSIP_KEY = 'pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=';
 
 const logged = (text: string): string => (redacted({ id: NODE_ID, text }) as { text: string }).text;
+const shown = (output: string): string =>
+  toCheck({
+    node: 'n',
+    check: 'c',
+    name: 'c',
+    status: 'critical',
+    serviceId: NODE_ID,
+    service: 's',
+    notes: '',
+    output,
+  }).output;
+
+it('masks the output of a check before it is shortened', () => {
+  expect(shown(`${' '.repeat(380)}http://a:hunter2hunter2@web`)).not.toContain('hunter');
+});
 
 it.each([
   [`Request error: method=GET url=/v1/acl/token/${TOKEN} error="ACL not found"`, TOKEN, 'ACL not found'],
@@ -29,12 +46,20 @@ it.each([
   ['auth.basicauth.users=ops:$apr1$H6uskkkW$IgXLP6ew', 'IgXLP6ew', 'basicauth'],
   ['mysqladmin -uroot -phunter2 ping failed', 'hunter2', '-uroot -p[hidden] ping failed'],
   ['exec ["mysql","-h","db","-phunter2"]', 'hunter2', '"db"'],
+  ["Command '['check', '--password', 'hunter 2']' returned 1", 'hunter', 'returned 1'],
+  ['mongosh -u app -p hunter2 --eval ping', 'hunter2', '--eval ping'],
+  ['exec ["mongosh","-p","hunter2","db"]', 'hunter2', '"db"'],
+  ["['redis-cli', '-a', 'hunter2', 'ping']", 'hunter2', 'ping'],
+  ['sshpass -p hunter2 ssh db', 'hunter2', 'ssh db'],
+  ['jdbc:oracle:thin:app/hunter2@db:1521/x', 'hunter2', 'app/[hidden]@db:1521/x'],
   ['cannot open root:hun:ter@2@tcp(db:3306)/app', 'hun', '@tcp(db:3306)/app'],
   ['curl -fs -u admin:hunter2 http://web/h', 'hunter2', 'http://web/h'],
   ['MHcCAQEEIKx/Qm3vT9z/bW1uYp0aLr/Zs8EwVq2NcHj5/Tg7XoAoGCCqGSM49/Aw', 'Tg7X', ''],
 ])('hides the secret in %s', (text, secret, kept) => {
-  expect(logged(text)).not.toContain(secret);
-  expect(logged(text)).toContain(kept);
+  for (const masked of [logged(text), shown(text), logged(shown(text))]) {
+    expect(masked).not.toContain(secret);
+    expect(masked).toContain(kept);
+  }
 });
 
 it.each([
@@ -44,12 +69,13 @@ it.each([
   "Permission denied: token with AccessorID '00000000-0000-0000-0000-000000000002' lacks permission",
   'open /etc/consul.d/certs/dc1-server-consul-0-key.pem: permission denied',
   'open /var/lib/docker/volumes/consul01/data/raft/raft.db: read-only file system',
+  'mongosh --port 27017',
   'mysqladmin --protocol tcp --port 3306 ping',
   'open /home/Consul/Projects/cluster/data/raft/snapshots/meta: permission denied',
   'dial tcp [2001:db8::11]:8300: i/o timeout',
   'lookup consulserver01production.example.com: no such host',
 ])('keeps %s', (text) => {
-  expect(logged(text)).toBe(text);
+  expect([logged(text), shown(text)]).toEqual([text, text]);
 });
 
 it.for(['', 'job[12]: '])('hides each line of a private key that is logged after "%s"', (prefix) => {

@@ -1,6 +1,7 @@
 /** Reads and converts agents' responses for the live view and the status. */
 
 import PQueue from 'p-queue';
+import { redactedOutput } from '../../../shared/doctor/report-redaction.js';
 import {
   type CheckStatus,
   isMaintenanceCheck,
@@ -17,11 +18,11 @@ const MAX_OUTPUT = 400;
 
 const STATES: ReadonlySet<string> = new Set(['passing', 'warning', 'critical']);
 
-/** Converts a health check; any other status (`unknown` in early versions) becomes critical. */
+/** Converts a health check for display, without secrets. Any other status (`unknown` in early versions) becomes critical. */
 export function toCheck(check: HealthCheck): ObservedCheck {
   const status = STATES.has(check.status) ? (check.status as CheckStatus) : 'critical';
   const { node, check: id, name, serviceId, service } = check;
-  const output = isMaintenanceCheck(id) ? check.notes : check.output;
+  const output = isMaintenanceCheck(id) ? check.notes : redactedOutput(check);
   return { node, id, name, status, output: output.slice(0, MAX_OUTPUT), serviceId, service };
 }
 

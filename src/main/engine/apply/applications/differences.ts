@@ -1,4 +1,5 @@
 /** Compares an agent's report after a change with the one before it. Pure. */
+
 import { NOTES_PREFIX } from '../../../../shared/desired/services.js';
 import { SERF } from '../../../../shared/live/index.js';
 import { visibleIn } from '../../../../shared/reading.js';
@@ -7,6 +8,7 @@ import { msg, type Text } from '../../../../shared/text/index.js';
 import { durationMs } from '../../../../shared/values/duration.js';
 import type { AgentCheck } from '../../../consul/lookup.js';
 import { excerpt } from '../../../consul/refusals.js';
+import { toCheck } from '../../agents/answers.js';
 import type { Finding } from './regression.js';
 import { type AgentReport, healthyIn } from './report.js';
 
@@ -156,7 +158,7 @@ function shortfall(
     if (output !== '' && !isWaiting)
       return {
         kind: 'failing',
-        message: msg`the check ${check} is ${status}: ${excerpt(output)}`,
+        message: msg`the check ${check} is ${status}: ${excerpt(toCheck(is).output)}`,
         withinMs: Math.max(grace, ttl || isLong(period) ? 0 : Math.min(LONGEST_MS, nextRun + 2000)),
         outcome: 'regression',
       };
