@@ -39,6 +39,8 @@ export interface Finding extends FindingPlace {
   readonly links?: readonly { readonly from: string; readonly to: string }[];
   /** What a repair acts on; the table of codes says what they are. */
   readonly targets?: readonly string[];
+  /** The old registrations of a service. Another node may have a current instance with the same ID. */
+  readonly instances?: readonly { readonly node: string; readonly id: string }[];
   readonly evidence: readonly Observation[];
   readonly next: Message;
   /** The problems of `status` that follow from it. */

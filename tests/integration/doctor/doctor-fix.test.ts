@@ -117,6 +117,63 @@ describe('by address', LONG, () => {
     expect(await http('GET', 'session/list')).toContain(session);
     expect((await fix(target, '--gone', session)).text).toContain('Repaired: Destroy the session');
     expect(await http('GET', 'session/list')).not.toContain(session);
+
+    // Nodes without agents, on which the same IDs have opposite states.
+    const register = (
+      Node: string,
+      ID: string,
+      Status: string,
+      Tags: string[] = [],
+      Output = 'TTL expired',
+    ) =>
+      http(
+        'PUT',
+        'catalog/register',
+        JSON.stringify({
+          Node,
+          Address: '127.0.0.1',
+          Service: { ID, Service: ID.split('-')[0], Port: Node === 'n1' ? ports.http : ports.server, Tags },
+          Check: { CheckID: ID, Name: ID, ServiceID: ID, Status, Output },
+        }),
+      );
+    for (const [node, passing, failing] of [
+      ['n1', 'a', 'b'],
+      ['n2', 'b', 'a'],
+    ] as const)
+      for (const [role, status] of [
+        [passing, 'passing'],
+        [failing, 'critical'],
+      ] as const) {
+        await register(node, `app-${role}`, status);
+        await register(node, `tagged-${role}`, status, [role]);
+        await register(
+          node,
+          `answering-${role}`,
+          status,
+          [],
+          `HTTP GET http://127.0.0.1/${role}: 503 Service Unavailable`,
+        );
+      }
+    const { findings } = JSON.parse((await computer.run('doctor', '--json', ...target)).stdout) as {
+      findings: Printed[];
+    };
+    const removal = {
+      kind: 'deregister',
+      instances: [
+        { node: 'n1', id: 'app-b' },
+        { node: 'n2', id: 'app-a' },
+      ],
+    } as const;
+    expect(
+      findings.filter(({ code }) => code === 'zombie-instance').map(({ repair }) => repair?.operation),
+    ).toEqual([removal]);
+    expect((await fix(target, '--gone', 'app-a', '--gone', 'app-b')).text).toMatch(
+      /Repaired: Deregister app-b on n1.* app-a on n2/,
+    );
+    expect(JSON.parse(await http('GET', 'catalog/service/app'))).toMatchObject([
+      { Node: 'n1', ServiceID: 'app-a' },
+      { Node: 'n2', ServiceID: 'app-b' },
+    ]);
   });
 });
 

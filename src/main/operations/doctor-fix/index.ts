@@ -3,8 +3,8 @@
 import { repairOf } from '../../../shared/doctor/repairs/index.js';
 import type { Repair, RepairOperation } from '../../../shared/doctor/repairs/types.js';
 import type { Finding } from '../../../shared/doctor/types.js';
-import { RaftyardError } from '../../../shared/errors.js';
-import { msg } from '../../../shared/text/index.js';
+import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { type Message, msg } from '../../../shared/text/index.js';
 import { nodeLocations } from '../../engine/agents/servers.js';
 import type { RunOptions } from '../../engine/runner/types.js';
 import type { DoctorTarget, Examination } from '../../features/doctor/examine.js';
@@ -47,6 +47,18 @@ function reachedServerHosts({ topology, evidence }: Examination, datacenter: str
   return (evidence.inspection?.agents ?? []).flatMap(({ node, host }) =>
     servers.some(({ name }) => name === node) ? host : [],
   );
+}
+
+/** Returns an error that also names the repairs that ran before it. */
+export function afterRepairs(titles: readonly Message[], cause: unknown): unknown {
+  if (titles.length === 0) return cause;
+  const { code, message, ...rest } = toEnvelope(cause);
+  // The message of a declined question says that nothing was changed.
+  const text =
+    code === 'cancelled'
+      ? msg`canceled after these repairs had run: ${titles}`
+      : msg`${message}; these repairs had already run: ${titles}`;
+  return new RaftyardError(code, text, { ...rest, cause });
 }
 
 /** Changes nothing. @throws RaftyardError usage if the repair has no operation, or a target is not declared gone */

@@ -13,14 +13,11 @@ export const forceLeave: Repairer = ({ targets, names, hasLeader, managed, evide
 };
 
 export const deregister: Repairer = (site) => {
-  const { finding, targets, names, evidence } = site;
-  const listed = evidence.inspection.datacenters.find(({ name }) => name === finding.datacenter);
-  const instances = (listed ? (visibleIn(listed.instances) ?? []) : [])
-    .filter(({ id, node }) => targets.includes(id) && (names.length === 0 || names.includes(node)))
-    .map(({ node, id }) => ({ node, id }));
+  const { finding, evidence } = site;
+  const { instances = [] } = finding;
   if (instances.length === 0) return undefined;
   const ids = [...new Set(instances.map(({ id }) => id))];
-  const title = msg`Deregister ${ids}`;
+  const title = msg`Deregister ${instances.map(({ node, id }) => msg`${id} on ${node}`)}`;
   // Removed from the catalog alone, an instance is registered again by its agent.
   const asked = evidence.address && visibleIn(evidence.address.agent)?.name;
   const elsewhere = [...new Set(instances.map(({ node }) => node))].filter(

@@ -14,6 +14,8 @@ const SHOWN = 3;
 /** A UUID, or another random part. */
 const GENERATED_ID = /[0-9a-f]{8}/i;
 const REFUSED = /dial tcp (\S+:\d+): connect: connection refused/;
+/** The output of a check that nothing answers or updates. */
+const UNANSWERED = /^$|^TTL expired|dial tcp|deadline exceeded/;
 
 interface Verdict {
   readonly code: FaultCode;
@@ -154,6 +156,23 @@ function servicesOn({ evidence }: Case, datacenter: string, nodes: readonly stri
   return [...new Set(instances.flatMap(({ node, service }) => (nodes.includes(node) ? service : [])))];
 }
 
+/**
+ * Returns which of the healthy instances at its address may have replaced a failing one. One program can also register an instance for each
+ * of its roles, such as primary and replica. Those have different tags, answer their checks, or are defined in the agent's files.
+ */
+function successorsOf(
+  c: Case,
+  { output }: ObservedCheck,
+  old: ObservedInstance,
+  healthy: readonly ObservedInstance[],
+): ObservedInstance[] {
+  const { definitions } = c.evidence.catalog?.agents.find(({ node }) => node === old.node) ?? {};
+  const isDefined = definitions && visibleIn(definitions)?.defined.some(({ id }) => id === old.id);
+  if (isDefined || !UNANSWERED.test(output)) return [];
+  const roleOf = ({ tags }: ObservedInstance): string => JSON.stringify(tags.toSorted());
+  return healthy.filter((one) => roleOf(one) === roleOf(old));
+}
+
 function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[], at: number): Cause[] {
   const read = c.evidence.inspection.datacenters.find(({ name }) => name === datacenter);
   const instances = groupBy((read && visibleIn(read.instances)) ?? [], ({ service }) => service);
@@ -169,7 +188,14 @@ function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[],
     .map((check) => {
       const all = instances.get(check.service) ?? [];
       const instance = all.find(({ node, id }) => node === check.node && id === check.serviceId);
-      const twins = all.filter((one) => one.address === instance?.address && isHealthy(one));
+      const twins = instance
+        ? successorsOf(
+            c,
+            check,
+            instance,
+            all.filter((one) => one.address === instance.address && isHealthy(one)),
+          )
+        : [];
       if (check.output === '' && !withAgent.has(check.node)) return { check, instance, verdict: NOT_RUN };
       const verdict = twins.some(({ port }) => port === instance?.port)
         ? ZOMBIE
@@ -199,6 +225,12 @@ function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[],
       datacenter,
       ...(nodes.length === 1 ? { node } : { nodes }),
       ...(service !== '' && { service, targets: [...new Set(group.map(({ check }) => check.serviceId))] }),
+      ...(verdict.code === ZOMBIE.code && {
+        instances: [...new Set(group.flatMap(({ instance }) => instance ?? []))].map(({ node, id }) => ({
+          node,
+          id,
+        })),
+      }),
       message:
         affected.length === 0
           ? found

@@ -9,6 +9,7 @@ import type { App } from '../../../cli/app.js';
 import { type ExecuteOptions, previewChange, runChange } from '../../../cli/execute.js';
 import { declined } from '../../../cli/exit.js';
 import {
+  afterRepairs,
   type PreparedRepair,
   prepareRepair,
   type Repaired,
@@ -63,16 +64,21 @@ async function carryOut(
   app: App,
   prepared: PreparedRepair,
   options: FixOptions,
+  onRan: () => void,
 ): Promise<Repaired | undefined> {
   const { change, examination } = prepared;
   const [cluster, { signal }] = [await app.cluster(), app];
   const question = msg`Run this repair?`;
+  const onVerify = (): void => {
+    onRan();
+    app.notify(VERIFYING);
+  };
   if (change === undefined) {
     if (options.yes !== true && !(await app.confirm(question))) throw declined();
     return await runRepair(cluster, prepared, {
       signal,
       breakLock: options.breakLock,
-      onVerify: () => app.notify(VERIFYING),
+      onVerify,
     });
   }
   const applied = await runChange(app, examination.topology, options, {
@@ -86,11 +92,14 @@ async function carryOut(
     return undefined;
   });
   if (applied === null) return undefined;
-  if (applied?.summary.result === 'cancelled') throw declined();
+  if (applied?.summary.result === 'cancelled')
+    throw applied.summary.changed === 0
+      ? declined()
+      : new RaftyardError('cancelled', msg`This repair did not finish: ${prepared.repair.title}`);
   if (app.json) for (const { error } of applied?.summary.failed ?? []) app.err.line(error.message);
   if (applied?.summary.result !== 'done')
     return { ...(await diagnoseAgain(cluster, prepared, signal)), result: 'failed' };
-  app.notify(VERIFYING);
+  onVerify();
   return await verifyRepair(cluster, prepared, signal);
 }
 
@@ -138,6 +147,7 @@ export async function fix(
 ): Promise<{ readonly diagnosis: ClusterDiagnosis; readonly attempts: readonly Attempt[] }> {
   let diagnosis = first;
   const attempts: Attempt[] = [];
+  const ran: Message[] = [];
   const seen: Finding[] = [];
   const unused = new Set(options.gone);
   while (attempts.length < MAX_REPAIRS) {
@@ -169,7 +179,10 @@ export async function fix(
       app,
       prepareRepair({ target, examination: diagnosis, finding, gone }),
       options,
-    );
+      () => ran.push(title),
+    ).catch((error: unknown) => {
+      throw afterRepairs(ran, error);
+    });
     if (outcome === undefined) {
       app.notify(msg`The hosts already match the document, so an apply cannot repair this.`);
       continue;
