@@ -108,6 +108,12 @@ describe('a node that has left the document', () => {
     const locked = withAgents(first, (agent) => ({ ...agent, acl: { enabled: true, deny: true } }));
     const gone = seen(afterLeaving(locked, 'node3', ADDRESS));
     const plan = planApply(without3(acl), gone, { secrets: KNOWN });
+    expect(renderMessages(plan.issues)).toContainEqual(
+      expect.objectContaining({
+        message: expect.stringMatching(/node3.*management token/),
+        hint: expect.stringContaining('raftyard rotate --all'),
+      }),
+    );
     const [removal, ...others] = steps(plan, 'acl-token-remove');
     expect(others).toEqual([]);
     expect(removal?.action).toMatchObject({

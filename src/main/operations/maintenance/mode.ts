@@ -96,7 +96,7 @@ function manage<T>(
 /**
  * Returns the token for changing maintenance mode; null if ACLs are off. While maintenance is on, Consul stores this token on the agent's
  * disk with the maintenance check. It is therefore the agent's own token for a node, and for a service a token limited to that service. The
- * management token, which creates it, is never stored on a host.
+ * management token, which creates it, must not reach a client's disk.
  */
 async function tokenFor(
   topology: Topology,

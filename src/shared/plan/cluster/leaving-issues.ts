@@ -102,7 +102,7 @@ function removalIssues(builder: PlanBuilder, { topology, membership, options }: 
       message: msg`${name} (${address}) has failed, and its host is unreachable or not in the document: the other servers remove it from the cluster, and its host is not cleaned up`,
       hint: msg`Confirm only if that machine is permanently lost or its container has been removed. An agent that starts there again would try to rejoin.`,
     });
-  const { gossip, tls } = topology.secure;
+  const { gossip, tls, acl } = topology.secure;
   const left = [...gone.filter(({ name }) => !hosts.some(({ node }) => node.node === name)), ...away];
   if (left.length > 0 && (gossip || tls))
     builder.issue({
@@ -112,6 +112,16 @@ function removalIssues(builder: PlanBuilder, { topology, membership, options }: 
       hint: tls
         ? msg`Rotate the gossip key${suggest('rotate')}. Certificates cannot be revoked: ${left.map(({ name }) => certificateValidity(topology, name, options.secrets))}.`
         : msg`Rotate the gossip key${suggest('rotate')}.`,
+    });
+  // The hosts record no roles, and autopilot soon removes a dead server from the peers, so any of these nodes may have been a server.
+  if (left.length > 0 && (acl || tls))
+    builder.issue({
+      severity: 'note',
+      code: 'node-gone',
+      message: acl
+        ? msg`The data of ${namesOf(left)} may remain on disk, and a server’s data contains every ACL token, including the management token`
+        : msg`The data of ${namesOf(left)} may remain on disk, and a server’s data contains the key of the Connect CA`,
+      hint: msg`If a server’s disk is no longer under your control, replace all secrets${suggest('rotate-all')}.`,
     });
 }
 

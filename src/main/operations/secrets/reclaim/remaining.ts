@@ -26,7 +26,7 @@ export function remainingAfter(
     message:
       MANAGEMENT_TOKEN in values
         ? msg`Tokens are not taken from the hosts. Yours may be outdated, or known to someone else`
-        : msg`This computer has no management token, and no host stores one`,
+        : msg`This computer has no management token, and no agent’s configuration contains one`,
     hint: msg`If Raftyard’s tokens are rejected or missing, reset them${suggest('acl-reset')}. The cluster’s data is kept.`,
   };
   const gossip = {
