@@ -21,6 +21,7 @@ import {
 import type { ContainerSetup, Outcome, ResolverSetup } from './evidence.js';
 import { ignoredLine } from './ignored-line.js';
 import {
+  AGENT_DNS_PORT,
   DNS_PORT,
   EMBEDDED_DNS,
   isSameSpace,
@@ -113,9 +114,12 @@ function throughForwarder(walk: Walk, server: Server, outcome: Outcome, own: Ret
   );
   const working = legs.find(({ verdict }) => verdict === 'good');
   const isRouted = routes.some(({ domain }) => domain !== '');
-  const stranger = legs.find(
-    ({ verdict, to }) => verdict === 'foreign' || (verdict === 'outside' && !isInCluster(net, to.address)),
-  );
+  // An agent whose host is down is neither inspected nor a healthy instance, so only its port identifies it.
+  const stranger = legs
+    .filter((leg) => leg.to.port !== AGENT_DNS_PORT || isFinal(leg))
+    .find(
+      ({ verdict, to }) => verdict === 'foreign' || (verdict === 'outside' && !isInCluster(net, to.address)),
+    );
   const mixed = (code: 'nameserver-order' | 'nameservers-mixed', other: Leg): Problem =>
     problemAt(
       host,
