@@ -69,6 +69,8 @@ export interface AclApi {
   aclRole(name: string): Promise<AclLinks>;
   /** Reads a token by its accessor ID; null if there is none. `from` reads tokens that are local to another datacenter. */
   aclToken(accessor: string, from?: OtherDatacenter): Promise<AclTokenAnswer | null>;
+  /** Returns the Raft index of a token's last change. */
+  aclTokenIndex(accessor: string): Promise<number>;
   /** Reads the token used for the request; null if Consul does not know it. */
   aclSelf(): Promise<AclTokenAnswer | null>;
   aclTokens(from?: OtherDatacenter): Promise<z.output<typeof tokensAnswer>>;
@@ -111,6 +113,7 @@ const secretsAnswer = z.array(
     })),
 );
 
+const indexAnswer = z.object({ ModifyIndex: z.number() }).transform(({ ModifyIndex }) => ModifyIndex);
 const namesAnswer = z.array(z.object({ Name: z.string() }).transform(({ Name }) => Name));
 
 /** Returns the fields for a token's roles and identities. Empty ones are left out, since older versions reject fields that they lack. */
@@ -164,6 +167,7 @@ export function aclMethods({ send, get, put, write, read, refuse }: Requester): 
       if (isMissing(response)) return null;
       return response.status === 200 ? read(tokenAnswer, path, response) : refuse(path, response);
     },
+    aclTokenIndex: (accessor) => get(indexAnswer, `/v1/acl/token/${accessor}`),
     async aclSelf() {
       const path = OWN_TOKEN;
       const response = await send('GET', path);

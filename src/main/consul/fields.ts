@@ -93,6 +93,7 @@ export const SELF = {
   lastContact: field(text, stats('raft.last_contact')),
   term: field(index, stats('raft.term')),
   lastIndex: field(index, stats('raft.last_log_index')),
+  snapshotIndex: field(index, stats('raft.last_snapshot_index')),
   appliedIndex: field(index, stats('raft.applied_index')),
 
   gossipEncrypted: field(truth, stats('serf_lan.encrypted')),

@@ -20,7 +20,7 @@ export const MAX_SNAPSHOT_BYTES = 16 * 1024 ** 3;
 export const AWAITS_ENTRY = /cannot take snapshot now, wait until the configuration entry/;
 /** The leader closes the connection after a refusal, and the server that forwarded the request sometimes sees only that. */
 const REFUSAL_LOST = /^failed to decode response: .*(connection reset by peer|EOF)/;
-const NEXT_ENTRY = { everyMs: 500, withinMs: 75_000 };
+export const NEXT_ENTRY = { everyMs: 500, withinMs: 75_000 };
 
 /** Returns whether the connection was closed before any response, which can happen right after a change of servers. */
 const isReset = (error: unknown): boolean =>

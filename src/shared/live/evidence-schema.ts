@@ -99,6 +99,8 @@ export const evidence = z.object({
   hasNoDocument: flag.exactOptional(),
   /** An apply gives the anonymous token the policy that DNS needs. */
   managesDns: flag.exactOptional(),
+  /** The document asks for DNS, for containers or for hosts. */
+  needsDns: flag.exactOptional(),
   /** The document lets containers query the agents and the upstream servers directly, without a resolver. */
   lacksResolver: flag.exactOptional(),
   /** Only for a cluster that is connected by address. */

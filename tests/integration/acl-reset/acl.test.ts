@@ -2,17 +2,28 @@
 
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import type { ConsulApi } from '../../../src/main/consul/client.js';
+import { ANONYMOUS } from '../../../src/main/engine/acl/inventory.js';
 import { nodeLocations } from '../../../src/main/engine/agents/servers.js';
 import { verifiedAgent } from '../../../src/main/engine/agents/verified-agent.js';
+import { persistAnonymousToken } from '../../../src/main/engine/apply/anonymous-token.js';
 import { type ClusterSecrets, withReadToken } from '../../../src/main/engine/index.js';
 import { watchCluster } from '../../../src/main/features/watch/index.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
+import { withHosts } from '../../../src/main/host/with-host.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
-import { agentToken, MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
+import {
+  agentToken,
+  DNS_POLICY,
+  MANAGEMENT_TOKEN,
+  READ_TOKEN,
+  WRITE_TOKEN,
+} from '../../../src/shared/desired/index.js';
 import type { LiveState } from '../../../src/shared/live/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { reaches } from '../../../src/shared/values/index.js';
 import { putKey, readKey } from '../keys.js';
 import { secretsIn } from '../secrets.js';
 import { ALL, asking, changesLeft, kinds, secretsFor, withClient } from '../secured.js';
@@ -20,12 +31,14 @@ import { afterEarlierSteps } from '../steps.js';
 import {
   applyTo,
   bareHosts,
+  consulVersion,
   destroyAll,
   newContext,
   onHost,
   planFor,
   rangeDocument,
   rootScript,
+  sharedContext,
   statusOf,
   traces,
   until,
@@ -56,6 +69,47 @@ while True:
     except Exception as error: print(error)
     guest.close()
 `;
+
+/** Expects that each server takes one Raft snapshot after a change of the anonymous token. */
+async function expectRaftSnapshots(all: Topology, secrets: ClusterSecrets): Promise<void> {
+  const nodes = nodeLocations(all);
+  const onServers = <T>(work: (api: ConsulApi) => Promise<T>) =>
+    Promise.all(
+      nodes
+        .filter(({ role }) => role === 'server')
+        .map(({ host }) => asking(all, host, secrets.token(MANAGEMENT_TOKEN), work)),
+    );
+  const areCurrent = () =>
+    onServers(async (api) => ((await api.lastSnapshotIndex()) ?? 0) >= (await api.aclTokenIndex(ANONYMOUS)));
+  const isAffected = reaches(consulVersion(), '1.15.0') === true;
+  const persist = async () => {
+    if (isAffected) {
+      const { summary } = await applyTo(all, { secrets });
+      expect(summary.changed).toBe(0);
+      return summary.notes ?? [];
+    }
+    // An apply skips older versions, but their API is the same.
+    const run = {
+      topology: { ...all, image: 'hashicorp/consul:1.16.3' },
+      secrets,
+      signal: new AbortController().signal,
+    };
+    return await withHosts(all.hosts, sharedContext(all), (connectionOf) =>
+      persistAnonymousToken({ ...run, connectionOf }, nodes),
+    );
+  };
+  expect(await areCurrent()).toEqual([isAffected, isAffected]);
+  await onServers((api) =>
+    api.aclPutToken({ accessor: ANONYMOUS, description: 'Edited', policies: [DNS_POLICY.name] }, true),
+  );
+  expect(await areCurrent()).toEqual([false, false]);
+  expect(await persist()).toEqual([]);
+  expect(await areCurrent()).toEqual([true, true]);
+  const list = () => rootScript(all, 'docker01', 'ls /var/lib/docker/volumes/*/_data/raft/snapshots');
+  const taken = await list();
+  await persist();
+  expect(await list()).toBe(taken);
+}
 
 let topology: Topology;
 beforeAll(async () => {
@@ -98,8 +152,9 @@ describe('a cluster deployed fully secured', () => {
     }
     // DNS answers everybody.
     expect(Number(await rootScript(all, third, DNS_ANSWERS))).toBe(2);
+    await expectRaftSnapshots(all, secrets);
     for (const secret of secrets.all) expect(JSON.stringify([plan, summary, events])).not.toContain(secret);
-    // The management token is on no host, a token only in its own file.
+    // An agent's token is only in its own file.
     for (const host of [first, third]) {
       const places = await rootScript(
         all,

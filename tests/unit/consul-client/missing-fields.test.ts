@@ -25,7 +25,7 @@ const PARTS: readonly (readonly [RegExp, ReportedPart])[] = [
   [/Verify|CAFile/, 'tls'],
   [/ACL/, 'acl'],
   [/PrimaryDatacenter/, 'primary'],
-  [/_index/, 'raft'],
+  [/(log|applied)_index/, 'raft'],
 ];
 
 describe.each(VERSIONS.flatMap((version) => FORMS.map((form) => [version, form] as const)))(

@@ -53,6 +53,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
     setup: [(consul) => consul.setup(), '/v1/agent/self', ['DebugConfig', 'DataDir']],
     debugConfig: [(consul) => consul.debugConfig(), '/v1/agent/self', ['DebugConfig', 'NodeName']],
     dnsSettings: [(consul) => consul.dnsSettings(), '/v1/agent/self', ['Config', 'Version']],
+    lastSnapshotIndex: [(consul) => consul.lastSnapshotIndex(), '/v1/agent/self', ['Config', 'Version']],
     version: [(consul) => consul.version(), '/v1/agent/self', ['Config', 'Version']],
     members: [(consul) => consul.members(), '/v1/agent/members', [0, 'Status']],
     raftConfiguration: [
@@ -124,6 +125,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
     aclTokens: [(consul) => consul.aclTokens(), '/v1/acl/tokens', [0, 'AccessorID']],
     aclTokenLinks: [(consul) => consul.aclTokenLinks(), '/v1/acl/tokens', [0, 'AccessorID']],
     aclTokenSecrets: [(consul) => consul.aclTokenSecrets(), '/v1/acl/tokens', [0, 'AccessorID']],
+    aclTokenIndex: [(consul) => consul.aclTokenIndex('self'), '/v1/acl/token/self', ['ModifyIndex']],
     aclSelf: [(consul) => consul.aclSelf(), '/v1/acl/token/self', ['SecretID']],
     aclToken: [(consul) => consul.aclToken('self'), '/v1/acl/token/self', ['AccessorID']],
   };

@@ -2,6 +2,7 @@
  * Reports of a server on host1 and a client on host2, on Consul 1.16.3 with real forwarders. dnsmasq on host1 stands for a name server that
  * does not know Consul. `acl` is a secured cluster with Raftyard's resolver. The causes are model-labelled.
  */
+
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
@@ -12,6 +13,7 @@ import type { PathsEvidence } from '../../../src/shared/doctor/paths/evidence.js
 import { Network } from '../../../src/shared/doctor/paths/network.js';
 import { chooseTrips } from '../../../src/shared/doctor/paths/sample.js';
 import { walk } from '../../../src/shared/doctor/paths/walk.js';
+import { repairOf } from '../../../src/shared/doctor/repairs/index.js';
 import { parseReport } from '../../../src/shared/doctor/report.js';
 import { NO_LOGIN } from '../../../src/shared/live/evidence.js';
 import { mapReading } from '../../../src/shared/reading.js';
@@ -103,6 +105,40 @@ it('finds a working name server whose line in resolv.conf the C library ignores'
   }));
   expect(faultsOf(evaluate({ ...rest, paths: { ...paths, hosts } }))).toMatchObject([
     { code: 'dns-bypassed', node: 'node2', likely: true },
+  ]);
+});
+
+it.each([
+  [8600, false],
+  [53, true],
+])('takes an unseen server at port %i behind a forwarder for a foreign one: %s', (port, isMixed) => {
+  const { paths, ...rest } = evidenceOf('healthy-containers');
+  const hosts = paths.hosts.map(({ name, setup }) => ({
+    name,
+    setup: mapReading(setup, (host) => ({
+      ...host,
+      forwarders: host.forwarders.map((one) => ({
+        ...one,
+        routes: [...one.routes, { domain: 'consul', address: '192.0.2.9', port }],
+      })),
+    })),
+  }));
+  const { findings } = evaluate({ ...rest, paths: { ...paths, hosts } });
+  expect(
+    findings.some(
+      ({ code, message }) => code === 'nameservers-mixed' && english(message).includes('192.0.2.9'),
+    ),
+  ).toBe(isMixed);
+});
+
+it('reports denied DNS as a fault that an apply repairs, if the document asks for DNS', () => {
+  const { paths: _paths, survey, ...recorded } = evidenceOf('acl');
+  const agents = survey.agents.map((one) => ({ ...one, dnsDenied: mapReading(one.dnsDenied, () => true) }));
+  const rest = { ...recorded, survey: { ...survey, agents } };
+  expect(faultsOf(evaluate(rest))).toEqual([]);
+  const evidence = { ...rest, needsDns: true };
+  expect(faultsOf(evaluate(evidence)).map((one) => [one.code, repairOf(one, evidence)?.operation])).toEqual([
+    ['dns-hidden', { kind: 'apply' }],
   ]);
 });
 

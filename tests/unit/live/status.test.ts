@@ -149,6 +149,17 @@ describe('the status', () => {
     expect(output(statusAfter(silent))).toEqual(['node4 does not respond']);
   });
 
+  it.each([true, false])('counts denied DNS as an error if the document asks for DNS: %s', (needsDns) => {
+    const agents = NAMES.map((node) => ({
+      datacenter: 'dc1',
+      node,
+      silent: false,
+      unsynced: complete([]),
+      dnsDenied: complete(true),
+    }));
+    expect(statusAfter({ ...withSurvey(healthy(), { agents }), needsDns }).healthy).toBe(!needsDns);
+  });
+
   it('reports non-voting servers and unknown members', () => {
     let seen = healthy();
     for (const name of NAMES)

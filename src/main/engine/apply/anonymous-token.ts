@@ -1,33 +1,86 @@
-import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
+/**
+ * Since Consul 1.15, a leader of the primary datacenter that gets a request without a token while it still replays its log creates the
+ * anonymous token again, without its policies, which ends DNS. A server whose Raft snapshot has that token knows it from its start, but
+ * Consul takes the first snapshot only after 16,384 entries. Source: ResolveIdentityFromToken in Consul's agent/consul/acl_server.go.
+ */
+import { imageFamily } from '../../../shared/consul/index.js';
+import { MANAGEMENT_TOKEN, primaryDatacenter } from '../../../shared/desired/index.js';
+import { errorText, RaftyardError } from '../../../shared/errors.js';
+import { english, type Message, msg, suggest } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
 import { reaches } from '../../../shared/values/index.js';
-import type { Self } from '../../consul/client.js';
+import type { ConsulApi, Self } from '../../consul/client.js';
 import { attempt } from '../../consul/reading.js';
+import { AWAITS_ENTRY, NEXT_ENTRY } from '../../consul/snapshot.js';
+import { pollUntil, retry } from '../../lib/wait.js';
+import { ANONYMOUS } from '../acl/inventory.js';
 import type { NodeLocation } from '../agents/servers.js';
 import { verifiedAgent } from '../agents/verified-agent.js';
 import type { GateContext } from './context.js';
 
-/**
- * Makes a server take a Raft snapshot before it restarts, so that it knows the anonymous token from its start. Since Consul 1.15, a leader
- * that gets a request without a token while it still replays its log creates that token again, without its policies, which ends DNS.
- * Source: ResolveIdentityFromToken in Consul's agent/consul/acl_server.go.
- *
- * Takes a management token. Without one, the application check finds the loss.
- */
+const CATCHING_UP = { everyMs: 250, withinMs: 10_000 };
+
+const isAffected = (version = ''): boolean => reaches(version, '1.15.0') !== false;
+const hasAffectedImage = ({ image }: Topology): boolean => isAffected(imageFamily(image).version);
+
+async function takeSnapshot(api: ConsulApi): Promise<void> {
+  // Raft has stored it before the first byte is sent.
+  for await (const _chunk of await api.snapshot({ stale: true })) break;
+}
+
+/** Makes a server take a snapshot before it restarts. Without a management token, the application check finds the loss. */
 export async function keepAnonymousToken(
-  { connection, secrets, signal }: GateContext,
+  { connection, secrets, signal, topology }: GateContext,
   place: NodeLocation,
   { acl, version, datacenter }: Self,
 ): Promise<void> {
-  if (
-    acl?.enabled !== true ||
-    !['', datacenter].includes(acl.primary) ||
-    reaches(version, '1.15.0') === false
-  )
-    return;
-  const takeSnapshot = async (): Promise<void> => {
-    const api = verifiedAgent(connection, place, secrets, MANAGEMENT_TOKEN, signal);
-    // Raft has stored it before the first byte is sent.
-    for await (const _chunk of await api.snapshot({ stale: true })) break;
-  };
-  await attempt(takeSnapshot());
+  if (acl?.enabled !== true || !['', datacenter].includes(acl.primary)) return;
+  // The restart may be an upgrade.
+  if (!isAffected(version) && !hasAffectedImage(topology)) return;
+  const take = async (): Promise<void> =>
+    takeSnapshot(verifiedAgent(connection, place, secrets, MANAGEMENT_TOKEN, signal));
+  await attempt(take());
+}
+
+/** A snapshot of a large cluster is costly, so a server whose last one has the present token takes none. */
+async function snapshotIfOutdated(api: ConsulApi, signal: AbortSignal): Promise<void> {
+  const [changed, saved] = await Promise.all([api.aclTokenIndex(ANONYMOUS), api.lastSnapshotIndex()]);
+  if (saved !== null && saved >= changed) return;
+  const hasToken = async (): Promise<boolean> => ((await api.self()).raft?.appliedIndex ?? 0) >= changed;
+  if (!(await pollUntil({ ...CATCHING_UP, signal }, hasToken, (has) => has)))
+    throw new RaftyardError('consul-api', msg`the server has not caught up with the leader`);
+  const isTransient = (error: unknown): boolean => AWAITS_ENTRY.test(english(errorText(error)));
+  await retry({ ...NEXT_ENTRY, signal, isTransient }, () => takeSnapshot(api));
+}
+
+/**
+ * Protects the anonymous token against restarts that Raftyard does not make, such as those after a power failure.
+ * @returns a note for each server among these nodes that may be unprotected
+ */
+export async function persistAnonymousToken(
+  {
+    connectionOf,
+    secrets,
+    signal,
+    topology,
+  }: Pick<GateContext, 'connectionOf' | 'secrets' | 'signal' | 'topology'>,
+  nodes: readonly NodeLocation[],
+): Promise<Message[]> {
+  if (!topology.secure.acl || !hasAffectedImage(topology) || secrets?.has(MANAGEMENT_TOKEN) !== true)
+    return [];
+  const notes = nodes
+    .filter(({ role, datacenter }) => role === 'server' && datacenter === primaryDatacenter(topology))
+    .map(async (server) => {
+      try {
+        const connection = await connectionOf(server.host);
+        await snapshotIfOutdated(
+          verifiedAgent(connection, server, secrets, MANAGEMENT_TOKEN, signal),
+          signal,
+        );
+        return [];
+      } catch (error) {
+        return msg`${server.name} may lack the Raft snapshot that keeps DNS working after a power failure: ${errorText(error)}. The next apply tries again${suggest('apply')}.`;
+      }
+    });
+  return (await Promise.all(notes)).flat();
 }

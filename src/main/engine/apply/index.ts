@@ -22,6 +22,7 @@ import type { Baseline } from '../lineage/check.js';
 import { registryFor } from '../secrets/registry-login.js';
 import { withApplyToken } from '../secrets/tokens.js';
 import type { ApplyOptions, ApplySummary, RunHistory, UseCaseContext } from '../types.js';
+import { persistAnonymousToken } from './anonymous-token.js';
 import { ApplicationRun } from './applications/run.js';
 import { ArchiveSource } from './archive-source.js';
 import { type ApplyClock, abortAfterGrace, type StepContext, type StepHandlers } from './context.js';
@@ -195,6 +196,17 @@ export async function applyPlan(
     // A step that has failed may be half done. That counts as a change where data or secrets depend on it.
     const isInDoubt = mayHaveChanged && (signal.aborted || isCritical(history.run.operation ?? plan.kind));
     if (summary.changed === 0 && !isInDoubt) history.unchanged();
+    // This is not a step: it changes no state of the cluster, and an empty plan needs it too.
+    if (plan.kind === 'apply' && !signal.aborted) {
+      const running = new Set([
+        ...(lineage ? hostsWithServers(lineage.baseline) : []),
+        ...steps.flatMap(({ id, host }) => (starting.has(id) ? host : [])),
+      ]);
+      const up = places.filter(({ name, host }) => running.has(host) && !clock.absent.has(name));
+      const notes = await persistAnonymousToken({ topology, secrets, connectionOf, signal }, up);
+      // After a failure, the next apply is due anyway.
+      if (summary.result === 'done') clock.notes?.push(...notes);
+    }
     const ended = {
       ...(await rechecked(summary, plan, options.planAgain, signal)),
       ...applications.summary(),

@@ -80,6 +80,10 @@ const REPAIRERS: Readonly<Partial<Record<FindingCode, Repairer>>> = {
   'token-rejected': applyOr(newAgentToken),
   'agent-token-denied': applyOr(newAgentToken),
   'dns-denied': applyOr(allowDns),
+  'dns-hidden': (site) =>
+    site.evidence.managesDns && site.live.problems.some(({ code }) => code === 'dns-denied')
+      ? applyOr()(site)
+      : undefined,
   'connection-limit': raiseConnectionLimit,
   'member-failed': forceLeave,
   // Autopilot removes a server's old name, and with it, for a while, its vote.

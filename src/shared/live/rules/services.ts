@@ -151,8 +151,8 @@ export const SERVICE_RULES = [
       ),
     }),
     check: ({ denied }, { place }, { evidence }) => [
-      denied &&
-        problem(
+      denied && {
+        ...problem(
           'dns-denied',
           place,
           evidence.address === undefined
@@ -162,6 +162,8 @@ export const SERVICE_RULES = [
             ? msg`Apply the document to restore the DNS policy${suggest('apply')}.`
             : msg`If applications use DNS, give the agents a default or DNS token that may read nodes and services.`,
         ),
+        ...(evidence.needsDns && { severity: 'error' as const }),
+      },
     ],
   }),
   rule({
