@@ -1,7 +1,7 @@
 /** Exports of a secured cluster: with the key and certificates supplied manually once, the result equals that of apply. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { consulApi } from '../../../src/main/consul/client.js';
 import { ClusterSecrets } from '../../../src/main/engine/index.js';
@@ -127,11 +127,18 @@ describe('exports of a cluster with encrypted gossip', () => {
       mkdirSync(join(directory, 'certificates', host), { recursive: true });
       writeFileSync(join(directory, 'certificates', host, name), content, { mode: 0o600 });
     }
+    // The playbook replaces an outdated pair, and nothing else.
+    const inSecrets = (script: string) =>
+      rootScript(topology, 'docker02', `cd ${dirname(SECRET)}; ${script}`);
+    const files = () => inSecrets('stat -c %a *; sha256sum *');
+    const deployed = await files();
+    await inSecrets('echo old | tee agent.pem agent-key.pem');
     const play = await playbook(directory, [], {
       CONSUL_GOSSIP_KEY: KEY,
       CONSUL_TLS_DIR: join(directory, 'certificates'),
     });
-    expect(play.recap, play.output).toEqual(nothingChanged(2));
+    expect(play.recap, play.output).toEqual({ ...nothingChanged(2), docker02: { changed: 1, failed: 0 } });
+    expect(await files()).toBe(deployed);
     expect(play.code, play.output).toBe(0);
     for (const secret of secrets.all) expect(play.output).not.toContain(secret);
     expect(await containerIds(topology)).toEqual(before);
