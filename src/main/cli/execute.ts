@@ -92,6 +92,8 @@ export interface Execution {
   readonly agrees?: (plan: Plan) => Promise<boolean>;
   /** Called once the plan is confirmed and its hosts are locked, before the first step. */
   readonly begins?: () => Promise<void>;
+  /** Also receives the run's events. */
+  readonly onEvent?: (event: ProgressEvent) => void;
   /** With `--json`, the command prints one result of its own instead of the run's events. */
   readonly withoutEvents?: boolean;
   /** Returns the error for a declined plan. */
@@ -117,7 +119,10 @@ export async function runChange(
   const run = new Run(app, () => cluster.interrupted(topology), options.verbose === true);
   const running = {
     signal,
-    onEvent: app.json && execution.withoutEvents === true ? () => undefined : run.onEvent,
+    onEvent: (event: ProgressEvent): void => {
+      execution.onEvent?.(event);
+      if (!app.json || execution.withoutEvents !== true) run.onEvent(event);
+    },
     breakLock: options.breakLock === true,
     continuePast: options.continuePast,
   };

@@ -11,6 +11,7 @@ import { dockerStarts, ownRemedies, REMEDIES, type Remedy, remedyTest } from '..
 import { downServices, downText } from '../live/service-health.js';
 import { LEADERLESS } from '../live/status.js';
 import type { LiveProblem, LiveProblemCode, LiveState, ProblemSeverity } from '../live/types.js';
+import { isAboutList } from '../plan/cluster/peer-lists.js';
 import { causeOf, groupSimilar, type Message, msg } from '../text/index.js';
 import { type Explained, explain, withCauses } from './causes.js';
 import type { LiveCase } from './rules/case.js';
@@ -45,7 +46,7 @@ export interface ProblemRows {
 
 function startOf(down: readonly Down[]): Remedy[] {
   const nodes = down
-    .filter(({ node }) => isStopped(node))
+    .filter(({ node, shownBy }) => isStopped(node) && !isAboutList(shownBy))
     .map(({ datacenter, node }) => ({ datacenter, node: node.name }));
   return nodes.length === 0 ? [] : [{ kind: 'start', nodes }];
 }

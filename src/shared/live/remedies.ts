@@ -1,6 +1,7 @@
 /** What the user can do about each problem of a running cluster. Pure. */
 
 import { canFollow, canRun, type Offers } from '../availability.js';
+import { isAboutList } from '../plan/cluster/peer-lists.js';
 import { actionsOf, english, type HintAction, type Message, msg, type Text } from '../text/index.js';
 import { unsafeActions } from './server-sets.js';
 import type { LiveProblem, LiveProblemCode } from './types.js';
@@ -99,7 +100,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   },
   'host-unreachable': host,
   'docker-unavailable': host,
-  'container-not-running': (problem) => [log(problem), PLAN],
+  'container-not-running': (problem) => (isAboutList(problem) ? suggestedBy(problem) : [log(problem), PLAN]),
   'node-failed': (problem) => [log(problem), place(problem)],
   'node-unreachable': (problem) => [log(problem), place(problem)],
   'node-left': (problem) => [PLAN, log(problem)],

@@ -46,6 +46,8 @@ export interface ContainerFacts {
   readonly hasRaftData?: boolean;
   /** ID of its server in Raft, from its data; collected only if no agent answers, absent if unknown. */
   readonly nodeId?: string;
+  /** Whether its next start would read a `raft/peers.json`; collected only if no agent answers, absent if unknown. */
+  readonly hasPeerList?: boolean;
   /** The Raft log of its unresponsive server has the WAL format, the default from Consul 1.20 on. */
   readonly wal?: true;
   readonly labels: Readonly<Record<string, string>>;

@@ -155,6 +155,8 @@ export type IssueCode =
   | 'prometheus-version'
   | 'quorum-at-risk'
   | 'recover'
+  | 'recovery-abandoned'
+  | 'recovery-unfinished'
   | RegistrarIssueCode
   | 'restart-due'
   | 'restarts-wait'

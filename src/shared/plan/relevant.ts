@@ -34,6 +34,7 @@ function relevant(facts: HostFacts): unknown {
           startedAt: _at,
           offForS: _offForS,
           hasRaftData: _hasRaftData,
+          hasPeerList: _hasPeerList,
           nodeId: _nodeId,
           restarting: _restarting,
           log: _log,

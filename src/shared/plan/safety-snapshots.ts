@@ -36,6 +36,8 @@ const leaderOf = ({ agent }: FoundServer): string => agent?.leader ?? '';
 interface State {
   readonly datacenter: string;
   readonly diverged: boolean;
+  /** It is only in the memory of a server that follows the datacenter's leader, so the request must not be forwarded. */
+  readonly local?: true;
   /** Servers that have this state. */
   readonly servers: readonly FoundServer[];
 }
@@ -81,6 +83,10 @@ function statesOf(datacenter: string, all: readonly Server[]): readonly State[] 
   return [
     { datacenter, diverged: false, servers: servers.filter(follows) },
     ...[...others.values()].map((some) => ({ datacenter, diverged: true, servers: some })),
+    // The recovered leader overwrites the log of a returned server, but not the writes that this server has already applied.
+    ...servers
+      .filter((one) => one.returned && follows(one))
+      .map((one): State => ({ datacenter, diverged: true, local: true, servers: [one] })),
   ];
 }
 
@@ -150,7 +156,7 @@ function savingOf(
   const source = {
     server: running(server),
     ...(forwarded ? { through: running(asked) } : {}),
-    stale: leaderOf(server) === '',
+    stale: state.local ?? leaderOf(server) === '',
     diverged,
   };
   return { kind: 'snapshot', datacenter, image: server.container.image, acl, source };

@@ -217,9 +217,25 @@ export type StepAction =
       readonly restart: boolean;
     }
   | { readonly kind: 'container-start'; readonly name: string; readonly id: string }
-  /** Stops a server of a datacenter that has lost its quorum. */
+  /** Stops a server of a datacenter that has lost its quorum, and turns its restart policy off. */
   | { readonly kind: 'container-stop'; readonly name: string; readonly id: string }
-  /** Backs up the Raft data of a stopped server, and writes the peer list for its next start. */
+  | { readonly kind: 'restart-policy'; readonly name: string; readonly id: string; readonly policy: string }
+  /** Copies the Raft data of a stopped server to the directory `copy`, beside `raft`. */
+  | {
+      readonly kind: 'raft-copy';
+      readonly name: string;
+      readonly container: string;
+      readonly mountedAt: string;
+      readonly copy: string;
+    }
+  /** Removes a peer list that its server has not read. */
+  | {
+      readonly kind: 'raft-peers-remove';
+      readonly name: string;
+      readonly container: string;
+      readonly mountedAt: string;
+    }
+  /** Writes the peer list for the next start of a stopped server. */
   | {
       readonly kind: 'raft-peers';
       readonly name: string;
@@ -228,7 +244,7 @@ export type StepAction =
       readonly mountedAt: string;
       /** Text of `peers.json`, as the plan shows it. */
       readonly list: string;
-      /** Name of the copy, beside `raft`. */
+      /** Name of the copy that an earlier step has made, beside `raft`. */
       readonly copy: string;
     }
   /** Checks that the leader's Raft log reaches at least this index. */

@@ -100,7 +100,10 @@ export function finishHint(work: WorkSummary): Message {
   const words = ['raftyard', ...command.split(' '), ...(work.arguments ?? [])];
   const button = action === 'destroy' && words.includes('--keep-data') ? 'destroy-keep-data' : action;
   const isLocked = work.state === 'locked';
-  const run = suggestCommand(button, commandLine(isLocked ? [...words, '--break-lock'] : words));
+  const line = commandLine(isLocked ? [...words, '--break-lock'] : words);
+  if (words.includes('--abandon'))
+    return msg`Make sure that it is no longer running, then abandon it${suggestCommand('abandon-recovery', line)}.`;
+  const run = suggestCommand(button, line);
   return isLocked
     ? msg`It still holds its locks. Make sure that it is no longer running, then finish it${run}.`
     : msg`Finish it${run}. If that is impossible, abandon it${abandon}.`;

@@ -10,6 +10,7 @@ import { preflight } from '../../../src/main/engine/index.js';
 import { type RangeStatus, rangeDown, rangeTopology, rangeUp } from '../../../src/main/range/index.js';
 import { snapshotFolder } from '../../../src/main/store/snapshots/index.js';
 import { imageFamily } from '../../../src/shared/consul/index.js';
+import type { StepKind } from '../../../src/shared/plan/types.js';
 import { readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { has } from '../../../src/shared/versions/index.js';
@@ -39,18 +40,19 @@ import {
 
 const LOST = ['docker02', 'docker03'];
 const LOSE_DISK = 'docker rm -fv $(docker ps -aq); docker volume rm $(docker volume ls -q)';
+const STATE = `docker inspect -f '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}}' consul01`;
 const machineOf = (name: string) =>
   outer.getContainer(range.hosts.find((host) => host.name === name)?.container ?? '');
 
-/** Kills a recovery once the remaining servers are stopped, while it rewrites their list of peers. */
-async function killRecovery(...args: string[]): Promise<void> {
+/** Kills a recovery once a step of this kind is done. */
+async function killRecovery(after: StepKind, ...args: string[]): Promise<void> {
   const child = spawn(process.execPath, ['bin/raftyard.js', 'recover', '--yes', '--json', ...args], {
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   let text = '';
   child.stdout.on('data', (chunk: Buffer) => {
     text += chunk.toString();
-    if (text.includes('/raft-peers/')) child.kill('SIGKILL');
+    if (new RegExp(`/${after}/.*"state":"done"`).test(text)) child.kill('SIGKILL');
   });
   await once(child, 'close');
   expect(child.signalCode, text).toBe('SIGKILL');
@@ -88,11 +90,46 @@ describe('three servers, of which two are gone', () => {
     });
   });
 
-  it('recover with the remaining server, which keeps its data and a backup copy', async () => {
+  async function loseQuorum(): Promise<void> {
     await Promise.all(LOST.map((name) => machineOf(name).kill()));
     await until('the quorum is lost', 30_000, async () =>
       (await statusOf(topology)).problems.some((problem) => problem.includes('Missing: node2, node3')),
     );
+  }
+
+  it('keep the writes of a majority that returns after a recovery was killed', async () => {
+    await loseQuorum();
+    await killRecovery('raft-peers', file, '--gone', 'node2', 'node3');
+    await Promise.all(LOST.map((name) => machineOf(name).start()));
+    await until('the majority accepts a write', 90_000, async () =>
+      (await rootScript(topology, 'docker02', 'docker exec consul02 consul kv put meanwhile yes')).includes(
+        'Success',
+      ),
+    );
+    for (const [command = '', ...more] of [
+      ['status'],
+      ['apply', '--yes'],
+      ['restart', 'node1', '--yes'],
+      ['doctor', '--fix', '--yes'],
+      ['recover', '--yes', '--gone', 'node2', 'node3'],
+    ]) {
+      const { code, stdout, stderr } = await raftyard(command, file, ...more);
+      expect(code, stdout + stderr).not.toBe(0);
+      expect(stdout + stderr).toMatch(/Abandon the recovery .*--abandon/);
+      expect(stdout + stderr).not.toContain('old data');
+    }
+    expect(await rootScript(topology, 'docker01', STATE)).toBe('exited no');
+    await run(0, 'recover', file, '--abandon', '--yes');
+    await run(0, 'status', file);
+    expect(await rootScript(topology, 'docker01', STATE)).toBe('running always');
+    expect(await rootScript(topology, 'docker01', 'docker exec consul01 consul kv get meanwhile')).toBe(
+      'yes',
+    );
+    expect(await changesLeft(topology)).toBe(0);
+  }, 400_000);
+
+  it('recover with the remaining server, which keeps its data and a backup copy', async () => {
+    await loseQuorum();
     const { code, stdout, stderr } = await raftyard('recover', file, '--yes', '--gone', 'node2', 'node3');
     expect({ code, stdout, stderr }).toMatchObject({ code: 0 });
     expect(stdout).toMatch(/node1 has the longest Raft log \(last index \d+\)/);
@@ -121,6 +158,7 @@ describe('three servers, of which two are gone', () => {
   more.it('readmit the lost servers once they are wiped', async () => {
     const wiped = await raftyard('recover', file, '--yes');
     expect(wiped.code, wiped.stderr).toBe(0);
+    expect(wiped.stdout).toContain('/diverged/');
     expect(await returned()).toEqual([]);
     expect((await applyTo(topology)).summary).toMatchObject({ result: 'done', failed: [] });
     expect((await statusOf(topology)).problems).toEqual([]);
@@ -142,7 +180,7 @@ describe('three servers, of which two are gone', () => {
   });
 });
 
-it('finishes a recovery that was killed while the only remaining server was stopped', async () => {
+it('finishes a recovery that was killed while the only remaining server was stopped, and again after its start', async () => {
   const { plain, file } = new ClusterLife(firstNodes(await rangeDocument(), 2));
   const onSurvivor = (script: string) => rootScript(plain, 'docker01', script);
   await bareHosts(plain);
@@ -152,9 +190,16 @@ it('finishes a recovery that was killed while the only remaining server was stop
   await until('the quorum is lost', 60_000, async () =>
     (await statusOf(plain)).problems.some((problem) => problem.includes('has lost quorum')),
   );
-  await killRecovery(file);
+  await killRecovery('raft-peers', file);
   expect(await onSurvivor('docker ps -q')).toBe('');
-  await run(0, 'recover', file, '--yes');
+  await killRecovery('container-start', file);
+  await until(
+    'the server leads',
+    60_000,
+    async () => (await onSurvivor('docker exec consul01 consul kv get kept')) === 'yes',
+  );
+  expect(await run(0, 'recover', file, '--yes', '--json')).toMatch(/\/raft-index\/.*"state":"done"/);
+  expect(await onSurvivor(STATE)).toBe('running always');
   expect(await onSurvivor('docker exec consul01 consul kv get kept')).toBe('yes');
   await onSurvivor('docker exec consul01 consul kv put after yes');
 });
@@ -241,7 +286,7 @@ more.describe('five servers, of which three are gone', () => {
     await until('the quorum is lost', 60_000, async () =>
       (await statusOf(five)).problems.some((problem) => problem.includes('Missing: node3, node4, node5')),
     );
-    await killRecovery(file, ...gone);
+    await killRecovery('raft-peers', file, ...gone);
     const again = await raftyard('recover', file, '--yes', ...gone);
     expect(again.code, again.stderr).toBe(0);
     expect(await rootScript(five, 'docker02', 'docker exec consul02 consul kv get kept')).toBe('yes');

@@ -15,6 +15,7 @@ const topology = threeServers();
 const file = join(temporaryFolder('raftyard-recover-'), 'shop.raftyard');
 const facts = afterLoss(topology, 'alone', 'lost', 'lost');
 let applied: Plan[];
+let fails: boolean;
 
 const recover = (answers: readonly string[] | null, ...options: readonly string[]): Promise<CommandResult> =>
   raftyard(
@@ -30,6 +31,7 @@ const recover = (answers: readonly string[] | null, ...options: readonly string[
         const [blocker] = blockingIssues(plan);
         if (blocker !== undefined) throw new RaftyardError('blocked', blocker.message);
         applied.push(plan);
+        if (fails) return { result: 'partial', changed: 1, skipped: 0, failed: [], hosts: {} };
         return { result: 'done', changed: 4, skipped: 0, failed: [], hosts: {} };
       },
     }),
@@ -37,6 +39,7 @@ const recover = (answers: readonly string[] | null, ...options: readonly string[
 
 beforeEach(() => {
   applied = [];
+  fails = false;
   writeFileSync(file, serialiseTopology(topology));
 });
 
@@ -51,6 +54,13 @@ describe('recover', () => {
     ]);
     expect(applied).toHaveLength(1);
     expect(ran.stderr).toMatch(/consul01:\/consul\/data\/raft-before-\d{4}-/);
+  });
+
+  it('names no copy that a failed run did not make', async () => {
+    fails = true;
+    const ran = await recover(null, '--yes', '--gone', 'node2', 'node3');
+    expect([ran.code, applied.length]).toEqual([1, 1]);
+    expect(ran.stderr).not.toContain('raft-before-');
   });
 
   it.each([

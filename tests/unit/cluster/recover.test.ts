@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import type { StepContext } from '../../../src/main/engine/apply/context.js';
 import type { ExecOptions } from '../../../src/main/host/types.js';
-import { stopServer, writePeers } from '../../../src/main/operations/recover/steps.js';
+import { copyRaft, stopServer, writePeers } from '../../../src/main/operations/recover/steps.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { temporaryFolder } from '../../temporary.js';
 
@@ -36,6 +36,8 @@ function contextOf(source: string, { running = false, leader = '', path = '' } =
             State: { Running: state.running },
             Mounts: [{ Destination: '/consul/data', Source: source }],
           }),
+          update: async ({ RestartPolicy }: { RestartPolicy: { Name: string } }) =>
+            did.push(`restart=${RestartPolicy.Name}`),
           stop: async () => did.push('stop'),
         }),
       }),
@@ -74,8 +76,13 @@ const stepWith = (copy: string) =>
     list,
     copy,
   }) as const;
+
+async function copyAndWrite(copy: string, context: StepContext) {
+  await copyRaft({ ...stepWith(copy), kind: 'raft-copy' }, context);
+  return await writePeers(stepWith(copy), context);
+}
 const write = (source: string, copy: string, running = false) =>
-  writePeers(stepWith(copy), contextOf(source, { running }).context);
+  copyAndWrite(copy, contextOf(source, { running }).context);
 
 /** A server's data, and a folder with a `cp` that says in the file `begun` that it runs, and then does `rest`. */
 function slowCopy(rest: string) {
@@ -93,6 +100,7 @@ describe('the new list of servers', () => {
     mkdirSync(join(data, 'raft'));
     writeFileSync(join(data, 'raft/peers.info'), 'read me');
     writeFileSync(join(data, 'raft/raft.db'), 'log');
+    writeFileSync(join(data, 'raft/peers.json'), 'of an interrupted recovery');
     expect(await write(data, 'raft-before-1')).toBe('done');
     expect(readFileSync(join(data, 'raft/peers.json'), 'utf8')).toBe(`${list}\n`);
     expect(readdirSync(data).sort()).toEqual(['raft', 'raft-before-1']);
@@ -122,7 +130,7 @@ describe('the new list of servers', () => {
   it('is not written by a cancelled run, whose copy ends on the host as well', async () => {
     const { data, path, begun } = slowCopy('exec sleep 30');
     const { context, run, ends } = contextOf(data, { path });
-    const step = writePeers(stepWith('raft-before-1'), context);
+    const step = copyAndWrite('raft-before-1', context);
     await begun();
     run.abort();
     await expect(step).rejects.toThrow('cancelled');
@@ -144,7 +152,7 @@ describe('the new list of servers', () => {
         return answer;
       },
     });
-    expect(await writePeers(stepWith('raft-before-1'), context)).toBe('done');
+    expect(await copyAndWrite('raft-before-1', context)).toBe('done');
     expect(run.signal.aborted).toBe(true);
     expect(readFileSync(join(data, 'raft/peers.json'), 'utf8')).toContain('10.0.0.1:8300');
   });
@@ -152,7 +160,7 @@ describe('the new list of servers', () => {
   it('is not written for a server that was started during the copy', async () => {
     const { data, path, begun } = slowCopy('exec /bin/cp "$@"');
     const { context, start } = contextOf(data, { path });
-    const step = writePeers(stepWith('raft-before-1'), context);
+    const step = copyAndWrite('raft-before-1', context);
     await begun();
     start();
     await expect(step).rejects.toThrow('was started by someone else');
@@ -175,9 +183,9 @@ describe('a server without quorum', () => {
       const result = await stopServer({ kind: 'container-stop', name: 'consul01', id: 'c1' }, context).catch(
         String,
       );
-      return [String(result), did.length];
+      return [String(result), did];
     };
-    expect(await stop('')).toEqual(['done', 1]);
-    expect(await stop('10.0.0.2:8300')).toEqual([expect.stringContaining('has a leader again'), 0]);
+    expect(await stop('')).toEqual(['done', ['restart=no', 'stop']]);
+    expect(await stop('10.0.0.2:8300')).toEqual([expect.stringContaining('has a leader again'), []]);
   });
 });

@@ -36,15 +36,17 @@ describe('a datacenter that lost most of its servers', () => {
     expect(codes(plan)).toEqual([]);
     expect(plan.steps.map(({ action }) => action.kind)).toEqual([
       'snapshot',
-      'record',
       'container-stop',
+      'raft-copy',
       'raft-peers',
+      'record',
       'container-start',
       'quorum',
+      'restart-policy',
       'raft-index',
     ]);
     expect(plan.steps[0]?.action).toMatchObject({ source: { server: { node: 'node1' }, stale: true } });
-    expect(plan.steps[1]?.action).toMatchObject({
+    expect(plan.steps[4]?.action).toMatchObject({
       state: {
         gone: [
           { node: 'node2', id: idOf(2), since: AT },
@@ -59,14 +61,15 @@ describe('a datacenter that lost most of its servers', () => {
     expect(recover(three, facts, 'node2', 'node3').id).toBe(plan.id);
   });
 
-  it('stops all survivors before any gets the list, and starts none before all have it', () => {
+  it('stops and copies all survivors before any gets the list, and starts none before all have it', () => {
     const facts = after(five, 'alone', 'lost', 'stopped', 'lost', 'lost');
     const plan = recover(five, facts, 'node2', 'node4', 'node5');
     expect(codes(plan)).toEqual([]);
     const of = (kind: string) => plan.steps.filter(({ action }) => action.kind === kind);
     const ids = (kind: string): string[] => of(kind).map(({ id }) => id);
     expect(ids('container-stop')).toHaveLength(2);
-    for (const { needs } of of('raft-peers'))
+    for (const { needs } of of('raft-peers')) expect(needs).toEqual(expect.arrayContaining(ids('raft-copy')));
+    for (const { needs } of of('raft-copy'))
       expect(needs).toEqual(expect.arrayContaining(ids('container-stop')));
     for (const { needs } of of('container-start'))
       expect(needs).toEqual(expect.arrayContaining(ids('raft-peers')));
@@ -107,7 +110,7 @@ describe('a datacenter that lost most of its servers', () => {
   it('abandons the old data of servers with new disks, without confirmation', () => {
     const facts = after(three, 'alone', 'wiped', 'wiped');
     expect(asked(three, facts)).toEqual([]);
-    expect(recover(three, facts).steps[1]?.action).toMatchObject({
+    expect(recover(three, facts).steps[4]?.action).toMatchObject({
       state: { gone: [{ id: idOf(2) }, { id: idOf(3) }] },
     });
   });
@@ -164,10 +167,12 @@ describe('a server removed by a recovery', () => {
     expect(codes(wipe)).toEqual([]);
     expect(wipe.steps.map(({ host, action }) => [host, action.kind])).toEqual([
       ['docker01', 'snapshot'],
+      ['docker02', 'snapshot'],
       ['docker02', 'leave'],
       ['docker02', 'container-remove'],
       ['docker02', 'volume-remove'],
     ]);
+    expect(wipe.steps[1]?.action).toMatchObject({ source: { diverged: true, stale: true } });
     expect(codes(planDestroy(three, facts))).toEqual([]);
   });
 

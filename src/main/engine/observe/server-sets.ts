@@ -116,12 +116,11 @@ export async function readServerSets(
   hosts: readonly HostSurvey[],
 ): Promise<Survey['serverSets']> {
   const { observer, signal } = round;
-  const { datacenters } = observer.evidence;
+  const { datacenters, survey } = observer.evidence;
+  const gone = goneServers({ ...observer.evidence, survey: { ...survey, hosts } });
   const formerOn = ({ formerServers }: HostSurvey) => visibleIn(formerServers ?? PENDING) ?? [];
   const candidates = hosts.filter(
-    (one) =>
-      one.formerServers?.state === 'complete' &&
-      !formerOn(one).some(({ id = '' }) => goneServers(hosts).has(id)),
+    (one) => one.formerServers?.state === 'complete' && !formerOn(one).some(({ id = '' }) => gone.has(id)),
   );
   // A former server may be a member of the gossip pool, and still have a Raft cluster of its own.
   const isDoubtful =

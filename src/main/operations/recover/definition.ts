@@ -1,11 +1,12 @@
 /** `raftyard recover` gives the remaining servers of a datacenter without quorum a new list of voters. */
 
-import { planRecover, type RecoverOptions } from '../../../shared/operations/recover/plan.js';
+import { planRecover, type RecoverOptions, valuesToFinish } from '../../../shared/operations/recover/plan.js';
 import { expectationAfter } from '../../../shared/settled/plan.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { startContainer } from '../../engine/apply/steps/containers.js';
 import type { PlanDefinition } from '../../engine/runner/plan-definition.js';
-import { checkIndex, stopServer, writePeers } from './steps.js';
+import { checkIndex, copyRaft, removePeers, restorePolicy, stopServer, writePeers } from './steps.js';
 
 export const define = (
   topology: Topology,
@@ -13,11 +14,26 @@ export const define = (
 ): PlanDefinition => ({
   describe: () => ({
     operation: 'recovery',
-    purpose: msg`This recovers ${topology.name} from the loss of servers.`,
+    purpose: options.abandon
+      ? msg`This abandons the recovery of ${topology.name}.`
+      : msg`This recovers ${topology.name} from the loss of servers.`,
   }),
   // A recovery only queries the agents, so it needs no secrets without ACLs.
   secrets: (access) => access.forQueries(topology),
   plan: ({ facts, snapshotAccess }) => planRecover(topology, facts, { ...options, snapshotAccess }),
+  work: (_, { facts }) => ({
+    arguments: options.abandon ? ['--abandon'] : options.gone.length > 0 ? ['--gone', ...options.gone] : [],
+    values: valuesToFinish(topology, facts, options),
+  }),
   settled: expectationAfter,
-  steps: { 'container-stop': stopServer, 'raft-peers': writePeers, 'raft-index': checkIndex },
+  steps: {
+    'container-stop': stopServer,
+    'raft-copy': copyRaft,
+    'raft-peers': writePeers,
+    'raft-peers-remove': removePeers,
+    'container-start': (action, context) =>
+      startContainer(action, context, { readsPeerList: !options.abandon }),
+    'restart-policy': restorePolicy,
+    'raft-index': checkIndex,
+  },
 });

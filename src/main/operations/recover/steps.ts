@@ -7,6 +7,7 @@ import type { StepResult } from '../../engine/apply/scheduler.js';
 import { ensureStopped } from '../../engine/apply/steps/containers.js';
 import { directoryOf } from '../../engine/apply/steps/rejoin.js';
 import { dockerError } from '../../host/docker/errors.js';
+import { setRestartPolicy } from '../../host/docker/restart-policy.js';
 import type { ExecOptions } from '../../host/types.js';
 
 /** Copying a large Raft log takes time. */
@@ -49,6 +50,8 @@ while kill -0 "$copying" 2>/dev/null; do
 done
 wait "$copying"
 [ ! -L raft ] || { echo "$data/raft is a symbolic link" >&2; exit 1; }
+# The list of an interrupted recovery would take effect when the copy is restored.
+rm -f raft/peers.json
 # Old versions of busybox have no -T, without which mv goes into a directory.
 mv -T -- raft "$data/$2" 2>/dev/null || { [ ! -e "$data/$2" ] && mv -- raft "$data/$2"; } || exit 1
 `;
@@ -62,9 +65,19 @@ rm -f -- peers.json
 umask 022
 set -C
 printf '%s\\n' "$2" > peers.json || { rm -f -- peers.json; exit 1; }
+sync peers.json . 2>/dev/null || :
 `;
 
-/** Stops a server that has no leader. @throws RaftyardError conflict if it has one again; docker-failed */
+/** The list must not reappear after a power cut, when the restart policy is on again. */
+const REMOVE_PEERS = `${ENTER_RAFT}
+rm -f -- peers.json
+sync . 2>/dev/null || :
+`;
+
+/**
+ * Stops a server that has no leader, and turns its restart policy off, so that a reboot cannot make it read its list.
+ * @throws RaftyardError conflict if it has a leader again; docker-failed
+ */
 export async function stopServer(
   { name, id }: Action<'container-stop'>,
   context: StepContext,
@@ -72,16 +85,19 @@ export async function stopServer(
   const { connection } = context;
   try {
     const container = (await connection.docker()).getContainer(id);
-    if (!(await container.inspect()).State.Running) return 'skipped';
+    const { Running } = (await container.inspect()).State;
     // The lost servers may have returned since the plan was made.
-    const leader = await agentApi(connection, name)
-      .leader()
-      .catch(() => '');
+    const leader = Running
+      ? await agentApi(connection, name)
+          .leader()
+          .catch(() => '')
+      : '';
     if (leader !== '')
       throw new RaftyardError('conflict', msg`${name} has a leader again, at ${leader}`, {
         host: connection.host.name,
         hint: msg`Its data was not changed. Plan again.`,
       });
+    await setRestartPolicy(container, { Name: 'no' });
     await ensureStopped(container);
     return 'done';
   } catch (error) {
@@ -89,11 +105,10 @@ export async function stopServer(
   }
 }
 
+type ServerData = Pick<Action<'raft-peers'>, 'name' | 'container' | 'mountedAt'>;
+
 /** Refuses to touch the data of a running server. @throws RaftyardError conflict */
-async function refuseRunning(
-  { name, container }: Action<'raft-peers'>,
-  { connection }: StepContext,
-): Promise<void> {
+async function refuseRunning({ name, container }: ServerData, { connection }: StepContext): Promise<void> {
   const { State } = await (await connection.docker()).getContainer(container).inspect();
   if (State.Running)
     throw new RaftyardError('conflict', msg`${name} was started by someone else in the meantime`, {
@@ -102,41 +117,60 @@ async function refuseRunning(
     });
 }
 
+/** Runs a script as root, with the server's data directory as its first argument. @throws RaftyardError docker-failed, command-failed */
+async function inData(
+  { name, container, mountedAt }: ServerData,
+  { connection }: StepContext,
+  [script, ...args]: readonly [string, ...string[]],
+  options: Omit<ExecOptions, 'stdin'>,
+): Promise<StepResult> {
+  const directory = await directoryOf(connection, name, { container, mountedAt });
+  const { code, stderr } = await connection.script(script, [directory, ...args], { ...options, root: true });
+  if (code === 0) return 'done';
+  throw new RaftyardError(
+    'command-failed',
+    msg`cannot prepare the data of ${name}: ${stderr.trim().slice(0, 200)}`,
+    {
+      host: connection.host.name,
+      hint: msg`Its Raft data is unchanged. Fix the cause, and then finish the recovery${suggest('recover')} or abandon it${suggest('abandon-recovery')}.`,
+    },
+  );
+}
+
+/** Backs up the Raft data of a stopped server. @throws RaftyardError conflict if the server runs; cancelled */
+export async function copyRaft(action: Action<'raft-copy'>, context: StepContext): Promise<StepResult> {
+  await refuseRunning(action, context);
+  return await inData(action, context, [COPY_RAFT, action.copy], {
+    signal: context.signal,
+    timeoutMs: COPY_MS,
+  });
+}
+
 /**
- * Backs up the Raft data of a stopped server, and writes its new peer list. Only the backup can be cancelled. Source:
+ * Writes the new peer list of a stopped server. Source:
  * https://developer.hashicorp.com/consul/docs/manage/disaster-recovery#manual-recovery-using-peers-json
- * @throws RaftyardError conflict if the server runs; cancelled, docker-failed, command-failed
+ * @throws RaftyardError conflict if the server runs
  */
 export async function writePeers(action: Action<'raft-peers'>, context: StepContext): Promise<StepResult> {
-  const { name, container, mountedAt, list, copy } = action;
-  const { connection, signal, cutOff } = context;
-  await refuseRunning(action, context);
-  const directory = await directoryOf(connection, name, { container, mountedAt });
-  const run = async (
-    script: string,
-    args: readonly string[],
-    options: Omit<ExecOptions, 'stdin'>,
-  ): Promise<void> => {
-    const { code, stderr } = await connection.script(script, [directory, ...args], {
-      ...options,
-      root: true,
-    });
-    if (code !== 0)
-      throw new RaftyardError(
-        'command-failed',
-        msg`cannot prepare the data of ${name}: ${stderr.trim().slice(0, 200)}`,
-        {
-          host: connection.host.name,
-          hint: msg`Its Raft data is unchanged. Apply the document to start the servers again as they were${suggest('apply')}.`,
-        },
-      );
-  };
-  await run(COPY_RAFT, [copy], { signal, timeoutMs: COPY_MS });
-  // Check again: the server may have started during a long copy.
   await refuseRunning(action, context);
   stopIfCancelled(context);
-  await run(WRITE_PEERS, [list], { signal: cutOff });
-  return 'done';
+  return await inData(action, context, [WRITE_PEERS, action.list], { signal: context.cutOff });
+}
+
+export const removePeers = (action: Action<'raft-peers-remove'>, context: StepContext): Promise<StepResult> =>
+  inData(action, context, [REMOVE_PEERS], { signal: context.cutOff });
+
+/** @throws RaftyardError docker-failed */
+export async function restorePolicy(
+  { name, id, policy }: Action<'restart-policy'>,
+  { connection }: StepContext,
+): Promise<StepResult> {
+  try {
+    await setRestartPolicy((await connection.docker()).getContainer(id), { Name: policy });
+    return 'done';
+  } catch (error) {
+    throw dockerError(connection.host.name, msg`cannot restore the restart policy of ${name}`, error);
+  }
 }
 
 /** Waits until the leader's Raft log reaches the index that was seen before the recovery. @throws RaftyardError consul-api */

@@ -4,6 +4,7 @@ import { restartedNodes } from '../../../shared/operations/restart/scope.js';
 import type { RestartTarget } from '../../../shared/plan/operation-data/restart.js';
 import { quote } from '../../../shared/shell/quote.js';
 import { msg } from '../../../shared/text/index.js';
+import { refusePeerList } from '../../engine/agents/peer-list.js';
 import {
   type Action,
   agentOf,
@@ -84,6 +85,10 @@ export async function restartAgent(
   const ungated = anyway || !running;
   if (alone && !ungated) await waitUntilSafeToStop(context, node, quorumWaitMs).catch(asOverridable);
   const container = target.form === 'container' ? (await connection.docker()).getContainer(name) : undefined;
+  if (container && !running && !connection.host.unmanaged && context.nodes.get(node)?.role === 'server') {
+    const { Id, Config, State } = await container.inspect();
+    if (!State.Running) await refusePeerList(connection, { name, id: Id, image: Config.Image });
+  }
   const restart = async (): Promise<void> => {
     const leaves = await agentOf(context)
       .self()

@@ -5,6 +5,7 @@ import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import { show } from '../../../shared/topology/text.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { refusePeerListAtBoot } from '../../engine/agents/peer-list.js';
 import type { Operation } from '../../engine/runner/operation.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
@@ -50,7 +51,8 @@ export function define(topology: Topology, { host: name, awaitAgent }: StartRequ
     secrets: async (access) => awaited && (await access.forQueries(topology).catch(() => null)),
     // Another run may have stopped Docker on purpose, to change its settings.
     locks: { why: 'start Docker', hosts: [name], withoutRoot: true },
-    prepare: async () => undefined,
+    prepare: ({ context }) =>
+      withHost(host, context, (connection) => refusePeerListAtBoot(connection, topology.id, context.signal)),
     settled: () =>
       awaited && {
         datacenters: [awaited.datacenter.name],

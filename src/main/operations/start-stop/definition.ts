@@ -5,6 +5,7 @@ import { msg } from '../../../shared/text/index.js';
 import { locateNode } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { ownContainer, requireManaged } from '../../engine/agents/own-container.js';
+import { refusePeerList } from '../../engine/agents/peer-list.js';
 import { stepDown, waitUntilSafeToStop } from '../../engine/apply/gate.js';
 import { asOverridable } from '../../engine/apply/overridable.js';
 import type { Operation } from '../../engine/runner/operation.js';
@@ -43,6 +44,8 @@ export function define(
         const { info } = await ownContainer(gate.connection, topology, place.node);
         if (needsQuorum && info.State.Running)
           await waitUntilSafeToStop(gate, node, SAFE_TO_STOP_MS).catch(asOverridable);
+        if (!stops && !info.State.Running && place.node.role === 'server')
+          await refusePeerList(gate.connection, { name, id: info.Id, image: info.Config.Image });
         return info;
       }),
     begin: async ({ State: { Running, Paused } }) =>

@@ -138,18 +138,32 @@ export async function nodeIdIn(
   return parseNodeId(String(file));
 }
 
-/** Returns the containers with `hasRaftData` and `nodeId` set where they are known. */
+/** Returns whether a container's next start would replace its voters with those in `raft/peers.json`. @throws Docker's errors */
+export async function peerListIn(
+  docker: Docker,
+  { id, image }: Pick<ContainerFacts, 'id' | 'image'>,
+): Promise<boolean> {
+  const exists = async (name: string): Promise<boolean> => {
+    const path = `${imageFamily(image).dataDir}/raft/${name}`;
+    return (await fileIn(docker, { id, path, limit: 64 * 1024, timeoutMs: TIMEOUT_MS })) !== null;
+  };
+  // Without peers.info, the list is the ordinary one of Consul 0.6, which later versions delete unread.
+  return (await exists('peers.json')) && (await exists('peers.info'));
+}
+
+/** Returns the containers with `hasRaftData`, `nodeId` and `hasPeerList` set where they are known. */
 export async function withRaftData(
   docker: Docker,
   containers: readonly ContainerFacts[],
 ): Promise<readonly ContainerFacts[]> {
   return await Promise.all(
     containers.map(async (container) => {
-      const [hasRaftData, nodeId] = await Promise.all([
+      const [hasRaftData, nodeId, hasPeerList] = await Promise.all([
         raftDataIn(docker, container),
         nodeIdIn(docker, container),
+        peerListIn(docker, container).catch(() => undefined),
       ]);
-      return { ...container, ...defined({ hasRaftData, nodeId }) };
+      return { ...container, ...defined({ hasRaftData, nodeId, hasPeerList }) };
     }),
   );
 }

@@ -117,7 +117,7 @@ export class Site {
 
   /** The servers of any datacenter that were declared lost in a recovery, and still have their old data. */
   get lostServers(): readonly string[] {
-    const gone = goneServers(this.evidence.survey.hosts);
+    const gone = goneServers(this.evidence);
     return this.evidence.inspection.agents.flatMap(({ node, data }) =>
       gone.has(visibleIn(data)?.nodeId ?? '') ? node : [],
     );

@@ -178,7 +178,7 @@ const renamed: CauseRule = (c) =>
 /** The data directory names the node ID also while the agent rejects every token. Its other faults are only consequences. */
 const returned: CauseRule = (c) =>
   running(c).map((agent) => {
-    const gone = goneServers(c.evidence.survey.hosts).get(agent.data?.nodeId ?? '');
+    const gone = goneServers(c.evidence).get(agent.data?.nodeId ?? '');
     const ofAgent = ofAgents(c, [agent]);
     return (
       gone !== undefined &&

@@ -2,6 +2,7 @@
 
 import { startFailureIn } from '../../consul/log-causes.js';
 import type { LogEntry } from '../../live/inspection.js';
+import { isAboutList } from '../../plan/cluster/peer-lists.js';
 import { isDiskFull, lacksInodes } from '../../probes/disk.js';
 import { visibleIn } from '../../reading.js';
 import { type Message, msg } from '../../text/index.js';
@@ -155,6 +156,14 @@ function whyDown(c: Case, agent: Agent): Cause | undefined {
       code: 'agent-paused',
       message: msg`${node} is paused`,
       evidence: [saw(agent, msg`its process is stopped or frozen`)],
+    });
+  const listed = c.problems.find((one) => one.node === node && isAboutList(one));
+  if (listed !== undefined)
+    return atAgent(c, agent, {
+      code: 'work-unfinished',
+      message: listed.message,
+      evidence: [saw(agent, stateText(agent))],
+      next: listed.hint,
     });
   const lines = fatalLines(agent);
   const known = knownFailure(c, agent, lines);

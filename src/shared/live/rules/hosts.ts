@@ -4,6 +4,7 @@ import { API_PORT } from '../../consul/ports.js';
 import { groupBy } from '../../group-by.js';
 import { adoptionAdvice } from '../../plan/adopted/unfinished.js';
 import { clockOf, diskOf } from '../../plan/checks/vitals.js';
+import { ABANDON_HINT, FINISH_OR_ABANDON, hasUnreadList } from '../../plan/cluster/peer-lists.js';
 import { isDiskFull } from '../../probes/disk.js';
 import { visibleIn } from '../../reading.js';
 import { type Message, msg, sizeText, suggest } from '../../text/index.js';
@@ -62,6 +63,19 @@ const hostsWithNodes = (cluster: Cluster) =>
     return node === undefined ? [] : { ...host, node, place: { datacenter, host: host.name } };
   });
 
+/** Returns whether a datacenter has a leader although one of its servers has not read the peer list of a recovery. */
+export const isRecoveryOvertaken = (cluster: Cluster): boolean =>
+  hostsWithNodes(cluster).some(
+    ({ container, place }) =>
+      visibleIn(container)?.hasPeerList &&
+      cluster.datacenters.some(
+        ({ name, leader, staleSince }) => name === place.datacenter && leader !== null && staleSince === null,
+      ),
+  );
+
+const whenListed = (cluster: Cluster): Message =>
+  isRecoveryOvertaken(cluster) ? ABANDON_HINT : FINISH_OR_ABANDON;
+
 export const HOST_RULES = [
   rule({
     subject: msg`other agents’ own answers, containers, disks, clocks, certificates`,
@@ -103,7 +117,7 @@ export const HOST_RULES = [
     over: hostsWithNodes,
     needs: ({ container }) => ({ container }),
     check: (
-      { container: { state = 'running', cause } },
+      { container: { state = 'running', cause, hasPeerList } },
       { node: { name }, place: { datacenter, host } },
       cluster,
     ) => [
@@ -111,8 +125,8 @@ export const HOST_RULES = [
         problem(
           'container-not-running',
           { datacenter, node: name },
-          cause?.message ?? STOPPED[state](name),
-          state === 'missing' ? whenMissing(cluster, host) : cause?.hint,
+          hasPeerList ? hasUnreadList(name) : (cause?.message ?? STOPPED[state](name)),
+          state === 'missing' ? whenMissing(cluster, host) : hasPeerList ? whenListed(cluster) : cause?.hint,
         ),
     ],
   }),

@@ -5,6 +5,7 @@ import { finishHint, unfinishedText } from '../../run/open-work-text.js';
 import { msg } from '../../text/index.js';
 import { problem } from '../problems.js';
 import { adoptingHosts } from './adopted.js';
+import { isRecoveryOvertaken } from './hosts.js';
 import { rule, wholeCluster } from './rule.js';
 
 export const OPEN_WORK_RULE = rule({
@@ -23,7 +24,11 @@ export const OPEN_WORK_RULE = rule({
           isCritical(work.operation) ? 'work-unfinished' : 'run-unfinished',
           place,
           unfinishedText(work),
-          finishHint(work),
+          finishHint(
+            work.operation === 'recovery' && isRecoveryOvertaken(cluster)
+              ? { ...work, arguments: ['--abandon'] }
+              : work,
+          ),
         ),
       );
   },

@@ -1,22 +1,27 @@
 /** Rules on servers that run outside the cluster: a second set, former ones, and those that were declared lost. */
 import { oncePer } from '../../memo.js';
 import { hasReturned, WIPE_HINT } from '../../plan/cluster/gone.js';
+import { pendingGone } from '../../plan/cluster/peer-lists.js';
 import { visibleIn } from '../../reading.js';
 import { msg, suggest } from '../../text/index.js';
-import { answers } from '../evidence.js';
+import { answers, type Evidence } from '../evidence.js';
 import { bestReading } from '../merge.js';
 import { problem } from '../problems.js';
 import { elsewhereProblem, splitProblem } from '../server-sets.js';
-import type { HostSurvey } from '../survey.js';
 import { type Cluster, eachDatacenter, eachHost, rule, wholeCluster } from './rule.js';
 
-/** Returns the servers that were declared lost in a recovery, by node ID. */
-export const goneServers = oncePer(
-  (hosts: readonly HostSurvey[]) =>
-    new Map(
-      hosts.flatMap(({ health }) => visibleIn(health)?.gone ?? []).map((server) => [server.id, server]),
-    ),
-);
+/** Returns the servers that a recovery has excluded, by node ID. */
+export const goneServers = oncePer(({ hosts, survey }: Evidence) => {
+  const containers = new Map(hosts.map(({ name, container }) => [name, visibleIn(container)]));
+  const traces = survey.hosts.map(({ host, health }) => ({
+    gone: visibleIn(health)?.gone ?? [],
+    hasList: containers.get(host)?.hasPeerList === true,
+    runs: containers.get(host)?.state === 'running',
+  }));
+  const servers = new Map(traces.flatMap(({ gone }) => gone).map((server) => [server.id, server]));
+  for (const { id } of pendingGone(traces)) servers.delete(id);
+  return servers;
+});
 
 const setsIn = ({ evidence }: Cluster) => visibleIn(evidence.survey.serverSets) ?? [];
 
@@ -42,7 +47,7 @@ export const SPLIT_RULES = [
     check: (_, { seen, live, place }, cluster) => {
       const leaders = live.nodes.flatMap(({ leader, name }) => (leader ? name : []));
       const returned = seen.servers.filter(answers).flatMap(({ node, self }) => {
-        const gone = goneServers(cluster.evidence.survey.hosts).get(visibleIn(self)?.id ?? '');
+        const gone = goneServers(cluster.evidence).get(visibleIn(self)?.id ?? '');
         return gone === undefined
           ? []
           : problem('returned', { ...place, node }, hasReturned(gone), WIPE_HINT);
@@ -70,7 +75,7 @@ export const SPLIT_RULES = [
     needs: ({ formerServers }) => formerServers && { formerServers },
     check: ({ formerServers }, { host, place }, cluster) =>
       formerServers.map(({ node, id, member }) => {
-        const gone = goneServers(cluster.evidence.survey.hosts).get(id ?? '');
+        const gone = goneServers(cluster.evidence).get(id ?? '');
         if (gone !== undefined)
           return problem('returned', place, msg`${host}: ${hasReturned(gone)}`, WIPE_HINT);
         const isInSet = setsIn(cluster).some(({ sets }) =>

@@ -4,6 +4,7 @@ import type { DesiredNode } from '../../desired/types.js';
 import type { AdoptedHost, Origin } from '../../plan/adopted/types.js';
 import { PlanBuilder } from '../../plan/builder.js';
 import { PLAN_PARTS } from '../../plan/capabilities.js';
+import { reportPeerLists } from '../../plan/cluster/peer-lists.js';
 import { writesStop } from '../../plan/cluster/rolling.js';
 import { desiredOn } from '../../plan/discovered.js';
 import type { Facts, ReachableFacts } from '../../plan/facts.js';
@@ -206,5 +207,6 @@ export function planUndo(
       PLAN_PARTS['scheduled-snapshots'].removeFromHost?.(lane, on.facts, { keepData: true, needs: [] });
   }
   writesStop(builder, cluster.nodes, facts);
+  reportPeerLists(builder, topology, facts, (host) => builder.stepsOn(host).length > 0);
   return finishPlan('apply', topology, facts, builder);
 }

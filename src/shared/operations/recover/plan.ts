@@ -3,40 +3,48 @@
  * https://developer.hashicorp.com/consul/docs/manage/disaster-recovery#manual-recovery-using-peers-json
  */
 
-import { PlanBuilder } from '../../plan/builder.js';
+import { lastSteps, PlanBuilder } from '../../plan/builder.js';
+import { formerHosts } from '../../plan/cluster/former-hosts.js';
 import { leadershipOf } from '../../plan/cluster/leadership.js';
 import { noteOldHosts } from '../../plan/cluster/old-hosts.js';
-import {
-  type MissingServer,
-  type Outage,
-  outageOf,
-  peersText,
-  type Survivor,
-} from '../../plan/cluster/outage.js';
-import { dataDirectory } from '../../plan/cluster/rejoin-age.js';
+import { type MissingServer, type Outage, outageOf, type Survivor } from '../../plan/cluster/outage.js';
+import { ABANDON_HINT } from '../../plan/cluster/peer-lists.js';
 import { addWipes } from '../../plan/cluster/returned.js';
-import { addQuorum } from '../../plan/cluster/steps.js';
 import { desiredOn } from '../../plan/discovered.js';
-import type { Facts, GoneServer } from '../../plan/facts.js';
+import type { Facts } from '../../plan/facts.js';
 import { isInspected } from '../../plan/host/containers.js';
 import { changeableBlockers } from '../../plan/host/issues.js';
-import { addRecord } from '../../plan/host/steps.js';
+import { addVolumeRemoval } from '../../plan/host/removal.js';
 import type { IssueCode } from '../../plan/issue-codes.js';
 import { whileUnmanaged } from '../../plan/not-managed.js';
 import { finishPlan } from '../../plan/plan.js';
 import { type SnapshotOptions, withSafetySnapshots } from '../../plan/safety-snapshots.js';
-import { addRevokeAgain } from '../../plan/security/revoke-again.js';
+import { dataVolumeOf } from '../../plan/server-data.js';
 import type { Plan, PlanIssue } from '../../plan/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { because, msg, suggest } from '../../text/index.js';
+import { actionsOf, because, msg, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { firstWith, has } from '../../versions/index.js';
+import { abandonRecoveries } from './abandon.js';
+import {
+  type Begun,
+  begunRecoveries,
+  hasList,
+  openValues,
+  type Recovery,
+  type RecoveryValues,
+  recoveryOf,
+  withRecorded,
+} from './begun.js';
+import { addCompletion, addLists } from './steps.js';
 
 export interface RecoverOptions extends SnapshotOptions {
   /** Names of servers that the user declared permanently lost. */
   readonly gone: readonly string[];
   /** Time of the recovery, ISO 8601: names the copies. */
   readonly at: string;
+  /** Abandons an unfinished recovery instead of finishing it. */
+  readonly abandon?: boolean | undefined;
 }
 
 const isUnconfirmed =
@@ -44,14 +52,23 @@ const isUnconfirmed =
   ({ name, off }: MissingServer): boolean =>
     off !== true && !gone.includes(name);
 
-/** Returns the datacenters without a leader that once had one. */
-function outagesOf(topology: Topology, facts: Facts, gone: readonly string[]): readonly Outage[] {
+/** Returns the datacenters without a leader that once had one, except those whose recovery only needs finishing. */
+function outagesOf(
+  topology: Topology,
+  facts: Facts,
+  gone: readonly string[],
+  begun: readonly Begun[],
+): readonly Outage[] {
   const nodes = desiredOn(topology, facts);
   return topology.datacenters.flatMap(({ name }) => {
     const own = nodes.filter(({ datacenter }) => datacenter === name);
     const servers = own.filter(({ role }) => role === 'server');
     const silent = servers.every(({ host }) => !isInspected(facts[host]));
-    return silent || leadershipOf(own, facts) === 'leaderless' ? [outageOf(name, servers, facts, gone)] : [];
+    const earlier = begun.find(({ recovery }) => recovery.datacenter === name);
+    if (earlier?.canFinish || !(silent || leadershipOf(own, facts) === 'leaderless')) return [];
+    if (earlier === undefined || earlier.tookEffect) return outageOf(name, servers, facts, gone);
+    const declared = earlier.recovery.missing.map((one) => one.name);
+    return withRecorded(outageOf(name, servers, facts, [...gone, ...declared]), earlier.recovery);
   });
 }
 
@@ -83,7 +100,9 @@ function obstacles(topology: Topology, outage: Outage): PlanIssue[] {
       hint: msg`Restore a snapshot into a new cluster.`,
     });
   const there = survivors.length + restartable.length;
-  if (there >= needed)
+  // A server that has read its list counts only the survivors, but the others have yet to read theirs.
+  const isHalfRead = survivors.some(hasList) && survivors.length >= voters && outage.missing.length > 0;
+  if (there >= needed && !isHalfRead)
     return blocker('has-quorum', {
       message: msg`${datacenter} does not need recovery: ${there} of its ${voters} servers have or may have their data, and electing a leader needs ${needed}`,
       hint: msg`Apply the document to start stopped agents${suggest('apply')}. If a server can no longer start, stop its container and confirm that it is gone${suggest('gone')}.`,
@@ -124,7 +143,8 @@ export function missingServers(
   facts: Facts,
   gone: readonly string[],
 ): readonly MissingServer[] {
-  return outagesOf(topology, facts, gone).flatMap((outage) =>
+  const begun = begunRecoveries(topology, facts, { gone, at: '' });
+  return outagesOf(topology, facts, gone, begun).flatMap((outage) =>
     obstacles(topology, outage).length > 0 ? [] : outage.missing.filter(isUnconfirmed(gone)),
   );
 }
@@ -158,132 +178,139 @@ function addIssues(builder: PlanBuilder, { datacenter, missing, survivors }: Out
     });
 }
 
-/** Adds the steps for one datacenter: stop all remaining servers, write the same list to all of them, start them. */
-function addRecovery(
+/** Adds the removal of the volumes whose containers an interrupted wipe has already removed. */
+function addLeftVolumes(
   builder: PlanBuilder,
-  outage: Outage,
-  at: string,
   topology: Topology,
   facts: Facts,
+  { volumes }: RecoveryValues,
 ): void {
-  const { datacenter, survivors, missing } = outage;
-  const lanes = survivors.map((one) => ({ ...one, lane: builder.lane(one.node) }));
-  const given = missing.flatMap(({ name, id }): GoneServer[] =>
-    id === undefined ? [] : [{ node: name, id, since: at }],
-  );
-  const stopped = lanes.flatMap(({ lane, node, found, container: { name, id, running } }) => {
-    const {
-      since: _since,
-      updated: _updated,
-      lastPlan: _plan,
-      gone = [],
-      ...state
-    } = found.workdir.state ?? {};
-    if ('version' in state) {
-      const others = gone.filter((one) => !given.some((other) => other.id === one.id));
-      addRecord(lane, { node, facts: found }, { ...state, gone: [...others, ...given] });
-    }
-    return lane.add(
-      { kind: 'container-stop', name, id },
-      {
-        title: msg`Stop ${name}`,
-        before: running ? msg`running, without a leader` : msg`stopped`,
-        after: msg`stopped until all remaining servers have the new peer list`,
-        risk: 'medium',
-        commands: [commandLine(['docker', 'stop', name])],
-      },
+  for (const node of [
+    ...desiredOn(topology, facts),
+    ...formerHosts(topology, facts).map((one) => one.node),
+  ]) {
+    const found = facts[node.host];
+    for (const { name } of volumes.filter(({ host }) => host === node.host))
+      if (isInspected(found) && !found.containers.some((one) => dataVolumeOf(one) === name))
+        addVolumeRemoval(builder.lane(node), name, 'server');
+  }
+}
+
+/** Returns what prevents the recovery of a datacenter, including the servers that the user has yet to declare lost. */
+function blockersOf(topology: Topology, outage: Outage, gone: readonly string[]): readonly PlanIssue[] {
+  const found = obstacles(topology, outage);
+  if (found.length > 0) return found;
+  return outage.missing.filter(isUnconfirmed(gone)).map(({ name }) => ({
+    severity: 'blocker',
+    code: 'maybe-there',
+    node: name,
+    message: msg`${name} is unreachable and has not been declared permanently lost`,
+    hint: msg`If it is lost, use ${commandLine(['--gone', name])}. If the outage is temporary, wait: servers that return together would elect a second leader.`,
+  }));
+}
+
+/** Offers to abandon a recovery that cannot continue. @param outage undefined if the datacenter has a leader */
+const offerToAbandon = ({ datacenter }: Recovery, outage: Outage | undefined): PlanIssue => ({
+  severity: 'blocker',
+  code: 'recovery-unfinished',
+  message:
+    outage === undefined
+      ? msg`${datacenter} has a leader again, and finishing its recovery could erase newer writes`
+      : msg`the unfinished recovery of ${datacenter} cannot continue with the servers as they are now`,
+  hint: ABANDON_HINT,
+});
+
+/** Adds the steps of all recoveries, new or begun, and returns the recoveries. */
+function addRecoveries(
+  builder: PlanBuilder,
+  topology: Topology,
+  facts: Facts,
+  { gone, at }: RecoverOptions,
+  begun: readonly Begun[],
+): Recovery[] {
+  const open = openValues(facts);
+  const outages = outagesOf(topology, facts, gone, begun);
+  const finishing = begun.filter(({ canFinish }) => canFinish);
+  const isHalfRead = finishing.some(({ present }) => present.some(hasList));
+  for (const { recovery } of begun.filter(({ canFinish }) => !canFinish)) {
+    const outage = outages.find(({ datacenter }) => datacenter === recovery.datacenter);
+    // A half-read list in another datacenter blocks the abandonment, so that recovery is finished first.
+    if (outage === undefined || obstacles(topology, outage).length > 0)
+      builder.issue({ ...offerToAbandon(recovery, outage), ...(isHalfRead && { severity: 'warning' }) });
+  }
+  // A returned server blocks the apply that such an outage needs. It is kept if it may have the last data.
+  const waits = (outage: Outage): boolean =>
+    outage.survivors.length > 0 && obstacles(topology, outage).length > 0;
+  // Returned servers are also saved and wiped before a further list is read, since the new leader would overwrite their logs.
+  const wipes =
+    (begun.length === 0 || isHalfRead) &&
+    outages.every(waits) &&
+    addWipes(builder, topology, facts, !isHalfRead);
+  if (open !== undefined && outages.every(waits)) addLeftVolumes(builder, topology, facts, open);
+  const wiped = lastSteps(builder);
+  if (outages.length === 0 && begun.length === 0 && !wipes && open === undefined)
+    builder.issue({
+      severity: 'blocker',
+      code: 'led',
+      message: msg`every datacenter has a leader, or never had one: there is nothing to recover`,
+    });
+  for (const one of finishing)
+    addCompletion(
+      builder,
+      { topology, facts },
+      one,
+      one.present.filter(({ container }) => !container.running),
+      wiped,
     );
+  const started = (wipes || wiped.length > 0 ? [] : outages).flatMap((outage) => {
+    const earlier = begun.find(({ recovery }) => recovery.datacenter === outage.datacenter);
+    const blockers = blockersOf(topology, outage, gone);
+    // An apply is refused while a recovery is unfinished.
+    const needsApply = ({ hint }: PlanIssue): boolean => actionsOf(hint ?? '').includes('apply');
+    for (const issue of blockers)
+      builder.issue((earlier ?? open) && needsApply(issue) ? { ...issue, hint: ABANDON_HINT } : issue);
+    if (blockers.length > 0) return [];
+    const recovery = recoveryOf(outage, { clusterId: topology.id, facts, at }, earlier);
+    const present = outage.survivors;
+    addIssues(builder, outage);
+    addCompletion(
+      builder,
+      { topology, facts },
+      { recovery, present },
+      present,
+      addLists(builder, outage, at),
+    );
+    return recovery;
   });
-  const list = peersText(survivors);
-  const copy = `raft-before-${at.replace(/\.\d+/, '').replaceAll(':', '')}`;
-  const written = lanes.map(({ lane, container: { name, id }, mountedAt }) =>
-    lane.add(
-      { kind: 'raft-peers', name, container: id, mountedAt, list, copy },
-      {
-        title: msg`Write the new peer list on ${name}`,
-        before: msg`its Raft configuration has ${outage.voters} servers`,
-        after: msg`${mountedAt}/raft/peers.json lists ${survivors.map(({ node }) => node.node)}; ${mountedAt}/${copy} is kept as a copy of the Raft data`,
-        risk: 'high',
-        note: msg`Consul reads the list at its next start, and deletes it.`,
-        needsRoot: true,
-        needs: stopped,
-        commands: [
-          `cd "$(${dataDirectory(name, mountedAt)})"`,
-          commandLine(['cp', '-a', 'raft', copy]),
-          `${commandLine(['echo', list])} > raft/peers.json`,
-          'chmod 644 raft/peers.json',
-        ],
-        undo: msg`stop all servers, and replace the raft directories with the copies`,
-      },
-    ),
-  );
-  const started = lanes.map(({ lane, container: { name, id } }) =>
-    lane.add(
-      { kind: 'container-start', name, id },
-      {
-        title: msg`Start ${name} again`,
-        before: msg`stopped`,
-        after: msg`running`,
-        commands: [commandLine(['docker', 'start', name])],
-        needs: written,
-      },
-    ),
-  );
-  const quorum = addQuorum(builder, survivors, started);
-  const index = furthest(survivors)?.lastIndex;
-  const [first] = survivors;
-  if (first !== undefined) addRevokeAgain(builder, topology, facts, first.node, [quorum]);
-  if (index === undefined || first === undefined) return;
-  builder.add(
-    first.node.host,
-    { kind: 'raft-index', datacenter, index },
-    {
-      title: msg`Check that ${datacenter} has its data`,
-      before: msg`checked with Consul`,
-      after: msg`the leader’s Raft log reaches index ${index}`,
-      risk: 'none',
-      commands: ['consul info'],
-      needs: [quorum],
-    },
-  );
+  return [...finishing.map(({ recovery }) => recovery), ...started];
+}
+
+function draftOf(topology: Topology, facts: Facts, options: RecoverOptions) {
+  const builder = new PlanBuilder();
+  const begun = begunRecoveries(topology, facts, options);
+  if (options.abandon !== true)
+    return { builder, recoveries: addRecoveries(builder, topology, facts, options, begun) };
+  abandonRecoveries(builder, begun, openValues(facts));
+  return { builder, recoveries: begun.map(({ recovery }) => recovery) };
 }
 
 /** Plans the recovery of all datacenters that have lost their quorum. Pure, like {@link planApply}. */
 export function planRecover(topology: Topology, facts: Facts, options: RecoverOptions): Plan {
   const blocked = whileUnmanaged(topology);
   if (blocked !== undefined) return finishPlan('apply', topology, facts, blocked);
-  const { gone, at } = options;
-  const builder = new PlanBuilder();
-  const outages = outagesOf(topology, facts, gone);
-  // A returned server blocks the apply that such an outage needs. It is kept if it may have the last data.
-  const waits = (outage: Outage): boolean =>
-    outage.survivors.length > 0 && obstacles(topology, outage).length > 0;
-  const wipes = outages.every(waits) && addWipes(builder, topology, facts);
-  if (outages.length === 0 && !wipes)
-    builder.issue({
-      severity: 'blocker',
-      code: 'led',
-      message: msg`every datacenter has a leader, or never had one: there is nothing to recover`,
-    });
-  for (const outage of wipes ? [] : outages) {
-    const found = obstacles(topology, outage);
-    const unconfirmed = found.length > 0 ? [] : outage.missing.filter(isUnconfirmed(gone));
-    for (const issue of found) builder.issue(issue);
-    for (const { name } of unconfirmed)
-      builder.issue({
-        severity: 'blocker',
-        code: 'maybe-there',
-        node: name,
-        message: msg`${name} is unreachable and has not been declared permanently lost`,
-        hint: msg`If it is lost, use ${commandLine(['--gone', name])}. If the outage is temporary, wait: servers that return together would elect a second leader.`,
-      });
-    if (found.length > 0 || unconfirmed.length > 0) continue;
-    addIssues(builder, outage);
-    addRecovery(builder, outage, at, topology, facts);
-  }
+  const { builder } = draftOf(topology, facts, options);
   noteOldHosts(builder, topology);
   const saving = withSafetySnapshots(builder, topology, facts, options);
   return finishPlan('apply', topology, facts, new PlanBuilder(saving));
+}
+
+/** Returns what another computer needs to finish the plan of {@link planRecover}. */
+export function valuesToFinish(topology: Topology, facts: Facts, options: RecoverOptions): RecoveryValues {
+  const { builder, recoveries } = draftOf(topology, facts, options);
+  const volumes = builder.steps.flatMap(({ host, action }) =>
+    action.kind === 'volume-remove' ? { host, name: action.name } : [],
+  );
+  return { recoveries, volumes };
 }
 
 /** What is left to do once a datacenter has quorum again. */

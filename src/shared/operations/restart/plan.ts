@@ -2,6 +2,7 @@
 import { groupBy } from '../../group-by.js';
 import { keptScopes } from '../../plan/applications/baselines.js';
 import { PlanBuilder } from '../../plan/builder.js';
+import { reportPeerLists } from '../../plan/cluster/peer-lists.js';
 import { atOnceBy, ONE_AT_A_TIME, writesStop } from '../../plan/cluster/rolling.js';
 import { desiredOn } from '../../plan/discovered.js';
 import { unreachableHost } from '../../plan/host/issues.js';
@@ -171,5 +172,6 @@ export function planRestart(topology: Topology, facts: RestartFacts, request: Re
       builder.steps.map(({ id }) => id),
     );
   writesStop(builder, desiredOn(topology, facts), facts);
+  reportPeerLists(builder, topology, facts, (host) => builder.stepsOn(host).length > 0);
   return finishPlan('apply', topology, facts, builder);
 }

@@ -3,6 +3,7 @@
 import { type Message, msg, suggest } from '../../text/index.js';
 import type { ContainerFacts, Facts, GoneServer, ReachableFacts } from '../facts.js';
 import { findAgentContainer } from '../host/containers.js';
+import { pendingGone, tracesIn } from './peer-lists.js';
 import { splitsOf } from './split.js';
 
 /** Returns the servers declared lost in this cluster's recoveries, as recorded on its hosts. */
@@ -14,6 +15,13 @@ export function recordedGone(clusterId: string, facts: Facts): readonly GoneServ
   return [...new Map(all.map((one) => [one.id, one])).values()];
 }
 
+/** Like {@link recordedGone}, without those of a recovery that has not taken effect. */
+export function excludedServers(clusterId: string, facts: Facts): readonly GoneServer[] {
+  const recorded = recordedGone(clusterId, facts);
+  const pending = recorded.length === 0 ? [] : pendingGone(tracesIn(clusterId, facts));
+  return recorded.filter(({ id }) => !pending.some((one) => one.id === id));
+}
+
 export interface Returned {
   readonly gone: GoneServer;
   readonly facts: ReachableFacts;
@@ -22,7 +30,7 @@ export interface Returned {
 
 /** Returns the servers that were declared lost but have reappeared with their old data. */
 export function returnedServers(clusterId: string, facts: Facts): readonly Returned[] {
-  const recorded = recordedGone(clusterId, facts);
+  const recorded = excludedServers(clusterId, facts);
   return Object.values(facts).flatMap((found) => {
     if (!found.reachable) return [];
     const { agent, containers } = found;

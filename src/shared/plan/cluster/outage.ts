@@ -49,7 +49,8 @@ export interface Outage {
   readonly known: boolean;
 }
 
-function survivorOf(node: DesiredNode, found: ReachableFacts): Survivor | undefined {
+/** Returns undefined if the node has no container, or no data. */
+export function survivorOf(node: DesiredNode, found: ReachableFacts): Survivor | undefined {
   const container = existingContainer(node, found);
   if (container === undefined || isBlank(container, found)) return undefined;
   const id = found.agent?.nodeId ?? container.nodeId;

@@ -15,6 +15,7 @@ import { dataVolumeOf } from '../server-data.js';
 import { formerHosts } from './former-hosts.js';
 import { hasReturned, type Returned, returnedServers, WIPE_HINT } from './gone.js';
 import { addLeave } from './leaving.js';
+import { reportPeerLists } from './peer-lists.js';
 import { reportSplits, splitsOf } from './split.js';
 import { addRemoval } from './steps.js';
 
@@ -24,6 +25,7 @@ import { addRemoval } from './steps.js';
  */
 export function reportReturned(builder: PlanBuilder, topology: Topology, facts: Facts): void {
   const placed = placedHosts(topology);
+  reportPeerLists(builder, topology, facts);
   reportSplits(builder, splitsOf(topology.id, facts, placed));
   for (const { gone, facts: found, container } of returnedServers(topology.id, facts)) {
     const { host } = found;
@@ -93,9 +95,15 @@ const counts = ({ peers, members = [] }: AgentFacts, address: string): boolean =
 
 /**
  * Adds the steps that wipe all returned servers, on any host of the document. Those that the cluster may have re-added leave one at a time.
+ * @param mayHaveRejoined false if the recovered servers have not formed their cluster yet
  * @returns whether there are any
  */
-export function addWipes(builder: PlanBuilder, topology: Topology, facts: Facts): boolean {
+export function addWipes(
+  builder: PlanBuilder,
+  topology: Topology,
+  facts: Facts,
+  mayHaveRejoined = true,
+): boolean {
   const returned = returnedServers(topology.id, facts);
   const nodes = desiredNodes(topology);
   const former = formerHosts(topology, facts).map(({ node }) => node);
@@ -128,7 +136,7 @@ export function addWipes(builder: PlanBuilder, topology: Topology, facts: Facts)
     const expected = placed?.node === node.node ? placed.datacenter : undefined;
     const cluster = led.find((agent) => agent.datacenter === expected || counts(agent, node.advertise));
     for (const issue of changeableBlockers(node, one.facts)) builder.issue(issue);
-    turn = addWipe(builder, node, one, cluster?.datacenter, turn);
+    turn = addWipe(builder, node, one, mayHaveRejoined ? cluster?.datacenter : undefined, turn);
   }
   return returned.length > 0;
 }

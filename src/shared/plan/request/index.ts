@@ -29,7 +29,7 @@ function restartsOf(plan: Plan): Message {
 }
 
 function operationTitle(
-  { plan: { clusterName: name, steps }, topology }: Planned,
+  { plan: { clusterName: name, steps, issues }, topology }: Planned,
   operation: Exclude<PlannedOperation, 'apply' | 'upgrade'>,
 ): Message {
   const installs = ofKind(steps, 'docker-install');
@@ -37,7 +37,9 @@ function operationTitle(
   return {
     destroy: msg`Destroy ${name}`,
     restart: alone?.title ?? msg`Restart agents of ${name}`,
-    recovery: msg`Recover ${name}`,
+    recovery: issues.some(({ code }) => code === 'recovery-abandoned')
+      ? msg`Abandon the recovery of ${name}`
+      : msg`Recover ${name}`,
     adoption: msg`Adopt the cluster ${name}`,
     'adoption-undo': msg`Go back to the old agents`,
     abandon: msg`Abandon the unfinished change`,

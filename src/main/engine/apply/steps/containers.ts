@@ -7,6 +7,7 @@ import { msg } from '../../../../shared/text/index.js';
 import { dockerError, dockerStatus, orNull } from '../../../host/docker/errors.js';
 import { allInOrder } from '../../../lib/concurrent.js';
 import { whyExited } from '../../agents/last-log-lines.js';
+import { refusePeerList } from '../../agents/peer-list.js';
 import type { Action, StepContext } from '../context.js';
 import { waitForAgentHealthy } from '../gate.js';
 import { assertReadsLog } from '../raft-log.js';
@@ -83,6 +84,9 @@ export async function createAndStart(
     throw error;
   });
   if (ownerOf(desired) !== undefined) await giveData(context, desired, ownerOf(desired));
+  // A volume can outlive its container. The new container is kept, because a recovery needs one.
+  if (context.step.action.kind === 'container-run' && desired.command.includes('-server'))
+    await refusePeerList(context.connection, { ...desired, id: container.id });
   try {
     await container.start();
   } catch (error) {
@@ -129,15 +133,22 @@ export async function runContainer(
   }
 }
 
-/** Starts an existing container. @throws RaftyardError docker-failed */
+/** Starts an existing container. @throws RaftyardError docker-failed; blocked for a server with a peer list */
 export async function startContainer(
   action: Action<'container-start'>,
   context: StepContext,
+  { readsPeerList = false } = {},
 ): Promise<StepResult> {
   try {
     const container = (await context.connection.docker()).getContainer(action.id);
     const info = await container.inspect();
     await restoreSecretCheck(context, info);
+    if (
+      !readsPeerList &&
+      !info.State.Running &&
+      context.nodes.get(context.step.node ?? '')?.role !== 'client'
+    )
+      await refusePeerList(context.connection, { ...action, image: info.Config.Image });
     clockStart(context);
     // In a restart loop, Docker ignores a start, and waits up to a minute for its next attempt.
     await (info.State.Restarting ? container.restart() : container.start());

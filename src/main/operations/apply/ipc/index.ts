@@ -110,7 +110,10 @@ function changeOf({
     throw new RaftyardError('usage', msg`only an apply can be limited to some hosts`);
   if (image !== undefined && upgrade !== true) return { kind: 'copy-images', options: {} };
   if (gone !== undefined)
-    return { kind: 'recover', options: { gone, at: new Date().toISOString(), snapshot: options.snapshot } };
+    return {
+      kind: 'recover',
+      options: { gone, abandon, at: new Date().toISOString(), snapshot: options.snapshot },
+    };
   if (restart !== undefined) return { kind: 'restart', request: { ...restart, snapshot: options.snapshot } };
   if (replaceAll !== undefined) return { kind: 'rotate', all: replaceAll };
   if (resetAcl === true) return { kind: 'acl-reset' };

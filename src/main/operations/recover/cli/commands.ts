@@ -11,6 +11,7 @@ import type { VaultOptions } from '../../../cli/vault.js';
 export interface RecoverCommandOptions extends ExecuteOptions, VaultOptions {
   /** Names of servers that are permanently lost. */
   readonly gone?: readonly string[];
+  readonly abandon?: boolean;
   /** false: save no snapshot first. */
   readonly snapshot?: boolean;
 }
@@ -33,35 +34,40 @@ async function askWhoIsGone(
   return missing;
 }
 
-/** Returns the copies that a plan makes, as `consul01:/consul/data/raft-before-…`. */
-const copiesIn = ({ steps }: Plan): string[] =>
+/** Returns the copies that these steps make, as `consul01:/consul/data/raft-before-…`. */
+const copiesIn = (steps: Plan['steps']): string[] =>
   steps.flatMap(({ action }) =>
-    action.kind === 'raft-peers' ? [`${action.name}:${action.mountedAt}/${action.copy}`] : [],
+    action.kind === 'raft-copy' ? [`${action.name}:${action.mountedAt}/${action.copy}`] : [],
   );
 
 /** `raftyard recover FILE`: gives the remaining servers of a datacenter without quorum a new list of voters. */
 export async function recover(app: App, file: string, options: RecoverCommandOptions): Promise<number> {
   app.requireConfirmable(options.yes, 'recover');
   const topology = await loadTopology(file);
-  const given = options.gone ?? [];
+  const { gone: given = [], abandon, snapshot } = options;
   const gone = [
     ...given,
-    ...(app.io.interactive && !app.dryRun ? await askWhoIsGone(app, topology, given) : []),
+    ...(app.io.interactive && !app.dryRun && !abandon ? await askWhoIsGone(app, topology, given) : []),
   ];
-  let copies: readonly string[] = [];
+  let steps: Plan['steps'] = [];
+  const done = new Set<string>();
   const code = await changeCluster(app, topology, options, {
-    change: { kind: 'recover', options: { gone, at: new Date().toISOString(), snapshot: options.snapshot } },
-    question: msg`Recover the cluster with this plan?`,
+    change: { kind: 'recover', options: { gone, at: new Date().toISOString(), abandon, snapshot } },
+    question: abandon ? msg`Abandon the recovery with this plan?` : msg`Recover the cluster with this plan?`,
     shown: (plan) => {
-      copies = copiesIn(plan);
+      steps = plan.steps;
+    },
+    onEvent: (event) => {
+      if (event.type === 'step' && event.state === 'done') done.add(event.step);
     },
   });
+  const copies = copiesIn(code === EXIT.good ? steps : steps.filter(({ id }) => done.has(id)));
   if (copies.length > 0)
     app.notify(
       code === EXIT.good
         ? msg`Data copies, which you can delete after verifying the cluster: ${copies}`
         : msg`Nothing was deleted. Data copies made so far: ${copies}`,
     );
-  if (copies.length > 0 && code === EXIT.good) app.notify(AFTER_RECOVERY);
+  if (code === EXIT.good && steps.some(({ action }) => action.kind === 'quorum')) app.notify(AFTER_RECOVERY);
   return code;
 }

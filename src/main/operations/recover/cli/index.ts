@@ -1,5 +1,5 @@
 /** Defines `raftyard recover`. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
 import { documentArgument } from '../../../cli/program/document.js';
 import {
@@ -26,6 +26,13 @@ export function addRecoverCommand(program: Command, act: Act): void {
       '--gone <node...>',
       msg`Confirm that these servers are lost for good, instead of typing each name at a prompt (--yes is not enough)`
         .template,
+    )
+    .addOption(
+      new Option(
+        '--abandon',
+        msg`Abandon an unfinished recovery: remove its unread peer lists, and start the servers that it stopped`
+          .template,
+      ).conflicts('gone'),
     )
     .option(...NO_SNAPSHOT)
     .option(...DRY_RUN)
