@@ -37,7 +37,7 @@ vols=$(docker volume ls -q); [ -z "$vols" ] || docker volume rm -f $vols >/dev/n
 for unit in /etc/systemd/system/raftyard-api-guard-*; do
   [ ! -e "$unit" ] || { systemctl disable -q --now "\${unit##*/}"; rm -f "$unit"; sh /opt/consul/consul-api-guard.sh --remove || true; }
 done
-rm -rf /opt/consul /etc/raftyard-resolver-* /var/lib/raftyard-adoption-* /var/lib/raftyard-baseline-* /var/lib/raftyard-moved-* /var/lib/raftyard-work-* /var/lib/raftyard-revoked-* /run/raftyard-restarted-* /run/raftyard-*.lock /etc/systemd/system/raftyard-snapshot-* /etc/systemd/system/*/raftyard-snapshot-*
+rm -rf /opt/consul /etc/raftyard-resolver-* /var/lib/raftyard-adoption-* /var/lib/raftyard-baseline-* /var/lib/raftyard-docker-restart /var/lib/raftyard-moved-* /var/lib/raftyard-work-* /var/lib/raftyard-revoked-* /run/raftyard-restarted-* /run/raftyard-*.lock /etc/systemd/system/raftyard-snapshot-* /etc/systemd/system/*/raftyard-snapshot-*
 rm -f /run/consul-handover-* /etc/systemd/system/raftyard-handover-* /etc/systemd/system/*/raftyard-handover-*
 `;
 

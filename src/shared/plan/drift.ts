@@ -228,6 +228,7 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
         what: options.length === 0 ? step.after : msg`${step.after} (${options})`,
       };
     }
+    case 'engine-resume':
     case 'rejoin':
       return { cause: 'missing', what: msg`${node}: ${step.before}` };
     case 'volume-create':

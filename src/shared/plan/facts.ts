@@ -207,6 +207,8 @@ export interface ReachableFacts extends ObstacleFacts {
   readonly docker?: DockerFacts;
   /** Why Docker cannot be used, if `docker` is absent. */
   readonly dockerProblem?: ErrorEnvelope;
+  /** The containers that ran before an interrupted restart of Docker, which has not started all of them again. */
+  readonly ranBeforeRestart?: readonly string[];
   readonly installer?: InstallerFacts;
   readonly image?: ImageFacts;
   /** Containers that have the desired name or run a Consul image. */

@@ -80,6 +80,8 @@ export type IssueCode =
   | 'edited-file'
   | 'elsewhere'
   | 'engine-restart'
+  | 'engine-restart-blocked'
+  | 'engine-restart-deferred'
   | 'everyone-needed'
   | 'firewall-changed'
   | 'firewall-disable'

@@ -111,7 +111,7 @@ export const isConverged = (plan: Pick<Plan, 'steps' | 'issues'>): boolean =>
     (issue) =>
       isOmission(issue) ||
       isUnread(issue) ||
-      [ADOPTED_STAYS, 'resolver-kept', 'limited'].includes(issue.code),
+      [ADOPTED_STAYS, 'resolver-kept', 'engine-restart-deferred', 'limited'].includes(issue.code),
   );
 
 /** Returns the message for a plan without changes whose hosts do not match the document. */

@@ -87,6 +87,7 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'raft-peers-remove': ['host',      'none',     'keeps',   'confirm', 'no',      1,    []],
   'raft-peers':        ['host',      'none',     'deletes', 'confirm', 'no',      1,    []],
   autopilot:           ['host',      'none',     'keeps',   'no',      'no',      3,    []],
+  'engine-resume':     ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   'engine-dns':        ['host',      'engine',   'keeps',   'confirm', 'no',      3,    []],
   'engine-dns-undo':   ['host',      'engine',   'keeps',   'confirm', 'no',      3,    []],
   'resolver-run':      ['host',      'none',     'keeps',   'no',      'no',      3,    []],

@@ -60,6 +60,8 @@ export type StepAction =
       readonly rules: readonly string[];
     }
   | { readonly kind: 'docker-chains'; readonly containers: readonly string[] }
+  /** Starts the containers that an interrupted restart of Docker left stopped. */
+  | { readonly kind: 'engine-resume' }
   | {
       readonly kind: 'image-pull';
       /** Reference that containers run. */

@@ -290,6 +290,14 @@ describe('removing the DNS setup', () => {
       0,
       `sed -i 's/"max-concurrent-downloads": 2/"max-concurrent-downloads": 4/; s/"172.17.0.1",/"172.17.0.1", "192.0.2.53",/' ${DAEMON}`,
     );
+    // A restart would delete this container, so its host keeps the DNS setup until a later destroy.
+    await at(1, `docker run -d --rm --name job --entrypoint sleep ${CONSUL} 100000`);
+    const deferred = await destroyAll(topology);
+    expect(deferred.failed).toEqual([]);
+    expect(JSON.stringify(deferred.notes)).toMatch(/--rm.*job.*raftyard destroy/);
+    expect(await names(1)).toBe('job');
+    expect(await found(1, 'outside.example')).toEqual(['192.0.2.80']);
+    await at(1, 'docker rm -f job');
     expect((await destroyAll(topology)).failed).toEqual([]);
     expect(JSON.parse(await at(0, `cat ${DAEMON}`))).toEqual({
       'max-concurrent-downloads': 4,

@@ -1,5 +1,6 @@
 /** Restarting an engine also restarts the host's agent, so it passes the same gate. */
 
+import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { ApplicationRun } from '../../../src/main/engine/apply/applications/run.js';
 import type { StepContext } from '../../../src/main/engine/apply/context.js';
@@ -31,6 +32,9 @@ class Hosts {
   /** Maximum number of servers that were down at once. */
   most = 0;
   readonly restarted: string[] = [];
+  action: object = { kind: 'docker-chains', containers: [] };
+  /** Applications run on the hosts, and no agents, as in a destroy. */
+  onlyApplications = false;
 
   #health(): string {
     const health = jsonOf('1.21.4', 'plain', 'autopilot-health') as { Servers: { Name: string }[] };
@@ -39,39 +43,44 @@ class Hosts {
   }
 
   connection(name: string) {
-    const running = { State: { Running: true, Restarting: false }, Id: name };
+    const running = { State: { Running: !this.onlyApplications, Restarting: false }, Id: name };
     return {
       host: { name },
       docker: async () => ({
-        listContainers: async () => [],
+        listContainers: async () => (this.onlyApplications ? [{ Labels: {} }] : []),
         info: async () => ({}),
         listNetworks: async () => [],
         getContainer: () => ({ inspect: async () => running }),
       }),
-      script: async () => ({ code: 0, stdout: this.flushed.has(name) ? '*nat\nCOMMIT\n' : GOOD }),
-      readFile: async () =>
-        this.snapshot
-          ? Buffer.from(
-              JSON.stringify({
-                takenAt: Date.now(),
-                signature: '',
-                v4: GOOD,
-                v6: '',
-                bridges: [],
-                addresses: [],
-              }),
-            )
-          : null,
-      writeFile: async () => undefined,
-      exec: async (argv: readonly string[]) => {
-        if (argv[0] === 'iptables-restore') this.flushed.delete(name);
-        if (argv[1] === 'restart') {
+      script: async (_text: string, args: readonly string[] = []) => {
+        if (args[0] === 'restart') {
           this.restarted.push(name);
           this.away.add(name);
           this.most = Math.max(this.most, [...this.away].filter((one) => one !== 'client1').length);
           this.flushed.delete(name);
           setTimeout(() => this.away.delete(name), 300);
+          if (this.onlyApplications) await pause(300);
         }
+        return { code: 0, stdout: this.flushed.has(name) ? '*nat\nCOMMIT\n' : GOOD };
+      },
+      readFile: async (path: string) =>
+        path.endsWith('engine.pending')
+          ? Buffer.from('')
+          : this.snapshot
+            ? Buffer.from(
+                JSON.stringify({
+                  takenAt: Date.now(),
+                  signature: '',
+                  v4: GOOD,
+                  v6: '',
+                  bridges: [],
+                  addresses: [],
+                }),
+              )
+            : null,
+      writeFile: async () => undefined,
+      exec: async (argv: readonly string[]) => {
+        if (argv[0] === 'iptables-restore') this.flushed.delete(name);
         return { code: 0, stdout: '', stderr: '' };
       },
       http: async (request: HttpRequest) => {
@@ -92,7 +101,7 @@ class Hosts {
         executeStep({
           connection: this.connection(node),
           connectionOf: async (host: string) => this.connection(host),
-          step: { node, action: { kind: 'docker-chains', containers: [] } },
+          step: { node, action: this.action },
           signal: abort.signal,
           progress: (_part: undefined, message: Text) => {
             output.push(english(message));
@@ -153,5 +162,24 @@ describe("Docker's chains that a firewall flushed", () => {
     hosts.away.add('client1');
     expect(await hosts.restore('client1')).toEqual(['done']);
     expect(hosts.restarted).toEqual(['client1']);
+  });
+});
+
+describe('an undo of DNS settings that an earlier version left without its restart', () => {
+  const undoing = (): Hosts =>
+    Object.assign(new Hosts(), { action: { kind: 'engine-dns-undo', path: '/daemon.json', keep: '/keep' } });
+
+  it('waits while its server is needed for quorum', async () => {
+    const hosts = undoing();
+    hosts.away.add('node3');
+    expect(await hosts.restore('node1')).toEqual([expect.stringContaining('quorum needs 2')]);
+    expect(hosts.restarted).toEqual([]);
+  });
+
+  it('restarts busy hosts one at a time, also without agents', async () => {
+    const hosts = undoing();
+    hosts.onlyApplications = true;
+    expect(await hosts.restore('node1', 'node2', 'node3')).toEqual(['done', 'done', 'done']);
+    expect(hosts.most).toBe(1);
   });
 });

@@ -84,7 +84,7 @@ describe('ansible', () => {
 
   it('uses the modules of ansible-core alone', () => {
     const keywords = new Set(
-      'name when block rescue loop loop_control register changed_when failed_when check_mode until retries delay environment vars no_log ignore_errors'.split(
+      'name when block rescue loop loop_control register changed_when failed_when check_mode until retries delay environment vars no_log ignore_errors throttle'.split(
         ' ',
       ),
     );
@@ -98,7 +98,7 @@ describe('ansible', () => {
     const plays = readYaml(at(exportTopology(seedTopology(), 'ansible'), 'playbook.yaml')) as Variables[];
     for (const play of plays) walk(play['tasks'] as Variables[]);
     expect([...modules].sort()).toEqual(
-      'command copy debug fail file service_facts set_fact systemd template uri'
+      'command copy debug fail file script service_facts set_fact systemd template uri'
         .split(' ')
         .map((name) => `ansible.builtin.${name}`),
     );

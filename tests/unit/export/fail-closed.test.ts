@@ -2,6 +2,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { RESTART_HOME } from '../../../src/shared/desired/engine-restart.js';
 import { type ExportedFile, type ExportFormat, exportTopology } from '../../../src/shared/export/index.js';
 import { fromTemplate, NOT_SECURED, readTopology } from '../../../src/shared/topology/index.js';
 import { modernTopology } from '../desired/arbitrary.js';
@@ -183,7 +184,14 @@ describe('consul-dns.sh', () => {
       exportTopology({ ...topology, dns, workdir: workdir() }, 'scripts'),
       'docker01/consul-dns.sh',
     );
-    const run = () => docker.run(script.replace('/etc/docker/daemon.json', daemon));
+    const run = () =>
+      docker.run(
+        script
+          .replace('/etc/docker/daemon.json', daemon)
+          .replaceAll(RESTART_HOME, join(docker.directory, 'restart')),
+      );
+    program('docker', 'exit 0');
+    program('systemd-run', 'exit 1');
     program('id', 'echo 0');
     program('systemctl', 'exit 0');
     program('ip', 'echo "3: docker0 inet 172.17.0.1/16 scope global"');

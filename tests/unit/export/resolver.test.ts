@@ -4,6 +4,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { corefile, resolverPaths } from '../../../src/shared/capabilities/dns/desired/resolver.js';
+import { RESTART_HOME } from '../../../src/shared/desired/engine-restart.js';
+import { OWN_LABELS } from '../../../src/shared/desired/own-containers.js';
 import { exportTopology } from '../../../src/shared/export/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { modernTopology } from '../desired/arbitrary.js';
@@ -14,7 +16,7 @@ const BRIDGE = '172.17.0.1';
 const OWNERS = '{ "dns": ["192.0.2.53", "192.0.2.54"], "log-driver": "journald" }\n';
 const dns = { containers: true, resolver: true, hosts: false, upstream: [], search: [] } as const;
 
-/** A resolver is listed once it has been renamed. APP is what `docker inspect` says of an application's container. */
+/** A resolver is listed once it has been renamed. APP is what `docker inspect` says of an application's container. JOB has --rm. */
 const DOCKER = `case "$*" in
   'run -d'*) echo new ;;
   'run --rm'*) exit "\${LOOKUP-0}" ;;
@@ -22,6 +24,8 @@ const DOCKER = `case "$*" in
   logs*) echo CoreDNS-1.8.4 ;;
   rename*) touch resolver ;;
   'rm -fv resolver') rm resolver ;;
+  'ps -aq') echo "$JOB" ;;
+  *AutoRemove*) echo "1|/$JOB|running|true|app" ;;
   'ps -aq'*) ls resolver 2>/dev/null || true ;;
   'ps -q') echo resolver \${APP:+app} ;;
   *HostConfig*) echo "$APP" ;;
@@ -36,6 +40,7 @@ function run(args: readonly string[] = [], env: Record<string, string> = {}) {
   const topology = document();
   const script = at(exportTopology(topology, 'scripts'), 'docker01/consul-dns.sh')
     .replace('/etc/docker/daemon.json', path('daemon.json'))
+    .replaceAll(RESTART_HOME, path('restart'))
     .replaceAll('/var/run/docker.pid', path('docker.pid'))
     .replaceAll(resolverPaths(topology.id).root, path('etc'));
   return host.run(script, args, env);
@@ -47,7 +52,8 @@ beforeEach(() => {
     docker: DOCKER,
     id: 'echo 0',
     sync: 'exit 0',
-    systemctl: 'echo $$ >docker.pid',
+    systemctl: `echo $$ >${path('docker.pid')}`,
+    'systemd-run': 'exit 1',
     ip: `echo "3: docker0 inet ${BRIDGE}/16 scope global"`,
   };
   for (const [name, text] of Object.entries(programs))
@@ -91,6 +97,27 @@ it.each([
     kept,
     kept,
   ]);
+});
+
+it('does not restart Docker while a container with --rm runs, and keeps DNS until an undo can', () => {
+  const refusal = { code: 1, stderr: expect.stringContaining('--rm: import\n') };
+  expect(run([], { JOB: 'import' })).toMatchObject(refusal);
+  expect([read('daemon.json'), existsSync(path('docker.pid'))]).toEqual([OWNERS, false]);
+  expect(run().code).toBe(0);
+  expect(run(['--undo'], { JOB: 'import' })).toMatchObject(refusal);
+  expect([read('daemon.json'), existsSync(path('resolver'))]).toEqual([
+    expect.stringContaining(BRIDGE),
+    true,
+  ]);
+  expect(run(['--undo']).code).toBe(0);
+  expect([read('daemon.json'), existsSync(path('resolver'))]).toEqual([OWNERS, false]);
+});
+
+it('has a detached part that knows Raftyard’s containers, and that shellcheck accepts', () => {
+  const script = at(exportTopology(document(), 'ansible'), 'files/restart-docker.sh');
+  const [, input] = script.split(/.*END_OF_RESTART.*\n/);
+  for (const label of OWN_LABELS) expect(input).toContain(`"${label}"`);
+  execFileSync('shellcheck', ['--shell=sh', '--severity=style', '-'], { input });
 });
 
 it('pulls a pinned image through the mirror, in a script that shellcheck accepts', () => {

@@ -10,6 +10,7 @@ import type { DnsFacts, ResolverFacts } from '../../../src/shared/plan/capabilit
 import { discoveredSettings } from '../../../src/shared/plan/discovered.js';
 import type { ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, isConverged, planApply } from '../../../src/shared/plan/index.js';
+import { sectionsOf } from '../../../src/shared/plan/sections.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { withoutEngineDns } from '../../../src/shared/shell/engine-file.js';
@@ -42,6 +43,7 @@ const changes = (plan: Plan): string[] => [
 ];
 const onFirstHost = (plan: Plan): string[] =>
   plan.steps.filter(({ host }) => host === topology.hosts[0]?.name).map(({ action }) => action.kind);
+const JOB = { name: 'import', returns: false, temporary: true };
 const listener = (process: string, address: string, port = 53) =>
   ({ port, address, process, protocol: 'udp' }) as const;
 
@@ -68,6 +70,36 @@ describe('the resolver on new hosts', () => {
     expect(
       busy.issues.filter(({ code }) => code === 'engine-restart').map(({ severity }) => severity),
     ).toEqual(['confirm', 'confirm', 'confirm']);
+  });
+
+  it.each([false, true])('is blocked by a container with --rm (live-restore: %s)', (liveRestore) => {
+    const facts = each(seen(topology, { running: [JOB] }), ({ docker }) =>
+      docker ? { docker: { ...docker, liveRestore } } : {},
+    );
+    const blockers = planApply(topology, facts).issues.filter(({ severity }) => severity === 'blocker');
+    expect(blockers.map(({ message }) => english(message))).toEqual(
+      Array(3).fill(expect.stringMatching(/--rm.*: import$/)),
+    );
+  });
+
+  it('names slow and paused containers, and calls only the idle hosts idle', () => {
+    const running = [
+      { name: 'db', returns: true, stopSeconds: 300 },
+      { name: 'old', returns: false, paused: true },
+    ];
+    const mixed = planApply(
+      topology,
+      each(seen(topology), ({ host, dns = LOOK }) =>
+        host === 'docker02' ? {} : { dns: { ...dns, running } },
+      ),
+    );
+    expect(mixed.issues.map(({ message }) => english(message)).join('\n')).toMatch(
+      /: db \(300 s\)\n.*paused again: old/,
+    );
+    const notes = sectionsOf(mixed).flatMap(({ groups }) =>
+      groups.flatMap((group) => group.notes.map((note) => english(note))),
+    );
+    expect(notes).toContain('Docker Engine is restarted; no container runs on docker02 yet.');
   });
 
   it('lets the servers answer only loopback and their own address, without recursors', () => {
@@ -243,6 +275,17 @@ describe.each([
     const plan = planFor(facts);
     expect(stepsOfKind(plan, 'resolver-remove')).toEqual([]);
     expect(keptFor(plan)).toEqual(Array(3).fill(expect.stringMatching(/still use it: shop$/)));
+  });
+
+  it('keeps it, with Docker’s settings and their record, while a container with --rm runs', () => {
+    const plan = planFor(each(deployed(), ({ dns = LOOK }) => ({ dns: { ...dns, running: [JOB] } })));
+    expect(changes(plan).filter((kind) => /^(engine|resolver)-/.test(kind))).toEqual([]);
+    expect(codes(plan).filter((code) => /^(engine|resolver)-/.test(code))).toEqual(
+      Array(3).fill('engine-restart-deferred'),
+    );
+    expect(JSON.stringify(stepsOfKind(plan, 'file-remove'))).not.toContain('state.json');
+    expect(stepsOfKind(plan, 'record')).not.toEqual([]);
+    for (const { action } of stepsOfKind(plan, 'record')) expect(action).toHaveProperty('state.dns.engine');
   });
 
   it('keeps it while Docker names it in settings that Raftyard did not write', () => {

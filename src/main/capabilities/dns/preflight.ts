@@ -214,7 +214,14 @@ async function engineFacts(engine: Engine, own: string | undefined) {
         const name = info?.Name.replace(/^\//, '');
         if (info === null || name === undefined || name === own) return [];
         const policy = info.HostConfig.RestartPolicy?.Name ?? '';
-        return [{ name, returns: policy !== '' && policy !== 'no' }];
+        const { StopTimeout } = info.Config as { readonly StopTimeout?: number | null };
+        return {
+          name,
+          returns: policy !== '' && policy !== 'no',
+          ...(info.HostConfig.AutoRemove && { temporary: true }),
+          ...(info.State.Paused && { paused: true }),
+          ...defined({ stopSeconds: StopTimeout ?? undefined }),
+        };
       })
       .sort((a, b) => a.name.localeCompare(b.name)),
   };

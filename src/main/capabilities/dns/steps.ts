@@ -2,7 +2,6 @@
 
 import { dirname } from 'node:path/posix';
 import { resolverPaths } from '../../../shared/capabilities/dns/desired/resolver.js';
-import type { DesiredFile } from '../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import type { Handover } from '../../../shared/plan/capability-data/dns.js';
 import {
@@ -14,12 +13,12 @@ import {
 } from '../../../shared/shell/engine-file.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { askDns } from '../../consul/dns.js';
-import { type Action, pollInStep, type StepContext, stopIfCancelled } from '../../engine/apply/context.js';
+import { type Action, pollInStep, type StepContext } from '../../engine/apply/context.js';
 import type { StepResult } from '../../engine/apply/scheduler.js';
 import { restartWithAgent } from '../../engine/apply/steps/engine.js';
 import { createDirectories, runAsRoot } from '../../engine/apply/steps/files.js';
 import { restartWithoutLeaving } from '../../engine/apply/steps/halt.js';
-import { restartEngine, runningContainers } from '../../host/docker/restart.js';
+import { type FileChange, restartEngine } from '../../host/docker/restart.js';
 import type { HostConnection } from '../../host/types.js';
 import { sha256 } from '../../lib/sha256.js';
 import { reloadResolver } from './resolver-steps.js';
@@ -28,23 +27,18 @@ const ANSWER_MS = 30_000;
 const RESOLVED_MS = 15_000;
 const PAUSE_MS = 500;
 
-/** Returns the paths of the original file, the one that we wrote, and the marker that the engine has not loaded it yet. */
+/** Returns the paths of the original file, the one that we wrote, and an earlier version's marker that the engine has not loaded it yet. */
 const backupPaths = (directory: string) => ({
   was: `${directory}/engine.before`,
   ours: `${directory}/engine.ours`,
   pending: `${directory}/engine.pending`,
 });
 
-/** Writes a file; follows a symbolic link instead of replacing it. */
-async function put(connection: HostConnection, path: string, content: Buffer, mode: number): Promise<void> {
-  const real = (await connection.exec(['readlink', '-f', path], { root: true })).stdout.trim() || path;
-  await createDirectories(connection, dirname(real));
-  await connection.writeFile(real, content, mode);
-}
+const VALIDATE = `file=$(mktemp) || exit; trap 'rm -f "$file"' EXIT; cat >"$file" && dockerd --validate --config-file="$file"`;
 
 /** Returns the error of `dockerd --validate`; null if the file is valid, or if the engine is too old to validate it. */
-async function refused(connection: HostConnection, path: string): Promise<string | null> {
-  const result = await connection.exec(['dockerd', '--validate', `--config-file=${path}`], { root: true });
+async function refused(connection: HostConnection, stdin: Buffer): Promise<string | null> {
+  const result = await connection.exec(['sh', '-c', VALIDATE], { root: true, stdin });
   const output = `${result.stderr}\n${result.stdout}`.trim();
   if (result.code === 0 || result.code === 127 || /unknown flag|not found/i.test(output)) return null;
   return output.split('\n').slice(0, 3).join('; ').slice(0, 300);
@@ -63,25 +57,11 @@ function edited(file: EngineFile, text: string, edit: typeof withEngineDns, path
   };
 }
 
-/** A file that changes with a restart of the engine; null stands for no file. */
-interface FileChange {
-  readonly path: string;
-  readonly was: Buffer | null;
-  readonly content: Buffer | null;
-  readonly mode: number;
-}
-
 /** Returns the changes with which the agent gives up port 53 and the resolver takes it. */
-async function handoverFiles({ corefile, agentFile }: Handover, { connection, topology }: StepContext) {
-  const files = [agentFile, { path: resolverPaths(topology.id).corefile, content: corefile, mode: 0o644 }];
-  const change = async ({ path, content, mode }: DesiredFile): Promise<FileChange> => ({
-    path,
-    mode,
-    was: await connection.readFile(path),
-    content: Buffer.from(content),
-  });
-  return await Promise.all(files.map(change));
-}
+const handoverFiles = ({ corefile, agentFile }: Handover, { topology }: StepContext): FileChange[] => [
+  agentFile,
+  { path: resolverPaths(topology.id).corefile, content: corefile, mode: 0o644 },
+];
 
 /** Restarts the agent and reloads the resolver, if live-restore has kept both running with their previous files. */
 async function completeHandover({ corefile }: Handover, { connection, topology, nodes, step }: StepContext) {
@@ -92,55 +72,17 @@ async function completeHandover({ corefile }: Handover, { connection, topology, 
   await reloadResolver(connection, topology.id, corefile);
 }
 
-/** Writes the file and restarts the engine, with the checks for the agent on the host; restores the previous file on failure. */
+/** Changes the files and restarts the engine, with the checks for the agent on the host. The engine's own file comes first. */
 async function changeEngineConfig(
   context: StepContext,
-  file: FileChange,
+  own: readonly FileChange[],
   handover?: Handover,
 ): Promise<void> {
-  const others = handover === undefined ? [] : await handoverFiles(handover, context);
-  await restartWithAgent(context, async () => {
-    await applyEngineConfig(context, file, others);
+  const files = [...own, ...(handover === undefined ? [] : handoverFiles(handover, context))];
+  await restartWithAgent(context, async (options) => {
+    await restartEngine(context.connection, { ...options, files });
     if (handover !== undefined) await completeHandover(handover, context);
   });
-}
-
-async function applyEngineConfig(
-  context: StepContext,
-  file: FileChange,
-  others: readonly FileChange[],
-): Promise<void> {
-  const { connection } = context;
-  const { path } = file;
-  const ran = await runningContainers(connection);
-  const set = async (version: 'was' | 'content'): Promise<void> => {
-    for (const { path, mode, [version]: text } of [...others, file])
-      await (text === null ? runAsRoot(connection, ['rm', '-f', path]) : put(connection, path, text, mode));
-  };
-  // Not cancellable from here on: the engine must restart with the file that is written.
-  stopIfCancelled(context);
-  await set('content');
-  try {
-    await restartEngine(connection, {}, ran);
-  } catch (error) {
-    await set('was');
-    const started = await restartEngine(connection, {}, ran).then(
-      () => true,
-      () => false,
-    );
-    const reason = toEnvelope(error).message;
-    throw new RaftyardError(
-      'docker-failed',
-      started
-        ? msg`Docker did not start with the modified ${path} and was restarted with the previous file: ${reason}`
-        : msg`Docker did not start with the modified ${path}, or after the previous file was restored: ${reason}`,
-      {
-        host: connection.host.name,
-        hint: msg`See \`journalctl -u docker\` on the host.`,
-        cause: error,
-      },
-    );
-  }
 }
 
 /** Saves the file that destroy restores: the original, or the current one without our entries if others changed it. */
@@ -167,7 +109,7 @@ async function backUpOriginal(
   await connection.writeFile(was, content, 0o600);
 }
 
-/** Writes the resolvers into Docker’s configuration and restarts Docker. @throws RaftyardError conflict, docker-failed */
+/** Writes the resolvers into Docker’s configuration and restarts Docker. @throws RaftyardError blocked, conflict, docker-failed */
 export async function configureDockerDns(
   action: Action<'engine-dns'>,
   context: StepContext,
@@ -182,32 +124,21 @@ export async function configureDockerDns(
       hint: msg`Plan again.`,
     });
   const content = edited(file, now?.toString('utf8') ?? '', withEngineDns, path, host)(action);
-  const files = backupPaths(action.keep);
-  await createDirectories(connection, action.keep);
-  const ours = await connection.readFile(files.ours);
-  await backUpOriginal(action, context, now, ours);
-  await connection.writeFile(files.ours, content, 0o600);
-  const problem = file === 'daemon-json' ? await refused(connection, files.ours) : null;
-  if (problem !== null) {
-    await (ours === null
-      ? runAsRoot(connection, ['rm', '-f', files.ours, files.was])
-      : connection.writeFile(files.ours, ours, 0o600));
+  const problem = file === 'daemon-json' ? await refused(connection, content) : null;
+  if (problem !== null)
     throw new RaftyardError('conflict', msg`Docker would reject the modified ${path}: ${problem}`, {
       host,
       hint: msg`Correct the file manually, then plan again; nothing was changed.`,
     });
-  }
-  await connection.writeFile(files.pending, '', 0o600);
-  try {
-    await changeEngineConfig(context, { path, was: now, content, mode }, action.handover);
-  } catch (error) {
-    // The previous file is restored, so restore our records of it too.
-    if (ours === null) await runAsRoot(connection, ['rm', '-f', files.ours, files.was]);
-    else await connection.writeFile(files.ours, ours, 0o600);
-    throw error;
-  } finally {
-    await runAsRoot(connection, ['rm', '-f', files.pending]);
-  }
+  const { ours, pending } = backupPaths(action.keep);
+  await createDirectories(connection, action.keep);
+  await backUpOriginal(action, context, now, await connection.readFile(ours));
+  const files = [
+    { path, content, mode },
+    { path: ours, content },
+    { path: pending, content: null },
+  ];
+  await changeEngineConfig(context, files, action.handover);
   return 'done';
 }
 
@@ -225,8 +156,6 @@ export async function restoreDockerDns(
     connection.readFile(files.was),
     connection.readFile(files.pending),
   ]);
-  const stat = await connection.exec(['stat', '-L', '-c', '%a', path], { root: true });
-  const mode = Number.parseInt(stat.stdout, 8) || 0o644;
   const untouched = now !== null && left?.equals(now) === true;
   const target =
     now === null
@@ -237,12 +166,13 @@ export async function restoreDockerDns(
           : null
         : edited(file, now.toString('utf8'), withoutEngineDns, path, connection.host.name)(ours);
   const changes = now !== null && (target === null || !target.equals(now));
-  if (changes) {
-    await connection.writeFile(files.pending, '', 0o600);
-    await changeEngineConfig(context, { path, was: now, content: target, mode });
-  } else if (pending !== null) await restartEngine(connection, {});
-  await runAsRoot(connection, ['rm', '-f', files.pending, files.was, files.ours]);
-  return changes ? 'done' : 'skipped';
+  if (!changes && pending === null) {
+    await runAsRoot(connection, ['rm', '-f', files.was, files.ours]);
+    return 'skipped';
+  }
+  const records = Object.values(files).map((record) => ({ path: record, content: null }));
+  await changeEngineConfig(context, [{ path, content: target }, ...records]);
+  return 'done';
 }
 
 async function restartResolved(connection: HostConnection): Promise<void> {

@@ -19,7 +19,7 @@ import { checkCa, promoteCa } from './steps/ca.js';
 import { rotateConnectCa } from './steps/connect-ca.js';
 import { removeContainer, runContainer, startContainer } from './steps/containers.js';
 import { backUpData } from './steps/data-backup.js';
-import { restoreChains } from './steps/engine.js';
+import { restoreChains, resumeEngine } from './steps/engine.js';
 import { federate } from './steps/federation.js';
 import { removeFile, writeDirectory, writeFileStep, writeRecord } from './steps/files.js';
 import { backUpFile, restoreBackups } from './steps/former-files.js';
@@ -88,6 +88,7 @@ const HANDLERS: Omit<StepHandlers, OwnStep> = {
     return 'done';
   },
   'docker-chains': (_action, context) => restoreChains(context),
+  'engine-resume': (_action, context) => resumeEngine(context),
   'image-pull': pullImage,
   'image-load': loadImage,
   'volume-create': async (action, { connection }) => {

@@ -231,6 +231,9 @@ export async function applyPlan(
       ...plan.issues.flatMap(({ code, host = '', message }) =>
         code === 'resolver-kept' ? [msg`${host}: ${message}`] : [],
       ),
+      ...plan.issues.flatMap(({ code, host = '', message, hint = '' }) =>
+        code === 'engine-restart-deferred' ? [msg`${host}: ${msg`${message}. ${hint}`}`] : [],
+      ),
     ];
     const notes = more.length === 0 ? {} : { notes: [...(ended.notes ?? []), ...more] };
     return withSavedSnapshots(

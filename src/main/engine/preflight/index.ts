@@ -37,6 +37,7 @@ import { keyringOn } from '../../probes/data-directory/keyring.js';
 import { withLastSeen } from '../../probes/data-directory/last-seen.js';
 import { withRaftData } from '../../probes/data-directory/raft-data.js';
 import { dockerFreeBytes } from '../../probes/disks.js';
+import { awaitRestart, isRestarting, ranBeforeRestart } from '../../probes/engine-restart.js';
 import { parseAddresses, parseListeners, parseSources } from '../../probes/network.js';
 import { INVENTORY_AT_ONCE } from '../acl/inventory.js';
 import { prepareAgent, prepareTokenChecks } from '../agents/prepare.js';
@@ -153,11 +154,12 @@ interface Subject {
 
 async function hostFacts(
   connection: HostConnection,
-  { nodes, peers, shared, secrets, ended }: Subject,
+  subject: Subject,
   topology: Topology,
   registry: Registry,
   signal: Abortable,
 ): Promise<ReachableFacts> {
+  const { nodes, peers, shared, secrets, ended } = subject;
   const { host } = connection;
   const files = [
     ...new Set(
@@ -235,6 +237,10 @@ async function hostFacts(
       return await readAgent((await answered).containers);
     }),
   ]);
+  if (isRestarting(all)) {
+    await awaitRestart(connection, signal);
+    return await hostFacts(connection, subject, topology, registry, signal);
+  }
   const elsewhere = answer.rootDirectory !== undefined && answer.rootDirectory !== '/var/lib/docker';
   const foundFiles = parse.parseFiles(all, files);
   const { state, runs, identity } = parseStateFile(all.get('state')?.[0], foundFiles);
@@ -270,7 +276,11 @@ async function hostFacts(
     ...(answer.docker === undefined
       ? {}
       : { docker: { ...answer.docker, enabledAtBoot: enabledAtBoot(all, answer.docker.kind) } }),
-    ...defined({ dockerProblem: answer.dockerProblem, image: answer.image }),
+    ...defined({
+      dockerProblem: answer.dockerProblem,
+      image: answer.image,
+      ranBeforeRestart: ranBeforeRestart(all),
+    }),
     containers: seen.containers,
     ...defined({ volume: seen.volume, movedTo: jsonAs(lineageSchema, first(all, `moved ${topology.id}`)) }),
     addresses,

@@ -13,6 +13,7 @@ import { LINES_FUNCTION } from '../../host/script-sections.js';
 import { CHANGEABLE } from '../../probes/changeable-path.js';
 import { CLOCK_SCRIPT } from '../../probes/clock.js';
 import { dockerDiskScript } from '../../probes/disks.js';
+import { ENGINE_RESTART_SCRIPT } from '../../probes/engine-restart.js';
 import { ADDRESSES_SCRIPT, LISTENERS_SCRIPT } from '../../probes/network.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import { PRINT_STATE } from '../state/state-file.js';
@@ -70,6 +71,7 @@ if [ -d "$workdir" ] && { [ -f "$workdir/.raftyard/state.json" ] || [ ! -d "$wor
   [ -n "$(find "$workdir" ! -type d ! -name 'state.json.raftyard.*' 2>/dev/null | head -n 1)" ]; }; then
   echo workdir=yes
 fi
+${ENGINE_RESTART_SCRIPT}
 if [ -e "$workdir" ] && [ ! -d "$workdir" ]; then echo workdir=not-a-directory; fi
 inner="$workdir"
 if [ -e "$workdir/.raftyard" ] || [ -L "$workdir/.raftyard" ]; then inner="$workdir/.raftyard"; fi

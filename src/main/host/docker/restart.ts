@@ -1,57 +1,100 @@
-/** Restarts a Docker Engine, as announced by a plan or needed for a repair. */
+/** Restarts a Docker Engine with its containers, as announced by a plan or needed for a repair. */
 
 import type { Abortable } from 'node:events';
-import type Docker from 'dockerode';
+import { cleanField } from '../../../shared/clean.js';
+import { RESTART_FAILURES, RESTART_FUNCTION, RESTART_HOME } from '../../../shared/desired/engine-restart.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg } from '../../../shared/text/index.js';
-import type { HostConnection } from '../types.js';
-import { orNull } from './errors.js';
+import { temporaryContainers } from '../../../shared/plan/host/engine-restart.js';
+import { joinReasons, msg } from '../../../shared/text/index.js';
+import type { ExecResult, HostConnection } from '../types.js';
 
-/** Returns the state of a container; null if it no longer exists, such as one started with --rm. */
-async function stateOf(docker: Docker, id: string) {
-  return (await orNull(docker.getContainer(id).inspect()))?.State ?? null;
+/** A container's stop timeout has no upper limit. */
+const RESTART_MS = 24 * 3_600_000;
+
+/** A file that changes with a restart of the engine. */
+export interface FileChange {
+  readonly path: string;
+  /** null removes the file. */
+  readonly content: string | Buffer | null;
+  /** For a new file; default 0o600. */
+  readonly mode?: number;
 }
 
-/** Returns the IDs of the running containers. */
-export async function runningContainers(connection: HostConnection): Promise<string[]> {
-  return (await (await connection.docker()).listContainers()).map((entry) => entry.Id);
+/** The signal ends only the wait: the restart goes on. */
+export interface RestartOptions extends Abortable {
+  /** They are restored if the engine does not start with them. */
+  readonly files?: readonly FileChange[];
+  /** The container of a client that must not leave its cluster. */
+  readonly client?: string | undefined;
+}
+
+function failureOf(host: string, { code, stdout, stderr }: ExecResult, path = ''): RaftyardError {
+  const details = (failure: keyof typeof RESTART_FAILURES, most = 300): string | undefined => {
+    const start = `${RESTART_FAILURES[failure]}: `;
+    const line = stdout.split('\n').find((one) => one.startsWith(start));
+    return line && cleanField(line.slice(start.length), most);
+  };
+  const [unchanged, rejected, down] = [details('unchanged'), details('rejected'), details('down')];
+  const temporary = details('temporary', stdout.length)?.split(' ');
+  const stopped = details('stopped', stdout.length)?.split(' ');
+  const obstacle = temporary && temporaryContainers(temporary);
+  const reasons = [
+    obstacle?.message,
+    unchanged === undefined ? undefined : msg`Docker was not restarted: ${unchanged}`,
+    rejected === undefined
+      ? undefined
+      : msg`Docker did not start with the modified ${path} and was restarted with the previous file: ${rejected}`,
+    down === undefined
+      ? undefined
+      : path === ''
+        ? msg`Docker did not restart: ${down}`
+        : msg`Docker did not start with the modified ${path}, or after the previous file was restored: ${down}`,
+    stopped && msg`these containers ran before the restart of Docker, and do not run now: ${stopped}`,
+  ].filter((reason) => reason !== undefined);
+  return new RaftyardError(
+    obstacle && !stopped ? 'blocked' : 'docker-failed',
+    joinReasons(reasons) ||
+      msg`the restart of Docker ended without a result: ${cleanField(stderr, 300) || msg`exit code ${code}`}`,
+    {
+      host,
+      hint: stopped
+        ? msg`See \`docker logs\` for the reason, and start each of them with \`docker start\`. Then run this command again.`
+        : (obstacle?.hint ?? msg`See \`journalctl -u docker\` on the host.`),
+    },
+  );
+}
+
+async function run(connection: HostConnection, args: readonly string[], { signal, files }: RestartOptions) {
+  const result = await connection.script(`${RESTART_FUNCTION}\nrestart_docker "$@"\n`, args, {
+    root: true,
+    timeoutMs: RESTART_MS,
+    signal,
+  });
+  if (result.code === 0) return;
+  // The error names the stopped containers, so the next run need not.
+  if (result.code === 3)
+    await connection.exec(['rm', '-rf', RESTART_HOME], { root: true }).catch(() => undefined);
+  throw failureOf(connection.host.name, result, files?.[0]?.path);
 }
 
 /**
- * Restarts the engine, and starts the containers that it stopped and does not restart automatically.
- *
- * @param ran containers that must run afterwards; by default those that run now
- * @throws RaftyardError command-failed, with systemd's message
+ * Restarts the engine, and the containers that ran.
+ * @throws RaftyardError blocked if that would delete a container; docker-failed, also if a container does not run afterwards
  */
-export async function restartEngine(
-  connection: HostConnection,
-  options: Abortable = {},
-  ran?: readonly string[],
-): Promise<void> {
-  const before = ran ?? (await runningContainers(connection));
-  const systemctl = (...words: string[]) =>
-    connection.exec(['systemctl', ...words, 'docker.service'], {
-      root: true,
-      timeoutMs: 120_000,
-      ...options,
-    });
-  // Resets the start limit of Docker's unit, three per minute. Restarts by other programs count, and so do systemd's own retries after a
-  // failed start; systemd would then report how the last one ended. Harmless if the unit has not failed.
-  await systemctl('reset-failed');
-  const result = await systemctl('restart');
-  if (result.code !== 0) {
-    throw new RaftyardError(
-      'command-failed',
-      msg`Docker did not restart: ${result.stderr.trim().slice(0, 300)}`,
-      {
-        host: connection.host.name,
-        hint: msg`See \`journalctl -u docker\` on the host.`,
-      },
-    );
-  }
-  const docker = await connection.docker();
-  for (const id of before) {
-    const state = await stateOf(docker, id);
-    if (state !== null && !state.Running && !state.Restarting) await docker.getContainer(id).start();
-  }
+export async function restartEngine(connection: HostConnection, options: RestartOptions = {}): Promise<void> {
+  const { files = [], client = '' } = options;
+  const pairs = await Promise.all(
+    files.map(async ({ path, content, mode = 0o600 }, index) => {
+      if (content === null) return ['', path];
+      const source = `${RESTART_HOME}/new.${index}`;
+      await connection.writeFile(source, content, mode, { parents: true });
+      return [source, path];
+    }),
+  );
+  await run(connection, ['restart', client, ...pairs.flat()], options);
+}
+
+/** Starts the containers that an earlier restart left stopped. @throws RaftyardError docker-failed */
+export async function resumeRestart(connection: HostConnection, options: Abortable = {}): Promise<void> {
+  await run(connection, ['resume'], options);
 }

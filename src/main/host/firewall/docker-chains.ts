@@ -3,17 +3,18 @@
  *
  * Stopping firewalld flushes all of iptables (moby #28476). dockerd restores its rules when firewalld starts or reloads, notified over
  * D-Bus, but not when it stops: containers then have no outside network, and `docker run -p` fails. Restarting the engine repairs this, but
- * stops every container, those without a restart policy permanently. So Docker's rules are saved before and restored after, which affects
+ * interrupts every container. So Docker's rules are saved before and restored after, which affects
  * no container.
  */
 
 import type { Abortable } from 'node:events';
 import { z } from 'zod';
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg } from '../../../shared/text/index.js';
+import { withRestartWarning } from '../../../shared/text/docker-restart.js';
+import { joinReasons, msg } from '../../../shared/text/index.js';
 import { jsonAs } from '../../lib/json.js';
 import { pollUntil } from '../../lib/wait.js';
-import { restartEngine } from '../docker/restart.js';
+import { type RestartOptions, restartEngine } from '../docker/restart.js';
 import type { HostConnection } from '../types.js';
 import { type DockerMarks, hasDockerChains, missingDockerRules } from './chains-diff.js';
 
@@ -22,6 +23,10 @@ const SNAPSHOT = '/run/raftyard-docker-chains.json';
 const MAX_AGE_MS = 15 * 60_000;
 /** How long the rules must stay unchanged before dockerd counts as finished. */
 const QUIET_MS = { whole: 3_000, broken: 6_000 };
+
+export const RESTART_BY_HAND = withRestartWarning(
+  msg`To restore Docker’s firewall rules, run \`systemctl restart docker\` on the host when its containers can be interrupted.`,
+);
 
 const snapshotSchema = z.object({
   takenAt: z.number(),
@@ -167,7 +172,7 @@ async function restore(connection: HostConnection, command: string, input: strin
     msg`${command} could not restore Docker's rules: ${result.stderr.trim().slice(0, 300)}`,
     {
       host: connection.host.name,
-      hint: msg`Restart Docker on the host when its containers can be interrupted: systemctl restart docker`,
+      hint: RESTART_BY_HAND,
     },
   );
 }
@@ -181,9 +186,9 @@ async function restore(connection: HostConnection, command: string, input: strin
  */
 export async function repairDockerChains(
   connection: HostConnection,
-  options: Abortable & { readonly allowRestart?: boolean } = {},
+  options: Omit<RestartOptions, 'files'> & { readonly allowRestart?: boolean } = {},
 ): Promise<'none' | 'restored' | 'restarted'> {
-  const { allowRestart = true, ...signal } = options;
+  const { allowRestart = true, client, ...signal } = options;
   const now = await savedRules(connection, '4', signal);
   if (now === null) return 'none';
   const lacks = await missing(connection, now, signal);
@@ -202,11 +207,22 @@ export async function repairDockerChains(
       msg`Docker's firewall chains are missing, and only a restart of Docker restores them`,
       {
         host: connection.host.name,
-        hint: msg`Restart Docker on the host when its containers can be interrupted: systemctl restart docker`,
+        hint: RESTART_BY_HAND,
       },
     );
   }
-  await restartEngine(connection, signal);
+  await restartEngine(connection, { ...signal, client }).catch((error: unknown) => {
+    if (!(error instanceof RaftyardError) || error.code !== 'blocked') throw error;
+    // The firewall has changed by now, so no later plan repeats this repair.
+    throw new RaftyardError(
+      'blocked',
+      joinReasons([msg`Docker's firewall chains are still missing`, error.text]),
+      {
+        host: connection.host.name,
+        hint: RESTART_BY_HAND,
+      },
+    );
+  });
   await forget(connection, signal);
   return 'restarted';
 }

@@ -18,7 +18,7 @@ import type { ExecResult, HostConnection } from '../types.js';
 import { awaitDockerChains, forgetUnlessBroken, saveDockerChains } from './docker-chains.js';
 import { closePacketFilter, openPacketFilter } from './packet-filter.js';
 
-export { dockerChainsBroken, repairDockerChains } from './docker-chains.js';
+export { dockerChainsBroken, RESTART_BY_HAND, repairDockerChains } from './docker-chains.js';
 export { parseFirewall } from './read.js';
 
 /** Where and how to apply rules, as specified by the plan. */

@@ -62,9 +62,11 @@ export interface RemovalOptions {
   readonly keepData: boolean;
   /** Steps that must succeed before the agent is removed. */
   readonly needs: readonly string[];
+  /** The command that repeats the removal; default `apply`. */
+  readonly command?: 'apply' | 'keep-data' | 'destroy' | 'destroy-keep-data';
 }
 
-type Remove = (lane: Lane, facts: ReachableFacts, options: RemovalOptions) => void;
+type Remove<Result = void> = (lane: Lane, facts: ReachableFacts, options: RemovalOptions) => Result;
 
 export interface PlanPart {
   /** Returns the host's facts that the agent's configuration depends on. */
@@ -97,8 +99,11 @@ export interface PlanPart {
     | null;
   /** Removes its containers from a host, before the agent's. Called even if the host state is missing. */
   readonly removeContainers: Remove | null;
-  /** Removes its files and settings from a host, after the agent. Called only if the host state can be trusted. */
-  readonly removeFromHost: Remove | null;
+  /**
+   * Removes its files and settings from a host, after the agent. Called only if the host state can be trusted.
+   * @returns its keys of the host state, if it leaves something for a later run
+   */
+  readonly removeFromHost: Remove | Remove<CapabilityState> | null;
   /** Removes the settings that a twin cannot reproduce. */
   readonly forTwin: ((topology: Topology) => Topology) | null;
   /** Adapts the twin's first document to what the real hosts run now. */

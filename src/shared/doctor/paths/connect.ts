@@ -1,5 +1,6 @@
 /** Connects to an instance, and finds out why that fails. */
 import type { PathHop } from '../../live/lookup-path.js';
+import { withRestartWarning } from '../../text/docker-restart.js';
 import { type Message, msg } from '../../text/index.js';
 import {
   insideOf,
@@ -103,7 +104,9 @@ function failure(net: Network, from: Space, instance: Instance, to: Place, { res
       'instance-blocked',
       msg`${from.host.name} itself reaches ${at}, but the Docker network ${containerOf(from)?.networks ?? []} of the container does not`,
       {
-        next: msg`Check that the network is not internal, and that ${from.host.name} forwards and masquerades its packets. After a reload of the firewall, restart Docker to restore its iptables rules.`,
+        next: withRestartWarning(
+          msg`Check that the network is not internal, and that ${from.host.name} forwards and masquerades its packets. After a reload of the firewall, restart Docker to restore its iptables rules.`,
+        ),
       },
     );
   if (end === undefined)

@@ -1,4 +1,6 @@
 /** Words the cause and the repair of a DNS hop that trying has shown to be broken. */
+
+import { withRestartWarning } from '../../text/docker-restart.js';
 import { type Message, msg } from '../../text/index.js';
 import { insideOf, isLoopback, isUnspecified } from '../../values/index.js';
 import type { ContainerSetup, DnsAgent, Forwarder, HostSetup, Outcome } from './evidence.js';
@@ -358,7 +360,9 @@ export function bypassed(
   if (host.dockerDns.some((one) => !servers.includes(one)))
     return at(
       msg`it still uses ${servers}, although Docker is now configured with ${host.dockerDns}`,
-      msg`Restart Docker if it has not read its configuration yet, then recreate the container.`,
+      withRestartWarning(
+        msg`Restart Docker if it has not read its configuration yet, then recreate the container.`,
+      ),
     );
   const bridge = host.addresses.find(insideOf(host.bridges));
   if (unused === undefined || bridge === undefined || from.space === undefined) return at(plain);

@@ -1,6 +1,7 @@
 /** Follows a query from a resolv.conf to an agent. Each server is asked directly; its configuration only says where to ask next. */
 import { firstBroken, type PathHop } from '../../live/lookup-path.js';
 import { visibleIn } from '../../reading.js';
+import { withRestartWarning } from '../../text/docker-restart.js';
 import { type Message, msg } from '../../text/index.js';
 import { isLinkLocal, isLoopback, isPrivateAddress, sameAddress } from '../../values/index.js';
 import {
@@ -403,7 +404,9 @@ export function followDns(
         'dns-bypassed',
         msg`Docker’s DNS server ${outcomeText(relayed)}, so the servers that it forwards to do not lead to Consul`,
         {
-          next: msg`Restart Docker if it has not read its configuration yet, then recreate the container.`,
+          next: withRestartWarning(
+            msg`Restart Docker if it has not read its configuration yet, then recreate the container.`,
+          ),
           likely: true,
         },
       )

@@ -1,4 +1,8 @@
 /** Tasks that open ports in a host's firewall, disable it, or leave it unchanged, according to the topology. */
+
+import { RESTART_HOME, RESTART_OR_FAIL } from '../../desired/engine-restart.js';
+import type { ExportedFile } from '../types.js';
+import { FILES } from './inventory.js';
 import { probeTask, type Task } from './tasks.js';
 
 const UFW_STATUS = probeTask('Check whether ufw is active', ['ufw', 'status'], 'raftyard_ufw_state', {
@@ -62,13 +66,36 @@ function listed(rich: number, ports: number): string {
   return `{{ ${out(rich)}.splitlines() | map('trim') | list + ${out(ports)}.split() }}`;
 }
 
+export const RESTART_SCRIPT: ExportedFile = {
+  path: `${FILES}/restart-docker.sh`,
+  mode: 0o755,
+  content: `#!/bin/sh\n# Restarts Docker and its containers for the playbook. Written by Raftyard.\n${RESTART_OR_FAIL}\nrestart_or_fail "$1" ''\n`,
+};
+
+const restartScript = (mode: 'check' | 'restart' | 'resume', more: Task = {}): Task => ({
+  'ansible.builtin.script': { cmd: `${RESTART_SCRIPT.path} ${mode}`, executable: '/bin/sh', ...more },
+});
+
 export const DISABLE_FIREWALL: Task = {
   name: 'Disable the firewall',
   when: "raftyard_firewall == 'disable'",
   block: [
+    {
+      name: 'Finish an interrupted restart of Docker',
+      ...restartScript('resume', { removes: RESTART_HOME }),
+    },
     // Stopping firewalld flushes Docker's rules (moby #28476), and only a start of Docker creates them again.
     dockerChain('Check for Docker iptables rules', 'raftyard_chains_before'),
     { name: 'Gather service facts', 'ansible.builtin.service_facts': {} },
+    {
+      name: 'Check that a restart of Docker would delete no container',
+      ...restartScript('check'),
+      changed_when: false,
+      when: [
+        'raftyard_chains_before.rc == 0',
+        "ansible_facts.services['firewalld.service'].state | default('') == 'running'",
+      ],
+    },
     {
       name: 'Stop firewalld',
       'ansible.builtin.systemd': { name: 'firewalld.service', state: 'stopped', enabled: false },
@@ -85,7 +112,8 @@ export const DISABLE_FIREWALL: Task = {
     dockerChain('Check whether the Docker rules still exist', 'raftyard_chains_after'),
     {
       name: 'Restart Docker to restore its rules',
-      'ansible.builtin.systemd': { name: 'docker.service', state: 'restarted' },
+      ...restartScript('restart'),
+      throttle: 1,
       when: [
         'raftyard_firewalld_stopped is changed',
         'raftyard_chains_before.rc == 0',

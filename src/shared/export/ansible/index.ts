@@ -10,6 +10,7 @@ import { checkSection, membersInContainer, nodeTable } from '../readme.js';
 import { restartNote, tokenSection } from '../secrets.js';
 import { code, page, plainText, shellBlock } from '../text.js';
 import type { ExportedFile } from '../types.js';
+import { RESTART_SCRIPT } from './firewall.js';
 import { FILES, inventory, KNOWN_HOSTS, knownHosts } from './inventory.js';
 import { playbook, SECRET_TEMPLATE, secretTemplate } from './playbook.js';
 
@@ -80,7 +81,7 @@ function secretNotes({ topology, nodes, logins }: ExportInput): string[] {
 const FIREWALL = {
   open: 'The playbook opens the required ports on each host that runs firewalld or ufw. It does not remove existing rules.',
   disable:
-    'The playbook stops and disables firewalld or ufw, as the document specifies. This exposes every port on the hosts. If that removes Docker’s rules, Docker is restarted.',
+    'The playbook stops and disables firewalld or ufw, as the document specifies. This exposes every port on the hosts. If that removes Docker’s rules, Docker is restarted with its containers, on one host at a time. The playbook fails beforehand on a host where a container with `--rm` runs, because the restart would delete it.',
   leave: 'The playbook does not change the firewall.',
 } as const;
 
@@ -132,6 +133,7 @@ export function ansibleFiles(input: ExportInput): ExportedFile[] {
     text('ansible.cfg', settings(input)),
     onDemand('inventory.yaml', () => inventory(input)),
     text('playbook.yaml', playbook(input.nodes)),
+    RESTART_SCRIPT,
     ...(keys === undefined ? [] : [text(KNOWN_HOSTS, keys)]),
     ...input.nodes.flatMap((node) => {
       const directory = `${FILES}/${folder(node.host)}`;

@@ -80,13 +80,13 @@ export function planDestroy(
     removeNode(
       there,
       found,
-      { ...options, needs, ...(there.node === node.node ? { role: node.role } : {}) },
+      { ...options, needs, destroys: true, ...(there.node === node.node ? { role: node.role } : {}) },
       builder,
     );
   }
   reportRemaining(builder, topology, facts);
   for (const { node, facts: found } of formerHosts(topology, facts))
-    removeNode(node, found, options, builder);
+    removeNode(node, found, { ...options, destroys: true }, builder);
   if (builder.steps.length > 0)
     builder.issue({
       severity: 'note',

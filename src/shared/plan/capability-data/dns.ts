@@ -42,6 +42,17 @@ export interface ResolverFacts extends CompanionImageFacts {
   }[];
 }
 
+interface RunningContainer {
+  readonly name: string;
+  /** Its restart policy starts it again with the engine. */
+  readonly returns: boolean;
+  /** It has `--rm`: Docker deletes it when it stops. */
+  readonly temporary?: boolean;
+  readonly paused?: boolean;
+  /** Its own stop timeout; negative if there is no limit. */
+  readonly stopSeconds?: number;
+}
+
 export interface DnsFacts {
   /** The engine's default bridge and its IPv4 address. */
   readonly bridge?: { readonly interface: string; readonly address: string };
@@ -57,10 +68,10 @@ export interface DnsFacts {
   readonly dockerOpts?: EngineFileFacts;
   /** DNS options on the running engine's command line. */
   readonly flags: EngineDns;
-  /** A file was written, and the restart that it needs was interrupted. */
+  /** An earlier version wrote a file, and the restart that it needs was interrupted. */
   readonly pending: boolean;
-  /** Running containers that are not ours, and whether their restart policy starts them again with the engine. */
-  readonly running: readonly { readonly name: string; readonly returns: boolean }[];
+  /** The running containers, except the agent's. */
+  readonly running: readonly RunningContainer[];
   readonly resolved?: ResolvedFacts;
   /** Absent if the host has no resolver and needs none. */
   readonly resolver?: ResolverFacts;
@@ -125,6 +136,8 @@ export interface DnsNeed {
   readonly engine?: EngineNeed;
   /** Our engine settings to be removed. */
   readonly engineUndo?: NonNullable<DnsHostState['engine']>;
+  /** Our engine settings stay with the resolver and the rules, because Docker cannot be restarted now. */
+  readonly undoDeferred?: true;
   /** File that systemd-resolved lacks. */
   readonly resolved?: { readonly path: string; readonly content: string };
   readonly resolvedUndo?: NonNullable<DnsHostState['resolver']>;

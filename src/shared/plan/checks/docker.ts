@@ -55,7 +55,7 @@ export function docker({ facts, desired, adopted, add }: Subject): void {
     add(
       'docker',
       'note',
-      msg`The \`docker\` CLI is not installed: consul-start.sh needs it, apply does not`,
+      msg`The \`docker\` CLI is not installed: consul-start.sh needs it, and so does a plan that restarts Docker`,
       msg`To run start scripts, install it: on Debian 13 and later, \`apt-get install docker-cli\`.`,
     );
   }

@@ -13,6 +13,7 @@ import { msg, rulesIn } from '../../text/index.js';
 import type { Lane } from '../builder.js';
 import type { ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
+import { restartCommands } from './engine-restart.js';
 import type { FirewallNeed, HostInput } from './steps.js';
 
 /** Returns a note on our rules that stay open in the mode `leave`; empty if there are none. */
@@ -86,12 +87,14 @@ export function addFirewall(lane: Lane, { facts }: Pick<HostInput, 'facts'>, nee
   }
 }
 
-/** Commands that the repair of Docker's chains may need if they cannot be restored one by one. */
-export const RESTORE_CHAINS: readonly string[] = [
-  'iptables -t nat -S DOCKER',
-  'systemctl restart docker   # only if its iptables chains are missing',
-  'systemctl reset-failed docker   # only if the systemd start limit was reached; then retry',
-];
+/** What the repair of Docker's chains may need if they cannot be restored one by one. */
+export const RESTORE_CHAINS = {
+  note: msg`If they cannot be restored otherwise, Docker Engine is restarted with its containers. That restart is refused while a container with --rm runs.`,
+  commands: [
+    'iptables -t nat -S DOCKER   # the rest only if the chains cannot be restored',
+    ...restartCommands(),
+  ],
+};
 
 /** Adds the repair of Docker's own chains, which firewalld flushes when it stops or starts (moby #28476). */
 function addChains(lane: Lane, facts: ReachableFacts): void {
@@ -107,12 +110,8 @@ function addChains(lane: Lane, facts: ReachableFacts): void {
           ? msg`no container on this host publishes ports`
           : msg`published ports work again for ${containers}`,
       risk: containers.length === 0 ? 'low' : 'medium',
-      note:
-        containers.length === 0
-          ? msg`If they are missing, Docker Engine is restarted; its containers start again according to their restart policies.`
-          : msg`If they are missing, Docker Engine is restarted, which also restarts ${containers}.`,
       needsRoot: true,
-      commands: RESTORE_CHAINS,
+      ...RESTORE_CHAINS,
     },
   );
 }

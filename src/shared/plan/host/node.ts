@@ -31,6 +31,7 @@ import { existingContainer, isOurs } from './compare.js';
 import { hasUnusableDocker } from './containers.js';
 import { dataMoveIssues, leavesNamedVolume, unusedVolumeBlocker, volumeToCopy } from './data-move.js';
 import { hasEarlierScript } from './earlier-script.js';
+import { addRestartResume } from './engine-restart.js';
 import { digestAt } from './files.js';
 import { addFirewall, leftOpen } from './firewall.js';
 import { firewallNeed } from './firewall-need.js';
@@ -322,6 +323,7 @@ export function planNode(
     newlyAdopted ||
     (options.minQuorum === true && newlyFollows(input)) ||
     capabilities.some((one) => one.changes);
+  addRestartResume(lane, facts);
   const written = changes ? renewing : input;
   if (turn !== undefined) addRecordBeforeRestart(lane, input, firewall);
   else if (changes || missesNewNodes(input)) addRecord(lane, input, recordedState(written, firewall));

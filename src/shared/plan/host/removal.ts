@@ -1,10 +1,12 @@
 /** Removes a cluster's resources from a host and restores the host's previous state. */
 
-import { hooks } from '../../capabilities/contract/index.js';
+import { combined, hooks } from '../../capabilities/contract/index.js';
+import type { RemovalOptions } from '../../capabilities/contract/plan.js';
 import { reloadDuePath } from '../../desired/agent-config/settings.js';
 import { entrypointPaths } from '../../desired/entrypoint.js';
 import { verifiedImagePath } from '../../desired/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
+import { statePath } from '../../desired/paths.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { enableCommands, isManaged } from '../../shell/firewall.js';
 import { commandLine } from '../../shell/quote.js';
@@ -16,10 +18,12 @@ import { PLAN_PARTS } from '../capabilities.js';
 import { failedCheckPaths } from '../cluster/check-markers.js';
 import { addRemoval } from '../cluster/steps.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
+import type { CapabilityState } from '../host/steps.js';
 import { revisionPath } from '../lineage/paths.js';
 import { restartDuePath } from '../security/restart-due.js';
 import { dataVolumeOf, hasAnonymousData, runsServer } from '../server-data.js';
 import { addClosing } from './closing.js';
+import { addRestartResume } from './engine-restart.js';
 import { fileAt } from './files.js';
 import { RESTORE_CHAINS } from './firewall.js';
 import { uploadPath } from './steps.js';
@@ -35,6 +39,8 @@ interface Removal extends DestroyOptions {
   readonly needs?: readonly string[];
   /** Role of the node, for a volume whose container is gone; absent if unknown. */
   readonly role?: Role;
+  /** The whole cluster is removed. */
+  readonly destroys?: boolean;
 }
 
 /** Adds the step that deletes a data volume. @param role of its agent; undefined if unknown */
@@ -71,6 +77,11 @@ function volumesOn(
   return [...new Set([...(volume?.labels[CLUSTER_LABEL] === clusterId ? [volume.name] : []), ...mounted])];
 }
 
+function commandFor({ destroys, keepData }: Removal): NonNullable<RemovalOptions['command']> {
+  if (destroys) return keepData ? 'destroy-keep-data' : 'destroy';
+  return keepData ? 'keep-data' : 'apply';
+}
+
 /** Adds the steps that remove a cluster's resources from a host. */
 export function removeNode(
   node: DesiredNode,
@@ -79,7 +90,12 @@ export function removeNode(
   builder: PlanBuilder,
 ): void {
   const lane = builder.lane(node);
-  const removal = { keepData: options.keepData === true, needs: options.needs ?? [] };
+  const removal = {
+    keepData: options.keepData === true,
+    needs: options.needs ?? [],
+    command: commandFor(options),
+  };
+  addRestartResume(lane, facts);
   for (const remove of hooks(PLAN_PARTS, 'removeContainers')) remove(lane, facts, removal);
   const own = facts.containers.filter(({ labels }) => labels[CLUSTER_LABEL] === node.clusterId);
   for (const container of own) {
@@ -110,8 +126,8 @@ export function removeNode(
   if (state?.clusterId !== node.clusterId) return;
   if (changeable === undefined) {
     undoFirewall(node, facts, lane);
-    for (const remove of hooks(PLAN_PARTS, 'removeFromHost')) remove(lane, facts, removal);
-    removeFiles(node, facts, lane);
+    const kept = hooks(PLAN_PARTS, 'removeFromHost').map((remove) => remove(lane, facts, removal) ?? {});
+    removeFiles(node, facts, lane, combined(kept));
     return;
   }
   // That user could also have altered the host state, which determines what root restores and removes.
@@ -172,7 +188,7 @@ function undoFirewall(node: DesiredNode, facts: ReachableFacts, lane: Lane): voi
           : msg`published ports work again for ${containers}`,
       risk: containers.length === 0 ? 'low' : 'medium',
       needsRoot: true,
-      commands: RESTORE_CHAINS,
+      ...RESTORE_CHAINS,
     },
   );
 }
@@ -193,7 +209,8 @@ function firewallStateText({
     : msg`stopped, does not start at boot, as before`;
 }
 
-function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane): void {
+/** @param kept what a later run has to remove; the host state then stays, with nothing else in it */
+function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane, kept: CapabilityState): void {
   const { state } = facts.workdir;
   if (state === undefined) return;
   const remove = (path: string, directory: boolean, sha256?: string): void => {
@@ -252,10 +269,32 @@ function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane): void
   const proven = verifiedImagePath(node.workdir);
   if (facts.workdir.proven !== undefined) remove(proven, false);
   if (facts.workdir.restartDue !== undefined) remove(restartDuePath(node.workdir), false);
-  remove(`${node.workdir}/.raftyard/state.json`, false);
-  remove(`${node.workdir}/.raftyard`, true);
+  const path = statePath(node.workdir);
+  const keepsState = Object.keys(kept).length > 0;
+  if (!keepsState) {
+    remove(path, false);
+    remove(`${node.workdir}/.raftyard`, true);
+  }
   const directories = new Set(state.files.map((file) => file.path.slice(0, file.path.lastIndexOf('/'))));
   directories.delete(node.workdir);
   for (const directory of directories) remove(directory, true);
-  if (state.madeWorkdir) remove(node.workdir, true);
+  const { version, clusterId, clusterName, madeWorkdir } = state;
+  if (!keepsState && madeWorkdir) remove(node.workdir, true);
+  if (!keepsState || lane.last === undefined) return;
+  const nothing = { rules: [], files: [], firewallDisabled: false };
+  lane.add(
+    {
+      kind: 'record',
+      statePath: path,
+      state: { version, clusterId, clusterName, node: state.node, madeWorkdir, ...nothing, ...kept },
+    },
+    {
+      title: msg`Record the resources that Raftyard manages`,
+      before: msg`recorded earlier`,
+      after: msg`${path} records what remains to be removed`,
+      needsRoot: true,
+      risk: 'none',
+      commands: [`write ${path}`],
+    },
+  );
 }

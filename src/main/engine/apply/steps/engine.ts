@@ -1,44 +1,56 @@
 /** Steps that restart a host's Docker Engine, and the host's agent with it. */
 
+import { OWN_LABELS } from '../../../../shared/desired/own-containers.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
-import { dockerChainsBroken, repairDockerChains } from '../../../host/firewall/index.js';
-import type { StepContext } from '../context.js';
-import { isAgentHealthy, rollingRestart } from '../gate.js';
+import { type RestartOptions, resumeRestart } from '../../../host/docker/restart.js';
+import { dockerChainsBroken, RESTART_BY_HAND, repairDockerChains } from '../../../host/firewall/index.js';
+import { type StepContext, stopIfCancelled } from '../context.js';
+import { isAgentHealthy, oneServerAtATime, rollingRestart } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
 import { assertRunning, inspectOrNull } from './containers.js';
-import { ignoreNotModified, stopWithoutLeaving } from './halt.js';
+
+type Restart = (options: RestartOptions) => Promise<void>;
+
+/** The queue of the hosts that run applications. No datacenter can have this name. */
+const BUSY_HOSTS = 'busy hosts';
+
+/** Restarts an engine with the checks for its agent. Hosts that run applications take turns, whatever the order of their steps. */
+export async function restartWithAgent(context: StepContext, restart: Restart): Promise<void> {
+  const running = await (await context.connection.docker()).listContainers();
+  const isBusy = running.some(({ Labels }) => !OWN_LABELS.some((label) => Labels?.[label] !== undefined));
+  const work = (): Promise<void> => restartBehindGate(context, restart);
+  await (isBusy ? oneServerAtATime(context, BUSY_HOSTS, work) : work());
+}
 
 /**
  * Restarts an engine. If a server runs there, first waits until quorum holds without it, and afterwards until it has recovered; also waits
  * for a client that was healthy. Does not wait for an unhealthy client, or if no agent runs, as during a destroy.
  */
-export async function restartWithAgent(context: StepContext, restart: () => Promise<void>): Promise<void> {
+async function restartBehindGate(context: StepContext, restart: Restart): Promise<void> {
+  const begin = async (client?: string): Promise<void> => {
+    stopIfCancelled(context);
+    await restart({ client, signal: context.cutOff });
+  };
   const node = context.step.node ?? '';
   const place = context.nodes.get(node);
   const docker = await context.connection.docker();
   const runs = place !== undefined && (await inspectOrNull(docker, place.container))?.State.Running === true;
-  if (!runs || (place.role === 'client' && !(await isAgentHealthy(context, node)))) return await restart();
+  if (!runs || (place.role === 'client' && !(await isAgentHealthy(context, node)))) return await begin();
   const container = docker.getContainer(place.container);
   const keepsContainers = (await docker.info()).LiveRestoreEnabled === true;
-  // The engine would stop a client with a signal that makes it leave.
-  const withoutLeaving = async (): Promise<void> => {
-    await stopWithoutLeaving(container, true);
-    try {
-      await restart();
-    } catch (error) {
-      await container.start().catch(() => undefined);
-      throw error;
-    }
-    await container.start().catch(ignoreNotModified);
-  };
   await rollingRestart(
     context,
     node,
-    place.role === 'client' && !keepsContainers ? withoutLeaving : restart,
+    () => begin(place.role === 'client' ? place.container : undefined),
     () => assertRunning(context, container, place.container),
     { restartsApplications: !keepsContainers },
   );
+}
+
+export async function resumeEngine({ connection, cutOff }: StepContext): Promise<StepResult> {
+  await resumeRestart(connection, { signal: cutOff });
+  return 'done';
 }
 
 /** Restores Docker's firewall chains after a firewall change flushed them, without restarting the engine if possible. */
@@ -49,12 +61,12 @@ export async function restoreChains(context: StepContext): Promise<StepResult> {
     await repairDockerChains(connection, { allowRestart: false });
   } catch (error) {
     if (!(error instanceof RaftyardError) || error.code !== 'blocked') throw error;
-    await restartWithAgent(context, async () => void (await repairDockerChains(connection)));
+    await restartWithAgent(context, async (options) => void (await repairDockerChains(connection, options)));
   }
   if (await dockerChainsBroken(connection))
     throw new RaftyardError('command-failed', msg`Docker's firewall chains are still missing`, {
       host: connection.host.name,
-      hint: msg`Restart Docker manually (systemctl restart docker) and check iptables -t nat -S DOCKER.`,
+      hint: RESTART_BY_HAND,
     });
   return 'done';
 }

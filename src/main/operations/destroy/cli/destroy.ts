@@ -16,6 +16,7 @@ export interface DestroyCommandOptions extends ExecuteOptions, VaultOptions {
 const MAY_REMAIN: ReadonlySet<string> = new Set([
   'host-unreachable',
   'resolver-kept',
+  'engine-restart-deferred',
   'workdir-changeable',
   'data-kept',
 ]);

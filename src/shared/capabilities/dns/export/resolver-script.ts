@@ -126,7 +126,7 @@ END
       users="$users \${container#/}"
     done
     if grep -qsF "\\"$address\\"" "$daemon"; then
-      say "$name is kept, because $daemon still has its address, $address. Remove that, restart Docker, and run this command again."
+      say "$name is kept, because $daemon still has its address, $address. Remove that, restart Docker (which deletes containers with --rm), and run this command again."
     elif [ -n "$users" ]; then
       say "$name is kept, because running containers still use it:$users. Restart each one, or recreate it if it has its own --dns option, and run this command again."
     else

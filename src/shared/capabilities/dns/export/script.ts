@@ -1,5 +1,6 @@
 /** DNS in exports: one script for every format, the manual equivalent of an apply's DNS steps on a host. */
 
+import { RESTART_HOME, RESTART_OR_FAIL } from '../../../desired/engine-restart.js';
 import { REGISTRY_PASSWORD } from '../../../desired/image.js';
 import type { DesiredDns, DesiredNode, DesiredResolver } from '../../../desired/types.js';
 import { code, shellBlock } from '../../../export/text.js';
@@ -30,13 +31,14 @@ else:
     print()`;
 
 /** Returns the variables that the following parts read. */
-const settings = (dns: DesiredDns, workdir: string): string[] => [
+const settings = (dns: DesiredDns, { workdir, role, container }: DesiredNode): string[] => [
   ...(dns.containers
     ? [
         `bridge=${quote(dns.bridge)}`,
         `upstream=${quote(dns.upstream.join(' '))}`,
         `search=${quote(dns.search.join(' '))}`,
         `keep=${quote(`${workdir}/dns-before`)}`,
+        `client=${quote(role === 'client' ? container.name : '')}`,
         'daemon=/etc/docker/daemon.json',
         `merge=${quote(merge(dns))}`,
       ]
@@ -52,7 +54,7 @@ const head = ({ resolver }: DesiredDns): string[] => [
   '#   consul-dns.sh --undo   restore the previous settings',
   ...(resolver ? ['#   consul-dns.sh --pull   only pull the image of the resolver'] : []),
   '#',
-  '# Run it as root, on one host at a time, once the local agent responds.',
+  '# Run it as root, on one host at a time, once the local agent responds. It does not restart Docker while a container with --rm runs.',
   'set -eu',
   'umask 022',
 ];
@@ -63,37 +65,6 @@ const FUNCTIONS = `say() {
 fail() {
   printf 'consul-dns.sh: %s\\n' "$*" >&2
   exit 1
-}`;
-
-const RESTART = `# Replaces daemon.json atomically: Docker does not start with an incomplete file.
-put() {
-  if { [ ! -e "$daemon" ] || cp -p "$daemon" "$daemon.new"; } && cat "$1" >"$daemon.new" && mv -f "$daemon.new" "$daemon"; then
-    return 0
-  fi
-  rm -f "$daemon.new"
-  return 1
-}
-# Restores daemon.json to its state before the first run.
-put_back() {
-  if [ ! -e "$keep/daemon.json" ]; then rm -f "$daemon"; else
-    cp -p "$keep/daemon.json" "$daemon.new" && mv -f "$daemon.new" "$daemon"
-  fi
-}
-# Restarts Docker, after resetting systemd's limit of three starts per minute.
-engine() {
-  systemctl reset-failed docker 2>/dev/null || true
-  systemctl restart docker
-}
-# Restarts Docker with the new file, and rolls back if that fails.
-restart() {
-  if engine; then
-    say "changed: $daemon; the engine was restarted"
-    return 0
-  fi
-  put_back || fail "The engine does not start with the changed $daemon, and its former file cannot be put back from $keep/daemon.json"
-  engine || true
-  rm -f "$keep/written"
-  fail "The engine does not start with the changed $daemon; it has its former one again. See: journalctl -u docker"
 }`;
 
 const start = ({ resolver }: DesiredDns): string => `undo=no
@@ -109,12 +80,16 @@ esac
 
 const UNDO_CONTAINERS = `  if [ -e "$keep/written" ]; then
     cmp -s "$keep/written" "$daemon" ||
-      fail "$daemon was edited since; take dns and dns-search out of it by hand, restart Docker, and remove $keep"
-    put_back || fail "$daemon cannot be written; it is as it was before this run."
-    engine
+      fail "$daemon was edited since; take dns and dns-search out of it by hand, restart Docker (which deletes containers with --rm), and remove $keep"
+    if ! restart_docker check >&2; then
+      fail 'The DNS setup for containers is kept, and still works. Run consul-dns.sh --undo again when Docker can be restarted.'
+    fi
+    original=$keep/daemon.json
+    [ -e "$original" ] || original=
+    restart_or_fail restart "$client" "$original" "$daemon" '' "$keep/written"
     say "changed: $daemon is as it was; the engine was restarted"
-    rm -rf "$keep"
-  fi`;
+  fi
+  rm -rf "$keep"`;
 
 const FIND_ADDRESS = `address=$(ip -4 -o addr show dev "$bridge" 2>/dev/null | sed -n 's/.* inet \\([0-9.]*\\)\\/.*/\\1/p' | head -n 1)
 [ -n "$address" ] || fail "There is no bridge $bridge with an IPv4 address. Does Docker run?"`;
@@ -158,15 +133,15 @@ if cmp -s "$keep/new" "$daemon"; then
   say "$daemon is as it should be"
 elif [ -e "$keep/written" ] && [ "$base" = "$daemon" ]; then
   rm -f "$keep/new"
-  fail "$daemon was edited since; give it dns with ${servers}, and dns-search with $search, by hand, and restart Docker"
+  fail "$daemon was edited since; give it dns with ${servers}, and dns-search with $search, by hand, and restart Docker (which deletes containers with --rm)"
 else
   if [ ! -e "$keep/written" ]; then
     rm -f "$keep/daemon.json"
     [ ! -e "$daemon" ] || cp -p "$daemon" "$keep/daemon.json"
   fi
-  put "$keep/new" || fail "$daemon cannot be written; nothing was changed."
-  mv -f "$keep/new" "$keep/written"
-  restart
+  restart_or_fail restart "$client" "$keep/new" "$daemon" "$keep/new" "$keep/written"
+  rm -f "$keep/new"
+  say "changed: $daemon; the engine was restarted"
 fi`;
 
 function containersPart({ resolver }: DesiredDns): string[] {
@@ -220,17 +195,18 @@ function hostsPart(dns: DesiredDns): string[] {
 
 /** Returns consul-dns.sh of a node; undefined if the document does not enable DNS. */
 export function dnsScript(node: DesiredNode): string | undefined {
-  const { dns, workdir } = node;
+  const { dns } = node;
   if (dns === undefined) return undefined;
   const lines = [
     ...head(dns),
     '',
-    ...settings(dns, workdir),
+    ...settings(dns, node),
     FUNCTIONS,
-    ...(dns.containers ? [RESTART] : []),
+    ...(dns.containers ? [RESTART_OR_FAIL] : []),
     ...(dns.resolver ? [ADDRESS_FUNCTION, ...resolverSettings(node, dns.resolver)] : []),
     '',
     start(dns),
+    ...(dns.containers ? [`[ ! -e ${RESTART_HOME} ] || restart_or_fail resume`] : []),
     '',
     'if [ "$undo" = yes ]; then',
     ...(dns.hosts ? [UNDO_HOSTS] : []),

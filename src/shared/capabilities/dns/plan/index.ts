@@ -6,11 +6,12 @@ import type { Topology } from '../../../topology/types.js';
 import { sameAddress } from '../../../values/index.js';
 import type { PlanPart } from '../../contract/plan.js';
 import { dnsChecks } from './checks.js';
-import { dnsBlockers, dnsNotes, restartIssue } from './issues.js';
-import { dnsChanges, dnsNeed, upstreamOf } from './need.js';
+import { dnsBlockers, dnsNotes } from './issues.js';
+import { closesLast, dnsChanges, dnsNeed, upstreamOf } from './need.js';
 import { addEarlySteps, addLateSteps } from './order.js';
 import { resolverNotes } from './resolver-notes.js';
 import { addResolverRemoval } from './resolver-steps.js';
+import { restartIssue } from './restart.js';
 import { addDnsRules, undoDns } from './steps.js';
 
 function isBehindNat({ hosts }: Topology, { host, addresses }: ReachableFacts): boolean {
@@ -43,8 +44,7 @@ export const dnsPlan: PlanPart = {
   prepareHost: ({ node, facts }) => {
     const need = dnsNeed(node, facts);
     if (need === undefined) return { changes: false, addSteps: null, deferred: () => ({}) };
-    // Containers depend on the resolver for every name, so its rules stay until it is removed.
-    const close = need.resolverUndo === 'unused' ? [] : need.rules.close;
+    const close = closesLast(need) ? [] : need.rules.close;
     const beforeReplace = (lane: Lane, needs: readonly string[]) => addResolverRemoval(lane, true, needs);
     return {
       changes: dnsChanges(need),
@@ -68,7 +68,7 @@ export const dnsPlan: PlanPart = {
     // An earlier destroy has deleted the host state, and kept the resolver.
     if (facts.workdir.state?.clusterId !== lane.node.clusterId) undoDns(lane, facts, undefined);
   },
-  removeFromHost: (lane, facts) => undoDns(lane, facts, facts.workdir.state?.dns),
+  removeFromHost: (lane, facts, { command }) => undoDns(lane, facts, facts.workdir.state?.dns, command),
   forTwin: ({ dns: _dns, ...topology }) => topology,
   twinBefore: null,
   onTwinHosts: null,

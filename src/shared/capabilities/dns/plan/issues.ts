@@ -6,10 +6,12 @@ import type { ListenerFacts, ReachableFacts } from '../../../plan/facts.js';
 import { existingContainer } from '../../../plan/host/compare.js';
 import type { IssueCode } from '../../../plan/issue-codes.js';
 import type { PlanIssue } from '../../../plan/types.js';
+import { withRestartWarning } from '../../../text/docker-restart.js';
 import { type Message, msg } from '../../../text/index.js';
 import { AGENT_DNS_PORT, INNER_ADDRESS, resolverName } from '../desired/resolver.js';
 import { dnsChanges, dnsNeed, engineFile, factsOf, upstreamOf } from './need.js';
 import { keptIssue } from './resolver-notes.js';
+import { deferralIssues } from './restart.js';
 
 type Block = (code: IssueCode, message: Message, hint: Message) => void;
 
@@ -134,7 +136,9 @@ function engineIssues(facts: ReachableFacts, dns: DnsFacts, block: Block): void 
     block(
       'dns-flags',
       msg`the Docker Engine service sets --dns or --dns-search, and dockerd does not start if daemon.json sets them too`,
-      msg`Move these options from the service to daemon.json and restart Docker, then plan again.`,
+      withRestartWarning(
+        msg`Move these options from the service to daemon.json and restart Docker, then plan again.`,
+      ),
     );
 }
 
@@ -203,62 +207,11 @@ export function dnsBlockers(node: DesiredNode, facts: ReachableFacts, adopted: b
   return issues;
 }
 
-/** Returns whether Docker restarts before the host's first agent starts, which it does if the host gets a resolver. */
-const restartsBeforeAgent = ({ dns }: DesiredNode, { containers }: ReachableFacts): boolean =>
-  dns?.resolver !== undefined && containers.length === 0;
-
-/** Returns whether a restart of Docker interrupts nothing. */
-export const isIdle = (node: DesiredNode, facts: ReachableFacts): boolean =>
-  restartsBeforeAgent(node, facts) && facts.dns?.running.length === 0;
-
-/** Returns an issue if the engine is restarted, which affects all containers on the host; empty otherwise. */
-export function restartIssue(
-  node: DesiredNode,
-  facts: ReachableFacts,
-  need: DnsNeed | undefined,
-  removed: readonly string[] = [],
-): PlanIssue[] {
-  if ((need?.engine === undefined && need?.engineUndo === undefined) || isIdle(node, facts)) return [];
-  return [
-    {
-      severity: facts.docker?.liveRestore === true ? 'note' : 'confirm',
-      code: 'engine-restart',
-      host: node.host,
-      message: restartText(node, facts, removed),
-    },
-  ];
-}
-
-/**
- * Describes in one sentence how an engine restart affects the host's containers.
- * @param removed the containers that the plan removes before the restart
- */
-export function restartText(
-  node: DesiredNode,
-  facts: ReachableFacts,
-  removed: readonly string[] = [],
-): Message {
-  if (facts.docker?.liveRestore === true)
-    return msg`Docker Engine is restarted; live-restore keeps all containers running.`;
-  if (isIdle(node, facts)) return msg`Docker Engine is restarted; no container runs on this host yet.`;
-  const running = (facts.dns?.running ?? []).filter(({ name }) => !removed.includes(name));
-  const back = running.filter(({ returns }) => returns).map(({ name }) => name);
-  const own = node.container.name;
-  const all = restartsBeforeAgent(node, facts) || removed.includes(own) ? back : [own, ...back];
-  const stays = running.filter(({ returns }) => !returns).map(({ name }) => name);
-  if (all.length + stays.length === 0)
-    return msg`Docker Engine is restarted; no container is running by then.`;
-  if (all.length === 0)
-    return msg`Docker Engine is restarted; the restart policy would leave ${stays} stopped, so Raftyard starts each one again.`;
-  return stays.length === 0
-    ? msg`Docker Engine is restarted, which also restarts ${all}.`
-    : msg`Docker Engine is restarted, which also restarts ${all}; the restart policy would leave ${stays} stopped, so Raftyard starts each one again.`;
-}
-
 /** Returns the warnings and notes on a host's DNS, whether or not the plan changes it. */
 export function dnsNotes(node: DesiredNode, facts: ReachableFacts, need: DnsNeed | undefined): PlanIssue[] {
   const { dns, workdir } = facts;
   const recorded = workdir.state?.dns;
+  if (need?.undoDeferred) return deferralIssues(facts);
   if (need?.resolverKeptFor !== undefined) return [keptIssue(node, need.resolverKeptFor)];
   if (dns === undefined || node.dns === undefined) return [];
   const kept = recorded?.upstream ?? [];

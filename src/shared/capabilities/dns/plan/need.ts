@@ -11,6 +11,7 @@ import type {
   EngineNeed,
 } from '../../../plan/capability-data/dns.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
+import { restartObstacle } from '../../../plan/host/engine-restart.js';
 import type { EngineDns, EngineFile } from '../../../shell/engine-file.js';
 import { DOCKER_OPTS_PATH } from '../../../shell/engine-file.js';
 import { firewallRules, hasRule, isOpenable } from '../../../shell/firewall.js';
@@ -92,10 +93,10 @@ export function wantedRules(node: DesiredNode, facts: ReachableFacts, dns: DnsFa
 }
 
 /** Returns the firewall rules for the containers' networks: missing ones to open, and obsolete ones of ours to close. */
-function rulesOf(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts, keepsResolver: boolean) {
+function rulesOf(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts, keepsRules: boolean) {
   const { kind, keptIn, permanent, runtime } = facts.firewall;
   const recorded = facts.workdir.state?.dns?.rules ?? [];
-  if (keepsResolver) return { open: [], close: [], ours: recorded };
+  if (keepsRules) return { open: [], close: [], ours: recorded };
   const wanted = wantedRules(node, facts, dns);
   const kept = (rule: string): boolean =>
     (isPacketFilter(kind) && fileOf(kind, rule, keptIn ?? {}) === undefined) ||
@@ -199,6 +200,17 @@ function formerResolver(
   return users === undefined ? { resolverUndo: 'unused' } : { resolverKeptFor: users };
 }
 
+/** Returns whether our settings have to stay in the engine, because removing them needs a restart that is not possible now. */
+export function defersUndo(facts: ReachableFacts, ours: DnsHostState['engine']): boolean {
+  if (ours === undefined || facts.dns === undefined || restartObstacle(facts) === undefined) return false;
+  const { dns, search } = factsOf(facts.dns, ours.file);
+  return (
+    facts.dns.pending ||
+    ours.dns.some((one) => dns.includes(one)) ||
+    ours.search.some((one) => search.includes(one))
+  );
+}
+
 /** Returns the DNS changes of a host; undefined if the document does not enable DNS and nothing of it is left. */
 export function dnsNeed(node: DesiredNode, facts: ReachableFacts): DnsNeed | undefined {
   const { dns } = facts;
@@ -210,18 +222,19 @@ export function dnsNeed(node: DesiredNode, facts: ReachableFacts): DnsNeed | und
   const engine: EngineChange =
     wanted === undefined ? { search: [] } : engineChange(wanted, facts, dns, resolver.handover !== undefined);
   const resolved: ResolvedChange = wanted === undefined ? {} : resolvedChange(wanted, dns);
-  const engineUndo =
-    recorded?.engine !== undefined && wanted?.containers !== true ? recorded.engine : undefined;
+  const unwanted = wanted?.containers === true ? undefined : recorded?.engine;
+  const kept = defersUndo(facts, unwanted) ? recorded : undefined;
+  const engineUndo = kept === undefined ? unwanted : undefined;
   const resolvedUndo =
     recorded?.resolver !== undefined && wanted?.hosts !== true ? recorded.resolver : undefined;
-  const former = formerResolver(node, facts, dns, engineUndo);
-  const rules = rulesOf(node, facts, dns, former.resolverKeptFor !== undefined);
+  const former = kept === undefined ? formerResolver(node, facts, dns, engineUndo) : {};
+  const rules = rulesOf(node, facts, dns, kept !== undefined || former.resolverKeptFor !== undefined);
   const upstream = wanted === undefined || wanted.upstream.length > 0 ? [] : upstreamOf([], facts);
   const after: DnsHostState = {
-    upstream,
-    search: engine.search,
+    upstream: kept?.upstream ?? upstream,
+    search: kept?.search ?? engine.search,
     rules: rules.ours,
-    ...defined({ engine: engine.record, resolver: resolved.record }),
+    ...defined({ engine: kept?.engine ?? engine.record, resolver: resolved.record }),
   };
   const record: DnsHostState = {
     ...after,
@@ -234,6 +247,7 @@ export function dnsNeed(node: DesiredNode, facts: ReachableFacts): DnsNeed | und
     rules,
     ...resolver,
     ...former,
+    ...(kept && { undoDeferred: true }),
     ...defined({ engine: engine.need, engineUndo, resolved: resolved.need, resolvedUndo }),
     ...(at === undefined || (engine.need === undefined && resolved.need === undefined) ? {} : { check: at }),
     ...(nothing(record) ? {} : { record }),
@@ -248,3 +262,7 @@ export const dnsChanges = (need: DnsNeed | undefined): boolean =>
     (change) => change !== undefined,
   ) ||
     need.rules.open.length + need.rules.close.length > 0);
+
+/** Returns whether obsolete rules stay until the end, because containers ask port 53 until then. */
+export const closesLast = ({ resolverUndo, engineUndo }: Partial<DnsNeed>): boolean =>
+  resolverUndo === 'unused' || engineUndo !== undefined;

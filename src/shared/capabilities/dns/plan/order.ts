@@ -15,9 +15,9 @@ import type { PlanOptions } from '../../../plan/options.js';
 import { isLarge } from '../../../plan/scale.js';
 import { commandLine } from '../../../shell/quote.js';
 import { msg } from '../../../text/index.js';
-import { isIdle } from './issues.js';
-import { dnsChanges } from './need.js';
+import { closesLast, dnsChanges } from './need.js';
 import { addProof, addResolver, addResolverRemoval, type Order } from './resolver-steps.js';
+import { isIdle } from './restart.js';
 import {
   addAfter,
   addCheck,
@@ -104,10 +104,8 @@ function addPerHostSteps(
     if (resolved !== undefined && check !== undefined && !isDirect) addCheck(lane, check, order);
     if (resolved !== undefined)
       addResolved(lane, resolved, restart === undefined ? checked.needs : [restart]);
-    if (resolverUndo === 'unused') {
-      addResolverRemoval(lane, false);
-      addDnsRules(lane, work.facts, { open: [], close: rules?.close ?? [] });
-    }
+    if (resolverUndo === 'unused') addResolverRemoval(lane, false);
+    if (closesLast(needOf(work))) addDnsRules(lane, work.facts, { open: [], close: rules?.close ?? [] });
     addAfter(lane, work);
     if (restart === undefined) continue;
     restarts.push(restart);

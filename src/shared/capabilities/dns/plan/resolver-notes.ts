@@ -6,6 +6,7 @@ import { companionPullIssues } from '../../../plan/host/companion.js';
 import type { NodeWork } from '../../../plan/host/work.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { isOpenable } from '../../../shell/firewall.js';
+import { withRestartWarning } from '../../../text/docker-restart.js';
 import { msg, nameList } from '../../../text/index.js';
 import { isIpAddress } from '../../../values/index.js';
 import { AGENT_DNS_PORT, resolverName } from '../desired/resolver.js';
@@ -22,7 +23,9 @@ export const keptIssue = ({ host, clusterId }: DesiredNode, users: readonly stri
       : msg`The resolver ${resolverName(clusterId)} is kept, because running containers still use it: ${nameList(users)}`,
   hint:
     users.length === 0
-      ? msg`Remove that address from Docker’s DNS settings and restart Docker. Then run this command again to remove the resolver.`
+      ? withRestartWarning(
+          msg`Remove that address from Docker’s DNS settings and restart Docker. Then run this command again to remove the resolver.`,
+        )
       : msg`Restart each of these containers. If one was created with --dns, recreate it without that option. Then run this command again to remove the resolver.`,
 });
 

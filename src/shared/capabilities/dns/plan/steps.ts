@@ -6,24 +6,25 @@ import type { Lane } from '../../../plan/builder.js';
 import type { DnsHostState, DnsNeed, EngineNeed, Handover } from '../../../plan/capability-data/dns.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { addClosing } from '../../../plan/host/closing.js';
+import { restartCommands } from '../../../plan/host/engine-restart.js';
+import type { CapabilityState } from '../../../plan/host/steps.js';
 import type { NodeWork } from '../../../plan/host/work.js';
 import type { EngineDns } from '../../../shell/engine-file.js';
 import { hasRule, isOpenable, opening, ruleTarget } from '../../../shell/firewall.js';
 import { commandLine } from '../../../shell/quote.js';
 import { type Message, msg, rulesIn } from '../../../text/index.js';
 import { defined } from '../../../values/defined.js';
+import type { RemovalOptions } from '../../contract/plan.js';
 import { registrarName } from '../../registrar/desired/paths.js';
 import { resolverPaths } from '../desired/resolver.js';
-import { restartIssue, restartText } from './issues.js';
-import { wantedRules } from './need.js';
+import { defersUndo, wantedRules } from './need.js';
 import { hasResolver, keepsResolverFor } from './resolver-need.js';
 import { keptIssue } from './resolver-notes.js';
 import { addResolverRemoval, CONSUL_NAME, type Order } from './resolver-steps.js';
+import { deferralIssues, restartIssue, restartText } from './restart.js';
 
 /** Returns the directory with the backup of the engine's original file. */
 export const keepDirectory = (workdir: string): string => `${workdir}/.raftyard`;
-
-const RESTART = 'systemctl restart docker';
 
 /** Returns the resolver lists as a plan shows them. */
 const listed = ({ dns, search }: EngineDns): Message =>
@@ -103,7 +104,7 @@ export function addEngine(
         ...(file === 'daemon-json'
           ? ['dockerd --validate --config-file …   # if the engine supports it']
           : []),
-        `${RESTART}   # on failure, restore the file and restart the engine`,
+        ...restartCommands('on failure, restore the file and restart the engine'),
       ],
       undo: msg`destroy restores the previous settings`,
       ...order,
@@ -147,7 +148,7 @@ export function addEngineUndo(
         existed
           ? `edit ${commandLine([path])}   # remove the entries that Raftyard added`
           : `rm -f ${commandLine([path])}   # only if unchanged since Raftyard wrote it`,
-        RESTART,
+        ...restartCommands(),
       ],
       ...order,
     },
@@ -228,24 +229,38 @@ export function addAfter(lane: Lane, { node, names }: NodeWork): void {
   );
 }
 
-/** Restores the DNS settings of containers and host from before Raftyard, and removes the resolver unless containers still use it. */
-export function undoDns(lane: Lane, facts: ReachableFacts, recorded: DnsHostState | undefined): void {
+/**
+ * Restores the DNS settings of containers and host from before Raftyard, and removes the resolver unless containers still use it.
+ * @returns the record of what stays because Docker cannot be restarted
+ */
+export function undoDns(
+  lane: Lane,
+  facts: ReachableFacts,
+  recorded: DnsHostState | undefined,
+  command?: RemovalOptions['command'],
+): CapabilityState {
   const { node, builder } = lane;
   const { engine, resolver: resolved, rules = [] } = recorded ?? {};
   const plan = { engineUndo: engine, removesOurs: true };
   const keptFor = facts.dns && keepsResolverFor(facts.dns, facts, plan);
   const isPresent = hasResolver(node, facts);
-  if (!isPresent) addDnsRules(lane, facts, { open: [], close: rules });
   if (resolved !== undefined) addResolvedUndo(lane, resolved);
+  if (recorded !== undefined && defersUndo(facts, engine)) {
+    for (const issue of deferralIssues(facts, command)) builder.issue(issue);
+    const { resolver: _removed, ...dns } = recorded;
+    return { dns };
+  }
   if (engine !== undefined) {
     const need = { rules: { open: [], close: [] }, engineUndo: engine };
     for (const issue of restartIssue(node, facts, need, removedOn(lane))) builder.issue(issue);
     addEngineUndo(lane, { node, facts }, engine, { needs: [] });
   }
+  if (!isPresent) addDnsRules(lane, facts, { open: [], close: rules });
   if (keptFor !== undefined) builder.issue(keptIssue(node, keptFor));
-  if (keptFor !== undefined || !isPresent) return;
+  if (keptFor !== undefined || !isPresent) return {};
   addDnsRules(lane, facts, { open: [], close: recorded === undefined ? markedRules(node, facts) : rules });
   addResolverRemoval(lane, false);
+  return {};
 }
 
 /** Returns the rules that stayed for a resolver when the host state was deleted. They carry the cluster's mark, except in firewalld. */

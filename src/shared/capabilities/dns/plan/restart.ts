@@ -1,0 +1,110 @@
+/** What a plan says about a restart of Docker for DNS. Pure. */
+import type { DesiredNode } from '../../../desired/types.js';
+import type { DnsNeed } from '../../../plan/capability-data/dns.js';
+import type { ReachableFacts } from '../../../plan/facts.js';
+import { restartObstacle } from '../../../plan/host/engine-restart.js';
+import type { PlanIssue } from '../../../plan/types.js';
+import { type Message, msg, suggest } from '../../../text/index.js';
+import type { RemovalOptions } from '../../contract/plan.js';
+
+/** A plan names the containers with a longer stop timeout. */
+const LONG_STOP_SECONDS = 30;
+
+/** Returns whether Docker restarts before the host's first agent starts, which it does if the host gets a resolver. */
+const restartsBeforeAgent = ({ dns }: DesiredNode, { containers }: ReachableFacts): boolean =>
+  dns?.resolver !== undefined && containers.length === 0;
+
+/** Returns whether a restart of Docker interrupts nothing. */
+export const isIdle = (node: DesiredNode, facts: ReachableFacts): boolean =>
+  restartsBeforeAgent(node, facts) && facts.dns?.running.length === 0;
+
+/** Returns the issues of a restart of the engine, which affects all containers on the host; empty without one. */
+export function restartIssue(
+  node: DesiredNode,
+  facts: ReachableFacts,
+  need: DnsNeed | undefined,
+  removed: readonly string[] = [],
+): PlanIssue[] {
+  if (need?.engine === undefined && need?.engineUndo === undefined) return [];
+  const { host } = node;
+  const obstacle = restartObstacle(facts);
+  // An undo that is not deferred despite an obstacle finds nothing to change.
+  if (obstacle !== undefined)
+    return need.engine === undefined
+      ? []
+      : [{ severity: 'blocker', code: 'engine-restart-blocked', host, ...obstacle }];
+  if (isIdle(node, facts)) return [];
+  const isLive = facts.docker?.liveRestore === true;
+  return [restartText(node, facts, removed), ...(isLive ? [] : sideEffects(facts))].map((message) => ({
+    severity: isLive ? 'note' : 'confirm',
+    code: 'engine-restart',
+    host,
+    message,
+  }));
+}
+
+/**
+ * Describes in one sentence how an engine restart affects the host's containers.
+ * @param removed the containers that the plan removes before the restart
+ */
+export function restartText(
+  node: DesiredNode,
+  facts: ReachableFacts,
+  removed: readonly string[] = [],
+): Message {
+  if (restartObstacle(facts) !== undefined)
+    return msg`Docker’s settings on ${node.host} are restored already, so it is not restarted.`;
+  if (isIdle(node, facts)) return msg`Docker Engine is restarted; no container runs on ${node.host} yet.`;
+  if (facts.docker?.liveRestore === true)
+    return msg`Docker Engine is restarted; live-restore keeps all containers running.`;
+  const running = (facts.dns?.running ?? []).filter(({ name }) => !removed.includes(name));
+  const back = running.filter(({ returns }) => returns).map(({ name }) => name);
+  const own = node.container.name;
+  const all = restartsBeforeAgent(node, facts) || removed.includes(own) ? back : [own, ...back];
+  const stays = running.filter(({ returns }) => !returns).map(({ name }) => name);
+  if (all.length + stays.length === 0)
+    return msg`Docker Engine is restarted; no container is running by then.`;
+  if (all.length === 0)
+    return msg`Docker Engine is restarted; the restart policy would leave ${stays} stopped, so Raftyard starts each one again.`;
+  return stays.length === 0
+    ? msg`Docker Engine is restarted, which also restarts ${all}.`
+    : msg`Docker Engine is restarted, which also restarts ${all}; the restart policy would leave ${stays} stopped, so Raftyard starts each one again.`;
+}
+
+/** Describes the containers for which a restart is more than a short interruption. */
+function sideEffects({ dns }: ReachableFacts): Message[] {
+  const running = dns?.running ?? [];
+  const slow = running.flatMap(({ name, stopSeconds = 0 }) => {
+    if (stopSeconds < 0) return `${name} (∞)`;
+    return stopSeconds > LONG_STOP_SECONDS ? `${name} (${stopSeconds} s)` : [];
+  });
+  const paused = running.filter((one) => one.paused).map(({ name }) => name);
+  return [
+    ...(slow.length === 0
+      ? []
+      : [
+          msg`These containers may take long to stop, and the host’s other containers can be down meanwhile: ${slow}`,
+        ]),
+    ...(paused.length === 0
+      ? []
+      : [msg`These paused containers are restarted too, and then paused again: ${paused}`]),
+  ];
+}
+
+/** Returns the warning for DNS settings that stay until Docker can be restarted. */
+export function deferralIssues(
+  facts: ReachableFacts,
+  command: RemovalOptions['command'] = 'apply',
+): PlanIssue[] {
+  const obstacle = restartObstacle(facts);
+  if (obstacle === undefined) return [];
+  return [
+    {
+      severity: 'warning',
+      code: 'engine-restart-deferred',
+      host: facts.host,
+      message: msg`The DNS setup for containers is kept, so names outside Consul still resolve. ${obstacle.message}`,
+      hint: msg`${obstacle.hint} Then finish the removal${suggest(command)}.`,
+    },
+  ];
+}
