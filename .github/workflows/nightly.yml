@@ -1,4 +1,4 @@
-# Runs the tests that CI leaves out, and the compatibility stories on HashiCorp's images.
+# Runs the tests that CI leaves out, the property tests with new inputs, and the compatibility stories on HashiCorp's images.
 name: Nightly
 
 on:
@@ -27,6 +27,28 @@ jobs:
       script: test:more
       options: ${{ matrix.options }}
       minutes: 120
+
+  generated:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1/2, 2/2]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+          package-manager-cache: false
+      - name: Prepare Ubuntu
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y --no-install-recommends fish tcsh shellcheck
+      - run: node scripts/setup.mjs
+      - run: npm run test:generated -- --shard=${{ matrix.shard }}
 
   # A unit test compares these versions with the supported ones in src/shared/versions/releases.ts.
   compatibility:

@@ -155,6 +155,6 @@ describe.each(leavesOf(SETTINGS))('a change of %s', (key, { onChange }) => {
       });
       expect(new Set(seen)).toEqual(new Set(declared));
     };
-    fc.assert(fc.property(background, check), { numRuns: runs(0.02), endOnFailure: true });
+    fc.assert(fc.property(background, check), { numRuns: runs(0.05), endOnFailure: true });
   });
 });

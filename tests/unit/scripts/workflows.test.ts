@@ -39,6 +39,10 @@ it('runs the compatibility stories on the supported Consul versions, and an upgr
   for (const { consul, options } of runs) expect(options.match(/\d+\.\d+\.\d+/g)).toEqual(consul.split(' '));
 });
 
+it('runs the property tests with new inputs every night', () => {
+  expect(jobsOf('nightly')['generated']?.steps?.at(-1)?.run).toMatch(/^npm run test:generated\b/);
+});
+
 it('drafts a release only after CI has passed', () => {
   const { tests, release } = jobsOf('release');
   expect(tests?.uses).toBe('./.github/workflows/ci.yml');
