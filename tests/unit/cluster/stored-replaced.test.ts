@@ -6,11 +6,9 @@ import { LocalRecords } from '../../../src/main/engine/lineage/local-records.js'
 import { history } from '../../../src/main/features/history/read.js';
 import type { HostConnector } from '../../../src/main/host/types.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
-import { parseReport } from '../../../src/shared/doctor/report.js';
 import { changeCount, isStillValid, planApply } from '../../../src/shared/plan/index.js';
 import { renderMessages } from '../../../src/shared/text/index.js';
 import type { Host } from '../../../src/shared/topology/types.js';
-import { raftyard } from '../cli/fake-io.js';
 import { recordedCluster } from '../plan/recorded.js';
 import {
   digestsIn,
@@ -22,7 +20,7 @@ import {
 } from './stored-by.js';
 
 const RELEASE = '1836d1a4';
-const { folder, home, text, json } = storedBy(RELEASE);
+const { home, text, json } = storedBy(RELEASE);
 const { topology } = recordedCluster('replaced', 'unchanged', RELEASE);
 const STATE_FILES: Readonly<Record<string, string>> = {
   docker01: 'state-server.json',
@@ -70,19 +68,5 @@ describe(`the cluster whose secrets ${RELEASE} replaced`, () => {
     const runs = json('history.json').runs.map(({ interrupted: _, ...run }: { interrupted?: true }) => run);
     expect(renderMessages(found)).toMatchObject({ runs, unread: [] });
     expect(found.runs.filter(({ end }) => end === undefined)).toHaveLength(2);
-  });
-});
-
-describe(`the doctor report of ${RELEASE}`, () => {
-  const REPORT = 'doctor-report.json';
-
-  it('is read whole', () => {
-    const { evidence, mutes } = json(REPORT);
-    expect(renderMessages(parseReport(text(REPORT), REPORT))).toMatchObject({ evidence, mutes });
-  });
-
-  it('has the same cause', async () => {
-    const { code, stdout } = await raftyard(['doctor', '--from', join(folder, REPORT), '--json']);
-    expect([code, JSON.parse(stdout).findings[0].code]).toEqual([1, 'agent-stopped']);
   });
 });

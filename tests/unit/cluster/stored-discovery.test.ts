@@ -1,0 +1,62 @@
+/** What release 4c2b636b stored for a document of `init --discovery`, after `acl-reset`: this version reads all of it. */
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { isRevoked, readRevoked } from '../../../src/main/engine/acl/revoked.js';
+import { ClusterSecrets } from '../../../src/main/engine/index.js';
+import type { HostConnection } from '../../../src/main/host/types.js';
+import { Vault } from '../../../src/main/store/secrets/vault.js';
+import {
+  corefile,
+  resolverPaths,
+  upstreamIn,
+} from '../../../src/shared/capabilities/dns/desired/resolver.js';
+import { MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
+import { changeCount, planApply } from '../../../src/shared/plan/index.js';
+import { recordedCluster } from '../plan/recorded.js';
+import { expectWholeJournal, expectWholeState, PASSPHRASE, storedBy } from './stored-by.js';
+
+const RELEASE = '4c2b636b';
+const { folder, home, text } = storedBy(RELEASE);
+const { topology, facts } = recordedCluster('discovery', 'unchanged', RELEASE);
+
+const secretsIn = async (vault: string): Promise<ClusterSecrets> =>
+  await ClusterSecrets.of(topology, await Vault.open(join(folder, vault), PASSPHRASE));
+
+describe(`the cluster with service discovery of ${RELEASE}`, () => {
+  it('plans no changes with its vault', async () => {
+    const plan = planApply(topology, facts, { secrets: (await secretsIn('home/vault.json')).forPlan() });
+    expect(plan.issues.filter(({ severity }) => severity === 'blocker')).toEqual([]);
+    expect(changeCount(plan)).toBe(0);
+  });
+
+  it.each([
+    ['Corefile-server', []],
+    ['Corefile-client', ['198.18.84.11']],
+  ])('keeps the path and the bytes of its %s', (name, servers) => {
+    const upstream = ['198.18.84.53'];
+    expect(resolverPaths(topology.id).corefile).toBe('/etc/raftyard-resolver-2453daae/Corefile');
+    expect(upstreamIn(text(name))).toEqual(upstream);
+    expect(corefile({ bridge: '172.17.0.1', servers, upstream, shortNames: true })).toBe(text(name));
+  });
+
+  it('lists the tokens from before the reset as revoked, and not the current ones', async () => {
+    const connection = {
+      script: async (_: string, [path]: readonly string[]) => ({
+        code: 0,
+        stdout: path === '/var/lib/raftyard-revoked-2453daae' ? text('revoked') : '',
+      }),
+    } as unknown as HostConnection;
+    const revoked = await readRevoked(connection, topology.id);
+    const stores = await Promise.all(['vault-before-reset.json', 'home/vault.json'].map(secretsIn));
+    expect(revoked.size).toBe(7);
+    for (const name of [MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN])
+      expect(
+        stores.map((secrets) => isRevoked(revoked, secrets.value(name))),
+        name,
+      ).toEqual([true, false]);
+  });
+
+  it('has its whole state file', () => expectWholeState(text('state-server.json')));
+
+  it('has every run in the journal', () => expectWholeJournal(home, topology.id, 2));
+});
