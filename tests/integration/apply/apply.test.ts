@@ -1,6 +1,7 @@
 /** From bare hosts to a cluster and back, for both image families and both bootstrap styles, with firewalld running. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { preflight } from '../../../src/main/engine/index.js';
+import { watchCluster } from '../../../src/main/features/watch/index.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { changeCount } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
@@ -78,6 +79,26 @@ for (const [title, change, suite] of CASES) {
       expect(await rootScript(topology, 'docker01', 'stat -c %a /opt/consul/consul-start.sh')).toBe('755');
       const ports = await rootScript(topology, 'docker01', 'firewall-cmd --zone=public --list-ports');
       expect(ports).toBe(topology.api === 'exposed' ? '8500/tcp' : '');
+    });
+
+    it.runIf(change().image === PROGRIUM)('is watched without voters or round-trip times', async () => {
+      const watch = watchCluster(topology, sharedContext(topology), {
+        onState: () => undefined,
+        onEvents: () => undefined,
+      });
+      const seen = () => watch.current()?.datacenters[0];
+      try {
+        await until('a leader', 60_000, async () => typeof seen()?.leader === 'string');
+        await until(
+          'all alive',
+          60_000,
+          async () => seen()?.nodes.every(({ status }) => status === 'alive') === true,
+        );
+        expect(seen()?.nodes.map(({ voter }) => voter)).toEqual([null, null, null]);
+        expect(seen()).toMatchObject({ quorum: null, raft: null, rtt: [] });
+      } finally {
+        await watch.close();
+      }
     });
 
     it.runIf(change().bootstrap === 'classic')(

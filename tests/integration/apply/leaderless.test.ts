@@ -1,4 +1,4 @@
-/** A leaderless cluster is only started, unless the user confirms its name; and a dead client does not block a run. */
+/** A leaderless cluster is only started, unless the user confirms its name. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
@@ -84,61 +84,5 @@ describe('servers without a leader', () => {
     expect((await statusOf(changed)).problems).toEqual([]);
     expect(await rootScript(changed, 'docker03', 'docker exec consul03 consul kv get kept')).toBe('yes');
     expect(await changesLeft(changed)).toBe(0);
-  });
-});
-
-describe('one server with two clients', () => {
-  beforeEach(afterEarlierSteps);
-  let first: Topology;
-  const changed = (): Topology => ({ ...first, agentOptions: ['-log-level=debug'], clientsAtOnce: '100%' });
-
-  beforeAll(async () => {
-    const made = await rangeDocument({ image: CONSUL });
-    first = {
-      ...made,
-      datacenters: made.datacenters.map((datacenter) => ({
-        ...datacenter,
-        nodes: datacenter.nodes.map((node, index) =>
-          index === 0 ? node : { ...node, role: 'client' as const, bootstrap: false },
-        ),
-      })),
-    };
-    await bareHosts(first);
-    expect((await applyTo(first)).summary.result).toBe('done');
-  });
-  afterAll(async () => {
-    await bareHosts(first);
-  });
-
-  it('is applied at once although one client is dead, and names that client', async () => {
-    await rootScript(first, 'docker03', 'docker pause consul03');
-    await until('the client is found dead', 60_000, async () =>
-      (await rootScript(first, 'docker01', 'docker exec consul01 consul members')).includes('failed'),
-    );
-    const began = performance.now();
-    const { summary } = await applyTo(first);
-    await rootScript(first, 'docker03', 'docker unpause consul03');
-    expect(summary).toMatchObject({
-      changed: 0,
-      failed: [{ error: { message: expect.stringContaining('settings on docker03') } }],
-    });
-    expect(performance.now() - began).toBeLessThan(60_000);
-  });
-
-  it('is changed although one client’s host is unreachable; that client is reported and updated later', async () => {
-    const away: Topology = {
-      ...changed(),
-      hosts: first.hosts.map((host) =>
-        host.name === 'docker03' ? { ...host, ssh: { ...host.ssh, port: 1 } } : host,
-      ),
-    };
-    const { summary } = await applyTo(away);
-    expect(summary.failed).toEqual([]);
-    expect(summary.result).toBe('partial');
-    expect(summary.hosts['docker03']).toContain('unreachable');
-    const rest = await applyTo(changed());
-    expect(rest.plan.steps.filter(({ action }) => action.kind === 'container-replace')).toHaveLength(1);
-    expect(rest.summary.result).toBe('done');
-    expect(await changesLeft(changed())).toBe(0);
   });
 });

@@ -1,28 +1,14 @@
 /** Five servers become three, one of which dies and is replaced by another machine; no acknowledged write is lost. */
 
 import Docker from 'dockerode';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { accessorOf } from '../../../src/main/engine/secrets/tokens.js';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type RangeStatus, rangeDown, rangeTopology, rangeUp } from '../../../src/main/range/index.js';
-import { memoryStore } from '../../../src/main/store/secrets/memory.js';
-import { agentToken, MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
 import { withFirewalld, withSteadyLeader } from '../../shortcuts.js';
 import { givenConsul } from '../given.js';
-import { ALL, asking, changesLeft as secretChangesLeft, secretsFor, withEast } from '../secured.js';
 import { afterEarlierSteps, more } from '../steps.js';
-import {
-  applyTo,
-  bareHosts,
-  changesLeft,
-  range,
-  rangeDocument,
-  rootScript,
-  SHORT_TIMERS,
-  statusOf,
-  until,
-} from '../support.js';
+import { applyTo, changesLeft, range, rootScript, SHORT_TIMERS, statusOf, until } from '../support.js';
 import { lostOf, writingWhile } from '../writing.js';
 
 withFirewalld();
@@ -110,53 +96,5 @@ more.describe('five servers', () => {
     expect(await voters(fewer)).toEqual(['node1', 'node2']);
     await applyWithoutLoss(replaced);
     expect(await voters(replaced)).toEqual(['node1', 'node2', 'node3']);
-  });
-});
-
-describe('a secured cluster of two datacenters', () => {
-  beforeEach(afterEarlierSteps);
-  const store = memoryStore();
-  let both: Topology;
-  let first: Topology;
-
-  /** Applies a document with the keys of the cluster; nothing is left to do afterwards. */
-  async function applySecured(topology: Topology): Promise<void> {
-    const secrets = await secretsFor(topology, store);
-    expect((await applyTo(topology, { secrets })).summary).toMatchObject({ result: 'done', failed: [] });
-    expect((await statusOf(topology, secrets)).problems).toEqual([]);
-    expect(await secretChangesLeft(topology, secrets)).toBe(0);
-  }
-  const tokenOf = async (node: string) => {
-    const secrets = await secretsFor(first, store);
-    const accessor = accessorOf(first.id, agentToken(node));
-    return await asking(first, 'docker01', secrets.token(MANAGEMENT_TOKEN), (api) => api.aclToken(accessor));
-  };
-
-  beforeAll(async () => {
-    both = withEast(await rangeDocument({ ...ALL, ...SHORT_TIMERS }));
-    first = { ...both, datacenters: both.datacenters.slice(0, 1) };
-    await bareHosts(both);
-    await applySecured(both);
-  });
-  afterAll(async () => {
-    await bareHosts(both);
-  });
-
-  it('removes one datacenter, deletes its token and cleans up its host', async () => {
-    expect(await tokenOf('node3')).not.toBeNull();
-    await applySecured(first);
-    expect(await tokenOf('node3')).toBeNull();
-    expect(await rootScript(both, 'docker03', 'docker ps -aq; docker volume ls -q; ls /opt')).toBe('');
-  });
-
-  it('removes a server', async () => {
-    await applySecured({
-      ...first,
-      datacenters: first.datacenters.map((datacenter) => ({
-        ...datacenter,
-        nodes: datacenter.nodes.slice(0, 1),
-      })),
-    });
-    expect(await tokenOf('node2')).toBeNull();
   });
 });

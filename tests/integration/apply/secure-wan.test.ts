@@ -1,4 +1,4 @@
-/** Two fully secured datacenters: adding the second to a running cluster, and deploying both at once. */
+/** Two fully secured datacenters: adding the second to a running cluster, deploying both at once, and removing the second. */
 
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -7,7 +7,7 @@ import type { ClusterSecrets } from '../../../src/main/engine/index.js';
 import { accessorOf } from '../../../src/main/engine/secrets/tokens.js';
 import { setMaintenance } from '../../../src/main/operations/maintenance/mode.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
-import { MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
+import { agentToken, MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { reaches } from '../../../src/shared/values/index.js';
 import { withFirewalld, withSteadyLeader } from '../../shortcuts.js';
@@ -21,6 +21,7 @@ import {
   destroyAll,
   rangeDocument,
   rootScript,
+  SHORT_TIMERS,
   sharedContext,
   statusOf,
   traces,
@@ -31,9 +32,11 @@ withFirewalld();
 withSteadyLeader();
 
 let both: Topology;
+let withoutEast: Topology;
 let before: string;
 beforeAll(async () => {
-  both = withEast(await rangeDocument(ALL));
+  both = withEast(await rangeDocument({ ...ALL, ...SHORT_TIMERS }));
+  withoutEast = { ...both, datacenters: both.datacenters.slice(0, 1) };
   await bareHosts(both);
   before = await traces(both, 'docker03');
 }, 240_000);
@@ -162,4 +165,37 @@ describe('two fully secured datacenters', () => {
     expect(summary.failed).toEqual([]);
     await secured(secrets);
   }, 300_000);
+
+  /** Applies a document with the keys of the cluster; nothing is left to do afterwards. */
+  async function applySecured(topology: Topology): Promise<void> {
+    const secrets = await secretsFor(topology, store);
+    expect((await applyTo(topology, { secrets })).summary).toMatchObject({ result: 'done', failed: [] });
+    expect((await statusOf(topology, secrets)).problems).toEqual([]);
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  }
+  const tokenOf = async (node: string) => {
+    const secrets = await secretsFor(withoutEast, store);
+    const accessor = accessorOf(withoutEast.id, agentToken(node));
+    return await asking(withoutEast, 'docker01', secrets.token(MANAGEMENT_TOKEN), (api) =>
+      api.aclToken(accessor),
+    );
+  };
+
+  it('removes one datacenter, deletes its token and cleans up its host', async () => {
+    expect(await tokenOf('node3')).not.toBeNull();
+    await applySecured(withoutEast);
+    expect(await tokenOf('node3')).toBeNull();
+    expect(await rootScript(both, 'docker03', 'docker ps -aq; docker volume ls -q; ls /opt')).toBe('');
+  });
+
+  it('removes a server', async () => {
+    await applySecured({
+      ...withoutEast,
+      datacenters: withoutEast.datacenters.map((datacenter) => ({
+        ...datacenter,
+        nodes: datacenter.nodes.slice(0, 1),
+      })),
+    });
+    expect(await tokenOf('node2')).toBeNull();
+  });
 });

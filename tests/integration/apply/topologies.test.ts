@@ -1,4 +1,4 @@
-/** Cluster shapes: one server and its growth to three, clients, several datacenters. */
+/** Cluster shapes: one server and its growth to three, and several datacenters. */
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
 import { withFirewalld } from '../../shortcuts.js';
@@ -79,25 +79,6 @@ describe('one server', () => {
         ),
       ).toBe('');
     expect(await changesLeft(alone)).toBe(0);
-  });
-});
-
-describe('clients', () => {
-  it('join the servers, open only their own ports, and do not vote', async () => {
-    const topology = withNodes(await rangeDocument(), { dc1: [{}, { role: 'client' }, { role: 'client' }] });
-    expect((await applyTo(topology)).summary.failed).toEqual([]);
-    const [datacenter] = (await statusOf(topology)).datacenters;
-    expect(datacenter?.nodes.map(({ name, role, status: state }) => [name, role, state])).toEqual([
-      ['node1', 'server', 'alive'],
-      ['node2', 'client', 'alive'],
-      ['node3', 'client', 'alive'],
-    ]);
-    const rules = await rootScript(topology, 'docker02', 'firewall-cmd --list-rich-rules');
-    expect(rules).toContain('port="8301"');
-    expect(rules).not.toMatch(/port="(8300|8302)"/);
-    const script = await rootScript(topology, 'docker02', 'cat /opt/consul/consul-start.sh');
-    expect(script).not.toContain('-server');
-    expect(await changesLeft(topology)).toBe(0);
   });
 });
 

@@ -30,7 +30,6 @@ import {
   newContext,
   operationsOn,
   outer,
-  PROGRIUM,
   range,
   rangeDocument,
   rootScript,
@@ -438,25 +437,6 @@ describe('one node', () => {
     });
     expect(await startOrStop(topology, 'node1', 'start', context)).toEqual({ changed: false });
     await context.close();
-  });
-});
-
-describe("the tutorial's old image", () => {
-  it('reports neither voters nor round-trip times', async () => {
-    const old = await rangeDocument({ image: PROGRIUM });
-    await bareHosts(old);
-    expect((await applyTo(old)).summary.failed).toEqual([]);
-    const view = look(old);
-    try {
-      await until('a leader', 60_000, () => Promise.resolve(dc(view).leader !== null));
-      await until('all alive', 60_000, () =>
-        Promise.resolve(dc(view).nodes.every((entry) => entry.status === 'alive')),
-      );
-      expect(dc(view).nodes.map((entry) => entry.voter)).toEqual([null, null, null]);
-      expect(dc(view)).toMatchObject({ quorum: null, raft: null, rtt: [] });
-    } finally {
-      await view.close();
-    }
   });
 });
 
