@@ -1,5 +1,7 @@
 /** An operator's computer: a home directory and a copy of the document, used through the command line. */
 
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { vi } from 'vitest';
@@ -8,6 +10,8 @@ import type { Topology } from '../../src/shared/topology/types.js';
 import { createQuickVault } from '../quick-vault.js';
 import { temporaryFolder } from '../temporary.js';
 import { raftyard } from './command-line.js';
+
+const CONSENTS = ['--accept-new-host-keys', '--allow-secret-references'];
 
 export interface Output {
   readonly code: number;
@@ -40,11 +44,7 @@ export class Computer {
     const before = process.env['RAFTYARD_HOME'];
     vi.stubEnv('RAFTYARD_HOME', this.home);
     try {
-      const { code, stdout, stderr } = await raftyard(
-        '--accept-new-host-keys',
-        '--allow-secret-references',
-        ...args,
-      );
+      const { code, stdout, stderr } = await raftyard(...CONSENTS, ...args);
       return { code, stdout, text: `${stdout} ${stderr}`.replace(/\s+/g, ' ') };
     } finally {
       vi.stubEnv('RAFTYARD_HOME', before);
@@ -54,6 +54,22 @@ export class Computer {
   /** Runs a command that needs the vault. */
   unlocked(...args: string[]): Promise<Output> {
     return this.run(...args, '--vault-passphrase-file', this.passphrase);
+  }
+
+  /** Starts a command with `--json`, and kills it when it prints a matching event. @throws Error if it ends before that */
+  async killAt(event: RegExp, ...args: string[]): Promise<string> {
+    const words = [...CONSENTS, ...args, '--json', '--vault-passphrase-file', this.passphrase];
+    const env = { ...process.env, RAFTYARD_HOME: this.home };
+    const child = spawn(process.execPath, ['bin/raftyard.js', '--lang', 'en', ...words], { env });
+    let printed = '';
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (data) => {
+        printed += data;
+        if (event.test(printed)) child.kill('SIGKILL');
+      });
+    await once(child, 'close');
+    if (child.signalCode !== 'SIGKILL') throw new Error(`raftyard ${args.join(' ')} has ended: ${printed}`);
+    return printed;
   }
 
   /** Like `unlocked`. @throws Error if the command fails */

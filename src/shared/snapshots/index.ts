@@ -1,5 +1,5 @@
 /** Snapshot metadata, and the age limit for scheduled snapshots. */
-export { drillVerdict, restoredText, restoreText, unlistedText } from './text.js';
+export { drillVerdict, restoredText, restoreText, unlistedText, writtenSinceText } from './text.js';
 export * from './types.js';
 
 /** Allow one missed daily snapshot: a host that was down catches up later. */

@@ -22,7 +22,17 @@ interface Target {
 /** Describes the data that a restore replaces and the snapshot that replaces it. @param cluster the target of the restore */
 export function restoreText(
   cluster: Target,
-  { datacenter, consul, content, record, to, mayLoseToken, otherCluster, oldCredentials }: PlannedRestore,
+  {
+    datacenter,
+    consul,
+    content,
+    record,
+    to,
+    mayLoseToken,
+    otherCluster,
+    oldCredentials,
+    finishes,
+  }: PlannedRestore,
   now: number,
   language: Language,
 ): {
@@ -75,6 +85,12 @@ export function restoreText(
           ]),
     ],
     notes: [
+      ...(finishes === undefined
+        ? []
+        : [
+            msg`This finishes an interrupted restore. Whatever was written since the interruption is saved in a snapshot, and then replaced too.`,
+          ]),
+      ...(finishes === 'other' ? [msg`The interrupted restore used a different snapshot.`] : []),
       ...(consul === ''
         ? [msg`Could not read the servers’ Consul version, so it was not compared with the snapshot’s.`]
         : []),
@@ -101,14 +117,24 @@ export function restoreText(
   };
 }
 
+const placeText = ({ path, who }: { readonly path: string; readonly who: string }): string =>
+  `${path} (${who})`;
+
+/** Says where the writes are that a repeated restore has replaced; nothing after a first attempt. */
+export const writtenSinceText = ({ before, savedEarlier }: Restored): readonly Message[] =>
+  savedEarlier === undefined
+    ? []
+    : [
+        msg`Whatever was written after the interruption is no longer in Consul. It is saved in ${[...savedEarlier.slice(1).map(placeText), before.path]}`,
+      ];
+
 /** Describes Consul's data after a restore. */
-export function restoredText(
-  { content }: PlannedRestore,
-  { before, found, notes, pending }: Restored,
-): readonly Message[] {
+export function restoredText({ content }: PlannedRestore, restored: Restored): readonly Message[] {
+  const { before, savedEarlier: [first] = [], found, notes, pending } = restored;
   const keys = keyCountOf(content) ?? '?';
   return [
-    msg`Restored. The previous state is saved in ${before.path}`,
+    msg`Restored. The previous state is saved in ${first === undefined ? before.path : placeText(first)}`,
+    ...writtenSinceText(restored),
     ...(found === null
       ? []
       : [msg`Keys in Consul: ${found.keys}; in the snapshot: ${keys}.`, msg`Services: ${found.services}`]),

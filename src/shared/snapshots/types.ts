@@ -135,6 +135,8 @@ export interface PlannedRestore {
   readonly mayLoseToken?: boolean;
   /** For a cluster that is connected by address: the archive is not of the cluster that answers. */
   readonly otherCluster?: boolean;
+  /** It finishes an interrupted restore, of the same snapshot or of another one. */
+  readonly finishes?: 'same' | 'other';
   readonly oldCredentials: OldCredentials;
 }
 
@@ -143,8 +145,10 @@ export type RestorePart = 'save' | 'send' | 'leader' | 'tokens' | 'agents' | 've
 
 /** Result of a restore. */
 export interface Restored {
-  /** The state before the restore. */
+  /** The state before this attempt. */
   readonly before: SavedSnapshot;
+  /** The snapshots that interrupted attempts saved on their users' computers. The first has the state before the restore. */
+  readonly savedEarlier?: readonly { readonly path: string; readonly who: string }[];
   /** Whether the archive had this computer's token; null without ACLs, or if unknown. Raftyard's own token stays valid in any case. */
   readonly tokens: boolean | null;
   /** Accessor IDs of revoked tokens that the archive made valid again, and that are revoked again. */

@@ -1,13 +1,16 @@
-/** Operators with root on the hosts regain control of a cluster whose current secrets nobody has, and replace its CA. */
-import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+/** Operators with root on the hosts regain control of a cluster whose current secrets nobody has, replace its CA, and finish each other's changes. */
+import { copyFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import type { ConsulApi } from '../../../src/main/consul/client.js';
 import { ClusterSecrets } from '../../../src/main/engine/index.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
-import { CA_CERTIFICATE, MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
+import { readSnapshot } from '../../../src/main/store/snapshots/index.js';
+import { CA_CERTIFICATE, MANAGEMENT_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
+import { keyCountOf } from '../../../src/shared/snapshots/label.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { Computer } from '../computer.js';
-import { readKey } from '../keys.js';
+import { putKey, readKey } from '../keys.js';
 import { canCallRpc } from '../rpc-call.js';
 import { ALL, asking } from '../secured.js';
 import { afterEarlierSteps, more } from '../steps.js';
@@ -19,6 +22,8 @@ const CA_FILE = '/opt/consul/.secret/agent/ca.pem';
 describe('a cluster whose latest secrets are lost', { timeout: 300_000 }, () => {
   const ann = new Computer();
   const kit = join(ann.folder, 'kit.json');
+  /** It has the first Connect CA, and tokens that are revoked later. */
+  const archive = join(ann.folder, 'old.snap');
   let topology: Topology;
 
   /** Returns a computer with the document, and with another one's present secrets. */
@@ -106,6 +111,7 @@ describe('a cluster whose latest secrets are lost', { timeout: 300_000 }, () => 
         certificate: secrets.value('tls-cert/node1'),
         key: secrets.value('tls-key/node1'),
       });
+    await cy.must('snapshot', 'save', cy.file, '--out', archive);
     const lost = await secretsOn(ann);
     expect(await isAccepted(lost)).toBe(true);
     expect((await cy.must('rotate', cy.file, '--ca', '--yes')).text).toContain('old Connect root');
@@ -121,5 +127,90 @@ describe('a cluster whose latest secrets are lost', { timeout: 300_000 }, () => 
     );
     expect(throughClient).toBe('42');
     await cy.must('plan', cy.file, '--detailed-exitcode');
+  });
+
+  /** A computer that keeps the secrets of the archive. */
+  let outdated: Computer;
+  const managing = async <T>(one: Computer, use: (api: ConsulApi) => Promise<T>): Promise<T> =>
+    asking(topology, 'docker01', (await secretsOn(one)).token(MANAGEMENT_TOKEN), use);
+  async function validOldTokens(): Promise<string[]> {
+    const old = await secretsOn(outdated);
+    const valid: string[] = [];
+    for (const name of old.names.filter((one) => one.startsWith('acl-')))
+      if (await asking(topology, 'docker01', old.value(name), (api) => api.aclSelf())) valid.push(name);
+    return valid;
+  }
+  async function expectUnfinished(one: Computer, advice: string): Promise<void> {
+    const { code, stdout } = await one.unlocked('status', one.file, '--json');
+    expect(code).not.toBe(0);
+    expect(JSON.parse(stdout).problems).toContainEqual(
+      expect.objectContaining({ code: 'work-unfinished', hint: expect.stringContaining(advice) }),
+    );
+  }
+  async function expectFinished(one: Computer): Promise<void> {
+    expect(await validOldTokens()).toEqual([]);
+    await one.must('status', one.file);
+    await one.must('plan', one.file, '--detailed-exitcode');
+  }
+  const restore = ({ file }: Computer) => ['snapshot', 'restore', file, archive, '--replace', 'shop'];
+  const RECEIVED = /"part":"leader"/;
+
+  let dee: Computer;
+  it('shows a killed reset on another computer until the reset is repeated', async () => {
+    outdated = colleague(cy);
+    await cy.killAt(/"step":"[^"]*acl-bootstrap.*"state":"done"/, 'acl-reset', cy.file, '--yes');
+    expect(await validOldTokens()).toContain(WRITE_TOKEN);
+    dee = colleague(outdated);
+    await expectUnfinished(dee, 'raftyard acl-reset');
+    await cy.must('apply', cy.file, '--yes');
+    await expectUnfinished(cy, 'raftyard acl-reset');
+    await dee.must('acl-reset', dee.file, '--yes');
+    await expectFinished(dee);
+  });
+
+  it('has a killed restore finished on another computer, with the values from before it', async () => {
+    await managing(dee, async (api) => {
+      const found = await api.autopilotConfiguration();
+      expect(found && (await api.setAutopilot(found, { maxTrailingLogs: 777 }))).toBe(true);
+    });
+    const eve = colleague(dee);
+    const first = /saved in\s+(\S+)/.exec(await dee.killAt(RECEIVED, ...restore(dee)))?.[1];
+    const revived = (await secretsOn(outdated)).value(WRITE_TOKEN);
+    await asking(topology, 'docker01', revived, (_api, connection) => putKey(connection, 'since', '1'));
+    await expectUnfinished(eve, `raftyard snapshot restore FILE ${archive}`);
+    expect(await eve.unlocked('apply', eve.file, '--yes')).toMatchObject({
+      code: 1,
+      text: expect.stringContaining('restore is not finished'),
+    });
+    expect((await outdated.unlocked(...restore(outdated))).text).toContain(
+      'error: this computer’s management token was revoked',
+    );
+
+    const { stdout, text } = await eve.must(...restore(eve), '--json');
+    const { before, savedSince, pending } = JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '');
+    expect({ before, pending }).toEqual({ before: first, pending: undefined });
+    expect(keyCountOf(await readSnapshot(savedSince[0]))).toBe(2);
+    expect(text).toMatch(/after the interruption is no longer in Consul.*new certificate: node2/);
+    expect(text).not.toContain('accept a former one');
+    expect((await managing(dee, (api) => api.autopilotConfiguration()))?.values.maxTrailingLogs).toBe(777);
+    await expectFinished(dee);
+  });
+
+  it('stores no revoked token after a killed restore is abandoned for lack of its snapshot', async () => {
+    const eve = colleague(dee);
+    await dee.killAt(RECEIVED, ...restore(dee));
+    renameSync(archive, `${archive}.away`);
+    expect((await eve.unlocked(...restore(eve))).text).toMatch(/Get a copy from.*raftyard abandon/);
+    await eve.must('abandon', eve.file, '--yes');
+    await eve.must('apply', eve.file, '--yes');
+    expect((await secretsOn(eve)).token(MANAGEMENT_TOKEN)).toBe(
+      (await secretsOn(dee)).token(MANAGEMENT_TOKEN),
+    );
+    expect((await eve.unlocked('status', eve.file)).text).toMatch(/valid again.*raftyard rotate --all/);
+    const next = join(eve.folder, 'next');
+    writeFileSync(next, 'another passphrase for this test', { mode: 0o600 });
+    await eve.must('rotate', eve.file, '--all', '--yes', '--new-passphrase-file', next);
+    copyFileSync(next, eve.passphrase);
+    await expectFinished(eve);
   });
 });

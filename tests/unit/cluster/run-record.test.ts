@@ -13,6 +13,7 @@ import type { Site, UseCaseContext } from '../../../src/main/engine/types.js';
 import { history } from '../../../src/main/features/history/read.js';
 import { define } from '../../../src/main/operations/apply/definition.js';
 import * as restoring from '../../../src/main/operations/snapshot/restore.js';
+import type { RestoreRecord } from '../../../src/main/operations/snapshot/restore-record.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { PlannedOperation } from '../../../src/shared/plan/operation.js';
@@ -27,7 +28,7 @@ import {
   type RecordedRun,
   withRun,
 } from '../../../src/shared/run/history.js';
-import type { PlannedRestore, Restored, SavedSnapshot } from '../../../src/shared/snapshots/index.js';
+import type { PlannedRestore, Restored } from '../../../src/shared/snapshots/index.js';
 import { english, msg } from '../../../src/shared/text/index.js';
 import { restoreSnapshot } from '../../on-connections.js';
 import { temporaryFolder } from '../../temporary.js';
@@ -148,8 +149,8 @@ it.each([
     };
     const spy = vi
       .spyOn(restoring, 'restoreSnapshot')
-      .mockImplementation(async (_topology, _planned, _context, _secrets, { onSend }) => {
-        if (sends) onSend?.({} as SavedSnapshot);
+      .mockImplementation(async (_topology, _planned, _context, _secrets, _options, recording) => {
+        if (sends) await recording.start({} as RestoreRecord);
         if (fails) throw new Error('refused');
         return { notes: [] } as unknown as Restored;
       });

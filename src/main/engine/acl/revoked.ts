@@ -120,11 +120,19 @@ export class RevocationList {
     return async (accessor) => {
       const token = await api.aclToken(accessor);
       if (token === null) return false;
-      const entry = new Map([[sha256(token.secret), accessor]]);
-      await Promise.all(this.#servers.map((host) => this.#add(host, entry)));
+      await this.#list(token.secret, accessor);
       await api.aclDeleteToken(accessor);
       return true;
     };
+  }
+
+  /** Lists a token that Consul does not have now, but that a snapshot or an outdated store could bring back. */
+  async addAbsent(secret: string): Promise<void> {
+    if (!isRevoked((await this.read()).revoked, secret)) await this.#list(secret, '');
+  }
+
+  async #list(secret: string, accessor: string): Promise<void> {
+    await Promise.all(this.#servers.map((host) => this.#add(host, new Map([[sha256(secret), accessor]]))));
   }
 
   async #readOn(hosts: readonly string[]): Promise<ReadonlyMap<string, Reading<RevokedTokens>>> {

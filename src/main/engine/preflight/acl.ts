@@ -5,6 +5,7 @@ import { MANAGEMENT_TOKEN, primaryDatacenter } from '../../../shared/desired/ind
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { AclFacts, Facts, ReachableFacts } from '../../../shared/plan/facts.js';
+import { serverHosts } from '../../../shared/plan/lineage/find.js';
 import { msg } from '../../../shared/text/index.js';
 import { hostOf } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -17,7 +18,7 @@ import { describeLinks } from '../acl/additions.js';
 import { readExposedAccess } from '../acl/exposed.js';
 import { readInventory } from '../acl/inventory.js';
 import { LEGACY_MODE } from '../acl/outdated.js';
-import { RevocationList, withReplacedManagement } from '../acl/revoked.js';
+import { RevocationList, type RevokedTokens, withReplacedManagement } from '../acl/revoked.js';
 import { agentApi, nodeLocations } from '../agents/servers.js';
 import { verifiedAgent } from '../agents/verified-agent.js';
 import { MAIN_PARTS } from '../capabilities.js';
@@ -51,17 +52,39 @@ function serversOf(topology: Topology, facts: Facts, adopting: boolean): readonl
   return running.toSorted((a, b) => Number(b.stays) - Number(a.stays));
 }
 
+/** Reads the list of revoked tokens, and tells the secrets. Hosts keep it without a running server, so it also counts for a rebuilt cluster. */
+async function noteRevoked(
+  servers: readonly Server[],
+  facts: Facts,
+  context: HostContext,
+  secrets: ClusterSecrets | null,
+): Promise<RevokedTokens> {
+  if (secrets === null || secrets.names.length === 0) return new Map();
+  const { topology } = secrets;
+  const hosts = new Set([...serverHosts(topology), ...servers.map(({ found }) => found.host)]);
+  const { revoked, gap } = await withHosts(topology.hosts, context, (connectionOf) =>
+    new RevocationList(secrets, connectionOf).read([...hosts].filter((host) => facts[host]?.reachable)),
+  );
+  secrets.noteRevoked(gap === undefined ? revoked.keys() : null);
+  return revoked;
+}
+
 /** Returns the token facts; `api` must use the management token. @throws RaftyardError consul-api, and connection errors */
-async function compareTokens(api: ConsulApi, secrets: ClusterSecrets): Promise<AclFacts['found']> {
+async function compareTokens(
+  api: ConsulApi,
+  secrets: ClusterSecrets,
+  revoked: Promise<RevokedTokens>,
+): Promise<AclFacts['found']> {
   const self = await api.aclSelf();
   if (self === null) return 'rejected';
   const { tokens, policies, earlier, dns } = await readInventory(api, secrets, self.accessor);
+  await revoked;
   secrets.recognize(tokens);
   return {
     tokens: Object.fromEntries(
       [...tokens].map(([name, token]) => {
         const links = describeLinks(token);
-        const stored = token.secret === secrets.token(name);
+        const stored = token.secret === secrets.token(name) && !secrets.hasRevoked(name);
         return [name, { stored, policies: token.policies, ...(links.length === 0 ? {} : { links }) }];
       }),
     ),
@@ -79,6 +102,7 @@ function askServer(
   facts: Facts,
   context: HostContext,
   secrets: ClusterSecrets | null,
+  revoked: Promise<RevokedTokens>,
 ): Promise<Omit<AclFacts, 'node' | 'container'> | undefined> {
   return withHost(hostOf(topology, found.host), context, async (connection) => {
     const hasLeader = async (): Promise<boolean> => (await agentApi(connection, container).leader()) !== '';
@@ -91,7 +115,10 @@ function askServer(
     const apiWith = (token: string | (() => string)): ConsulApi =>
       retryingRateLimits(verifiedAgent(connection, server, secrets, token, context.signal));
     // The leader may have been lost while other hosts were inspected.
-    const [led, tokens] = await Promise.all([hasLeader(), compareTokens(apiWith(MANAGEMENT_TOKEN), secrets)]);
+    const [led, tokens] = await Promise.all([
+      hasLeader(),
+      compareTokens(apiWith(MANAGEMENT_TOKEN), secrets, revoked),
+    ]);
     if (!led) return undefined;
     if (typeof tokens !== 'object') return { found: tokens };
     const known: KnownTokens = { found: tokens, secrets, lookUp: (token) => apiWith(() => token).aclSelf() };
@@ -101,15 +128,11 @@ function askServer(
     const settled = await nodesOnCurrentToken(topology, facts, context, known);
     const exposed =
       secrets.exposure &&
-      (await withHosts(topology.hosts, context, async (connectionOf) => {
-        const away = (host: string): boolean => facts[host]?.reachable !== true;
-        const { revoked } = await new RevocationList(secrets, connectionOf, { away }).read();
-        return await readExposedAccess(
-          apiWith(MANAGEMENT_TOKEN),
-          secrets,
-          withReplacedManagement(revoked, secrets),
-        );
-      }));
+      (await readExposedAccess(
+        apiWith(MANAGEMENT_TOKEN),
+        secrets,
+        withReplacedManagement(await revoked, secrets),
+      ));
     return {
       found: tokens,
       ...(exposed && { exposed }),
@@ -129,6 +152,18 @@ export async function withAclFacts(
   adopting = false,
 ): Promise<Facts> {
   const servers = serversOf(topology, facts, adopting);
+  const revoked = noteRevoked(servers, facts, context, secrets);
+  const ask = (server: Server) => askServer(server, topology, facts, context, secrets, revoked);
+  const [all] = await Promise.all([withFirstAnswer(servers, facts, context, ask), revoked]);
+  return all;
+}
+
+async function withFirstAnswer(
+  servers: readonly Server[],
+  facts: Facts,
+  context: HostContext,
+  ask: (server: Server) => ReturnType<typeof askServer>,
+): Promise<Facts> {
   const withAcls = servers.filter(({ found }) => found.agent?.acl?.enabled !== false);
   const led = withAcls.filter(({ found }) => found.agent?.leader !== '');
   let failed: Facts | undefined;
@@ -139,7 +174,7 @@ export async function withAclFacts(
     try {
       const seen = await retry(
         { ...LEGACY_MODE, signal: context.signal, ...(waits ? {} : { attempts: 1 }) },
-        () => askServer(server, topology, facts, context, secrets),
+        () => ask(server),
       );
       if (seen !== undefined)
         return { ...facts, [found.host]: { ...found, acl: { node, container, ...seen } } };

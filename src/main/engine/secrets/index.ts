@@ -13,7 +13,7 @@ import {
   type SecretValues,
   secretDirectory,
 } from '../../../shared/desired/index.js';
-import { SECONDARY_KEY_PREFIX } from '../../../shared/desired/kept-security.js';
+import { KEPT_TOKEN_PREFIX, SECONDARY_KEY_PREFIX } from '../../../shared/desired/kept-security.js';
 import { CA_CERTIFICATE_NEXT } from '../../../shared/desired/next-ca.js';
 import { tlsPaths } from '../../../shared/desired/tls.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
@@ -24,6 +24,7 @@ import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { KeyPair } from '../../consul/certificates.js';
 import type { HostConnection } from '../../host/types.js';
+import { sha256 } from '../../lib/sha256.js';
 import type { Changes, SecretStore } from '../../store/secrets/types.js';
 import { sealedVault } from '../../store/secrets/vault.js';
 import type { SnapshotKeys } from '../../store/snapshots/index.js';
@@ -80,6 +81,11 @@ export class ClusterSecrets {
   readonly #accepted = new Set<string>();
   /** Whether Consul has tokens that were deliberately replaced since, and no unknown ones. */
   #consulBehind = false;
+  /** The digests on the hosts' list of revoked tokens; null if no host's list could be read. */
+  #revoked: ReadonlySet<string> | null = new Set();
+  /** Names of the stored tokens that Consul has and that the document does not need. Their revocation may have been interrupted. */
+  readonly #leftover = new Set<string>();
+  #expectsFormer = false;
   /** Secrets of a cluster that is being adopted, which are not stored yet. */
   #inherited: SecretValues = {};
   readonly #exposure = new ExposureState(() => ({ values: this.#values, history: this.#history }));
@@ -133,14 +139,38 @@ export class ClusterSecrets {
     return this.#fresh.has(name);
   }
 
+  /** Leaves out the notice that servers accept only a former management token, for a run that repairs this. */
+  expectFormerToken(): void {
+    this.#expectsFormer = true;
+  }
+
   /** Notes the value of a token that an agent has accepted. */
   noteAccepted(name: string, value: string): void {
     if (name !== MANAGEMENT_TOKEN) return;
     this.#accepted.add(value);
-    if (value !== this.#values[name])
+    if (value !== this.#values[name] && !this.#expectsFormer)
       this.#notice?.(
         msg`Servers reject the current management token and accept a former one, which Raftyard uses instead. If that one was exposed, reset the tokens${suggest('acl-reset')}.`,
       );
+  }
+
+  /** Notes the digests of the revoked tokens, or null if they are unknown. Such a token never becomes current, and is never given to Consul. */
+  noteRevoked(digests: Iterable<string> | null): void {
+    this.#revoked = digests && new Set(digests);
+  }
+
+  #isRevoked(value: string): boolean {
+    return this.#revoked?.has(sha256(value)) === true;
+  }
+
+  /**
+   * Returns whether a token that Raftyard writes to Consul is stored with a revoked secret, as after restoring an old kit. It counts as
+   * missing in a plan, and {@link make} replaces it.
+   */
+  hasRevoked(name: string): boolean {
+    const isWritten =
+      name.startsWith('acl-') && name !== MANAGEMENT_TOKEN && !name.startsWith(KEPT_TOKEN_PREFIX);
+    return isWritten && !this.#leftover.has(name) && this.has(name) && this.#isRevoked(this.value(name));
   }
 
   /**
@@ -148,11 +178,20 @@ export class ClusterSecrets {
    * One that was replaced on purpose, perhaps because it had leaked, does not: an apply gives Consul the current value.
    */
   recognize(used: ReadonlyMap<string, { readonly secret: string }>): void {
+    const revoked = [...used].filter(
+      ([name, { secret }]) => this.hasRevoked(name) && secret === this.#values[name],
+    );
+    const wanted = revoked.length === 0 ? [] : aclObjects(this.topology).tokens.map(({ secret }) => secret);
+    for (const [name] of revoked) if (!wanted.includes(name)) this.#leftover.add(name);
     if (this.has(TOKENS_AHEAD)) return;
     const differing = () =>
       [...used].filter(([name, { secret }]) => this.has(name) && secret !== this.#values[name]);
     for (const [name, { secret }] of differing())
-      if (!this.isFresh(name) && this.formerValues(name, { displaced: true }).includes(secret)) {
+      if (
+        !this.isFresh(name) &&
+        !this.#isRevoked(secret) &&
+        this.formerValues(name, { displaced: true }).includes(secret)
+      ) {
         this.#recognized.set(name, secret);
         this.#values = { ...this.#values, [name]: secret };
       }
@@ -161,10 +200,14 @@ export class ClusterSecrets {
       rest.length > 0 && rest.every(([name, { secret }]) => this.formerValues(name).includes(secret));
   }
 
-  /** Makes the former values that the cluster uses current in the store. The management token stays while two sets of servers disagree. */
+  /**
+   * Makes the former values that the cluster uses current in the store. The management token stays while two sets of servers disagree, and
+   * if the accepted one may be revoked.
+   */
   async keepRecognized(): Promise<void> {
     const [token, other] = this.#accepted;
-    if (token !== undefined && other === undefined && token !== this.#values[MANAGEMENT_TOKEN])
+    const isAllowed = token !== undefined && this.#revoked !== null && !this.#isRevoked(token);
+    if (isAllowed && other === undefined && token !== this.#values[MANAGEMENT_TOKEN])
       this.#recognized.set(MANAGEMENT_TOKEN, token);
     if (this.#recognized.size > 0) await this.#set(Object.fromEntries(this.#recognized));
     this.#recognized.clear();
@@ -248,7 +291,8 @@ export class ClusterSecrets {
    */
   async make({ gossipKey = true, nextCa = false } = {}): Promise<void> {
     const { secure } = this.topology;
-    const made = { ...this.#inherited };
+    const made: Record<string, string | null> = { ...this.#inherited };
+    for (const name of this.names) if (this.hasRevoked(name)) made[name] = null;
     if (secure.gossip && gossipKey && !this.has(GOSSIP_KEY)) made[GOSSIP_KEY] = newGossipKey();
     if (secure.tls)
       Object.assign(
@@ -258,7 +302,7 @@ export class ClusterSecrets {
       );
     if (secure.acl)
       for (const { secret } of aclObjects(this.topology).tokens)
-        if (!this.has(secret)) made[secret] = randomUUID();
+        if (!this.has(secret) || this.hasRevoked(secret)) made[secret] = randomUUID();
     await this.#set(made);
     this.#inherited = {};
   }
@@ -453,7 +497,10 @@ export class ClusterSecrets {
   forPlan(): PlanSecrets {
     // In a new cluster no host has any secrets.
     const newcomers = this.names.length === 0 ? [] : this.#holders.newcomers;
-    return { ...planSecretsOf(this.topology, this.#values), rotate: this.rotating, newcomers };
+    const usable = Object.fromEntries(
+      Object.entries(this.#values).filter(([name]) => !this.hasRevoked(name)),
+    );
+    return { ...planSecretsOf(this.topology, usable), rotate: this.rotating, newcomers };
   }
 
   /** Removes all secrets from a text, because messages of other programs may repeat their input. */

@@ -9,10 +9,13 @@ import { nodeLocations, serverHostsIn } from '../../engine/agents/servers.js';
 import type { Operation } from '../../engine/runner/operation.js';
 import { keysIfUnlocked } from './operations.js';
 import { type RestoreOptions, restoreSnapshot } from './restore.js';
+import { packRecord, unfinishedRestore } from './restore-record.js';
 
 interface RestoreRequest extends Omit<RestoreOptions, 'keys'> {
   /** The front ends ask for the name of every cluster, so the runner does not ask again. */
   readonly agreed: PlannedRestore;
+  /** The snapshot's lasting path or name, for the command that finishes the restore. The archive may be a temporary copy. */
+  readonly source?: string;
   /** The restore ends without waiting for the catalog, as on a twin, which has none of the snapshot's services. */
   readonly skipWait?: boolean;
   /** Called when the restore is complete and only waits for the cluster. Cancelling is harmless from then on. */
@@ -29,7 +32,7 @@ const titleOf = ({ datacenter, record }: PlannedRestore): Message =>
 
 export function define(
   topology: Topology,
-  { agreed, skipWait, onWait, ...options }: RestoreRequest,
+  { agreed, source = agreed.archive, skipWait, onWait, ...options }: RestoreRequest,
 ): Operation<void, Restored> {
   const gaps: Message[] = [];
   let keys: RestoreOptions['keys'];
@@ -38,6 +41,7 @@ export function define(
   return {
     secrets: async (access) => {
       const secrets = await access.forQueries(topology);
+      if (agreed.finishes !== undefined) secrets?.expectFormerToken();
       keys = await keysIfUnlocked(access, topology, (note) => gaps.push(note));
       return secrets;
     },
@@ -62,15 +66,24 @@ export function define(
       // Nothing has changed until the archive is sent.
       startsLater: true,
     }),
-    run: (_prepared, { context, secrets, history }) =>
-      restoreSnapshot(topology, agreed, context, secrets, {
-        ...options,
-        keys,
-        onSend: (before) => {
-          history.start();
-          options.onSend?.(before);
+    work: () => ({
+      operation: 'restore',
+      scope: agreed.datacenter,
+      arguments: [source, ...(agreed.record === null ? ['--datacenter', agreed.datacenter] : [])],
+    }),
+    run: (_prepared, { context, secrets, history, open }) =>
+      restoreSnapshot(
+        topology,
+        agreed,
+        context,
+        secrets,
+        { ...options, keys },
+        {
+          earlier: unfinishedRestore(open, agreed.datacenter),
+          start: (record) => history.start({ values: packRecord(record) }),
+          unchanged: () => history.unchanged(),
         },
-      }),
+      ),
     finish: (restored, pending) => ({
       ...restored,
       notes: [...gaps, ...restored.notes],

@@ -11,7 +11,7 @@ import type {
   SavedSnapshot,
   SnapshotRecord,
 } from '../../../shared/snapshots/index.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { SecretAccess } from '../../engine/secrets/access.js';
 import { kitNotCopied } from '../../engine/secrets/kits.js';
@@ -235,6 +235,33 @@ export async function planRestore(
   return await cluster.connections.use(topology, signal, (context) =>
     checkRestore(topology, archive, datacenter, context, secrets),
   );
+}
+
+/**
+ * Returns the path of the snapshot to restore, or its name if it is on a host.
+ * @throws RaftyardError usage; io, with the other ways to end an unfinished restore if it is the snapshot of one
+ */
+export async function findToRestore(
+  cluster: ClusterSession,
+  wanted: string,
+  topology: Topology,
+  signal: AbortSignal,
+): Promise<string> {
+  if (isOnHost(wanted)) return wanted;
+  return await findSnapshot(wanted, topology.id).catch(async (cause: unknown) => {
+    // A record has the whole path, which may be one of another operating system.
+    if (!/[/\\]/.test(wanted)) throw cause;
+    const { previewOpenWork } = await import('./restore-record.js');
+    const open = await cluster.connections.use(topology, signal, (context) =>
+      previewOpenWork(topology, context),
+    );
+    const work = open.find((one) => one.operation === 'restore' && one.arguments?.[0] === wanted);
+    if (work === undefined) throw cause;
+    throw new RaftyardError('io', msg`there is no snapshot ${wanted}`, {
+      cause,
+      hint: msg`Get a copy from ${work.who}, who started the restore, or finish it with another snapshot${suggest('snapshot-list')}. To keep the data that Consul has now, abandon the restore${suggest('abandon')}.`,
+    });
+  });
 }
 
 /** Returns the seal that decrypts an archive; null if it is not encrypted. @throws RaftyardError secrets-needed, cancelled, io */

@@ -11,8 +11,10 @@ import { attempt } from '../../consul/reading.js';
 import type { ManagementAccess } from '../../engine/access/management.js';
 import { ANONYMOUS } from '../../engine/acl/inventory.js';
 import { isRevoked } from '../../engine/acl/revoked.js';
-import { mayHaveForeignTokens, readRevocations } from './restore-repair.js';
-import { revokedByRestore, tokensToPreserve } from './restore-tokens.js';
+import { readPresentTokens } from './restore-present.js';
+import type { RestoreRecord } from './restore-record.js';
+import { mayHaveForeignTokens } from './restore-repair.js';
+import { revokedByRestore } from './restore-tokens.js';
 
 type Target = Pick<PlannedRestore, 'datacenter' | 'record' | 'content' | 'mayLoseToken'>;
 type OldTokens = Readonly<Record<'replaced' | 'revoked' | 'others', readonly ArchivedToken[]>>;
@@ -29,22 +31,24 @@ const named = (tokens: readonly ArchivedToken[]): NamedToken[] =>
     );
 
 function readOldTokens(
-  { topology, context, tokens: secrets, manage }: ManagementAccess,
+  cluster: ManagementAccess,
   target: Target,
   archived: readonly ArchivedToken[],
+  earlier: RestoreRecord | undefined,
 ): Promise<OldTokens> {
+  const { topology, tokens: secrets, manage } = cluster;
   const { datacenter } = target;
   return manage({ datacenter }, async ({ api, place }) => {
     const present = new Set([ANONYMOUS, ...(await api.aclTokens(place)).map(({ accessor }) => accessor)]);
+    for (const accessor of earlier?.returned ?? []) present.delete(accessor);
     const isGone = ({ accessor }: ArchivedToken): boolean => !present.has(accessor);
     if (secrets === undefined) return { replaced: [], revoked: [], others: archived.filter(isGone) };
-    const list = (await readRevocations({ topology, context }, secrets)).revoked;
+    const { revoked: list, carried } = await readPresentTokens(cluster, secrets, datacenter, earlier);
     const revoked = archived.filter(({ secret }) => isRevoked(list, secret));
     const returns = (token: ArchivedToken): boolean => isGone(token) && !isRevoked(list, token.secret);
     // Replication removes the other tokens again.
     if (datacenter !== primaryDatacenter(topology))
       return { replaced: [], revoked, others: archived.filter((token) => token.local && returns(token)) };
-    const carried = await tokensToPreserve(api, topology, secrets);
     const current = new Set([secrets.value(MANAGEMENT_TOKEN), ...carried.tokens.map(({ secret }) => secret)]);
     const old = archived.filter(({ secret }) => !current.has(secret));
     const isReplaced = revokedByRestore(secrets, carried, {
@@ -64,6 +68,7 @@ export async function readOldCredentials(
   cluster: ManagementAccess,
   target: Target,
   { tokens, connectRoot }: ArchivedCredentials,
+  earlier: RestoreRecord | undefined,
 ): Promise<OldCredentials> {
   if (target.content.records === null)
     return {
@@ -77,7 +82,7 @@ export async function readOldCredentials(
   const hasAcls = cluster.tokens !== undefined || target.mayLoseToken !== undefined;
   const old: Reading<OldTokens> =
     hasAcls && tokens.length > 0
-      ? await attempt(readOldTokens(cluster, target, tokens))
+      ? await attempt(readOldTokens(cluster, target, tokens, earlier))
       : complete({ replaced: [], revoked: [], others: [] });
   const active =
     connectRoot === undefined
@@ -96,7 +101,8 @@ export async function readOldCredentials(
     ...(found?.revoked.length ? { revokedTokens: named(found.revoked) } : {}),
     otherTokens: found === undefined ? null : named(found.others),
     connectRoot:
-      connectRoot === undefined || (visibleIn(active) ?? connectRoot) === connectRoot
+      connectRoot === undefined ||
+      ((visibleIn(active) ?? connectRoot) === connectRoot && !earlier?.returned.includes(connectRoot))
         ? null
         : cleanField(connectRoot, 100),
     unknown: [

@@ -37,6 +37,7 @@ import {
 } from '../../engine/acl/write.js';
 import { retryUntilReady } from '../../engine/apply/context.js';
 import { type AgentAccess, allowBootstrap } from '../../engine/apply/steps/acl.js';
+import { forgetAccepted } from '../../engine/secrets/accepted.js';
 import type { ClusterSecrets } from '../../engine/secrets/index.js';
 import { isDerivedAccessor } from '../../engine/secrets/tokens.js';
 
@@ -55,12 +56,17 @@ export async function tokensToPreserve(
   api: ConsulApi,
   topology: Topology,
   secrets: ClusterSecrets,
+  revoked: RevokedTokens,
 ): Promise<PreservedAcls> {
   const live = await readInventory(api, secrets, await acceptedManagement(api));
   const wanted = aclObjects(topology);
   const unknown = wanted.tokens
     .map(({ secret: name }) => name)
-    .filter((name) => live.tokens.has(name) && live.tokens.get(name)?.secret !== secrets.token(name));
+    .filter((name) => {
+      const secret = live.tokens.get(name)?.secret;
+      // A revoked token is not newer than the store's: an earlier restore has brought it back.
+      return secret !== undefined && secret !== secrets.token(name) && !isRevoked(revoked, secret);
+    });
   if (unknown.length > 0 && !secrets.tokensAhead)
     throw new RaftyardError('secrets-needed', OUTDATED_STORE.tokens(unknown), { hint: OUTDATED_STORE.hint });
   const policies = new Map([...wanted.policies, ...live.policies].map((policy) => [policy.name, policy]));
@@ -183,8 +189,6 @@ export async function restoreTokens(
 ): Promise<boolean> {
   const management = secrets.value(MANAGEMENT_TOKEN);
   const api = apiWith(() => management);
-  // If this is interrupted, the next apply must not mistake the snapshot's tokens for newer ones.
-  await secrets.setTokensAhead(true);
   let known = false;
   await retryUntilReady(reach, async () => {
     known = (await api.aclSelf()) !== null;
@@ -217,6 +221,7 @@ export async function restoreTokens(
     for (const [name, id] of Object.entries(await api.aclPolicies()))
       if (hasOwner(name) && !carried.policies.some((one) => one.name === name)) await api.aclDeletePolicy(id);
   });
+  forgetAccepted(secrets);
   await secrets.setTokensAhead(false);
   return known;
 }

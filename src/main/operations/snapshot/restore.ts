@@ -3,9 +3,14 @@
 import { createReadStream } from 'node:fs';
 import { canRun, offersOf } from '../../../shared/availability.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
-import { visibleIn } from '../../../shared/reading.js';
+import { complete, visibleIn } from '../../../shared/reading.js';
 import { ArchivedCredentials } from '../../../shared/snapshots/archived-credentials.js';
-import type { PlannedRestore, Restored, SavedSnapshot } from '../../../shared/snapshots/index.js';
+import type {
+  PlannedRestore,
+  Restored,
+  RestorePart,
+  SavedSnapshot,
+} from '../../../shared/snapshots/index.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { upgradeProblem } from '../../../shared/versions/index.js';
@@ -15,6 +20,7 @@ import { NotSent, UnknownToken } from '../../consul/refusals.js';
 import { readListed } from '../../engine/access/filtering.js';
 import { type ManagementAccess, type Manager, openManagement } from '../../engine/access/management.js';
 import { compareOrigin } from '../../engine/access/snapshot-origin.js';
+import { type RevivedToken, revokedAgainNotes, uncheckedRevocations } from '../../engine/acl/revived.js';
 import { errorText } from '../../engine/agents/servers.js';
 import type { ClusterSecrets } from '../../engine/secrets/index.js';
 import { describeDatacenter } from '../../engine/snapshots/describe.js';
@@ -25,14 +31,24 @@ import { pollUntil, stopIfAborted } from '../../lib/wait.js';
 import { readLeader } from '../../probes/raft.js';
 import { readSnapshot, recordOf, type SnapshotKeys } from '../../store/snapshots/index.js';
 import { readOldCredentials } from './restore-credentials.js';
-import { type RepairOptions, readPresent, refuseUnknownHost, repair } from './restore-repair.js';
+import { readPresentSettings, readPresentTokens, recordedAclsFor } from './restore-present.js';
+import { refuseUnknownHost } from './restore-receiver.js';
+import { previewOpenWork, type RestoreRecord, unfinishedRestore } from './restore-record.js';
+import { mayHaveForeignTokens, repairAgents, repairTokens } from './restore-repair.js';
 
 /** After a restore, the leader needs up to a minute. */
 const FOR_LEADER = { everyMs: 500, withinMs: 120_000 };
 
+/** Accessor IDs do not compress, and the record must stay small. Those of privileged tokens come first. */
+const MAX_RETURNED = 500;
+
 const TOKEN_LOST = msg`Your token is not in the snapshot, and is no longer valid. Connect with a token from the time of the snapshot.`;
 
-export interface RestoreOptions extends RepairOptions {
+export interface RestoreOptions {
+  /** Called when a part of the restore begins. */
+  readonly onPart: (title: Message, part: RestorePart) => void;
+  /** Leaves the catalog as the archive has it, including the nodes that this cluster lacks. */
+  readonly keepCatalog?: boolean;
   /** Called when Consul is about to receive the archive: from then on, the restore is not cancelled. */
   readonly onSend?: (before: SavedSnapshot) => void;
   /** File for the snapshot of the present state; absent: a new one in the store. */
@@ -41,7 +57,27 @@ export interface RestoreOptions extends RepairOptions {
   readonly keys?: SnapshotKeys | undefined;
 }
 
+/** The restore's access to the open records. */
+interface Recording {
+  /** The record of an unfinished restore of the same datacenter. */
+  readonly earlier: RestoreRecord | undefined;
+  /** Stores the record on the hosts. */
+  start(record: RestoreRecord): Promise<void>;
+  /** Declares that Consul has not received the archive. */
+  unchanged(): void;
+}
+
 const canApply = ({ topology }: ManagementAccess): boolean => canRun('apply', offersOf(topology));
+
+/** Describes a datacenter without a token, because an interrupted restore may have left none that this computer knows. */
+const describeInterrupted = (cluster: ManagementAccess, datacenter: string, { consul }: RestoreRecord) =>
+  cluster.manage({ datacenter }, async ({ asked, place }) => ({
+    consul,
+    isLocal: true,
+    hasLeader: (await readLeader(asked.api, place)) !== '',
+    server: null,
+    accessor: complete(null),
+  }));
 
 /**
  * Verifies an archive, and whether it can be restored into the cluster. Changes nothing.
@@ -65,7 +101,12 @@ export async function planRestore(
     throw new RaftyardError('usage', msg`this is a snapshot of ${record.datacenter}, not of ${datacenter}`);
   if (tokens !== undefined)
     await cluster.manage({ datacenter }, ({ asked }) => refuseUnknownHost(asked.login, null, tokens));
-  const { consul, isLocal, hasLeader, server, accessor } = await describeDatacenter(cluster, datacenter);
+  const earlier = unfinishedRestore(await previewOpenWork(topology, context), datacenter);
+  if (earlier) tokens?.expectFormerToken();
+  const { consul, isLocal, hasLeader, server, accessor } =
+    earlier && recordedAclsFor(tokens, earlier)
+      ? await describeInterrupted(cluster, datacenter, earlier)
+      : await describeDatacenter(cluster, datacenter);
   if (!hasLeader)
     throw new RaftyardError('blocked', msg`the servers of ${datacenter} have no leader`, {
       hint: canApply(cluster)
@@ -89,8 +130,14 @@ export async function planRestore(
     to: tokens === undefined ? server : null,
     ...(token !== null && { mayLoseToken: token === undefined || token !== record?.managementToken }),
     ...(await compareOrigin(cluster, content, isLocal)),
+    ...(earlier && {
+      finishes:
+        earlier.snapshot.index === content.index && earlier.snapshot.term === content.term
+          ? ('same' as const)
+          : ('other' as const),
+    }),
   };
-  return { ...planned, oldCredentials: await readOldCredentials(cluster, planned, credentials) };
+  return { ...planned, oldCredentials: await readOldCredentials(cluster, planned, credentials, earlier) };
 }
 
 /** Sends the archive. @throws RaftyardError that says whether Consul may have restored it */
@@ -155,8 +202,8 @@ const readData = (cluster: ManagementAccess, datacenter: string): Promise<Restor
   });
 
 /**
- * Replaces the state of a datacenter with that of an archive, after a snapshot of the present one. Where there are hosts, it ends with a
- * {@link repair}.
+ * Replaces the state of a datacenter with that of an archive, after a snapshot of the present one. Where there are hosts, it then repairs
+ * the tokens and the agents. After an interrupted restore it sends the archive again, because nothing shows whether Consul has received it.
  * Once the archive is being sent, the restore is not cancelled any more.
  * @throws RaftyardError secrets-needed, consul-api, cancelled …; quorum-not-reached if no leader follows
  */
@@ -166,14 +213,24 @@ export async function restoreSnapshot(
   context: UseCaseContext,
   secrets: ClusterSecrets | undefined | null,
   { onPart, onSend, keys, keepCatalog = false, before: out }: RestoreOptions,
+  recording: Recording,
 ): Promise<Restored> {
-  const { archive, datacenter, to } = planned;
+  const { archive, datacenter, to, content, oldCredentials } = planned;
+  const { earlier } = recording;
   const { connector } = context;
   const cluster = openManagement(topology, { connector }, secrets);
   const hasUserToken = planned.mayLoseToken !== undefined;
   onPart(msg`Saving the current state`, 'save');
-  const present =
-    cluster.hosts && (await readPresent(openManagement(topology, context, secrets), datacenter));
+  const cancellable = openManagement(topology, context, secrets);
+  const acls = cluster.tokens && (await readPresentTokens(cancellable, cluster.tokens, datacenter, earlier));
+  // The archive also has those that replication removes from a secondary datacenter before anything can list them.
+  const revived = new Map<string, RevivedToken>(
+    oldCredentials.revokedTokens?.map((one) => [one.accessor, one]),
+  );
+  // Saving what was written since the interruption needs valid tokens.
+  if (acls && earlier)
+    await repairTokens(cluster, { datacenter, foreign: earlier.snapshot.foreign }, acls, revived);
+  const settings = cluster.hosts && (await readPresentSettings(cancellable, datacenter, earlier));
   const notes: Message[] = [];
   const before = await saveSnapshot(
     topology,
@@ -181,6 +238,21 @@ export async function restoreSnapshot(
     context,
     secrets,
   );
+  const foreign = mayHaveForeignTokens(topology, planned);
+  const returned = [
+    oldCredentials.connectRoot,
+    ...(earlier?.returned ?? []),
+    ...(oldCredentials.otherTokens ?? []).map(({ accessor }) => accessor),
+  ];
+  const record: RestoreRecord = {
+    snapshot: { index: content.index, term: content.term, foreign },
+    consul: before.consul,
+    saved: [...(earlier?.saved ?? []), { path: before.path, who: context.holder }],
+    returned: [...new Set(returned)].filter((id) => id !== null).slice(0, MAX_RETURNED),
+    acls: acls?.recorded ?? null,
+    ...(settings && { roots: visibleIn(settings.roots), autopilot: visibleIn(settings.autopilot) }),
+  };
+  const saved = { before, ...(earlier && { savedEarlier: earlier.saved }) };
   const settle = async (receiver: Manager): Promise<Restored> => {
     onPart(msg`Waiting for a leader`, 'leader');
     await awaitLeader(cluster, receiver, datacenter);
@@ -188,19 +260,24 @@ export async function restoreSnapshot(
     if (lost?.state === 'unavailable')
       notes.push(msg`Could not check whether your token is still valid: ${lost.gap.reason}`);
     const isValid = lost?.state === 'complete' ? !lost.value : null;
-    if (isValid === false) return { before, tokens: false, found: null, notes: [...notes, TOKEN_LOST] };
-    const repaired =
-      present &&
-      (await withHosts(topology.hosts, { connector }, (connectionOf) =>
-        repair(cluster, planned, { ...present, nodes: before.nodes }, connectionOf, {
-          onPart,
-          keepCatalog,
-        }),
-      ));
-    notes.push(...(repaired?.notes ?? []));
-    const revokedAgain = repaired?.revokedAgain ?? [];
-    const restored = { before, tokens: repaired?.tokens ?? isValid, revokedAgain, notes, found: null };
+    if (isValid === false) return { ...saved, tokens: false, found: null, notes: [...notes, TOKEN_LOST] };
+    let tokens: boolean | null = isValid;
+    if (acls) {
+      onPart(msg`Restoring this computer’s tokens`, 'tokens');
+      tokens = await repairTokens(cluster, { datacenter, foreign }, acls, revived);
+      if (acls.gap !== undefined) notes.push(uncheckedRevocations(msg`${acls.gap.reason}`));
+      notes.push(...acls.notes, ...revokedAgainNotes([...revived.values()]));
+    }
+    const restored = { ...saved, tokens, revokedAgain: [...revived.keys()], notes, found: null };
     if (keepCatalog) return restored;
+    if (settings) {
+      onPart(msg`Registering the agents again`, 'agents');
+      notes.push(
+        ...(await withHosts(topology.hosts, { connector }, (connectionOf) =>
+          repairAgents(cluster, datacenter, { ...settings, nodes: before.nodes }, connectionOf),
+        )),
+      );
+    }
     onPart(msg`Verifying the restored data`, 'verify');
     // Only for the report: a store with very many keys cannot be listed.
     const data = await attempt(readData(cluster, datacenter));
@@ -209,8 +286,8 @@ export async function restoreSnapshot(
       : { ...restored, notes: [...notes, msg`Could not count the keys: ${data.gap.reason}`] };
   };
   const notReady = (cause: unknown): never => {
-    const hint = canApply(cluster)
-      ? msg`Apply the document to repair tokens and node IDs, or to see what repairs them${suggest('apply')}.`
+    const hint = cluster.hosts
+      ? msg`Repeat the restore to finish it.`
       : msg`Check the state of the cluster${suggest('status')}.`;
     throw new RaftyardError(
       toEnvelope(cause).code,
@@ -218,15 +295,21 @@ export async function restoreSnapshot(
       { cause, hint },
     );
   };
+  const replace = async (receiver: Manager): Promise<Restored> => {
+    await recording.start(record);
+    onSend?.(before);
+    await send(cluster, receiver, archive).catch((error: unknown) => {
+      if (error instanceof NotSent) recording.unchanged();
+      throw error;
+    });
+    return await settle(receiver).catch(notReady);
+  };
   onPart(msg`Restoring`, 'send');
   const [outcome] = await cluster.manage({ datacenter, node: to?.node }, async (receiver) => {
     await refuseUnknownHost(receiver.asked.login, to, secrets);
     stopIfAborted(context);
-    onSend?.(before);
     // Return an error instead of throwing it: a failed restore must not be retried on another server.
-    return await Promise.allSettled([
-      send(cluster, receiver, archive).then(() => settle(receiver).catch(notReady)),
-    ]);
+    return await Promise.allSettled([replace(receiver)]);
   });
   if (outcome.status === 'rejected') throw outcome.reason;
   return outcome.value;

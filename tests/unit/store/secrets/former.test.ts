@@ -3,7 +3,14 @@ import { acceptedToken } from '../../../../src/main/engine/secrets/accepted.js';
 import { type Contents, withChanges } from '../../../../src/main/engine/secrets/history.js';
 import type { ClusterSecrets } from '../../../../src/main/engine/secrets/index.js';
 import { merged } from '../../../../src/main/engine/secrets/merge.js';
-import { GOSSIP_KEY, MANAGEMENT_TOKEN, READ_TOKEN } from '../../../../src/shared/desired/index.js';
+import { sha256 } from '../../../../src/main/lib/sha256.js';
+import {
+  formerToken,
+  GOSSIP_KEY,
+  MANAGEMENT_TOKEN,
+  READ_TOKEN,
+  secretPlaceholder,
+} from '../../../../src/shared/desired/index.js';
 import { computer, lineage, rotate } from './computer.js';
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -125,6 +132,49 @@ describe('the search for an accepted management token', () => {
     expect((await one.secrets()).value(MANAGEMENT_TOKEN)).toBe('token 1');
     expect(secrets.formerValues(MANAGEMENT_TOKEN)[0]).toBe('token 3');
   });
+});
+
+describe('a revoked token', () => {
+  it.each([[[sha256('old')]], [null]])(
+    'does not become the management token, with the list %j',
+    async (list) => {
+      const one = computer();
+      const secrets = await one.deploy();
+      for (const token of ['old', 'new']) await secrets.keepManagementToken(token);
+      secrets.noteAccepted(MANAGEMENT_TOKEN, 'old');
+      secrets.noteRevoked(list);
+      await secrets.keepRecognized();
+      expect((await one.secrets()).value(MANAGEMENT_TOKEN)).toBe('new');
+    },
+  );
+
+  it('does not return after another store has displaced it, although Consul has it', async () => {
+    const one = computer();
+    const first = await one.deploy();
+    const secret = first.value(READ_TOKEN);
+    await first.reclaim({ [READ_TOKEN]: 'new' }, []);
+    const secrets = await one.secrets();
+    secrets.noteRevoked([sha256(secret)]);
+    secrets.recognize(new Map([[READ_TOKEN, { secret }]]));
+    expect([secrets.value(READ_TOKEN), secrets.tokensAhead]).toEqual(['new', true]);
+  });
+
+  it.each([false, true])(
+    'in the store is replaced; a previous one stays only until Consul has deleted it: %s',
+    async (inConsul) => {
+      const secrets = await computer().deploy();
+      await secrets.overlapToken(READ_TOKEN);
+      const used = new Map(
+        [READ_TOKEN, formerToken(READ_TOKEN)].map((name) => [name, { secret: secrets.value(name) }]),
+      );
+      secrets.noteRevoked([...used.values()].map(({ secret }) => sha256(secret)));
+      if (inConsul) secrets.recognize(used);
+      expect(secrets.forPlan().digest(secretPlaceholder(READ_TOKEN))).toBeUndefined();
+      await secrets.make();
+      expect(secrets.value(READ_TOKEN)).not.toBe(used.get(READ_TOKEN)?.secret);
+      expect(secrets.has(formerToken(READ_TOKEN))).toBe(inConsul);
+    },
+  );
 });
 
 describe('a merge', () => {

@@ -196,7 +196,10 @@ export async function bootstrapAcl(
   prepareWrites(context, secrets);
   if (!action.reset && secrets.has(MANAGEMENT_TOKEN) && (await isGood(api))) return 'skipped';
   const kept = secrets.has(MANAGEMENT_TOKEN) ? await api.aclSelf().catch(() => null) : null;
+  const replaced = action.reset ? secrets.token(MANAGEMENT_TOKEN) : null;
   await obtain(context, api, action);
+  // An interrupted restore may have removed it from Consul. Finishing that restore with the old secrets must not undo the reset.
+  if (replaced !== null && replaced !== kept?.secret) await revocationsOf(context).addAbsent(replaced);
   await retryUntilReady(context, () => claim(api, context, action.reset, kept?.accessor));
   return 'done';
 }

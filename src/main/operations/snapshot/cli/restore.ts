@@ -1,4 +1,9 @@
-import { type PlannedRestore, restoredText, restoreText } from '../../../../shared/snapshots/index.js';
+import {
+  type PlannedRestore,
+  restoredText,
+  restoreText,
+  writtenSinceText,
+} from '../../../../shared/snapshots/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
@@ -44,7 +49,8 @@ export async function restoreSnapshot(
   const topology = await loadTopology(file);
   const cluster = await app.cluster();
   const { signal } = app;
-  await snapshots.open(cluster, wanted, topology, signal, async (archive) => {
+  const source = await snapshots.findToRestore(cluster, wanted, topology, signal);
+  await snapshots.open(cluster, source, topology, signal, async (archive) => {
     const planned = await snapshots.planRestore(cluster, topology, archive, options.datacenter, signal);
     show(app, topology, planned);
     const { oldCredentials } = planned;
@@ -59,6 +65,7 @@ export async function restoreSnapshot(
       topology,
       {
         agreed: planned,
+        source,
         onPart: (title, part) =>
           app.json ? app.event({ type: 'progress', title, part }) : app.notify(msg`${title}…`),
         onSend: ({ path }) => {
@@ -72,18 +79,20 @@ export async function restoreSnapshot(
       { signal, breakLock: options.breakLock },
     );
     app.completing = false;
-    const { before, found, pending, revokedAgain = [] } = restored;
+    const { before, savedEarlier = [], found, pending, revokedAgain = [] } = restored;
+    const [first = before, ...later] = [...savedEarlier, before];
     if (app.json) {
       app.event({
         type: 'restored',
-        before: before.path,
+        before: first.path,
+        ...(later.length > 0 && { savedSince: later.map(({ path }) => path) }),
         tokens: restored.tokens,
         found,
         oldCredentials,
         revokedAgain,
         ...(pending && { pending }),
       });
-      for (const note of restored.notes) app.note(note);
+      for (const note of [...writtenSinceText(restored), ...restored.notes]) app.note(note);
     } else for (const line of restoredText(planned, restored)) app.out.line(line);
   });
   return EXIT.good;

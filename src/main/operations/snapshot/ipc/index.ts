@@ -154,6 +154,7 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialo
             topology,
             {
               agreed: { ...planned, archive: opened },
+              source: place,
               onPart: (title) => {
                 part = title;
                 note({ title });
