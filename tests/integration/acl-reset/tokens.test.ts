@@ -2,11 +2,13 @@
 
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type ClusterSecrets, clusterPrefix } from '../../../src/main/engine/index.js';
 import { saveSnapshot } from '../../../src/main/engine/snapshots/save.js';
 import { scrapeCredentials } from '../../../src/main/operations/secrets/prometheus.js';
-import { planRestore } from '../../../src/main/operations/snapshot/restore.js';
+import { planRestore, type RestoreOptions } from '../../../src/main/operations/snapshot/restore.js';
+import { previewOpenWork } from '../../../src/main/operations/snapshot/restore-record.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { readSnapshot } from '../../../src/main/store/snapshots/index.js';
 import { applicationToken } from '../../../src/shared/capabilities/applications/desired/acl.js';
@@ -35,6 +37,8 @@ describe('the tokens of a secured cluster', () => {
   let topology: Topology;
   let secrets: ClusterSecrets;
   let first: string;
+  /** A snapshot whose tokens the store has lost. */
+  let unknown: string;
   let prometheus: string;
   /** The secrets of Raftyard's tokens in the first snapshot. */
   let inFirst: readonly string[];
@@ -70,10 +74,10 @@ describe('the tokens of a secured cluster', () => {
     expect(summary.failed).toEqual([]);
     return plan;
   };
-  const restore = async (archive: string) => {
+  const restore = async (archive: string, onPart: RestoreOptions['onPart'] = () => undefined) => {
     const context = sharedContext(topology);
     const planned = await planRestore(topology, archive, undefined, context, secrets);
-    const options = { onPart: () => undefined, before: file() };
+    const options = { onPart, before: file() };
     return { ...planned, ...(await restoreSnapshot(topology, planned, context, secrets, options)) };
   };
   const scrapeToken = async (): Promise<string> =>
@@ -199,19 +203,32 @@ describe('the tokens of a secured cluster', () => {
   }, 240_000);
 
   it('survive a restore onto wiped machines, whose client needs a certificate of the snapshot’s CA', async () => {
-    const saved = await saveSnapshot(topology, { out: file() }, sharedContext(topology), secrets);
+    unknown = (await saveSnapshot(topology, { out: file() }, sharedContext(topology), secrets)).path;
     await bareHosts(three);
     await store.write(
       Object.fromEntries(secrets.names.map((name) => [clusterPrefix(topology.id) + name, null])),
     );
     await apply();
-    const { notes, oldCredentials } = await restore(saved.path);
+    const { notes, oldCredentials } = await restore(unknown);
     expect(oldCredentials.connectRoot).toMatch(/^[\da-f:]+$/);
     expect(await valid([prometheus])).toEqual([false]);
     prometheus = await scrapeToken();
     expect(notes.map((note) => english(note))).toEqual([expect.stringContaining('new certificate: web1')]);
     await works();
   }, 400_000);
+
+  it('survive an interrupted restore that leaves only unknown tokens, and stay out of its record', async () => {
+    const interrupted = restore(unknown, (_title, part) => {
+      if (part === 'tokens') throw new Error('interrupted');
+    });
+    await expect(interrupted).rejects.toThrow('interrupted');
+    expect(await valid([...stored(), prometheus])).not.toContain(true);
+    const [work] = await previewOpenWork(topology, sharedContext(topology));
+    const record = gunzipSync(Buffer.from(String(work?.values), 'base64')).toString();
+    for (const secret of [...stored(), prometheus]) expect(record).not.toContain(secret);
+    expect(await restore(unknown)).toMatchObject({ finishes: 'same', tokens: false, notes: [] });
+    await works();
+  }, 240_000);
 
   it('are repaired by an apply, as is a node name that the catalog lists under another ID', async () => {
     const management = secrets.value(MANAGEMENT_TOKEN);
