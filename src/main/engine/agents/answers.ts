@@ -15,6 +15,21 @@ import { isTrialId } from '../../consul/trial.js';
 import { allInOrder } from '../../lib/concurrent.js';
 
 const MAX_OUTPUT = 400;
+/** More than is shown, and up to the end of a word, because a secret that is cut off may match no pattern. */
+const MASKED_PART = /^[\s\S]{0,600}\S*/;
+
+/** A watch reads all checks again whenever one changes, and masking thousands of them would block the window. */
+const masked = new Map<string, string>();
+const MAX_MASKED = 20_000;
+
+function shownOutput(check: HealthCheck): string {
+  const output = MASKED_PART.exec(check.output)?.[0] ?? '';
+  const key = `${check.check}\n${output}`;
+  const shown = masked.get(key) ?? redactedOutput({ ...check, output });
+  if (masked.size >= MAX_MASKED) masked.clear();
+  masked.set(key, shown);
+  return shown;
+}
 
 const STATES: ReadonlySet<string> = new Set(['passing', 'warning', 'critical']);
 
@@ -22,7 +37,7 @@ const STATES: ReadonlySet<string> = new Set(['passing', 'warning', 'critical']);
 export function toCheck(check: HealthCheck): ObservedCheck {
   const status = STATES.has(check.status) ? (check.status as CheckStatus) : 'critical';
   const { node, check: id, name, serviceId, service } = check;
-  const output = isMaintenanceCheck(id) ? check.notes : redactedOutput(check);
+  const output = isMaintenanceCheck(id) ? check.notes : shownOutput(check);
   return { node, id, name, status, output: output.slice(0, MAX_OUTPUT), serviceId, service };
 }
 
