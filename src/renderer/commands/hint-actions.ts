@@ -25,14 +25,38 @@ export interface HintButton {
 }
 
 const plan = { label: msg`Show the plan`, run: () => showPlan() };
-const destroy = (keepData: boolean): HintButton => ({
-  label: msg`Destroy…`,
-  run: () => {
-    useUi.getState().show('plan');
-    void useRun.getState().planDestroy({ keepData, snapshot: true });
-  },
-});
 const applications = { label: msg`Show applications`, run: () => useUi.getState().show('access') };
+
+function planDestroy(keepData: boolean): void {
+  useUi.getState().show('plan');
+  void useRun.getState().planDestroy({ keepData, snapshot: true });
+}
+
+/** Returns the button of an action. One that finishes a change plans it with the options of its command. */
+export function hintButton(action: HintAction, words?: readonly string[]): HintButton | null {
+  const button = HINT_BUTTONS[action];
+  if (button === null || words === undefined) return button;
+  const has = (flag: string): boolean => words.includes(flag);
+  const after = (word: string) => (has(word) ? words.slice(words.indexOf(word) + 1) : undefined);
+  const keepData = has('--keep-data');
+  switch (action) {
+    case 'apply':
+      return { ...button, run: () => showPlan({ adopt: has('--adopt'), keepData, limit: after('--limit') }) };
+    case 'destroy':
+      return { ...button, run: () => planDestroy(keepData) };
+    case 'recover':
+      return {
+        ...button,
+        run: () => showPlan({ recover: after('--gone') ?? [], abandon: has('--abandon') }),
+      };
+    case 'restart':
+      return has('--all')
+        ? button
+        : { label: msg`Restart…`, run: () => showPlan({ restart: { node: words.at(-1) } }) };
+    default:
+      return button;
+  }
+}
 
 /** null: the view that shows the hint has its own control for it, or the app prompts when it needs to. */
 export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
@@ -58,8 +82,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'break-lock': null,
   'continue-past': null,
   abandon: { label: msg`Abandon…`, run: () => showPlan({ abandon: true }) },
-  destroy: destroy(false),
-  'destroy-keep-data': destroy(true),
+  destroy: { label: msg`Destroy…`, run: () => planDestroy(false) },
   'drill-consul': null,
   'fetch-image': null,
   gone: null,

@@ -12,7 +12,7 @@ import { drawnDraft } from '../stores/members.js';
 import { useRun } from '../stores/run.js';
 import { type Selected, useUi } from '../stores/ui.js';
 import { diagnose } from './doctor.js';
-import { HINT_BUTTONS, type HintButton } from './hint-actions.js';
+import { type HintButton, hintButton } from './hint-actions.js';
 import { operateNode, setMaintenance } from './nodes.js';
 import { notify, notifyError } from './notify.js';
 import { backUp, checkHosts, openService, showLog } from './pages.js';
@@ -142,6 +142,6 @@ export function buttonOf(remedy: Remedy): HintButton | null {
         ? null
         : { label: msg`Unlock the vault…`, run: watch };
     case 'hint':
-      return HINT_BUTTONS[remedy.action];
+      return hintButton(remedy.action, remedy.words);
   }
 }

@@ -91,7 +91,10 @@ export function unconfirmed(run: RunState): readonly PlanIssue[] {
 export const isPending = ({ view, summary, text }: RunState): boolean =>
   summary === null &&
   view?.applicable === true &&
-  (view.changes > 0 || view.closesWork === true || verifiesBaseline(view.plan) || (view.document ?? text) !== text);
+  (view.changes > 0 ||
+    view.closesWork === true ||
+    verifiesBaseline(view.plan) ||
+    (view.document ?? text) !== text);
 
 /** Returns whether the plan saves a snapshot first; null if it needs none. */
 export function snapshotChoice({ view, destroy, options }: RunState): boolean | null {

@@ -1,8 +1,10 @@
 /** What the user can do about each problem of a running cluster. Pure. */
 
 import { canFollow, canRun, type Offers } from '../availability.js';
+import { groupBy } from '../group-by.js';
 import { isAboutList } from '../plan/cluster/peer-lists.js';
-import { actionsOf, english, type HintAction, type Message, msg, type Text } from '../text/index.js';
+import { suggestionsIn } from '../text/actions.js';
+import { english, type HintAction, type Message, msg, type Text } from '../text/index.js';
 import { unsafeActions } from './server-sets.js';
 import type { LiveProblem, LiveProblemCode } from './types.js';
 
@@ -27,6 +29,8 @@ export type Remedy =
 interface Suggested {
   readonly kind: 'hint';
   readonly action: HintAction;
+  /** The whole command, with FILE for the document. */
+  readonly words?: readonly string[];
 }
 
 export interface NodeRef {
@@ -54,7 +58,9 @@ export const suggestedBy = (finding: {
   readonly message: Text;
   readonly hint?: Text | undefined;
 }): Suggested[] =>
-  actionsOf([finding.message, finding.hint ?? '']).map((action) => ({ kind: 'hint', action }));
+  [...groupBy(suggestionsIn([finding.message, finding.hint ?? '']), ({ action }) => action).values()].map(
+    ([{ action, words }]) => ({ kind: 'hint', action, ...(words && { words }) }),
+  );
 
 const host = (problem: LiveProblem): Remedy[] => [
   { kind: 'check-hosts' },

@@ -111,7 +111,9 @@ export const isConverged = (plan: Pick<Plan, 'steps' | 'issues'>): boolean =>
     (issue) =>
       isOmission(issue) ||
       isUnread(issue) ||
-      [ADOPTED_STAYS, 'resolver-kept', 'engine-restart-deferred', 'limited'].includes(issue.code),
+      [ADOPTED_STAYS, 'resolver-kept', 'engine-restart-deferred', 'limited', 'work-unfinished'].includes(
+        issue.code,
+      ),
   );
 
 /** Returns the message for a plan without changes whose hosts do not match the document. */
@@ -119,6 +121,8 @@ export function nothingPlanned({ issues }: Pick<Plan, 'issues'>): Message {
   if (issues.some(({ code }) => code === 'host-unreachable'))
     return msg`0 changes; unreachable hosts were not checked.`;
   if (issues.some(isUnread)) return msg`Changes may be needed: not everything could be read.`;
+  if (issues.some(({ code }) => code === 'work-unfinished'))
+    return msg`0 changes; an earlier change is still recorded as unfinished.`;
   return isConverged({ steps: [], issues: issues.filter(({ code }) => code !== 'limited') }) &&
     issues.some(({ code }) => code === 'limited')
     ? msg`0 changes; hosts outside the limit were not checked.`

@@ -98,12 +98,12 @@ export function finishHint(work: WorkSummary): Message {
   if (finish === undefined) return msg`Check the cluster, then close the record${abandon}.`;
   const [action, command] = finish;
   const words = ['raftyard', ...command.split(' '), ...(work.arguments ?? [])];
-  const button = action === 'destroy' && words.includes('--keep-data') ? 'destroy-keep-data' : action;
   const isLocked = work.state === 'locked';
   const line = commandLine(isLocked ? [...words, '--break-lock'] : words);
   if (words.includes('--abandon'))
     return msg`Make sure that it is no longer running, then abandon it${suggestCommand('abandon-recovery', line)}.`;
-  const run = suggestCommand(button, line);
+  // Scripts and buttons get the command without --break-lock, which only a person may decide on.
+  const run = suggestCommand(action, line);
   return isLocked
     ? msg`It still holds its locks. Make sure that it is no longer running, then finish it${run}.`
     : msg`Finish it${run}. If that is impossible, abandon it${abandon}.`;

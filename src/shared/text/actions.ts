@@ -20,7 +20,6 @@ const COMMANDS = {
   'continue-past': '--continue-past ID',
   abandon: 'raftyard abandon FILE',
   destroy: 'raftyard destroy FILE',
-  'destroy-keep-data': 'raftyard destroy FILE --keep-data',
   'drill-consul': '--consul FILE, --consul-image REFERENCE',
   'fetch-image': 'raftyard fetch-image',
   gone: '--gone',
@@ -72,6 +71,8 @@ export type HintAction = keyof typeof COMMANDS;
 
 interface Action extends Message {
   readonly action: HintAction;
+  /** The whole command, if it is more exact than the action's own. */
+  readonly words?: readonly string[];
 }
 
 const isAction = (value: MessageValue): value is Action => isMessage(value) && 'action' in value;
@@ -88,9 +89,9 @@ export const suggest = (name: HintAction, argument?: string): Action =>
   suggestCommand(name, commandOf(name, argument));
 
 /** Like {@link suggest}, with a whole command line in place of the action's own. */
-export function suggestCommand(name: HintAction, command: string): Action {
+export function suggestCommand(name: HintAction, command: string, words?: readonly string[]): Action {
   const { template, values } = msg` (${command})`;
-  return { template, values, action: name };
+  return { template, values, action: name, ...(words && { words }) };
 }
 
 /** Returns advice that needs managed agents, together with what to say to other clusters. It may be a value of another message. */
@@ -104,12 +105,16 @@ export function forUnmanaged(message: Message): Message {
   return copyOf(message, { values: message.values.map(fit) });
 }
 
-/** Returns the actions in a text, each once, in order. */
-export function actionsOf(text: MessageValue): HintAction[] {
-  if (isAction(text)) return [text.action];
-  const values = isMessage(text) ? text.values : isList(text) ? text : [];
-  return [...new Set(values.flatMap(actionsOf))];
+/** Returns the suggestions in a text, in order. */
+export function suggestionsIn(text: MessageValue): Action[] {
+  if (isAction(text)) return [text];
+  return (isMessage(text) ? text.values : isList(text) ? text : []).flatMap(suggestionsIn);
 }
+
+/** Returns the actions in a text, each once, in order. */
+export const actionsOf = (text: MessageValue): HintAction[] => [
+  ...new Set(suggestionsIn(text).map(({ action }) => action)),
+];
 
 /** Returns a text as the window shows it: without the commands of its actions. */
 export function withoutCommands(text: Text): Text {

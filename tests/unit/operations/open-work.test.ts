@@ -1,10 +1,12 @@
 /** The records of unfinished changes, written by the runner with its real scripts. */
+
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RunSite } from '../../../src/main/engine/runner/operation.js';
 import { type RunnerSession, runOperation } from '../../../src/main/engine/runner/run.js';
 import { readWork } from '../../../src/main/engine/state/work-files.js';
+import { suggestedBy } from '../../../src/shared/live/index.js';
 import { OPERATIONS, type Operation } from '../../../src/shared/plan/operation.js';
 import {
   finishes,
@@ -15,7 +17,7 @@ import {
   type WorkSummary,
 } from '../../../src/shared/run/open-work.js';
 import { finishHint, openWorkIssues } from '../../../src/shared/run/open-work-text.js';
-import { actionsOf, english } from '../../../src/shared/text/index.js';
+import { english } from '../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { LockHosts } from '../cluster/lock-hosts.js';
 import { threeServers } from '../plan/fixture.js';
@@ -195,6 +197,6 @@ describe('the rules', () => {
   it('keep --keep-data in the command and the button that finish a destroy', () => {
     const hint = finishHint(record('destroy', { arguments: ['--keep-data'] }));
     expect(english(hint)).toContain('raftyard destroy FILE --keep-data');
-    expect(actionsOf(hint)).toEqual(['destroy-keep-data', 'abandon']);
+    expect(suggestedBy({ message: '', hint })[0]?.words).toContain('--keep-data');
   });
 });

@@ -23,7 +23,7 @@ import { similarLines } from './findings.js';
 import { phaseLines, RISK, summed } from './phases.js';
 import { type ColouredWord, cut, pad, type Style } from './style.js';
 
-type Shown = Pick<PlannedChange, 'plan' | 'request'> & Partial<Pick<PlannedChange, 'lastMs'>>;
+type Shown = Pick<PlannedChange, 'plan' | 'request'> & Partial<Pick<PlannedChange, 'lastMs' | 'operation'>>;
 
 const COMMAND_LINES = 6;
 /** Indentation of commands, in columns. */
@@ -208,11 +208,12 @@ export function planLines(planned: Shown, style: Style, detail: Detail): string[
 }
 
 /** Returns the summary line: how much changes, why the plan cannot be applied, or “up to date” if all hosts were inspected. */
-export function planSummary({ plan, request }: Shown): Message {
+export function planSummary({ plan, request, operation = 'apply' }: Shown): Message {
   const blockerCount = groupIssues(blockingIssues(plan)).length;
   if (blockerCount === 1) return msg`This plan cannot be applied: resolve the issue above first.`;
   if (blockerCount > 1)
     return msg`This plan cannot be applied: resolve the ${blockerCount} issues above first.`;
+  if (operation === 'abandon') return request.scope;
   if (isConverged(plan)) return msg`0 changes: the hosts match the document.`;
   return changeCount(plan) === 0 ? nothingPlanned(plan) : request.scope;
 }

@@ -10,7 +10,7 @@ import { useAppliedAccess } from './applied.js';
 import { Action, Card } from './Card.js';
 import styles from './overview.module.css';
 
-/** Reports an unfinished replacement of all secrets. Only the secret store records it, so no live problem does. */
+/** Reports an unfinished replacement of all secrets that only the secret store records, as it does until the plan runs. */
 export function Replacement() {
   const say = useSay();
   const busy = useRun(({ phase }) => phase !== 'idle');

@@ -46,13 +46,14 @@ function Running({ state, current }: { readonly state: Outline; readonly current
   const managed = useCan('apply');
   const topics = useTopics(state, current);
   const { problems } = useProblems();
+  const offered = offeredBy(problems);
   const urgent = current && problems.some(({ severity }) => severity === 'error');
   return (
     <div className={styles.page} data-testid="overview" data-current={current}>
       <div className={`${styles.column} ${styles.running}`}>
         <Headline state={state} />
         <div className={styles.stack}>
-          {managed && current && <Replacement />}
+          {managed && current && !offered.has('rotate-all') && <Replacement />}
           <Problems urgent={urgent} />
           {current && <NotChecked />}
           <Adoption />
@@ -63,7 +64,7 @@ function Running({ state, current }: { readonly state: Outline; readonly current
           <Limits />
         </div>
         <div className={styles.stack}>
-          <Tiles topics={topics} offered={offeredBy(problems)} quiet={urgent || !current} />
+          <Tiles topics={topics} offered={offered} quiet={urgent || !current} />
           <Events current={current} />
         </div>
       </div>

@@ -117,7 +117,7 @@ export function PlanPage() {
           </div>
         </section>
       )}
-      {checks !== null && phase !== 'applying' && (
+      {checks !== null && checks.length > 0 && phase !== 'applying' && (
         <section aria-label={say(msg`Host checks`)}>
           <div className={styles.checksHead}>
             <h2 className={styles.heading}>{say(msg`Host checks`)}</h2>

@@ -4,7 +4,7 @@ import { canRun, offersOf } from '../../../../shared/availability.js';
 import type { LiveProblem, Remedy } from '../../../../shared/live/index.js';
 import { ownRemedies, remedyTest, suggestedBy } from '../../../../shared/live/remedies.js';
 import type { DatacenterStatus } from '../../../../shared/live/status.js';
-import { quote } from '../../../../shared/shell/index.js';
+import { commandLine, quote } from '../../../../shared/shell/index.js';
 import { commandOf } from '../../../../shared/text/actions.js';
 import { msg } from '../../../../shared/text/index.js';
 import { allNodes } from '../../../../shared/topology/index.js';
@@ -49,6 +49,7 @@ export function adviser(
           .map(({ id }) => `${end} --service ${quote(id)}`);
       }
       case 'hint': {
+        if (remedy.words) return commandLine(remedy.words.with(remedy.words.indexOf('FILE'), file));
         if (remedy.action === 'upgrade') return command('upgrade', '--to', RECOMMENDED, '--dry-run');
         // Other actions need arguments, which their hint explains.
         const name = /^raftyard (\S+)$/.exec(commandOf(remedy.action))?.[1];
@@ -65,7 +66,9 @@ export function adviser(
 /** Returns the lines below a problem: its hint, and the commands that it does not name itself, perhaps with a condition. */
 export function adviceLines(problem: LiveProblem, { say }: Style): string[] {
   const { hint, remedies = [] } = say(problem);
-  const named = suggestedBy(problem).map(({ action }) => commandOf(action));
+  const named = suggestedBy(problem).map(
+    ({ action, words }) => words?.slice(0, 2).join(' ') ?? commandOf(action),
+  );
   const commands = remedies.filter((one) => !named.some((start) => one.startsWith(start)));
   return [...(hint === undefined ? [] : [hint]), ...commands.map((one) => say(msg`Try: ${one}`))].map(
     (line) => `    ${line}`,
