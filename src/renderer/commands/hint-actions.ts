@@ -47,7 +47,7 @@ export function hintButton(action: HintAction, words?: readonly string[]): HintB
     case 'recover':
       return {
         ...button,
-        run: () => showPlan({ recover: after('--gone') ?? [], abandon: has('--abandon') }),
+        run: () => showPlan({ recover: after('--gone') ?? [] }),
       };
     case 'restart':
       return has('--all')
@@ -83,6 +83,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'continue-past': null,
   abandon: { label: msg`Abandon…`, run: () => showPlan({ abandon: true }) },
   destroy: { label: msg`Destroy…`, run: () => planDestroy(false) },
+  'destroy-keep-data': { label: msg`Destroy…`, run: () => planDestroy(true) },
   'drill-consul': null,
   'fetch-image': null,
   gone: null,

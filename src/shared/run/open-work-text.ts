@@ -101,9 +101,9 @@ export function finishHint(work: WorkSummary): Message {
   const isLocked = work.state === 'locked';
   const line = commandLine(isLocked ? [...words, '--break-lock'] : words);
   if (words.includes('--abandon'))
-    return msg`Make sure that it is no longer running, then abandon it${suggestCommand('abandon-recovery', line)}.`;
+    return msg`Make sure that it is no longer running, then abandon it${suggestCommand('abandon-recovery', line, words)}.`;
   // Scripts and buttons get the command without --break-lock, which only a person may decide on.
-  const run = suggestCommand(action, line);
+  const run = suggestCommand(action, line, words);
   return isLocked
     ? msg`It still holds its locks. Make sure that it is no longer running, then finish it${run}.`
     : msg`Finish it${run}. If that is impossible, abandon it${abandon}.`;

@@ -20,6 +20,7 @@ const COMMANDS = {
   'continue-past': '--continue-past ID',
   abandon: 'raftyard abandon FILE',
   destroy: 'raftyard destroy FILE',
+  'destroy-keep-data': 'raftyard destroy FILE --keep-data',
   'drill-consul': '--consul FILE, --consul-image REFERENCE',
   'fetch-image': 'raftyard fetch-image',
   gone: '--gone',

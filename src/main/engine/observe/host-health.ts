@@ -46,7 +46,7 @@ shift 3
 ${DISKS_SCRIPT}[ ! -d "$4" ] || echo adopted=yes
 `;
 
-const TIMEOUT_MS = 10_000;
+const TIMEOUT_MS = 20_000;
 /** Our record has at most 256 KiB. */
 const MAX_BYTES = 512 * 1024;
 

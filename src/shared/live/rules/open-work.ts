@@ -1,19 +1,30 @@
 /** The rule on changes that have begun and not ended. */
-import { visibleIn } from '../../reading.js';
+import { gapOf, type Reading, visibleIn } from '../../reading.js';
 import { isCritical, openAmong, toReport } from '../../run/open-work.js';
 import { finishHint, unfinishedText } from '../../run/open-work-text.js';
 import { msg } from '../../text/index.js';
 import { problem } from '../problems.js';
 import { adoptingHosts } from './adopted.js';
 import { isRecoveryOvertaken } from './hosts.js';
-import { rule, wholeCluster } from './rule.js';
+import { type Cluster, nodesByHost, rule, wholeCluster } from './rule.js';
+
+/** Returns a failed reading if no server's host of a managed cluster could be read. Each has the records, so one is enough. */
+function unreadRecords(cluster: Cluster): Record<string, Reading<unknown>> {
+  const readings = cluster.evidence.survey.hosts.flatMap(({ host, health }) =>
+    nodesByHost(cluster).get(host)?.node?.role === 'server' ? health : [],
+  );
+  const [health] = readings;
+  return health && cluster.evidence.offers.agents && readings.every((one) => gapOf(one)?.cause === 'failed')
+    ? { health }
+    : {};
+}
 
 export const OPEN_WORK_RULE = rule({
   subject: msg`unfinished changes`,
   codes: ['work-unfinished', 'run-unfinished'],
   over: wholeCluster,
-  // Several hosts have each record, and the rules on hosts report those that cannot be read.
-  needs: () => ({}),
+  essential: () => msg`the hosts’ records of unfinished changes cannot be read`,
+  needs: (_, cluster) => unreadRecords(cluster),
   check: (_, { place }, cluster) => {
     const copies = cluster.evidence.survey.hosts.flatMap(({ health }) => visibleIn(health)?.work ?? []);
     const isAdoptionReported = adoptingHosts(cluster).length > 0;
