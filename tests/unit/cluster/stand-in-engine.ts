@@ -125,6 +125,7 @@ export class StandInEngine {
       },
       logs: async () => Buffer.from('it cannot start'),
       infoArchive: () => Promise.reject(refusal(404, 'no such file')),
+      getArchive: () => Promise.reject(refusal(404, 'no such file')),
       start: async () => this.start(key),
       stop: async () => {
         const held = this.#find(key);

@@ -136,6 +136,27 @@ it('repairs the only server also while its restart loop has it running', () => {
   expect([code, repair?.steps.length]).toEqual(['offline-too-long', 1]);
 });
 
+it('blames an unread peer list, and not the servers that it leaves out, and offers no start', () => {
+  const evidence = recorded('f07-two-servers-down', 'document');
+  const id = visibleIn(evidence.inspection.agents[0]?.data ?? complete(undefined))?.nodeId ?? '';
+  const gone = [{ node: 'node1', id, since: '2026-01-01T00:00:00Z' }];
+  const stopped = complete({ state: 'exited', hasPeerList: true } as const);
+  const interrupted = {
+    ...evidence,
+    hosts: evidence.hosts.map((host, index) => (index === 0 ? host : { ...host, container: stopped })),
+    survey: {
+      ...evidence.survey,
+      hosts: evidence.survey.hosts.map((host, index) =>
+        index === 0 ? host : { ...host, health: mapReading(host.health, (own) => ({ ...own, gone })) },
+      ),
+    },
+  };
+  const { findings } = evaluate(interrupted);
+  expect(findings.map(({ code }) => code)).toContain('work-unfinished');
+  expect(findings.map(({ code }) => code)).not.toContain('returned');
+  expect(findings.map((one) => repairOf(one, interrupted)?.operation?.kind)).not.toContain('start');
+});
+
 it('blames a server that was declared lost, and not its token, and offers no apply', () => {
   const evidence = recorded('f07-two-servers-down', 'document');
   const id = visibleIn(evidence.inspection.agents[0]?.data ?? complete(undefined))?.nodeId;

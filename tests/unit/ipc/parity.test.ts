@@ -234,7 +234,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
       '--accept-losses': because('the app asks for confirmation'),
     },
   ],
-  recover: ['cluster:plan', { '--gone': 'options.recover' }],
+  recover: ['cluster:plan', { '--gone': 'options.recover', '--abandon': 'options.abandon' }],
   'app env': ['applications:env', { '--host': 'host' }],
   'app check': ['applications:check', { '--host': 'host', '--network': 'network' }],
   'app rotate': ['cluster:plan', { '--finish': 'options.rotation' }],

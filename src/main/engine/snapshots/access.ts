@@ -9,19 +9,24 @@ import { hostOf } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { apiEndpoint } from '../../consul/client.js';
 import { Absent } from '../../consul/refusals.js';
-import { AWAITS_ENTRY } from '../../consul/snapshot.js';
+import { AWAITS_ENTRY, NEXT_ENTRY } from '../../consul/snapshot.js';
 import type { HostConnection } from '../../host/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { allInOrder } from '../../lib/concurrent.js';
+import { retry } from '../../lib/wait.js';
 import { verifiedAgent } from '../agents/verified-agent.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 
 const FORBIDDEN = 403;
 
+/** Repeats a stale snapshot that Raft refuses because its server has just rejoined. */
+export const afterNextEntry = <T>(signal: AbortSignal, take: () => Promise<T>): Promise<T> =>
+  retry({ ...NEXT_ENTRY, signal, isTransient: (error) => refusalOf(error) === 'servers-changed' }, take);
+
 /** Makes the cheapest request that fails as the snapshot would. @throws RaftyardError */
 async function probe(
   connection: HostConnection,
-  { server, through, stale }: SnapshotSource,
+  { server, through, stale, diverged }: SnapshotSource,
   secrets: ClusterSecrets | undefined,
   signal: AbortSignal,
 ): Promise<void> {
@@ -33,8 +38,11 @@ async function probe(
     MANAGEMENT_TOKEN,
     signal,
   );
+  // A copy of a returned server's files would lack the writes that its new leader has overwritten, so its snapshot is worth the wait.
+  if (stale && diverged && (await api.leader()) !== '')
+    await afterNextEntry(signal, () => api.snapshot({ stale }));
   // Only the snapshot request itself shows whether a server without a leader has any state; the body is not read.
-  if (stale) await api.snapshot({ stale, ...(through === undefined ? {} : { from: server }) });
+  else if (stale) await api.snapshot({ stale, ...(through === undefined ? {} : { from: server }) });
   else {
     const { address, port } = apiEndpoint(connection.host);
     await allInOrder([

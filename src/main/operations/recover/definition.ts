@@ -32,7 +32,7 @@ export const define = (
     'raft-peers': writePeers,
     'raft-peers-remove': removePeers,
     'container-start': (action, context) =>
-      startContainer(action, context, { readsPeerList: !options.abandon }),
+      startContainer(action, context, { checksPeerList: options.abandon === true }),
     'restart-policy': restorePolicy,
     'raft-index': checkIndex,
   },

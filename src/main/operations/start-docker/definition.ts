@@ -51,8 +51,7 @@ export function define(topology: Topology, { host: name, awaitAgent }: StartRequ
     secrets: async (access) => awaited && (await access.forQueries(topology).catch(() => null)),
     // Another run may have stopped Docker on purpose, to change its settings.
     locks: { why: 'start Docker', hosts: [name], withoutRoot: true },
-    prepare: ({ context }) =>
-      withHost(host, context, (connection) => refusePeerListAtBoot(connection, topology.id, context.signal)),
+    prepare: async () => undefined,
     settled: () =>
       awaited && {
         datacenters: [awaited.datacenter.name],
@@ -62,6 +61,9 @@ export function define(topology: Topology, { host: name, awaitAgent }: StartRequ
       },
     history: () => ({ operation: 'start', title: msg`Start Docker on ${name}`, hosts: [name] }),
     run: (_prepared, { context }) =>
-      withHost(host, context, (connection) => startEngine(connection, context.signal)),
+      withHost(host, context, async (connection) => {
+        await refusePeerListAtBoot(connection, topology.id, context.signal);
+        await startEngine(connection, context.signal);
+      }),
   };
 }

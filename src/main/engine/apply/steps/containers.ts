@@ -137,14 +137,14 @@ export async function runContainer(
 export async function startContainer(
   action: Action<'container-start'>,
   context: StepContext,
-  { readsPeerList = false } = {},
+  { checksPeerList = true } = {},
 ): Promise<StepResult> {
   try {
     const container = (await context.connection.docker()).getContainer(action.id);
     const info = await container.inspect();
     await restoreSecretCheck(context, info);
     if (
-      !readsPeerList &&
+      checksPeerList &&
       !info.State.Running &&
       context.nodes.get(context.step.node ?? '')?.role !== 'client'
     )

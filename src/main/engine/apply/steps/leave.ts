@@ -88,7 +88,7 @@ async function leaveAndStop(
   if (!was.State.Running) return undefined;
   return async () => {
     await setRestartPolicy(container, was.HostConfig.RestartPolicy ?? NEVER);
-    await startContainer({ kind: 'container-start', id, name }, context);
+    await startContainer({ kind: 'container-start', id, name }, context, { checksPeerList: false });
   };
 }
 

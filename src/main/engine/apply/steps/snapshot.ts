@@ -8,6 +8,7 @@ import { english, type Message, msg, suggest } from '../../../../shared/text/ind
 import type { Topology } from '../../../../shared/topology/types.js';
 import { newSnapshotPath } from '../../../store/snapshots/index.js';
 import { errorText } from '../../agents/servers.js';
+import { afterNextEntry } from '../../snapshots/access.js';
 import { saveSnapshot } from '../../snapshots/save.js';
 import { type Action, type StepContext, stopIfCancelled } from '../context.js';
 import type { StepResult } from '../scheduler.js';
@@ -57,12 +58,14 @@ export async function saveRunSnapshot(
     const onGap = (note: Message): void => context.output(`${english(note)}\n`);
     const keys = await secrets?.forRunSnapshot(onGap);
     const out = source?.diverged === true ? divergedPath(topology, source.server) : undefined;
-    const saved = await saveSnapshot(
-      source === undefined ? document : onlySource(document, source),
-      { datacenter, keys, document, out, onGap, stale: source?.stale, reason: reasonOf(context, source) },
-      { connector, signal },
-      acl ? secrets : undefined,
-    );
+    const save = () =>
+      saveSnapshot(
+        source === undefined ? document : onlySource(document, source),
+        { datacenter, keys, document, out, onGap, stale: source?.stale, reason: reasonOf(context, source) },
+        { connector, signal },
+        acl ? secrets : undefined,
+      );
+    const saved = await (source?.diverged && source.stale ? afterNextEntry(signal, save) : save());
     context.apply.snapshots?.set(context.step.id, saved.path);
     context.output(`${saved.path}\n`);
     return 'done';
