@@ -36,6 +36,13 @@ describe('what was not checked', () => {
     expect(lines(unvisited)).toEqual(['Not checked: containers, disks, clocks, open ports (see --verbose)']);
   });
 
+  it('leaves health unknown if no server’s host shows whether a change is unfinished', () => {
+    const timedOut = hostSurvey('node1', { health: failed('timeout') });
+    const isHealthy = (...hosts: (typeof timedOut)[]) =>
+      statusOf(liveStateOf(withSurvey(healthy(), { hosts }))).healthy;
+    expect([isHealthy(timedOut), isHealthy(timedOut, hostSurvey('node2'))]).toEqual([false, true]);
+  });
+
   it('begins with the reads that failed', () => {
     expect(lines(withFailure)).toEqual([
       'Not checked: autopilot (unreadable), containers and 3 more (see --verbose)',
