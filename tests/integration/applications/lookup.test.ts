@@ -3,26 +3,24 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { openCluster } from '../../../src/main/engine/access/index.js';
-import { type ClusterSecrets, type UseCaseContext, withReadToken } from '../../../src/main/engine/index.js';
+import type { UseCaseContext } from '../../../src/main/engine/index.js';
 import { lookUp } from '../../../src/main/features/lookup/resolve.js';
 import { readDatacenter } from '../../../src/main/features/status/read-datacenter.js';
 import { type ClusterWatch, watchCluster } from '../../../src/main/features/watch/index.js';
 import { Keys } from '../../../src/main/operations/kv/changes.js';
 import { readKv, readKvValue } from '../../../src/main/operations/kv/read.js';
 import { setMaintenance } from '../../../src/main/operations/maintenance/mode.js';
-import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
 import type { LiveEvent, LiveWanLink } from '../../../src/shared/live/index.js';
 import { type ExplainedInstance, type LookupResult, reasonText } from '../../../src/shared/live/index.js';
-import { NOT_SECURED, serialiseTopology } from '../../../src/shared/topology/index.js';
+import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Service, Topology } from '../../../src/shared/topology/types.js';
 import { withSteadyLeader } from '../../shortcuts.js';
 import { temporaryFolder } from '../../temporary.js';
-import { asking, secretsFor, withEast } from '../secured.js';
+import { withEast } from '../secured.js';
 import { afterEarlierSteps } from '../steps.js';
 import {
   applyTo,
   bareHosts,
-  firstNodes,
   newContext,
   operationsOn,
   raftyard,
@@ -335,50 +333,4 @@ describe('two datacenters', () => {
     expect(await rootScript(topology, 'docker01', answer)).toBe('yes');
     expect((await statusOf(topology)).problems).toEqual([]);
   }, 420_000);
-});
-
-describe('a cluster with ACLs', () => {
-  it('uses a token scoped to the one service, and deletes it when maintenance ends', async () => {
-    await bareHosts(topology);
-    const acl = withWeb(firstNodes(await rangeDocument({ secure: { ...NOT_SECURED, acl: true } }), 1));
-    const secrets: ClusterSecrets = await secretsFor(acl);
-    expect((await applyTo(acl, { secrets })).summary.failed).toEqual([]);
-    const here = newContext(acl);
-    try {
-      const tokens = (): Promise<number> =>
-        asking(
-          acl,
-          'docker01',
-          secrets.token(MANAGEMENT_TOKEN),
-          async (api) => (await api.aclTokens()).length,
-        );
-      const ask = (): Promise<LookupResult> =>
-        lookUp(openCluster(acl, withReadToken(here, secrets)), 'web', { node: 'node1' });
-      const inHttp = (wanted: boolean) => async () => instance(await ask(), 'web-1')?.inHttp === wanted;
-      await until('web-1 answers', 60_000, inHttp(true));
-      const before = await tokens();
-      const request = { node: 'node1', service: 'web-1', on: true, reason: 'disk change' };
-      await expect(setMaintenance(acl, request, here, undefined)).rejects.toMatchObject({
-        code: 'secrets-needed',
-      });
-      expect(await setMaintenance(acl, request, here, secrets)).toMatchObject({ changed: true, told: true });
-      await until('web-1 does not', 30_000, inHttp(false));
-      expect(await tokens()).toBe(before + 1);
-      const off = { ...request, on: false, reason: '' };
-      expect(await setMaintenance(acl, off, here, secrets)).toMatchObject({ changed: true, told: true });
-      await until('web-1 answers again', 30_000, inHttp(true));
-      expect(await tokens()).toBe(before);
-      // If maintenance is ended outside Raftyard, the token stays until Raftyard notices.
-      await setMaintenance(acl, request, here, secrets);
-      await asking(acl, 'docker01', secrets.token(MANAGEMENT_TOKEN), (api) =>
-        api.setMaintenance('web-1', false, ''),
-      );
-      expect(await tokens()).toBe(before + 1);
-      expect(await setMaintenance(acl, off, here, undefined)).toMatchObject({ changed: false });
-      expect(await setMaintenance(acl, off, here, secrets)).toMatchObject({ changed: false });
-      expect(await tokens()).toBe(before);
-    } finally {
-      await here.close();
-    }
-  }, 300_000);
 });

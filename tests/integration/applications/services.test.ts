@@ -1,11 +1,16 @@
 /** Services in the document: registration by file and reload, watching, changing and removal. Script checks need consent. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { openCluster } from '../../../src/main/engine/access/index.js';
+import { type ClusterSecrets, withReadToken } from '../../../src/main/engine/index.js';
+import { lookUp } from '../../../src/main/features/lookup/resolve.js';
 import { watchCluster } from '../../../src/main/features/watch/index.js';
-import type { LiveEvent } from '../../../src/shared/live/index.js';
+import { setMaintenance } from '../../../src/main/operations/maintenance/mode.js';
+import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
+import type { LiveEvent, LookupResult } from '../../../src/shared/live/index.js';
 import { NOT_SECURED, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Service, ServiceCheck, Topology } from '../../../src/shared/topology/types.js';
 import { STOP_WEB, startWeb } from '../names.js';
-import { changesLeft as changesWith, kinds, secretsFor } from '../secured.js';
+import { asking, changesLeft as changesWith, kinds, secretsFor } from '../secured.js';
 import { afterEarlierSteps } from '../steps.js';
 import {
   applyTo,
@@ -19,6 +24,7 @@ import {
   rangeDocument,
   rootScript,
   serverAndClient,
+  sharedContext,
   statusOf,
   traces,
   until,
@@ -244,14 +250,57 @@ describe('checks that run commands', () => {
 });
 
 describe('services of a cluster with ACLs', () => {
-  it('are registered with the agent’s token, changed and removed without a restart, and never exposed', async () => {
-    const acl = { ...firstNodes(plain, 1), secure: { ...NOT_SECURED, acl: true } };
-    const secrets = await secretsFor(acl);
-    const topology = withServices(acl, [WEB]);
+  beforeEach(afterEarlierSteps);
+  let acl: Topology;
+  let topology: Topology;
+  let secrets: ClusterSecrets;
+
+  it('are registered with the agent’s token', async () => {
+    acl = { ...firstNodes(plain, 1), secure: { ...NOT_SECURED, acl: true } };
+    secrets = await secretsFor(acl);
+    topology = withServices(acl, [WEB]);
     expect((await applyTo(topology, { secrets })).summary.failed).toEqual([]);
     expect(await changesWith(topology, secrets)).toBe(0);
     expect(await catalog(topology, 'web')).toMatchObject([{ ServiceID: 'web-1' }]);
     expect((await statusOf(topology, secrets)).problems).toEqual([]);
+  });
+
+  it('enter maintenance with a token for that one service, which is deleted when it ends', async () => {
+    const here = sharedContext(topology);
+    const tokens = (): Promise<number> =>
+      asking(topology, HOST, secrets.token(MANAGEMENT_TOKEN), async (api) => (await api.aclTokens()).length);
+    const ask = (): Promise<LookupResult> =>
+      lookUp(openCluster(topology, withReadToken(here, secrets)), 'web', { node: NODE });
+    const inHttp = (wanted: boolean) => async () =>
+      (await ask()).instances.find(({ id }) => id === 'web-1')?.inHttp === wanted;
+    await until('web-1 answers', 60_000, inHttp(true));
+    const before = await tokens();
+    const request = { node: NODE, service: 'web-1', on: true, reason: 'disk change' };
+    await expect(setMaintenance(topology, request, here, undefined)).rejects.toMatchObject({
+      code: 'secrets-needed',
+    });
+    expect(await setMaintenance(topology, request, here, secrets)).toMatchObject({
+      changed: true,
+      told: true,
+    });
+    await until('web-1 does not', 30_000, inHttp(false));
+    expect(await tokens()).toBe(before + 1);
+    const off = { ...request, on: false, reason: '' };
+    expect(await setMaintenance(topology, off, here, secrets)).toMatchObject({ changed: true, told: true });
+    await until('web-1 answers again', 30_000, inHttp(true));
+    expect(await tokens()).toBe(before);
+    // If maintenance is ended outside Raftyard, the token stays until Raftyard notices.
+    await setMaintenance(topology, request, here, secrets);
+    await asking(topology, HOST, secrets.token(MANAGEMENT_TOKEN), (api) =>
+      api.setMaintenance('web-1', false, ''),
+    );
+    expect(await tokens()).toBe(before + 1);
+    expect(await setMaintenance(topology, off, here, undefined)).toMatchObject({ changed: false });
+    expect(await setMaintenance(topology, off, here, secrets)).toMatchObject({ changed: false });
+    expect(await tokens()).toBe(before);
+  });
+
+  it('are changed and removed without a restart, and never exposed', async () => {
     const before = await startedAt(plain);
     // Another name needs another policy.
     const other = withServices(acl, [service('api', { port: 8081, checks: [HTTP] })]);
