@@ -40,6 +40,7 @@ import {
 } from '../../acl/write.js';
 import { toCheck } from '../../agents/answers.js';
 import { listenerOf, verifiedAgent } from '../../agents/verified-agent.js';
+import { forgetAccepted } from '../../secrets/accepted.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { accessorOf } from '../../secrets/tokens.js';
 import {
@@ -317,6 +318,7 @@ export async function makeTokens(action: Action<'acl-tokens'>, context: StepCont
     ]);
     if (action.reset === true) await resetOthers(action, api, secrets, deletion);
   });
+  forgetAccepted(secrets);
   await secrets.setTokensAhead(false);
   const exposure = secrets.recordedExposure;
   if (action.reset === true && exposure?.stage === 'tokens' && (await areGone(exposure.revoke, api, secrets)))
