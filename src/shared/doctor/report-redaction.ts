@@ -65,7 +65,7 @@ function idsIn(data: unknown): Set<string> {
 }
 
 /** Returns a function that gives each distinct text a number. */
-function numbering(): (text: string) => number {
+export function numbering(): (text: string) => number {
   const numbers = new Map<string, number>();
   return (text) => {
     if (!numbers.has(text)) numbers.set(text, numbers.size + 1);

@@ -1,4 +1,5 @@
 /** A repair checks all its targets first, and says what it has removed. */
+
 import { expect, it, vi } from 'vitest';
 import { declined } from '../../../src/main/cli/exit.js';
 import type { ManagementAccess } from '../../../src/main/engine/access/management.js';
@@ -8,8 +9,12 @@ import {
   type Removal,
   removeTargets,
 } from '../../../src/main/operations/doctor-fix/removals.js';
+import { evaluate } from '../../../src/shared/doctor/index.js';
+import { parseReport } from '../../../src/shared/doctor/report.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
+import { complete } from '../../../src/shared/reading.js';
 import { msg } from '../../../src/shared/text/index.js';
+import { recordings } from '../../incidents/recordings.js';
 
 /** The node `back` works again, and the second write fails. */
 function repair(removal: Removal) {
@@ -68,4 +73,21 @@ it('does not say that nothing was changed when a later repair is declined', () =
     code: 'cancelled',
     message: 'canceled after these repairs had run: Apply the document',
   });
+});
+
+it('spares an instance that a current file of its agent defines', () => {
+  const [recorded] =
+    recordings()
+      .find(({ name }) => name === 'f20-zombie-instances')
+      ?.read() ?? [];
+  const { evidence } = parseReport(JSON.stringify(recorded?.report), 'zombies');
+  const agent = {
+    node: 'node1',
+    services: complete([]),
+    unsynced: complete({ onlyAtAgent: [], onlyInCatalog: [] }),
+    definitions: complete({ defined: [{ id: 'web-3f9a', file: 'web.json' }], skipped: [] }),
+  };
+  const catalog = { datacenters: [], agents: [agent], hosts: [], resolved: complete([]) };
+  const { findings } = evaluate({ ...evidence, catalog });
+  expect(findings.flatMap(({ instances = [] }) => instances)).toEqual([{ node: 'node1', id: 'web-b214' }]);
 });

@@ -1,4 +1,5 @@
 /** Reads the instances and locks of a datacenter that rules may need. */
+import { numbering } from '../../../../shared/doctor/report-redaction.js';
 import { SERF } from '../../../../shared/live/index.js';
 import type { InspectedDatacenter } from '../../../../shared/live/inspection.js';
 import type { ConsulApi } from '../../../consul/client.js';
@@ -11,8 +12,9 @@ async function failingInstances(api: ConsulApi) {
   const { value: critical } = await api.checks(undefined, undefined, 'critical');
   const names = [...new Set(critical.flatMap(({ service }) => service || []))].slice(0, MAX_SERVICES);
   const instances = await readServices(names, (name) => api.serviceInstances(name));
-  // Tags may contain secrets.
-  return instances.map((one) => ({ ...one, tags: [] }));
+  // Tags may contain secrets, and the rules only compare them.
+  const numberOf = numbering();
+  return instances.map((one) => ({ ...one, tags: one.tags.map((tag) => `tag-${numberOf(tag)}`) }));
 }
 
 async function endlessLocks(api: ConsulApi) {
