@@ -16,6 +16,7 @@ import type { ManagementAccess } from '../../engine/access/management.js';
 import { type RevivedToken, revokeAgain } from '../../engine/acl/revived.js';
 import { nodeLocations } from '../../engine/agents/servers.js';
 import { verifiedAgent } from '../../engine/agents/verified-agent.js';
+import { persistAnonymousToken } from '../../engine/apply/anonymous-token.js';
 import { retryUntilReady } from '../../engine/apply/context.js';
 import { writeAutopilot } from '../../engine/apply/steps/autopilot.js';
 import { releaseNodeNames } from '../../engine/apply/steps/register.js';
@@ -109,6 +110,7 @@ export function repairAgents(
     const agents = nodeLocations(topology).filter(
       (node) => node.datacenter === datacenter && ids.has(node.name),
     );
+    notes.push(...(await persistAnonymousToken({ ...reach, topology, secrets }, agents)));
     const otherCa = former.some((id) => visibleIn(now)?.includes(id) !== true);
     return [...notes, ...(await reconnectAgents(agents, connectionOf, secrets, otherCa))];
   });
