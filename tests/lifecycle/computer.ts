@@ -29,6 +29,10 @@ export interface Workplace {
 const renaming = (name: string): string =>
   `data:text/javascript,import os from 'node:os'; import { syncBuiltinESMExports } from 'node:module'; os.hostname = () => '${name}'; syncBuiltinESMExports();`;
 
+/** Returns a module that gives a process another boot ID, so that Raftyard cannot tell whether the holder of a lock has ended. */
+const rebooting = (id: string): string =>
+  `data:text/javascript,import fs from 'node:fs'; const read = fs.readFileSync; fs.readFileSync = (path, ...rest) => { if (path === '/proc/sys/kernel/random/boot_id') return '${id}'; return read(path, ...rest); };`;
+
 /** Returns the last lines that a command printed. */
 export const tailOf = ({ stdout, stderr }: Ended): string =>
   [stdout, stderr].flatMap((text) => text.trimEnd().split('\n').slice(-15)).join('\n');
@@ -44,6 +48,8 @@ export class Computer {
   pending: readonly string[] = [];
   /** Unlocks its vault. */
   passphraseFile: string;
+  /** Whether it seems to have a kernel of its own. Otherwise it removes the locks of other computers' killed runs by itself. */
+  hasOwnKernel = false;
 
   constructor(
     readonly name: string,
@@ -59,7 +65,8 @@ export class Computer {
   async #run(words: readonly string[], watch?: (child: ChildProcess) => void): Promise<Ended> {
     const { passphraseFile } = this;
     const { signal } = this.workplace;
-    const program = ['--import', renaming(this.name), PROGRAM, '--lang', 'en'];
+    const kernel = this.hasOwnKernel ? ['--import', rebooting(this.name)] : [];
+    const program = [...kernel, '--import', renaming(this.name), PROGRAM, '--lang', 'en'];
     const vault =
       words[0] === 'pull' || words[0] === 'import' ? [] : ['--vault-passphrase-file', passphraseFile];
     const argv = [...program, ...words, ...vault];

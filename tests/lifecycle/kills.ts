@@ -85,8 +85,10 @@ export class Kills {
     const { operator } = this;
     const { computer } = operator;
     const after = this.#after;
-    const words = wordsOf(command, { computer }, operator);
+    // The case before may have been killed after its work was done, which leaves only its lock.
+    const words = [...wordsOf(command, { computer }, operator), '--break-lock'];
     if (after !== null) operator.changeComputer(operator.copyComputer());
+    operator.computer.hasOwnKernel = true;
     const ended = await (after === null
       ? computer.attempt(...words, '--json')
       : computer.killAt(words, endOf(after)));
@@ -165,7 +167,6 @@ export class Kills {
 
   async #destroy(): Promise<void> {
     const { operator } = this;
-    // A kill after the last step leaves nothing but its lock.
     if (this.#isDestroyed) await operator.change('apply', '--allow-secret-references', '--break-lock');
     this.#isDestroyed = true;
     await this.#kill('destroy');
