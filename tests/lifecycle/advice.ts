@@ -105,10 +105,12 @@ export async function followAdvice(
   const done: Advice[] = [];
   const firstToSucceed = async (skipped: readonly string[]): Promise<Advice | undefined> => {
     const findings = await findingsOn(computer);
-    const advised = new Set(adviceIn(findings, kit !== undefined));
-    operator.log(`Advice on ${computer.name}: ${[...advised].join(', ') || 'none'}`);
-    for (const advice of advised) {
-      if (done.includes(advice) || skipped.includes(advice)) continue;
+    const advised = adviceIn(findings, kit !== undefined);
+    const tried = new Set([...done, ...skipped]);
+    operator.log(`Advice on ${computer.name}: ${advised.join(', ') || 'none'}`);
+    for (let advice = advised.shift(); advice !== undefined; advice = advised.shift()) {
+      if (tried.has(advice)) continue;
+      tried.add(advice);
       const words = [...wordsOf(advice, situation, operator), '--json'];
       const breaksLock = (said: readonly Finding[]): boolean =>
         isTakeover && !/^(secrets|pull)/.test(advice) && advisesBreakingLock(said);
@@ -117,8 +119,8 @@ export async function followAdvice(
       if (ended.code === 0) return advice;
       if (began(ended) && operator.listed.every((machine) => machine.isReachable))
         throw computer.failure(words, 'was advised, and failed', ended);
-      // A refusal has advice too. The loop also visits what is added to the set.
-      for (const further of adviceIn(errorOf(ended), kit !== undefined)) advised.add(further);
+      // The advice of a refusal comes next.
+      advised.unshift(...adviceIn(errorOf(ended), kit !== undefined));
     }
     return undefined;
   };

@@ -122,7 +122,7 @@ export class Kills {
   async #restore(): Promise<void> {
     if (this.#snapshot === undefined) throw new Error('no snapshot was saved');
     await this.#kill(`snapshot restore ${this.#snapshot.file}`);
-    await this.#follow('snapshot restore');
+    if (this.#after !== null) await this.#follow('snapshot restore');
     // Before the snapshot is sent, there may be nothing to finish. Every write then has to be there.
     if (this.#after !== 'send' || this.seen.followed.length > 0)
       this.application.rewindTo(this.#snapshot.keys);
