@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { hasDisplay } from './scripts/lib/display.mjs';
+import { usesRange } from './scripts/lib/test-areas.mjs';
 import { retriesAreOn } from './scripts/lib/test-parts.mjs';
 
 /** Files on practice hosts that run at a time, each on a range of its own; they wait more than they compute. */
@@ -13,7 +14,7 @@ const WINDOW_LANES = hasDisplay() ? 1 : LANES;
 
 /** Vitest starts with the largest files. These are small but take over a minute, and would leave one lane running alone at the end. */
 const LONG =
-  /\/(adoption|adoption-container|drill|exports-ansible|firewall|install|interrupted|lab|leaderless|leaving|lifecycle|lying-host|migration|plan-reads|production-cluster|replace-all|resolver|split-servers|team|three-ways|tokens|try|twin|upgrade)\.test\.ts$/;
+  /\/(a11y|adoption|adoption-container|drill|exports-ansible|firewall|install|interrupted|keyring|lab|leaderless|leaving|lifecycle|lying-host|migration|plan-reads|plan-safety|production-cluster|replace-all|resolver|secure-wan|split-servers|team|three-ways|tokens|try|twin|upgrade)\.test\.ts$/;
 
 /** It comes first, so that its check runs after every other hook of a file. */
 const NO_WARNINGS = 'tests/node-warnings.ts';
@@ -30,13 +31,21 @@ const WITH_SHORTCUTS = {
   setupFiles: [NO_WARNINGS, 'tests/each-file.ts', 'tests/take-shortcuts.ts'],
 };
 
-/** Hosts boot with firewalld, and starting it again is slow, so the files that need it come first. */
-const rankOf = ({ moduleId }: TestSpecification): number =>
-  (readFileSync(moduleId, 'utf8').includes('withFirewalld();') ? 0 : 2) + (LONG.test(moduleId) ? 0 : 1);
+/**
+ * Hosts boot with firewalld, and starting it again is slow, so the files that need it come first. Integration tests without hosts are
+ * short, and keep the other lanes busy while the last files on hosts finish.
+ */
+function rankOf({ moduleId, project }: TestSpecification): number {
+  if (project.name === 'integration' && !usesRange([moduleId])) return 4;
+  return (
+    (readFileSync(moduleId, 'utf8').includes('withFirewalld();') ? 0 : 2) + (LONG.test(moduleId) ? 0 : 1)
+  );
+}
 
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b));
+    const ranked = (await super.sort(files)).map((file) => ({ file, rank: rankOf(file) }));
+    return ranked.toSorted((a, b) => a.rank - b.rank).map(({ file }) => file);
   }
 }
 
