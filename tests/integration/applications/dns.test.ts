@@ -20,6 +20,7 @@ import {
   rangeDocument,
   reboot,
   rootScript,
+  runChange,
   statusOf,
   until,
 } from '../support.js';
@@ -297,8 +298,16 @@ describe('removing the DNS setup', () => {
     expect(JSON.stringify(deferred.notes)).toMatch(/--rm.*job.*raftyard destroy/);
     expect(await names(1)).toBe('job');
     expect(await found(1, 'outside.example')).toEqual(['192.0.2.80']);
+    const { issues } = await planFor(topology);
+    expect(
+      issues.filter(({ severity, code }) => severity === 'blocker' || code === 'work-unfinished'),
+    ).toEqual([]);
     await at(1, 'docker rm -f job');
-    expect((await destroyAll(topology)).failed).toEqual([]);
+    const { plan, summary } = await runChange(topology, { kind: 'destroy', keepData: false }, {});
+    expect(plan.issues.map(({ message }) => english(message))).toContain(
+      'Docker Engine is restarted; no container is running by then.',
+    );
+    expect(summary.failed).toEqual([]);
     expect(JSON.parse(await at(0, `cat ${DAEMON}`))).toEqual({
       'max-concurrent-downloads': 4,
       'log-opts': { 'max-size': '10m' },

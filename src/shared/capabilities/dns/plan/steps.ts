@@ -114,12 +114,19 @@ export function addEngine(
 
 type Place = Pick<NodeWork, 'node' | 'facts'>;
 
-/** Returns the containers that the host's steps so far remove. */
-const removedOn = ({ builder, node }: Lane): string[] =>
-  builder.stepsOn(node.host).flatMap(({ action }) => {
+/** Returns our containers that are gone after the host's steps so far. */
+function removedOn({ builder, node }: Lane, { containers }: ReachableFacts): string[] {
+  const actions = builder.stepsOn(node.host).map(({ action }) => action);
+  const agent = node.container.name;
+  const hasAgent =
+    containers.some(({ name }) => name === agent) ||
+    actions.some(({ kind }) => kind === 'container-run' || kind === 'container-replace');
+  const removed = actions.flatMap((action) => {
     if (action.kind === 'registrar-remove') return registrarName(node.clusterId);
     return action.kind === 'container-remove' && action.successor === undefined ? action.name : [];
   });
+  return hasAgent ? removed : [...removed, agent];
+}
 
 /** Adds the step that removes our resolvers from the engine. */
 export function addEngineUndo(
@@ -142,7 +149,7 @@ export function addEngineUndo(
       before: listed({ dns, search }),
       after: msg`the original settings, with later changes by others; containers no longer resolve service names`,
       risk: 'medium',
-      note: restartText(node, facts, removedOn(lane)),
+      note: restartText(node, facts, removedOn(lane, facts)),
       needsRoot: true,
       commands: [
         existed
@@ -252,7 +259,7 @@ export function undoDns(
   }
   if (engine !== undefined) {
     const need = { rules: { open: [], close: [] }, engineUndo: engine };
-    for (const issue of restartIssue(node, facts, need, removedOn(lane))) builder.issue(issue);
+    for (const issue of restartIssue(node, facts, need, removedOn(lane, facts))) builder.issue(issue);
     addEngineUndo(lane, { node, facts }, engine, { needs: [] });
   }
   if (!isPresent) addDnsRules(lane, facts, { open: [], close: rules });
