@@ -151,7 +151,7 @@ module.exports = {
       capabilityNames,
       '^src/shared/(operations|plan|desired|consul|topology|shell|digest|errors|clean)',
       ground,
-      ...npm('yaml', 'smol-toml'),
+      ...npm('yaml', 'smol-toml', 'zod'),
     ]),
     only(
       'export',
@@ -213,7 +213,7 @@ module.exports = {
     {
       name: 'only-the-runner-locks-and-records',
       severity: 'error',
-      from: { pathNot: '^src/main/engine/runner/(run|record|locks)\\.ts' },
+      from: { pathNot: '^src/main/engine/runner/(run|record|locks|open-work)\\.ts' },
       to: { path: '^src/main/engine/runner/(locks|host-lock|record)\\.ts' },
     },
     {

@@ -1,8 +1,9 @@
 /** Inputs and results of the use cases, shared by the command line and the app. */
+
+import type { WorkDetails } from '../../shared/plan/open-work/rules.js';
 import type { Operation } from '../../shared/plan/operation.js';
 import type { Plan } from '../../shared/plan/types.js';
 import type { NamedRun } from '../../shared/run/history.js';
-import type { WorkDetails } from '../../shared/run/open-work.js';
 import type { ProgressEvent } from '../../shared/run/types.js';
 import type { Topology } from '../../shared/topology/types.js';
 import type { HostConnector } from '../host/types.js';

@@ -2,16 +2,16 @@
  * Turns the causes that the rules find in a live state into the rows of the app's problem list, each with its remedies. `status` and `watch`
  * report every problem instead. Pure.
  */
+
 import { BY_HAND, canRun } from '../availability.js';
 import { keyOf } from '../live/alerts.js';
 import { isStopped } from '../live/deployed.js';
 import { type Edits, isPendingChange } from '../live/pending.js';
-import { problem } from '../live/problems.js';
+import { isAboutList, problem } from '../live/problems.js';
 import { dockerStarts, ownRemedies, REMEDIES, type Remedy, remedyTest } from '../live/remedies.js';
 import { downServices, downText } from '../live/service-health.js';
 import { LEADERLESS } from '../live/status.js';
 import type { LiveProblem, LiveProblemCode, LiveState, ProblemSeverity } from '../live/types.js';
-import { isAboutList } from '../plan/cluster/peer-lists.js';
 import { causeOf, groupSimilar, type Message, msg } from '../text/index.js';
 import { type Explained, explain, withCauses } from './causes.js';
 import type { LiveCase } from './rules/case.js';

@@ -1,6 +1,6 @@
 /** Creates problems. The rules that find them are in `rules`. */
 
-import { type Message, msg, type Text } from '../text/index.js';
+import { actionsOf, type Message, msg, type Text } from '../text/index.js';
 import type { LiveProblem, LiveProblemCode, ProblemSeverity } from './types.js';
 
 const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
@@ -62,6 +62,10 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'service-maintenance': 'note',
 };
 const ORDER: readonly ProblemSeverity[] = ['error', 'warning', 'note'];
+
+/** Returns whether a problem of `status` is that of a stopped server with an unread list. */
+export const isAboutList = ({ code, hint }: LiveProblem): boolean =>
+  code === 'container-not-running' && actionsOf(hint ?? '').includes('abandon-recovery');
 
 export const bySeverity = (a: LiveProblem, b: LiveProblem): number =>
   ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity);

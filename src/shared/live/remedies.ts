@@ -2,9 +2,9 @@
 
 import { canFollow, canRun, type Offers } from '../availability.js';
 import { groupBy } from '../group-by.js';
-import { isAboutList } from '../plan/cluster/peer-lists.js';
 import { suggestionsIn } from '../text/actions.js';
 import { english, type HintAction, type Message, msg, type Text } from '../text/index.js';
+import { isAboutList } from './problems.js';
 import { unsafeActions } from './server-sets.js';
 import type { LiveProblem, LiveProblemCode } from './types.js';
 

@@ -3,9 +3,9 @@
 import { z } from 'zod';
 import type { IgnoredChange } from '../plan/adopted/old-files.js';
 import type { GoneServer } from '../plan/facts.js';
+import { WORK_STATES } from '../plan/open-work/record.js';
 import { OPERATIONS } from '../plan/operation.js';
 import type { KeyringFacts } from '../plan/security/keyring-types.js';
-import { WORK_STATES } from '../plan/work-record.js';
 import { msg } from '../text/index.js';
 import {
   date,

@@ -18,9 +18,9 @@ import type { RegistrarFacts } from './capability-data/registrar.js';
 import type { FirewallKind, HostState, PastRun } from './host-state.js';
 import type { Lineage, RevisionMark } from './lineage/types.js';
 import type { ObstacleFacts } from './obstacle-facts.js';
+import type { OpenWork } from './open-work/record.js';
 import type { InstallerFacts } from './operation-data/install-docker.js';
 import type { KeyringFacts } from './security/keyring-types.js';
-import type { OpenWork } from './work-record.js';
 import type { WorkdirMove } from './workdir-facts.js';
 
 export type { AclFacts, TokenFacts } from './acl-facts.js';

@@ -7,7 +7,6 @@ import type { RunSite } from '../../../src/main/engine/runner/operation.js';
 import { type RunnerSession, runOperation } from '../../../src/main/engine/runner/run.js';
 import { readWork } from '../../../src/main/engine/state/work-files.js';
 import { suggestedBy } from '../../../src/shared/live/index.js';
-import { OPERATIONS, type Operation } from '../../../src/shared/plan/operation.js';
 import {
   finishes,
   openAmong,
@@ -15,8 +14,9 @@ import {
   toReport,
   type WorkDetails,
   type WorkSummary,
-} from '../../../src/shared/run/open-work.js';
-import { finishHint, openWorkIssues } from '../../../src/shared/run/open-work-text.js';
+} from '../../../src/shared/plan/open-work/rules.js';
+import { finishHint, openWorkIssues } from '../../../src/shared/plan/open-work/text.js';
+import { OPERATIONS, type Operation } from '../../../src/shared/plan/operation.js';
 import { english } from '../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { LockHosts } from '../cluster/lock-hosts.js';

@@ -1,7 +1,5 @@
 /** Opens and closes the records of unfinished work on the hosts that a run has locked. */
 import { statePath } from '../../../shared/desired/paths.js';
-import type { Operation } from '../../../shared/plan/operation.js';
-import type { RecordedRun } from '../../../shared/run/history.js';
 import {
   finishes,
   type Intent,
@@ -9,7 +7,9 @@ import {
   openAmong,
   SINGLE_REQUESTS,
   type WorkDetails,
-} from '../../../shared/run/open-work.js';
+} from '../../../shared/plan/open-work/rules.js';
+import type { Operation } from '../../../shared/plan/operation.js';
+import type { RecordedRun } from '../../../shared/run/history.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { amendState, readRuns } from '../state/state-file.js';

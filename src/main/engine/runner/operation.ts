@@ -1,9 +1,9 @@
 /** What an operation declares. The runner does everything else: see {@link ./run.ts}. */
 
 import type { RaftyardError } from '../../../shared/errors.js';
+import type { Intent, OpenWork, WorkDetails } from '../../../shared/plan/open-work/rules.js';
 import type { Operation as OperationName } from '../../../shared/plan/operation.js';
 import type { NamedRun } from '../../../shared/run/history.js';
-import type { Intent, OpenWork, WorkDetails } from '../../../shared/run/open-work.js';
 import type { Expectation, Pending } from '../../../shared/settled/pending.js';
 import type { Message } from '../../../shared/text/index.js';
 import type { HostConnector } from '../../host/types.js';
@@ -78,7 +78,7 @@ export interface Operation<Prepared, Result> {
   history?(prepared: Prepared): HistoryEntry | undefined;
   /**
    * Describes the open record of a run that locks hosts. By default, it has the operation of the history entry. The table in
-   * `shared/run/open-work.ts` declares which records each operation finishes or refuses.
+   * `shared/plan/open-work/rules.ts` declares which records each operation finishes or refuses.
    */
   work?(prepared: Prepared): Intent & WorkDetails;
   /** `prepare` has already refused the open records that forbid the change. */

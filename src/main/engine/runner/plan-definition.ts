@@ -3,10 +3,10 @@
 import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import type { LegacyTokens, PlanOptions } from '../../../shared/plan/index.js';
+import type { OpenWork, WorkDetails } from '../../../shared/plan/open-work/rules.js';
 import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import type { OpenWork, WorkDetails } from '../../../shared/run/open-work.js';
 import type { Expectation } from '../../../shared/settled/pending.js';
 import type { Message } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';

@@ -2,9 +2,9 @@
 
 import { randomUUID } from 'node:crypto';
 import { statePath } from '../../../shared/desired/paths.js';
+import type { WorkDetails } from '../../../shared/plan/open-work/rules.js';
 import type { Operation } from '../../../shared/plan/operation.js';
 import { type NamedRun, recordedTitles } from '../../../shared/run/history.js';
-import type { WorkDetails } from '../../../shared/run/open-work.js';
 import { withHost } from '../../host/with-host.js';
 import { Journal } from '../state/journal.js';
 import { amendState } from '../state/state-file.js';

@@ -1,8 +1,8 @@
 /** The runner. It is the only code that confirms, locks and records a change to a cluster, and it knows no operation by name. */
 
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
-import { refusedBy } from '../../../shared/run/open-work.js';
-import { finishHint, unfinishedText } from '../../../shared/run/open-work-text.js';
+import { refusedBy } from '../../../shared/plan/open-work/rules.js';
+import { finishHint, unfinishedText } from '../../../shared/plan/open-work/text.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { labelKind } from '../../../shared/values/index.js';

@@ -2,10 +2,10 @@
 
 import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
+import type { WorkDetails } from '../../../shared/plan/open-work/rules.js';
 import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import type { PlanRequest } from '../../../shared/plan/request/types.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import type { WorkDetails } from '../../../shared/run/open-work.js';
 import type { Rehearsal } from '../../../shared/run/rehearsal.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { Baseline } from '../lineage/check.js';

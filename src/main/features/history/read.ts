@@ -1,8 +1,8 @@
 /** Collects the history of a cluster from its hosts and from this computer's journal. */
 
 import { statePath } from '../../../shared/desired/paths.js';
+import { openAmong } from '../../../shared/plan/open-work/rules.js';
 import { type History, mergedRuns } from '../../../shared/run/history.js';
-import { openAmong } from '../../../shared/run/open-work.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { Journal } from '../../engine/state/journal.js';
 import { readRuns } from '../../engine/state/state-file.js';

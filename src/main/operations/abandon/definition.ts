@@ -3,9 +3,9 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { PlanBuilder } from '../../../shared/plan/builder.js';
 import { unreachableHost } from '../../../shared/plan/host/issues.js';
+import type { OpenWork } from '../../../shared/plan/open-work/rules.js';
+import { unfinishedText } from '../../../shared/plan/open-work/text.js';
 import { finishPlan } from '../../../shared/plan/plan.js';
-import type { OpenWork } from '../../../shared/run/open-work.js';
-import { unfinishedText } from '../../../shared/run/open-work-text.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { PlanDefinition } from '../../engine/runner/plan-definition.js';

@@ -2,8 +2,8 @@
 
 import { z } from 'zod';
 import { RaftyardError } from '../../../shared/errors.js';
+import type { OpenWork } from '../../../shared/plan/open-work/rules.js';
 import type { Exposure } from '../../../shared/plan/security/exposed-access.js';
-import type { OpenWork } from '../../../shared/run/open-work.js';
 import { expectationAfter } from '../../../shared/settled/plan.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';

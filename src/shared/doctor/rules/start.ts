@@ -2,7 +2,7 @@
 
 import { startFailureIn } from '../../consul/log-causes.js';
 import type { LogEntry } from '../../live/inspection.js';
-import { isAboutList } from '../../plan/cluster/peer-lists.js';
+import { isAboutList } from '../../live/problems.js';
 import { isDiskFull, lacksInodes } from '../../probes/disk.js';
 import { visibleIn } from '../../reading.js';
 import { type Message, msg } from '../../text/index.js';

@@ -1,7 +1,8 @@
 /** The rule on changes that have begun and not ended. */
+
+import { isCritical, openAmong, toReport } from '../../plan/open-work/rules.js';
+import { finishHint, unfinishedText } from '../../plan/open-work/text.js';
 import { gapOf, type Reading, visibleIn } from '../../reading.js';
-import { isCritical, openAmong, toReport } from '../../run/open-work.js';
-import { finishHint, unfinishedText } from '../../run/open-work-text.js';
 import { msg } from '../../text/index.js';
 import { problem } from '../problems.js';
 import { adoptingHosts } from './adopted.js';

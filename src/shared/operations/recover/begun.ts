@@ -6,7 +6,7 @@ import { pendingGone, tracesIn } from '../../plan/cluster/peer-lists.js';
 import { desiredOn } from '../../plan/discovered.js';
 import type { Facts } from '../../plan/facts.js';
 import { isInspected } from '../../plan/host/containers.js';
-import { openAmong } from '../../run/open-work.js';
+import { openAmong } from '../../plan/open-work/rules.js';
 import type { Topology } from '../../topology/types.js';
 import { defined } from '../../values/defined.js';
 import { addressOf, quorumOf, sameAddress } from '../../values/index.js';

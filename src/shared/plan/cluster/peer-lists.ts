@@ -2,7 +2,7 @@
  * Peer lists that an interrupted recovery has left. A server that starts with one ignores the other voters, so it can elect itself and
  * overwrite their newer writes.
  */
-import { actionsOf, type Message, msg, suggest } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import { placedHosts } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
@@ -47,10 +47,6 @@ export const hasUnreadList = (server: string): Message =>
 export const FINISH_OR_ABANDON = msg`Finish the recovery${suggest('recover')}. If the lost servers are back, abandon it instead${suggest('abandon-recovery')}.`;
 
 export const ABANDON_HINT = msg`Abandon the recovery to keep the current data and start the stopped servers${suggest('abandon-recovery')}.`;
-
-/** Returns whether a problem of `status` is that of a stopped server with an unread list. */
-export const isAboutList = ({ code, hint }: { readonly code: string; readonly hint?: Message }): boolean =>
-  code === 'container-not-running' && actionsOf(hint ?? '').includes('abandon-recovery');
 
 /** Blocks a plan while a server has an unread list. @param affects whether the plan may start the server on a host */
 export function reportPeerLists(

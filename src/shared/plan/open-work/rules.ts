@@ -1,8 +1,8 @@
 /** The records of changes that have begun and not ended, and how each operation treats those of others. Pure. */
 
-import type { Operation } from '../plan/operation.js';
-import type { Step, StepKind } from '../plan/types.js';
-import { type OpenWork, WORK_STATES, type WorkDetails } from '../plan/work-record.js';
+import type { Operation } from '../operation.js';
+import type { Step, StepKind } from '../types.js';
+import { type OpenWork, WORK_STATES, type WorkDetails } from './record.js';
 
 export type { OpenWork, WorkDetails };
 

@@ -1,6 +1,6 @@
 /** The record that hosts keep of a change that has begun and not ended. */
-import type { PastRun } from './host-state.js';
-import type { Operation } from './operation.js';
+import type { PastRun } from '../host-state.js';
+import type { Operation } from '../operation.js';
 
 /** What another computer needs to finish a change. Every user of the hosts can read it, so it must contain no secret. */
 export interface WorkDetails {

@@ -1,11 +1,11 @@
 /** Describes an unfinished change: what it is, how to finish it, and what remains otherwise. Pure. */
 
-import type { PlanIssue } from '../plan/types.js';
-import { commandLine } from '../shell/index.js';
-import { suggestCommand } from '../text/actions.js';
-import { type HintAction, type Message, msg, suggest } from '../text/index.js';
-import { utcText } from '../text/locale.js';
-import { finishes, type Intent, refusedBy, toReport, type WorkSummary } from './open-work.js';
+import { commandLine } from '../../shell/index.js';
+import { suggestCommand } from '../../text/actions.js';
+import { type HintAction, type Message, msg, suggest } from '../../text/index.js';
+import { utcText } from '../../text/locale.js';
+import type { PlanIssue } from '../types.js';
+import { finishes, type Intent, refusedBy, toReport, type WorkSummary } from './rules.js';
 
 interface Description {
   readonly name: Message;
