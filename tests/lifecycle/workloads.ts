@@ -23,10 +23,11 @@ export async function expectWorkloads(machines: readonly Machine[]): Promise<voi
   }
 }
 
-/** Returns what the hosts have of a cluster, besides the user's containers. */
+/** Returns what the hosts have of a cluster, without the user's containers and the practice range's own files. */
 export async function remainsOn(machines: readonly Machine[]): Promise<string[]> {
   const script = `set -e; docker ps -a --format '{{.Names}}'; docker volume ls -q -f dangling=true
-    ls -d /opt/consul /etc/raftyard-* /etc/systemd/system/raftyard-* /var/lib/raftyard-* 2>/dev/null || true
+    ls -d /opt/consul /etc/raftyard-* /etc/systemd/system/raftyard-* /var/lib/raftyard-* 2>/dev/null |
+      grep -vF -e raftyard-range -e raftyard-resolv.conf || true
     grep -s '<port' /etc/firewalld/zones/public.xml || true
     ! ${HAS_ENGINE_DNS} || echo 'DNS settings in daemon.json'`;
   const found = machines.map(async (machine) =>
