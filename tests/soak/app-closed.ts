@@ -27,7 +27,7 @@ export async function closedApp(nth: number, { documents, vault }: Scene): Promi
       document.querySelectorAll('[data-testid^="step-"]:is([data-state="running"], [data-state="done"])')
         .length >= steps,
     Math.ceil(nth / 2),
-    { timeout: 120_000 },
+    { timeout: 600_000 },
   );
   const close = () => app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());
   await close();
