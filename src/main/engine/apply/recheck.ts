@@ -3,7 +3,7 @@ import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { groupsOf } from '../../../shared/plan/groups.js';
 import { blockingIssues, isOmission } from '../../../shared/plan/index.js';
 import { changesHost, traitsOf } from '../../../shared/plan/step-kinds.js';
-import type { Plan } from '../../../shared/plan/types.js';
+import type { Plan, Step } from '../../../shared/plan/types.js';
 import { isUnread } from '../../../shared/plan/unread.js';
 import { msg } from '../../../shared/text/index.js';
 import { pollUntil } from '../../lib/wait.js';
@@ -11,8 +11,11 @@ import type { ApplyOptions, ApplySummary } from '../types.js';
 
 /** Agents that were just started need a moment to find their servers, and to register their services. */
 const SETTLING = { everyMs: 2_000, withinMs: 10_000 };
-/** A server that started without a leader did not know the latest tokens, and remembers that for 30 seconds. */
+/** An agent remembers for 30 seconds that a token was unknown: because its servers had no leader, or because Consul lacked the token. */
 const AFTER_OUTAGE = { withinMs: 40_000 };
+
+const mayEndOutage = (step: Step): boolean =>
+  traitsOf(step).agent !== 'none' || ['agent-reload', 'acl-tokens'].includes(step.action.kind);
 
 /** Returns what the next plan shows to be open, apart from the omissions that the applied one named. */
 function leftOpen(applied: Plan, next: Plan): readonly RaftyardError[] {
@@ -43,8 +46,7 @@ export async function rechecked(
   const open = await pollUntil(
     {
       ...SETTLING,
-      ...(plan.steps.some((step) => traitsOf(step).agent !== 'none' || step.action.kind === 'agent-reload') &&
-        AFTER_OUTAGE),
+      ...(plan.steps.some(mayEndOutage) && AFTER_OUTAGE),
       signal,
     },
     async () => leftOpen(plan, await planAgain()),
