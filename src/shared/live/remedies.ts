@@ -86,6 +86,10 @@ const suggestedOrPlan = (problem: LiveProblem): readonly Remedy[] => {
   return suggested.length > 0 ? suggested : [PLAN];
 };
 
+/** A hint is withheld if it is unsafe beside other problems. */
+const finishing = (problem: LiveProblem): readonly Remedy[] =>
+  problem.hint === undefined ? [{ kind: 'diagnose' }] : suggestedBy(problem);
+
 /** The rule for each problem on its own. `problemRows` puts better actions first if it knows the cause, such as starting stopped agents. */
 export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   stale: () => [{ kind: 'check-hosts' }, HOST_LOGS],
@@ -142,8 +146,8 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'port-open': () => [PLAN],
   'keyring-differs': suggestedOrPlan,
   'adoption-unfinished': suggestedOrPlan,
-  'work-unfinished': suggestedBy,
-  'run-unfinished': suggestedBy,
+  'work-unfinished': finishing,
+  'run-unfinished': finishing,
   'old-file-changed': { manual: msg`Raftyard does not change the old agent’s files.` },
   'certificate-not-loaded': (problem) => [log(problem)],
   'clock-apart': { manual: msg`Raftyard does not change the clocks of hosts.` },

@@ -140,6 +140,8 @@ const host = z.object({
   /** The document gives the host a timer that saves daily snapshots. */
   savesDaily: flag,
   health: reading(health),
+  /** A server's records of unfinished changes, if its health could not be read. */
+  work: reading(list(workSummary, 1000)).exactOptional(),
   /** When the CA, the certificate file and the certificate on the HTTPS port expire. */
   certificates: reading(
     z.object({ ca: date.optional(), stored: date.optional(), served: date.optional() }),

@@ -5,6 +5,7 @@ import { notCheckedLines } from '../../../src/main/features/status/cli/not-check
 import { statusLines } from '../../../src/main/features/status/cli/print.js';
 import type { Evidence } from '../../../src/shared/live/evidence.js';
 import { statusOf } from '../../../src/shared/live/index.js';
+import { complete } from '../../../src/shared/reading.js';
 import { loadLanguage } from '../../../src/shared/text/index.js';
 import {
   failed,
@@ -37,10 +38,13 @@ describe('what was not checked', () => {
   });
 
   it('leaves health unknown if no server’s host shows whether a change is unfinished', () => {
-    const timedOut = hostSurvey('node1', { health: failed('timeout') });
+    const timedOut = hostSurvey('node1', { health: failed('timeout'), work: failed('timeout') });
     const isHealthy = (...hosts: (typeof timedOut)[]) =>
       statusOf(liveStateOf(withSurvey(healthy(), { hosts }))).healthy;
-    expect([isHealthy(timedOut), isHealthy(timedOut, hostSurvey('node2'))]).toEqual([false, true]);
+    expect([isHealthy(timedOut), isHealthy(timedOut, hostSurvey('node2', { work: complete([]) }))]).toEqual([
+      false,
+      true,
+    ]);
   });
 
   it('begins with the reads that failed', () => {

@@ -75,6 +75,7 @@ function connectionTo(
             (request.path.startsWith('/v1/health/state/') ? checks?.(host.name) : undefined) ??
               earlyAnswer(agent, request),
           ),
+    script: async () => ({ stdout: '' }),
     docker: async () => dockerOf(agent, logs === null ? undefined : (logs[host.name] ?? 45_832)),
   } as unknown as HostConnection;
 }

@@ -26,7 +26,7 @@ it('records the end of a run before releasing the lock, however long that takes'
     host: { name: plan.steps[0]?.host },
     exec: async () => ({ code: 0, stdout: '', stderr: '' }),
     script: async (_text: string, [wanted = '']: readonly string[]) => {
-      log.push(wanted);
+      log.push(wanted.includes('raftyard-work-') ? 'record' : wanted);
       return { code: 0, stdout: 'taken', stderr: '' };
     },
     readFile: async () => Buffer.from('{"version":1}'),
@@ -44,7 +44,7 @@ it('records the end of a run before releasing the lock, however long that takes'
     holder: 'me@here',
   });
   expect(summary).toMatchObject({ result: 'done', changed: 1 });
-  expect(log).toEqual(['take', 'done', 'free']);
+  expect(log).toEqual(['take', 'record', 'record', 'done', 'free']);
 });
 
 it('does not fail a run because an adopted container keeps its image', async () => {

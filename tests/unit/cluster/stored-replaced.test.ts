@@ -59,7 +59,10 @@ describe(`the cluster whose secrets ${RELEASE} replaced`, () => {
   it('has the same history, with the two runs that were killed', async () => {
     const connector = {
       connect: async ({ name }: Host) => ({
-        connection: { readFile: async () => Buffer.from(text(STATE_FILES[name] ?? '')) },
+        connection: {
+          script: async () => ({ stdout: '' }),
+          readFile: async () => Buffer.from(text(STATE_FILES[name] ?? '')),
+        },
         release: () => undefined,
       }),
     } as unknown as HostConnector;

@@ -188,7 +188,14 @@ export const CASES: { readonly [N in Name]: Case<RequestOf<N>> } = {
     request: () => {
       const to = { node: 'node1', host: 'docker01', address: '192.0.2.1', hostKey: 'SHA256:key' };
       return {
-        agreed: { archive: REAL, datacenter: 'dc1', record: null, to } as PlannedRestore,
+        agreed: {
+          archive: REAL,
+          datacenter: 'dc1',
+          record: null,
+          to,
+          oldCredentials: {},
+          content: { index: 1, term: 1 },
+        } as PlannedRestore,
         onPart: ignore,
       };
     },

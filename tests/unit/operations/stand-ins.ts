@@ -1,10 +1,12 @@
 /** A running cluster that answers reads as a recorded one did, has real locks, and refuses every change. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { Connections } from '../../../src/main/engine/access/connections.js';
 import type { Caller } from '../../../src/main/engine/session.js';
+import { printWork } from '../../../src/main/engine/state/work-files.js';
 import type { HostConnection, HostConnector, HttpRequest } from '../../../src/main/host/types.js';
 import { ClusterOperations } from '../../../src/main/operations/cluster.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
@@ -99,7 +101,8 @@ export class RefusingCluster {
       host,
       hostKey: 'SHA256:key',
       script: (text: string, args: readonly string[] = []) =>
-        /^(take$|free$|\/var\/lib\/raftyard-work-)/.test(args[0] ?? '')
+        /^(take$|free$|\/var\/lib\/raftyard-work-)/.test(args[0] ?? '') ||
+        text === printWork(this.topology.id)
           ? locks.script(text, args)
           : this.change(),
       exec: this.change,

@@ -38,7 +38,7 @@ describe('the options of a test run', () => {
     ['--part=', 'Unknown part "".'],
     ['--area', 'Name one area'],
     ['--area kv adopt', 'Name one area'],
-    ['--area keys', 'Unknown area "keys". The areas are acl-reset, adopt,'],
+    ['--area keys', 'Unknown area "keys". The areas are abandon, acl-reset, adopt,'],
     ['--area pages', 'Unknown area'],
     ['--area window --part integration', 'Nothing to run'],
     ['--shard', '--shard requires'],

@@ -6,13 +6,14 @@ import { statePath } from '../../../shared/desired/paths.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type HostHealth, workSummary } from '../../../shared/live/survey.js';
 import type { ListenerFacts } from '../../../shared/plan/facts.js';
+import type { WorkSummary } from '../../../shared/plan/open-work/rules.js';
 import { complete, type Reading, visibleIn } from '../../../shared/reading.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { msg } from '../../../shared/text/index.js';
 import { portOf } from '../../../shared/topology/listen.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { addressOf, isLoopback, isUnspecified, sameAddress } from '../../../shared/values/index.js';
-import { LINES_FUNCTION, sections } from '../../host/script-sections.js';
+import { LINES_FUNCTION, type Sections, sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
 import { CLOCK_SCRIPT, clockOffset } from '../../probes/clock.js';
 import { DISKS_SCRIPT, disksOf, dockerDiskScript, dockerFreeBytes } from '../../probes/disks.js';
@@ -46,7 +47,7 @@ shift 3
 ${DISKS_SCRIPT}[ ! -d "$4" ] || echo adopted=yes
 `;
 
-const TIMEOUT_MS = 20_000;
+const TIMEOUT_MS = 10_000;
 /** Our record has at most 256 KiB. */
 const MAX_BYTES = 512 * 1024;
 
@@ -63,6 +64,18 @@ interface HealthOptions {
   readonly asRoot?: boolean | undefined;
   /** Receives the host's record of the cluster, if it has one. */
   readonly onIdentity?: (identity: Identity) => void;
+}
+
+const summariesIn = (all: Sections): WorkSummary[] => parseWork(all).map((one) => workSummary.parse(one));
+
+/** Reads only the records of unfinished changes, which a hung disk or systemd must not hide. @throws errors of the connection */
+export async function readWorkAlone(
+  connection: HostConnection,
+  { id }: Topology,
+  signal: AbortSignal,
+): Promise<WorkSummary[]> {
+  const { stdout } = await connection.script(printWork(id), [], { timeoutMs: TIMEOUT_MS, signal });
+  return summariesIn(sections(stdout));
 }
 
 /** @throws RaftyardError command-failed, and errors of the connection */
@@ -125,7 +138,7 @@ export async function readHostHealth(
     open,
     ...(all.has('adopted') && { adopted: true }),
     ...(state?.clusterId === id && state.adopting && { adopting: true }),
-    ...(all.has('work') && { work: parseWork(all).map((one) => workSummary.parse(one)) }),
+    ...(all.has('work') && { work: summariesIn(all) }),
     disks: disksOf(all, isInDocker(own), dataDir),
     vitals: { clockOffsetMs: offset, latencyMs: received - sent, diskFreeBytes: dockerFreeBytes(all) },
     gone: state?.clusterId === id ? (state.gone ?? []) : [],

@@ -14,6 +14,7 @@ import type { HostSurvey, Survey } from '../../../shared/live/survey.js';
 import { oncePer } from '../../../shared/memo.js';
 import {
   complete,
+  gapOf,
   mapReading,
   partial,
   type Reading,
@@ -40,7 +41,7 @@ import type { NodeLocation } from '../agents/servers.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import type { MarkedHost } from '../lineage/matching.js';
 import { containerOf, isInDocker, runningServers } from './containers.js';
-import { readHostHealth } from './host-health.js';
+import { readHostHealth, readWorkAlone } from './host-health.js';
 import type { Source } from './observer.js';
 import { readIgnoredChanges } from './old-files.js';
 import { recordRevision } from './revision.js';
@@ -271,6 +272,12 @@ async function surveyHost(
     host: host.name,
     savesDaily,
     health,
+    ...(visit?.node.role === 'server' &&
+      gapOf(health)?.cause === 'failed' && {
+        work: await observer.on(host.name, signal, (connection, own) =>
+          readWorkAlone(connection, topology, own),
+        ),
+      }),
     certificates,
     renewed,
     oldFiles: visit && visibleIn(health)?.adopted && (await readOldFiles(visit)),

@@ -30,7 +30,7 @@ export const define = (topology: Topology): PlanDefinition => ({
     // A host that cannot be read may have the only record.
     if (newest === undefined)
       for (const found of Object.values(facts))
-        if (!found.reachable) builder.issue(unreachableHost(found.host, found));
+        if (!found.reachable) builder.issue({ ...unreachableHost(found.host, found), hint: msg`Try again.` });
     return finishPlan('apply', topology, facts, builder);
   },
   work: (_plan, { open = [] }) => ({ scope: abandoned(open)?.operation }),

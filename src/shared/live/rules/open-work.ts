@@ -2,7 +2,7 @@
 
 import { isCritical, openAmong, toReport } from '../../plan/open-work/rules.js';
 import { finishHint, unfinishedText } from '../../plan/open-work/text.js';
-import { gapOf, type Reading, visibleIn } from '../../reading.js';
+import { type Reading, visibleIn } from '../../reading.js';
 import { msg } from '../../text/index.js';
 import { problem } from '../problems.js';
 import { adoptingHosts } from './adopted.js';
@@ -11,13 +11,12 @@ import { type Cluster, nodesByHost, rule, wholeCluster } from './rule.js';
 
 /** Returns a failed reading if no server's host of a managed cluster could be read. Each has the records, so one is enough. */
 function unreadRecords(cluster: Cluster): Record<string, Reading<unknown>> {
-  const readings = cluster.evidence.survey.hosts.flatMap(({ host, health }) =>
-    nodesByHost(cluster).get(host)?.node?.role === 'server' ? health : [],
+  const servers = cluster.evidence.survey.hosts.filter(
+    ({ host }) => nodesByHost(cluster).get(host)?.node?.role === 'server',
   );
-  const [health] = readings;
-  return health && cluster.evidence.offers.agents && readings.every((one) => gapOf(one)?.cause === 'failed')
-    ? { health }
-    : {};
+  const isRead = servers.some(({ health, work }) => (work ?? health).state === 'complete');
+  const work = servers.find((one) => one.work !== undefined)?.work;
+  return work && !isRead && cluster.evidence.offers.agents ? { work } : {};
 }
 
 export const OPEN_WORK_RULE = rule({
@@ -27,7 +26,9 @@ export const OPEN_WORK_RULE = rule({
   essential: () => msg`the hosts’ records of unfinished changes cannot be read`,
   needs: (_, cluster) => unreadRecords(cluster),
   check: (_, { place }, cluster) => {
-    const copies = cluster.evidence.survey.hosts.flatMap(({ health }) => visibleIn(health)?.work ?? []);
+    const copies = cluster.evidence.survey.hosts.flatMap(
+      ({ health, work }) => (work ? visibleIn(work) : visibleIn(health)?.work) ?? [],
+    );
     const isAdoptionReported = adoptingHosts(cluster).length > 0;
     return toReport(openAmong(copies))
       .filter(({ operation }) => !(isAdoptionReported && operation.startsWith('adoption')))

@@ -15,7 +15,7 @@ import {
 export function addAbandonCommand(program: Command, act: Act): void {
   vaultOptions(program.command('abandon'))
     .description(msg`Give up the newest unfinished change, after showing what remains of it`.template)
-    .addArgument(documentArgument('<file>'))
+    .addArgument(documentArgument())
     .option(...DRY_RUN)
     .option(...YES)
     .option(...BREAK_LOCK)
