@@ -43,7 +43,13 @@ async function deploy(): Promise<void> {
 beforeAll(async () => {
   // Nothing answers at this upstream address, but no query leaves the practice hosts.
   const upstream = range.hosts.slice(0, 1).map(({ address }) => address);
-  const dns = { containers: true, resolver: true, hosts: false, upstream, search: ['service.consul'] };
+  const dns = {
+    containers: true,
+    resolver: true as const,
+    hosts: false,
+    upstream,
+    search: ['service.consul'],
+  };
   topology = await rangeDocument({ ...ALL, ...STEADY_LEADER, registerContainers: {}, dns });
   await preparePracticeHosts(topology);
   await deploy();
