@@ -118,6 +118,17 @@ it.each(ends.slice(0, unread))('is abandoned if the majority returns after %s', 
     expectVoters(killed(killed(facts, ABANDON, done), ABANDON), 5);
 });
 
+it.each(ends)('marks the present ID of a server that was lost once before, after %s', (_, count) => {
+  const first = on(lost, 'docker01');
+  const gone = [{ node: 'node3', id: idOf(9), since: '2026-01-01T00:00:00.000Z' }];
+  const workdir = {
+    ...first.workdir,
+    ...(first.workdir.state && { state: { ...first.workdir.state, gone } }),
+  };
+  const facts = killed(killed({ ...lost, docker01: { ...first, workdir } }, FIRST, count), AGAIN);
+  expect(on(facts, 'docker01').workdir.state?.gone?.map(({ id }) => id)).toEqual([9, 3, 4, 5].map(idOf));
+});
+
 describe('lists without a record', () => {
   const facts = withoutRecord(killed(lost, FIRST, unread));
 

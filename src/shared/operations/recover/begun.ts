@@ -138,7 +138,8 @@ export function withRecorded(outage: Outage, { missing, voters }: Recovery): Out
     ...outage,
     missing: [...names].map((name) => {
       const [now, then] = [outage.missing, missing].map((all) => all.find((one) => one.name === name));
-      return { ...defined({ id: then?.id }), ...(now ?? then), name, datacenter: outage.datacenter };
+      // While no server answers, the outage has only the ID that a server of this name had in an earlier recovery.
+      return { ...(now ?? then), ...defined({ id: then?.id }), name, datacenter: outage.datacenter };
     }),
     ...(voters !== undefined && { voters, needed: quorumOf(voters).needed, known: true }),
   };
