@@ -142,9 +142,8 @@ describe('two operators', { timeout: 400_000 }, () => {
     const out = join(folder, 'state.snap');
     await ann.run(0, `snapshot save FILE --encrypt --out ${out}`);
     await bob.run(0, `snapshot restore FILE ${out} --replace team`);
-    // A restore records its progress in the secrets file.
-    bob.commit();
-    ann.pull('bob');
+    // A restore records its progress on the hosts, so there is nothing to commit.
+    expect(readFileSync(`${bob.file}.secrets`, 'utf8')).toBe(readFileSync(`${ann.file}.secrets`, 'utf8'));
   });
 
   more.it('recover from the forced restore of an old kit', async () => {
