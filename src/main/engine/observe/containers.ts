@@ -6,7 +6,6 @@ import type { ObservedContainer } from '../../../shared/live/evidence.js';
 import type { ContainerState } from '../../../shared/live/index.js';
 import type { Host, Node, Topology } from '../../../shared/topology/types.js';
 import type { HostConnection } from '../../host/types.js';
-import { peerListIn } from '../../probes/data-directory/raft-data.js';
 import { whyExited } from '../agents/last-log-lines.js';
 import type { Observer } from './observer.js';
 
@@ -90,7 +89,9 @@ export function containerReader(
       node.role === 'server' &&
       connection.host.unmanaged === undefined &&
       // The container is reported as stopped in any case, and every start checks again.
-      (await peerListIn(docker, { id: found.Id, image: found.Image }).catch(() => undefined));
+      (await import('../../probes/data-directory/raft-data.js')
+        .then(({ peerListIn }) => peerListIn(docker, { id: found.Id, image: found.Image }))
+        .catch(() => undefined));
     return { state, cause: explained.cause, ...(hasPeerList && { hasPeerList }) };
   };
 }
