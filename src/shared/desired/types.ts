@@ -33,6 +33,8 @@ export interface DesiredDns {
   readonly everywhere: boolean;
   /** Path of our own configuration file for systemd-resolved. */
   readonly resolverPath: string;
+  /** Docker is not restarted while other containers run on the host. */
+  readonly sparesBusyHost?: true;
   /** Absent if containers ask the agent directly. */
   readonly resolver?: DesiredResolver;
 }
@@ -44,6 +46,8 @@ export interface DesiredResolver {
   /** Addresses of the other servers of the datacenter. */
   readonly servers: readonly string[];
   readonly shortNames: boolean;
+  /** It may forward to a DNS service on the host's loopback address. */
+  readonly asksStub?: true;
 }
 
 /** A part of an agent's configuration, as JSON. */

@@ -42,7 +42,7 @@ export const dnsSetting = group({
   section: 'dns',
   description: 'DNS settings that let containers and hosts resolve names such as `web.service.consul`.',
   // The lists have no effect on their own.
-  active: ({ containers, hosts }) => containers || hosts,
+  active: ({ containers, hosts, resolver }) => containers || hosts || resolver === true,
   settings: {
     containers: flag({
       onChange: 'restart',
@@ -66,6 +66,22 @@ export const dnsSetting = group({
           : msg`Containers ask both the agent and the host’s DNS servers. Programs in Alpine images then often fail to resolve services.`,
       description:
         "Run a CoreDNS container (the resolver) on each host to answer the containers' queries, so that lookups also work in Alpine images and while the agent restarts. You must also set `dns.containers`. When you change this key, Raftyard restarts Docker Engine on each host.",
+    }),
+    restartDocker: boolean({
+      onChange: 'restart',
+      visible: hasDns,
+      label: msg`Restart Docker on busy hosts`,
+      help: msg`This makes the resolver Docker’s default on every host, and restarts the containers there once. Otherwise, each container on a busy host opts in with its dns option.`,
+      description:
+        'Allow Raftyard to restart Docker Engine on a host where other containers run. If `false`, containers there opt in to the resolver with `dns:` or `--dns`.',
+    }),
+    localUpstream: boolean({
+      onChange: 'none',
+      visible: dnsHas('resolver'),
+      label: msg`Ask the host’s local DNS service`,
+      help: msg`The resolver asks systemd-resolved or dnsmasq on the host, so that split DNS keeps working. Otherwise, it asks the servers behind that service.`,
+      description:
+        'Without `dns.upstream`, let the resolver ask a DNS service on loopback, such as systemd-resolved, if the host does.',
     }),
     shortNames: boolean({
       onChange: 'none',

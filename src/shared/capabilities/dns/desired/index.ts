@@ -31,6 +31,7 @@ function desiredResolver({ topology, node }: Placement): DesiredResolver | undef
     image: desiredImage(wanted),
     servers: servers.filter((server) => server.node.name !== node.name).map(({ host }) => host.advertise),
     shortNames: topology.dns?.shortNames !== false,
+    ...(topology.dns?.localUpstream === true && { asksStub: true }),
   };
 }
 
@@ -41,15 +42,17 @@ function desiredDns(placement: Placement): DesiredDns | undefined {
   if (dns === undefined) return undefined;
   const { containers, hosts, upstream, search } = dns;
   const old = family.family === 'progrium';
+  const onBridge = containers || dns.resolver === true;
   return {
     containers,
     hosts,
     upstream,
     search,
+    ...(dns.restartDocker === false && { sparesBusyHost: true }),
     ...defined({ resolver: desiredResolver(placement) }),
     bridge: bridgeOn(host, found),
-    at: dns.containers ? 'bridge' : 'loopback',
-    port: dns.containers || old ? 53 : 8600,
+    at: onBridge ? 'bridge' : 'loopback',
+    port: onBridge || old ? 53 : 8600,
     everywhere: old && (dns.containers || api === 'exposed'),
     resolverPath: resolverPath(id),
   };

@@ -8,7 +8,8 @@ import { folder } from '../../../export/nodes.js';
 import { code } from '../../../export/text.js';
 import { literal } from '../../../export/yaml.js';
 import { commandLine } from '../../../shell/quote.js';
-import { bridgeRules, DNS_SCRIPT } from './script.js';
+import { bridgeRules } from './firewall.js';
+import { DNS_SCRIPT } from './script.js';
 
 /** Returns the script that lets containers, or the host, use Consul's DNS. */
 export function dnsVariables(node: DesiredNode): Variables {

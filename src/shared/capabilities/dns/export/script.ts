@@ -5,8 +5,9 @@ import { REGISTRY_PASSWORD } from '../../../desired/image.js';
 import type { DesiredDns, DesiredNode, DesiredResolver } from '../../../desired/types.js';
 import { code, shellBlock } from '../../../export/text.js';
 import type { ExportedFile } from '../../../export/types.js';
-import { commandLine, quote } from '../../../shell/quote.js';
+import { quote } from '../../../shell/quote.js';
 import { resolverFile } from '../desired/index.js';
+import { bridgeRules } from './firewall.js';
 import { FIND_UPSTREAM, REMOVE_RESOLVER, resolverSettings, START_RESOLVER } from './resolver-script.js';
 
 export const DNS_SCRIPT = 'consul-dns.sh';
@@ -225,22 +226,6 @@ export function dnsScript(node: DesiredNode): string | undefined {
 export function dnsFiles(node: DesiredNode): ExportedFile[] {
   const content = dnsScript(node);
   return content === undefined ? [] : [{ path: DNS_SCRIPT, mode: 0o755, content }];
-}
-
-/** Returns the README's lines on how containers pass the host's own packet filter. */
-export function bridgeRules({ dns, firewall }: DesiredNode): string[] {
-  if (dns?.containers !== true || firewall.mode === 'disable') return [];
-  const rule = (protocol: string): string =>
-    commandLine(
-      ['iptables', '-I', 'INPUT', '-i', dns.bridge, '-p', protocol].concat('--dport', '53', '-j', 'ACCEPT'),
-    );
-  return [
-    'firewalld allows containers to reach the bridge by default; ufw and iptables need a rule. firewalld 默认放行容器访问网桥；ufw 和 iptables 需要添加规则：',
-    shellBlock([
-      commandLine(['ufw', 'allow', 'in', 'on', dns.bridge, 'to', 'any', 'port', '53']),
-      ...['udp', 'tcp'].map(rule),
-    ]),
-  ];
 }
 
 /** Returns the DNS section for a host with a resolver. The firewall comes first, because containers will have no other DNS server. */

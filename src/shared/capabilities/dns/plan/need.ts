@@ -14,11 +14,10 @@ import type { ReachableFacts } from '../../../plan/facts.js';
 import { restartObstacle } from '../../../plan/host/engine-restart.js';
 import type { EngineDns, EngineFile } from '../../../shell/engine-file.js';
 import { DOCKER_OPTS_PATH } from '../../../shell/engine-file.js';
-import { firewallRules, hasRule, isOpenable } from '../../../shell/firewall.js';
-import { fileOf, isPacketFilter } from '../../../shell/packet-filter.js';
 import { defined } from '../../../values/defined.js';
 import { resolverFile } from '../desired/index.js';
 import { hasResolver, keepsResolverFor, resolverChange } from './resolver-need.js';
+import { rulesOf } from './rules.js';
 
 const same = (a: readonly string[], b: readonly string[]): boolean =>
   a.length === b.length && a.every((entry, index) => entry === b[index]);
@@ -76,35 +75,6 @@ export function endpointOf(
 ): { readonly address: string; readonly port: number } | undefined {
   if (at === 'loopback') return { address: '127.0.0.1', port };
   return facts.bridge === undefined ? undefined : { address: facts.bridge.address, port };
-}
-
-/** Returns the rules that let the host's containers reach port 53. */
-export function wantedRules(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts): readonly string[] {
-  const { kind, active, chains } = facts.firewall;
-  if (node.dns?.containers !== true || node.firewall.mode !== 'open' || !active || !isOpenable(kind))
-    return [];
-  if (kind === 'firewalld' && dns.bridgeTrusted) return [];
-  const ports = (['tcp', 'udp'] as const).map((protocol) => ({
-    port: 53,
-    protocol,
-    from: 'cluster' as const,
-  }));
-  return firewallRules(kind, ports, dns.subnets, `raftyard-${node.clusterId.slice(0, 8)}`, chains);
-}
-
-/** Returns the firewall rules for the containers' networks: missing ones to open, and obsolete ones of ours to close. */
-function rulesOf(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts, keepsRules: boolean) {
-  const { kind, keptIn, permanent, runtime } = facts.firewall;
-  const recorded = facts.workdir.state?.dns?.rules ?? [];
-  if (keepsRules) return { open: [], close: [], ours: recorded };
-  const wanted = wantedRules(node, facts, dns);
-  const kept = (rule: string): boolean =>
-    (isPacketFilter(kind) && fileOf(kind, rule, keptIn ?? {}) === undefined) ||
-    hasRule(kind, permanent, rule);
-  const open = wanted.filter((rule) => !kept(rule) || !hasRule(kind, runtime, rule));
-  const close = recorded.filter((rule) => !wanted.includes(rule));
-  const ours = wanted.filter((rule) => recorded.includes(rule) || open.includes(rule));
-  return { open, close, ours };
 }
 
 interface EngineChange {

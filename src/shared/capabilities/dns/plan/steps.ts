@@ -1,7 +1,6 @@
 /** The steps that change a host's firewall, engine and systemd-resolved for DNS, and those that undo them. */
 
 import { statePath } from '../../../desired/paths.js';
-import type { DesiredNode } from '../../../desired/types.js';
 import type { Lane } from '../../../plan/builder.js';
 import type { DnsHostState, DnsNeed, EngineNeed, Handover } from '../../../plan/capability-data/dns.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
@@ -10,18 +9,19 @@ import { restartCommands } from '../../../plan/host/engine-restart.js';
 import type { CapabilityState } from '../../../plan/host/steps.js';
 import type { NodeWork } from '../../../plan/host/work.js';
 import type { EngineDns } from '../../../shell/engine-file.js';
-import { hasRule, isOpenable, opening, ruleTarget } from '../../../shell/firewall.js';
+import { isOpenable, opening, ruleTarget } from '../../../shell/firewall.js';
 import { commandLine } from '../../../shell/quote.js';
 import { type Message, msg, rulesIn } from '../../../text/index.js';
 import { defined } from '../../../values/defined.js';
 import type { RemovalOptions } from '../../contract/plan.js';
 import { registrarName } from '../../registrar/desired/paths.js';
 import { resolverPaths } from '../desired/resolver.js';
-import { defersUndo, wantedRules } from './need.js';
+import { defersUndo } from './need.js';
 import { hasResolver, keepsResolverFor } from './resolver-need.js';
 import { keptIssue } from './resolver-notes.js';
 import { addResolverRemoval, CONSUL_NAME, type Order } from './resolver-steps.js';
 import { deferralIssues, restartIssue, restartText } from './restart.js';
+import { markedRules } from './rules.js';
 
 /** Returns the directory with the backup of the engine's original file. */
 export const keepDirectory = (workdir: string): string => `${workdir}/.raftyard`;
@@ -268,11 +268,4 @@ export function undoDns(
   addDnsRules(lane, facts, { open: [], close: recorded === undefined ? markedRules(node, facts) : rules });
   addResolverRemoval(lane, false);
   return {};
-}
-
-/** Returns the rules that stayed for a resolver when the host state was deleted. They carry the cluster's mark, except in firewalld. */
-function markedRules(node: DesiredNode, facts: ReachableFacts): readonly string[] {
-  const { kind, runtime } = facts.firewall;
-  if (facts.dns === undefined || kind === 'firewalld') return [];
-  return wantedRules(node, facts, facts.dns).filter((rule) => hasRule(kind, runtime, rule));
 }
