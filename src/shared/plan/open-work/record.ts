@@ -1,6 +1,9 @@
 /** The record that hosts keep of a change that has begun and not ended. */
 import type { PastRun } from '../host-state.js';
-import type { Operation } from '../operation.js';
+import { OPERATIONS } from '../operation.js';
+
+export const WORK_KINDS = OPERATIONS;
+export type WorkKind = (typeof WORK_KINDS)[number];
 
 /** What another computer needs to finish a change. Every user of the hosts can read it, so it must contain no secret. */
 export interface WorkDetails {
@@ -17,7 +20,7 @@ export const WORK_STATES = ['stopped', 'locked', 'running', 'closed'] as const;
 
 export interface OpenWork extends WorkDetails, Pick<PastRun, 'run' | 'who' | 'at'> {
   /** `unknown` for a record that is damaged, or that a later version of Raftyard wrote. */
-  readonly operation: Operation | 'unknown';
+  readonly operation: WorkKind | 'unknown';
   /** The hosts that the record was written to. */
   readonly hosts: readonly string[];
   /** The operation's own part is done, and any apply does the rest. */
