@@ -123,6 +123,8 @@ export interface FirewallFacts {
   readonly bus?: true;
   /** nftables: chains that filter incoming traffic, as `family table chain`. */
   readonly chains?: readonly string[];
+  /** Interfaces that begin with `br-` but were not named by Docker; absent if there are none. */
+  readonly lookalikes?: readonly string[];
   /** iptables, nftables: files from which the distribution loads rules at boot; absent if it loads none. */
   readonly keptIn?: KeptIn;
   /**
@@ -232,6 +234,8 @@ export interface ReachableFacts extends ObstacleFacts {
   readonly sourceTowards: Readonly<Record<string, string>>;
   readonly listeners: readonly ListenerFacts[];
   readonly firewall: FirewallFacts;
+  /** Docker's bridges that have a name of their own; read only for a resolver behind a firewall. */
+  readonly namedBridges?: readonly string[];
   readonly diskFreeBytes: number;
   readonly workdir: {
     readonly exists: boolean;

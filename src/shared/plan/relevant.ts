@@ -44,7 +44,8 @@ function relevant(facts: HostFacts): unknown {
       .sort((a, b) => a.name.localeCompare(b.name)),
     volume: facts.volume === undefined ? null : volume,
     sourceTowards: facts.sourceTowards,
-    firewall: facts.firewall,
+    // Saved plans of releases lack the lookalikes, and the steps have the rules that depend on them.
+    firewall: { ...facts.firewall, lookalikes: undefined },
     dns: facts.dns === undefined ? null : relevantDns(facts.dns),
     ...(facts.containerApi === undefined ? {} : { containerApi }),
     workdir: {

@@ -1,7 +1,7 @@
 /** Decides, without sending anything, whether a container's requests would arrive at its host's agent. */
 import type Docker from 'dockerode';
-import { GATEWAY_BRIDGE } from '../../../shared/capabilities/container-api/desired/guard.js';
 import type { ReachableFacts } from '../../../shared/plan/facts.js';
+import { GATEWAY_BRIDGE } from '../../../shared/shell/bridge-rules.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import {
   addressOf,

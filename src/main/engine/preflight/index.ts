@@ -50,6 +50,7 @@ import { parseWork, printWork } from '../state/work-files.js';
 import type { UseCaseContext } from '../types.js';
 import { withAclFacts } from './acl.js';
 import { AGENT_REQUESTS, agentOn } from './agent.js';
+import { containerAccessFacts } from './container-access.js';
 import { awaitingReplication, readAcrossElection, withLeaderGaps } from './datacenters.js';
 import { dockerFacts, Engine } from './docker.js';
 import { installerFacts } from './installer.js';
@@ -318,8 +319,11 @@ async function hostFacts(
     engine: answer.docker === undefined ? undefined : await engine,
     options: signal,
   };
-  const capabilities = await Promise.all(hooks(MAIN_PARTS, 'hostFacts').map((read) => read(inspection)));
-  return withUnread({ ...facts, ...combined(capabilities) }, unread);
+  const [access, ...capabilities] = await Promise.all([
+    containerAccessFacts(inspection),
+    ...hooks(MAIN_PARTS, 'hostFacts').map((read) => read(inspection)),
+  ]);
+  return withUnread({ ...facts, ...access, ...combined(capabilities) }, unread);
 }
 
 type NodesByHost = ReadonlyMap<string, readonly DesiredNode[]>;

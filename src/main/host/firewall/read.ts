@@ -1,10 +1,12 @@
 /** Detects a host's firewall and what it allows: one read-only script, and the parser of its output. */
+
 import type { FirewallFacts, FormerFirewall } from '../../../shared/plan/facts.js';
+import { isGeneratedBridge } from '../../../shared/shell/bridge-rules.js';
 import { canonicalUfwRule } from '../../../shared/shell/firewall.js';
 import { BUS_FUNCTIONS } from '../../../shared/shell/firewalld-bus.js';
 import { type KeptIn, keptRules } from '../../../shared/shell/packet-filter.js';
 import { defined } from '../../../shared/values/defined.js';
-import { LINES_FUNCTION, sections } from '../script-sections.js';
+import { LINES_FUNCTION, type Sections, sections } from '../script-sections.js';
 import { busPairs, busStrings } from './bus-answer.js';
 
 /**
@@ -106,6 +108,7 @@ if have ufw; then
     lines ufw-rule "$(ufw show added 2>/dev/null | grep '^ufw ')"
   fi
 fi
+for link in /sys/class/net/br-*; do [ ! -e "$link" ] || echo "link=\${link##*/}"; done
 nftables=$(unit_enabled nftables)
 echo "nftables-enabled=$nftables"
 if [ "$own_uid" = 0 ]; then
@@ -195,6 +198,11 @@ const OF_MANAGERS = /^-P INPUT|^-A INPUT .*-j (ufw6?-|INPUT_|IN_)/;
 /** Parses the output of {@link FIREWALL_SCRIPT} into facts. Pure. */
 export function parseFirewall(text: string): FirewallFacts {
   const all = sections(text);
+  const lookalikes = (all.get('link') ?? []).filter((name) => !isGeneratedBridge(name));
+  return { ...firewallIn(all), ...(lookalikes.length > 0 && { lookalikes }) };
+}
+
+function firewallIn(all: Sections): FirewallFacts {
   const first = (name: string): string => all.get(name)?.[0] ?? '';
   const enabled = (unit: string): boolean => first(`${unit}-enabled`) === 'enabled';
 

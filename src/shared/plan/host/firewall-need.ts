@@ -17,6 +17,7 @@ import { canonicalAddress, insideOf } from '../../values/index.js';
 import { PLAN_PARTS } from '../capabilities.js';
 import type { Membership } from '../cluster/former-nodes.js';
 import type { Facts, FirewallFacts, ReachableFacts } from '../facts.js';
+import { startsFirewall } from './firewall-start.js';
 import type { FirewallNeed } from './steps.js';
 
 interface Input {
@@ -130,12 +131,7 @@ export function firewallNeed(input: Input): FirewallNeed {
     if (!isManaged(kind)) return none;
     return { ...none, disable: firewall.active || firewall.enabledAtBoot };
   }
-  const before = facts.workdir.state?.firewallBefore;
-  const enable =
-    mode === 'open' &&
-    facts.workdir.state?.firewallDisabled === true &&
-    before?.active === true &&
-    !firewall.active;
+  const enable = startsFirewall(node, facts);
   if (!firewall.active && !enable) return none;
   const label = `raftyard-${node.clusterId.slice(0, 8)}`;
   const rulesFor = (sources: readonly string[]): readonly string[] =>

@@ -5,14 +5,13 @@
  * the API. The rules have an nftables table of their own, else a chain in the iptables table `mangle`: a drop there holds whatever the
  * host's firewall accepts, and needs no firewall. They name no address, so they can be set before Docker creates its bridge.
  */
+
 import { API_PORT } from '../../../consul/index.js';
 import type { DesiredFile } from '../../../desired/types.js';
+import { GATEWAY_BRIDGE } from '../../../shell/bridge-rules.js';
 import { quote, SEARCH_PATH } from '../../../shell/quote.js';
 import { unitQuote } from '../../../shell/systemd.js';
 import { HOLD_FUNCTIONS } from './hold.js';
-
-/** The bridge through which containers of overlay networks reach their host. */
-export const GATEWAY_BRIDGE = 'docker_gwbridge';
 
 export const GUARD_SCRIPT = 'consul-api-guard.sh';
 

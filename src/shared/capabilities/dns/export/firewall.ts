@@ -1,11 +1,44 @@
 /** The firewall rules for DNS in exports. */
+
 import type { DesiredNode } from '../../../desired/types.js';
 import { shellBlock } from '../../../export/text.js';
-import { commandLine } from '../../../shell/quote.js';
+import { bridgePatterns, interfaceRules } from '../../../shell/bridge-rules.js';
+import { openCommands } from '../../../shell/firewall.js';
+import { insertShown, isPacketFilter } from '../../../shell/packet-filter.js';
+import { commandLine, quote } from '../../../shell/quote.js';
+
+/** Stands for the bridge's address, which only the host knows. No interface can have so long a name. */
+const ADDRESS = 'ADDRESS_OF_THE_BRIDGE';
+
+/** Returns the commands that add the rules of an apply for a resolver. */
+function resolverCommands(
+  kind: 'ufw' | 'iptables' | 'nftables',
+  clusterId: string,
+  bridge: string,
+): string[] {
+  const label = `raftyard-${clusterId.slice(0, 8)}`;
+  const opening = { interfaces: bridgePatterns([bridge]), address: ADDRESS, port: 53, label };
+  const rules = interfaceRules(kind, opening, ['inet filter input']);
+  const commands = isPacketFilter(kind)
+    ? rules.map((rule) => insertShown(kind, rule))
+    : openCommands(kind, rules).map(commandLine);
+  return [
+    `address=$(ip -4 -o addr show dev ${quote(bridge)} | awk -F '[ /]+' 'NR == 1 { print $4 }')`,
+    ...commands.map((command) => command.replace(ADDRESS, '"$address"')),
+  ];
+}
 
 /** Returns the README's lines on how containers pass the host's own packet filter. */
-export function bridgeRules({ dns, firewall }: DesiredNode): string[] {
+export function bridgeRules({ dns, firewall, clusterId }: DesiredNode): string[] {
   if (dns?.at !== 'bridge' || firewall.mode === 'disable') return [];
+  if (dns.resolver !== undefined)
+    return [
+      'firewalld lets containers reach the resolver by default. Other firewalls need these rules, which also cover networks that you create later. Repeat them for each bridge that you have named yourself. If an interface such as `br-lan` leads to other machines, name Docker’s bridges instead of the `br-` pattern. firewalld 默认放行容器访问解析器；其他防火墙需要以下规则，这些规则也适用于以后创建的网络。自行命名的网桥需要另行添加同样的规则；如果 `br-lan` 之类的接口连接着其他机器，请逐个写出 Docker 网桥，不要使用 `br-` 通配符。',
+      ...(['ufw', 'iptables', 'nftables'] as const).flatMap((kind) => [
+        `With ${kind} / 使用 ${kind} 时执行：`,
+        shellBlock(resolverCommands(kind, clusterId, dns.bridge)),
+      ]),
+    ];
   const rule = (protocol: string): string =>
     commandLine(
       ['iptables', '-I', 'INPUT', '-i', dns.bridge, '-p', protocol].concat('--dport', '53', '-j', 'ACCEPT'),
