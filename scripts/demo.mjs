@@ -5,7 +5,7 @@
  * always does, and saves screenshots instead of opening the window. `--cli` uses only the command line, `--consul FILE` another Consul.
  */
 import { spawn } from 'node:child_process';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rangeConsul } from './lib/consul-files.mjs';
 import { showContainers, waitUntilApplied } from './lib/demo-containers.mjs';
@@ -33,9 +33,10 @@ async function writeTopology() {
     renameSync(file, `${file}.old`);
     console.log(`Moved the existing ${document} to ${document}.old.`);
   }
-  await must('Writing the document', ...raftyard('range', 'topology', '--out', document));
+  const { rangeTopology } = await import('../dist/main/range/index.js');
+  const { NEW_DEFAULTS } = await import('../dist/shared/topology/defaults.js');
   const { withDiscovery } = await import('../dist/shared/topology/discovery.js');
-  writeFileSync(file, withDiscovery(readFileSync(file, 'utf8')));
+  writeFileSync(file, withDiscovery(rangeTopology(range, { defaults: NEW_DEFAULTS })));
 }
 
 async function startContainers() {

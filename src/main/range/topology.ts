@@ -8,6 +8,8 @@ import { identityPath, passwordPath, readState } from './state.js';
 export interface RangeTopologyOptions {
   /** Default: the first of the range's images. */
   readonly image?: string;
+  /** The document's `defaults`; absent: it has no such key. */
+  readonly defaults?: number;
   readonly bootstrap?: BootstrapStyle;
   readonly api?: ApiExposure;
   readonly firewall?: FirewallMode;
@@ -69,6 +71,7 @@ export function rangeTopology(name = 'default', options: RangeTopologyOptions = 
     raftyard: 1,
     id: options.id ?? state.clusterId,
     name: name === 'default' ? 'practice' : `practice-${name}`,
+    defaults: options.defaults,
     image,
     bootstrap,
     api: options.api ?? 'loopback',

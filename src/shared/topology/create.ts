@@ -5,6 +5,7 @@ import { msg } from '../text/message.js';
 import { defined } from '../values/defined.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
 import { DEFAULT_LOG_LIMIT } from './agent-config/keys.js';
+import { withDefaults } from './defaults.js';
 import { DISCOVERY } from './discovery.js';
 import { defaultAdvertise, sshSettings } from './read.js';
 import { readSettings } from './setting-kinds.js';
@@ -42,6 +43,8 @@ export interface NewTopology {
   readonly hosts: readonly NewHost[];
   /** Number of servers, by default all hosts; the remaining hosts are clients. */
   readonly servers?: number;
+  /** The set of defaults; absent: that of a document without the key. */
+  readonly defaults?: number;
   readonly image?: string;
   readonly bootstrap?: BootstrapStyle;
   readonly api?: ApiExposure;
@@ -64,18 +67,22 @@ export function newTopology(options: NewTopology): Topology {
   return {
     version: DOCUMENT_VERSION,
     id: globalThis.crypto.randomUUID(),
-    ...readSettings(SETTINGS, {
-      name,
-      image,
-      bootstrap,
-      api,
-      firewall,
-      data,
-      secure,
-      ...(options.discovery === true ? DISCOVERY : {}),
-      logLimit: DEFAULT_LOG_LIMIT,
-      disableUpdateCheck: options.disableUpdateCheck ?? bootstrap !== 'classic',
-    }),
+    ...readSettings(
+      SETTINGS,
+      withDefaults({
+        name,
+        defaults: options.defaults,
+        image,
+        bootstrap,
+        api,
+        firewall,
+        data,
+        secure,
+        ...(options.discovery === true ? DISCOVERY : {}),
+        logLimit: DEFAULT_LOG_LIMIT,
+        disableUpdateCheck: options.disableUpdateCheck ?? bootstrap !== 'classic',
+      }),
+    ),
     datacenters: [
       {
         name: options.datacenter ?? 'dc1',

@@ -1,6 +1,9 @@
 /** Service discovery: the settings with which containers register themselves and find each other by name. */
+
 import { stringify } from 'yaml';
 import { type Message, msg } from '../text/message.js';
+import { equal } from './compare.js';
+import { defaultAt, NEW_DEFAULTS } from './defaults.js';
 import { edit } from './document.js';
 import { readTopology } from './read.js';
 import type { Topology } from './types.js';
@@ -9,7 +12,7 @@ import type { Topology } from './types.js';
 export const DISCOVERY = { registerContainers: true, dns: { containers: true, resolver: true } } as const;
 
 /** What the user gets, and what it costs. */
-export const DISCOVERY_EXPLAINED: Message = msg`With service discovery, labeled containers register themselves, and every container finds them by name. Setting it up restarts Docker and its containers once on each host. It also runs a registrar with access to Docker’s socket, which amounts to root access to the host.`;
+export const DISCOVERY_EXPLAINED: Message = msg`With service discovery, labeled containers register themselves, and others find them by names such as web.service.consul. Docker is restarted only on hosts without other containers; on the rest, a container opts in with its dns option. Each host runs a registrar with access to Docker’s socket, which amounts to root access to the host.`;
 
 const COMMENT =
   `Uncomment these keys to let containers register themselves and find each other by name.\n${stringify(DISCOVERY)}`.replace(
@@ -18,19 +21,32 @@ const COMMENT =
   );
 
 export const hasDiscovery = ({ registerContainers, dns }: Topology): boolean =>
-  registerContainers !== undefined && dns?.containers === true && dns.resolver === true;
+  registerContainers !== undefined && dns?.resolver === true;
 
 /**
- * Returns a document with service discovery turned on. Options that it has for the registrar or for DNS are kept.
+ * Returns a document with service discovery turned on. What it already has stays as it is, and what is added behaves as in a new document.
  * @throws RaftyardError `invalid-topology` when the text is not readable YAML
  */
 export const withDiscovery = (text: string): string =>
   edit(text.replace(COMMENT, ''), (document) => {
+    // Adding `defaults` instead would also change settings that have nothing to do with service discovery.
+    const setAsNew = (...path: string[]): void => {
+      const [own, wanted] = [document.get(['defaults']), NEW_DEFAULTS].map((defaults) =>
+        defaultAt({ defaults }, path),
+      );
+      if (wanted !== undefined && !equal(own, wanted) && document.get(path) === undefined)
+        document.set(path, wanted);
+    };
+    // Keys cannot be added to `false`, or to a key without a value.
+    for (const key of Object.keys(DISCOVERY)) if (!document.get([key])) document.delete([key]);
+    if (!document.get(['registerContainers'])) setAsNew('registerContainers', 'variables');
     if (!document.get(['registerContainers']))
       document.set(['registerContainers'], DISCOVERY.registerContainers);
-    // `dns:` without a value is not a mapping that keys can be added to.
-    if (!document.get(['dns'])) document.delete(['dns']);
+    if (document.get(['dns', 'resolver']) === true) return;
+    const hasSearchDomains = document.get(['dns', 'containers']) === true;
     for (const [key, value] of Object.entries(DISCOVERY.dns)) document.set(['dns', key], value);
+    for (const key of ['restartDocker', 'localUpstream', 'shortNames']) setAsNew('dns', key);
+    if (!hasSearchDomains) setAsNew('dns', 'search');
   });
 
 /** Returns a newly written document with the keys of service discovery as comments, after its other settings. */

@@ -1,5 +1,8 @@
 /** Describes the edits between two versions of a document, as far as they affect the hosts. Pure. */
+
 import { type Message, msg } from '../text/index.js';
+import { equal } from './compare.js';
+import { spelledOut } from './defaults.js';
 import { NAMED_SETTINGS } from './setting-labels.js';
 import type { Node, Topology } from './types.js';
 
@@ -15,8 +18,8 @@ export interface PendingChange {
 
 type Subject = Omit<PendingChange, 'kind'>;
 
-/** Settings that only Raftyard itself uses. */
-const LOCAL: ReadonlySet<string> = new Set(['name', 'label', 'ssh', 'mute', 'confirmUnverified']);
+/** Settings that only Raftyard itself uses. A change of `defaults` shows in the settings that it affects. */
+const LOCAL: ReadonlySet<string> = new Set(['name', 'label', 'ssh', 'mute', 'confirmUnverified', 'defaults']);
 
 export const differs = (a: unknown, b: unknown): boolean =>
   a !== b && JSON.stringify(a) !== JSON.stringify(b);
@@ -66,8 +69,9 @@ export function pendingChanges(before: Topology, after: Topology): readonly Pend
   if (before === after) return [];
   // The first application brings `hostVariables` with it, and no env file exists yet that this key could change.
   const isImplied = (key: keyof Topology): boolean => key === 'hostVariables' && !before.applications?.length;
+  const [was, now] = [spelledOut(before), spelledOut(after)];
   const settings = DEPLOYED.flatMap(({ key, label }): PendingChange[] =>
-    differs(before[key], after[key]) && !isImplied(key)
+    !equal(was[key], now[key]) && !isImplied(key)
       ? [{ kind: 'changed', subject: label, target: { type: 'setting', key } }]
       : [],
   );

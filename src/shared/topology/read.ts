@@ -13,6 +13,7 @@ import { checkCertificateLifetime } from './certificate-lifetime.js';
 import { expandGroups } from './client-groups.js';
 import { baseUrl } from './connection.js';
 import { crossCheck } from './crosscheck.js';
+import { withDefaults } from './defaults.js';
 import { type Draft, defaultContainer, draftOf } from './draft.js';
 import { fields, isFields, list } from './lenient.js';
 import { checkNetworks } from './networks.js';
@@ -81,7 +82,7 @@ function topologyFrom(written: WrittenDocument): Topology {
   return {
     version: written.raftyard,
     id: written.id.toLowerCase(),
-    ...readSettings(SETTINGS, written),
+    ...readSettings(SETTINGS, withDefaults(written)),
     datacenters: written.datacenters.map((datacenter) => ({
       name: datacenter.name,
       nodes: datacenter.nodes.map((node) => ({

@@ -12,6 +12,8 @@ export interface RegisterContainers {
   readonly services?: readonly string[];
   /** Node.js image that runs the registrar; absent: the official one. */
   readonly image?: string;
+  /** Whether environment variables count like labels; absent: they do. */
+  readonly variables?: boolean;
 }
 
 /** Accepts the names that a label can give. They are safe inside an ACL rule. */
@@ -37,6 +39,12 @@ export const registrarOptions = z.strictObject({
     .optional()
     .describe('If you set this list, containers can register only under these service names.'),
   image: text(rule.imageReference).optional().describe('Node.js image that runs the registrar.'),
+  variables: z
+    .boolean()
+    .optional()
+    .describe(
+      'Read `SERVICE_*` environment variables as well as labels, as Registrator does. A container that uses `SERVICE_NAME` for another purpose is then registered too. This is off by default with `defaults: 2`, and on without it.',
+    ),
 });
 
 /** Not a union, which would hide validation errors inside the mapping. */
@@ -55,8 +63,8 @@ export const registerContainersSetting = custom({
   schema: registerContainers.meta({ type: ['boolean', 'object'] }),
   read(written): RegisterContainers | undefined {
     if (written === undefined) return undefined;
-    const { services, image } = written;
-    return defined({ services, image });
+    const { services, image, variables } = written;
+    return defined({ services, image, variables });
   },
   write: (settings) => (Object.keys(settings).length === 0 ? true : settings),
   section: 'containers',

@@ -1,7 +1,9 @@
 /** Serializes a topology to a readable document: choices are written out, defaults are omitted. */
+
 import { Document } from 'yaml';
 import { defined } from '../values/defined.js';
 import { configOf } from './agent-config/keys.js';
+import { asWritten } from './defaults.js';
 import { defaultAdvertise, defaultAgent } from './read.js';
 import { writeServices } from './services-shape.js';
 import { writeSettings } from './setting-kinds.js';
@@ -96,7 +98,7 @@ export function serialiseTopology(topology: Topology, { ssh = {}, clients = [] }
     {
       raftyard: DOCUMENT_VERSION,
       id: topology.id,
-      ...writeSettings(SETTINGS, topology),
+      ...asWritten(writeSettings(SETTINGS, topology)),
       ...unless(Object.keys(ssh).length === 0, 'ssh', ssh),
       datacenters: topology.datacenters.map(({ name, nodes }, i) => ({
         name,

@@ -191,6 +191,11 @@ export function flag<Always extends boolean = false>(
   };
 }
 
+/** Declares a switch whose default is in the table of defaults.ts. */
+export function toggle(declaration: Declaration): Setting<boolean | undefined> {
+  return simple(z.boolean(), { ...declaration, control: 'switch' });
+}
+
 /** Declares a boolean for which false differs from absent. The placeholder names the absent state. */
 export function boolean(
   declaration: Declaration & { readonly placeholder: Message },

@@ -1,28 +1,23 @@
 /** The settings that are mappings of simple keys: `dns` and `autopilot`. */
 import { type Message, msg } from '../text/message.js';
-import { isHostName, isIpAddress, isLoopback, isNotOneHost, isUnspecified } from '../values/index.js';
+import { isHostName, isIpAddress, isNotOneHost, isUnspecified } from '../values/index.js';
 import { imageReference, type Rule } from './fields.js';
 import { type Fields, fields } from './lenient.js';
-import { boolean, duration, flag, group, integer, list, string } from './setting-kinds.js';
+import { boolean, duration, flag, group, integer, list, string, toggle } from './setting-kinds.js';
 import { show } from './text.js';
 
-/** Default search domain, as in the tutorial: `web` resolves to `web.service.consul`. */
+/** The search domain of a document without `defaults`, as in the tutorial: `web` resolves to `web.service.consul`. */
 export const DEFAULT_SEARCH: readonly string[] = ['service.consul'];
 
 /** Maximum number of upstream servers, more than needed: the C library uses only three entries of resolv.conf. */
 const MAX_UPSTREAM = 6;
 
-/** Validates a DNS server for all other names, which containers and the agent must be able to reach. */
+/** Validates a DNS server for all other names. Whether it may be on loopback depends on other keys. */
 const upstreamAddress: Rule = (value) => {
   const problem = (code: string, message: Message) => ({ code, message });
   const shown = show(value);
   if (!isIpAddress(value))
     return problem('bad-upstream', msg`"${shown}" is not the IP address of a DNS server`);
-  if (isLoopback(value))
-    return problem(
-      'upstream-loopback',
-      msg`"${shown}" is a loopback address: in a container it is the container itself`,
-    );
   if (isUnspecified(value) || isNotOneHost(value))
     return problem('upstream-not-single', msg`"${shown}" is not the address of a single server`);
   return undefined;
@@ -49,48 +44,52 @@ export const dnsSetting = group({
       always: true,
       term: 'dns',
       label: msg`DNS for containers`,
-      help: (on) =>
+      help: (on, document) =>
         on === true
-          ? msg`Every container on these hosts can resolve services by name, such as web.service.consul. Containers send their queries to port 53 of Docker’s bridge. Docker Engine and its containers are restarted once on each host, one host at a time. Containers that keep running use Consul after their next restart.`
-          : msg`Containers use the host’s DNS servers, which cannot resolve .consul names.`,
+          ? msg`Docker sends its containers’ queries to port 53 of its bridge, so that they resolve names such as web.service.consul. This needs one restart of Docker Engine on each host.`
+          : dnsHas('resolver')(document)
+            ? msg`Docker’s settings stay unchanged. A container opts in to the resolver with its dns option.`
+            : msg`Containers use the host’s DNS servers, which cannot resolve .consul names.`,
       description:
-        "Let containers resolve Consul's names. When you turn this on, Raftyard restarts Docker Engine on each host.",
+        "Change Docker's DNS settings so that containers resolve Consul's names. This needs a restart of Docker Engine; see `dns.restartDocker`.",
     }),
     resolver: flag({
       onChange: 'restart',
-      visible: (document) => dnsHas('containers')(document) || dnsHas('resolver')(document),
+      visible: (document) => document['bootstrap'] !== 'classic',
       label: msg`Resolver in front of the agent`,
+      help: (on, document) =>
+        on !== true && dnsHas('containers')(document)
+          ? msg`Containers ask both the agent and the host’s DNS servers. Programs in Alpine images then often fail to resolve services.`
+          : msg`A CoreDNS container on each host answers the containers. It asks the host’s agent for .consul names, or the servers while that agent is down.`,
+      description:
+        "Run a CoreDNS container (the resolver) on each host to answer the containers' queries, so that lookups also work in Alpine images and while the agent restarts. Without `dns.containers`, Docker's settings stay unchanged, and each container opts in with `dns:` or `--dns`.",
+    }),
+    restartDocker: toggle({
+      onChange: ['none', 'restart'],
+      visible: dnsHas('containers'),
+      label: msg`Restart Docker on busy hosts`,
       help: (on) =>
         on === true
-          ? msg`A CoreDNS container on each host answers the containers. It asks the host’s agent for .consul names, or the servers while that agent is down.`
-          : msg`Containers ask both the agent and the host’s DNS servers. Programs in Alpine images then often fail to resolve services.`,
+          ? msg`To change Docker’s DNS settings, Raftyard restarts it even where other containers run. They restart with it.`
+          : msg`Where other containers run, Docker is not restarted. A container there opts in with its dns option.`,
       description:
-        "Run a CoreDNS container (the resolver) on each host to answer the containers' queries, so that lookups also work in Alpine images and while the agent restarts. You must also set `dns.containers`. When you change this key, Raftyard restarts Docker Engine on each host.",
+        'Allow Raftyard to restart Docker Engine on a host where other containers run. Otherwise, containers there opt in with `dns:` or `--dns`. This is off by default with `defaults: 2`, and on without it.',
     }),
-    restartDocker: boolean({
-      onChange: 'restart',
-      visible: hasDns,
-      label: msg`Restart Docker on busy hosts`,
-      help: msg`This makes the resolver Docker’s default on every host, and restarts the containers there once. Otherwise, each container on a busy host opts in with its dns option.`,
-      description:
-        'Allow Raftyard to restart Docker Engine on a host where other containers run. If `false`, containers there opt in to the resolver with `dns:` or `--dns`.',
-    }),
-    localUpstream: boolean({
+    localUpstream: toggle({
       onChange: 'none',
       visible: dnsHas('resolver'),
       label: msg`Ask the host’s local DNS service`,
       help: msg`The resolver asks systemd-resolved or dnsmasq on the host, so that split DNS keeps working. Otherwise, it asks the servers behind that service.`,
       description:
-        'Without `dns.upstream`, let the resolver ask a DNS service on loopback, such as systemd-resolved, if the host does.',
+        'Without `dns.upstream`, let the resolver ask a DNS service on loopback, such as systemd-resolved, if the host does. This is on by default with `defaults: 2`.',
     }),
-    shortNames: boolean({
+    shortNames: toggle({
       onChange: 'none',
       visible: dnsHas('resolver'),
-      placeholder: msg`Yes (default)`,
       label: msg`Answer single names as services`,
-      help: msg`The resolver answers web as web.service.consul. It then no longer asks your DNS servers for names without a dot.`,
+      help: msg`The resolver answers db as db.service.consul. While a Compose project’s own db restarts, its application can then connect to another project’s database and keep writing there. Short intranet names can stop working.`,
       description:
-        'Let containers look up `web.service.consul` as just `web` through the resolver. This is on unless you set it to `false`.',
+        "Let the resolver answer `db` as `db.service.consul`. While a Compose project's own `db` restarts, its application can then connect to another project's database and keep writing there. Short intranet names can stop working. This is off by default with `defaults: 2`, and on without it.",
     }),
     image: string({
       onChange: 'none',
@@ -124,7 +123,7 @@ export const dnsSetting = group({
       label: msg`DNS servers for other names`,
       help: msg`IP addresses, one per line. These servers resolve all names outside .consul.`,
       description:
-        "IP addresses of the DNS servers that resolve names outside Consul. If the list is empty, each host's own DNS servers are used.",
+        "IP addresses of the DNS servers that resolve names outside Consul. If the list is empty, each host's own DNS servers are used. A loopback address, such as `127.0.0.53`, needs `dns.resolver`.",
     }),
     search: list({
       onChange: 'restart',
@@ -134,8 +133,10 @@ export const dnsSetting = group({
       always: true,
       visible: hasDns,
       label: msg`Search domains`,
-      help: msg`With service.consul, a container finds web.service.consul by the short name web.`,
-      description: 'DNS search domains that Docker gives to containers.',
+      placeholder: msg`None`,
+      help: msg`With service.consul, the name db also finds db.service.consul. A service can then receive connections meant for an intranet host or a restarting container of the same name.`,
+      description:
+        'DNS search domains that Docker gives to containers. With `service.consul`, a service can receive connections meant for an intranet host or a restarting container of the same name. The list is empty by default with `defaults: 2`.',
     }),
   },
 });

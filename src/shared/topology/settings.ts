@@ -9,16 +9,27 @@ import { HOSTS_AT_ONCE, LABELS } from '../values/index.js';
 import { firstWith } from '../versions/index.js';
 import { configSetting, DEFAULT_LOG_LIMIT, logLimit } from './agent-config/keys.js';
 import { application, applicationsFrom, writeApplication } from './applications.js';
+import { defaultsSetting } from './defaults.js';
 import * as rule from './fields.js';
 import { installDockerSetting } from './install-docker.js';
 import { keptSecuritySetting } from './kept-security.js';
-import { type Fields, writtenAt } from './lenient.js';
+import { type Fields, fields, writtenAt } from './lenient.js';
 import { muteSetting } from './mute.js';
 import { pullSetting } from './pull.js';
 import { registerContainersSetting } from './register-containers.js';
 import { secureSetting } from './secure-parts.js';
 import { nodeMetaOption } from './service-fields.js';
-import { choice, custom, duration, flag, integer, list, type Setting, string } from './setting-kinds.js';
+import {
+  choice,
+  custom,
+  duration,
+  flag,
+  integer,
+  list,
+  type Setting,
+  string,
+  toggle,
+} from './setting-kinds.js';
 import { autopilotSetting, dnsSetting } from './settings-groups.js';
 import { networksSetting } from './settings-networks.js';
 import { text } from './text-shape.js';
@@ -69,6 +80,7 @@ export const SETTINGS = {
     description:
       "Label that sets the window's color: `development`, `staging`, `production` or your own word. With `production`, you must type the cluster's name to confirm a risky change.",
   }),
+  defaults: defaultsSetting,
   image: custom({
     onChange: ['restart', 'refused'],
     schema: text(rule.imageReference),
@@ -345,26 +357,31 @@ export const SETTINGS = {
     write: (applications) => applications.map(writeApplication),
     description: 'Your applications that get an ACL token and an env file from Raftyard.',
   }),
-  hostVariables: custom({
+  hostVariables: toggle({
     onChange: 'none',
-    schema: z.boolean(),
-    read: (written): boolean | undefined => written,
+    section: 'containers',
+    label: msg`Host address in env files`,
+    help: msg`Adds HOST_ADDRESS and HOST_NAME to the env files of applications.`,
     description:
-      "Add the variables `HOST_ADDRESS` and `HOST_NAME` to the applications' env files. New documents set this key.",
+      "Add the variables `HOST_ADDRESS` and `HOST_NAME` to the applications' env files. This is on by default with `defaults: 2`.",
   }),
-  confirmUnverified: custom({
+  confirmUnverified: toggle({
     onChange: 'none',
-    schema: z.boolean(),
-    read: (written): boolean | undefined => written,
+    section: 'security',
+    visible: hasAcl,
+    label: msg`Ask before trusting an unverified agent`,
+    help: msg`If Raftyard cannot verify which program listens on an agent’s port, it asks before sending a token there. Otherwise it only warns.`,
     description:
-      "If Raftyard cannot verify that the program on an agent's port is that agent, ask before sending it a token, instead of only warning. New documents set this key.",
+      "If Raftyard cannot verify that the program on an agent's port is that agent, ask before sending it a token, instead of only warning. This is on by default with `defaults: 2`.",
   }),
-  checkSecrets: custom({
+  checkSecrets: toggle({
     onChange: 'none',
-    schema: z.boolean(),
-    read: (written): boolean | undefined => written,
+    section: 'security',
+    visible: (document) => Object.values(fields(document['secure'])).includes(true),
+    label: msg`Check secrets when an agent starts`,
+    help: msg`An agent does not start if the file with its keys and tokens is incomplete. A change takes effect when its container is next recreated.`,
     description:
-      'Keep an agent from starting if `secret.json`, the file with its keys and tokens, is missing or incomplete. An existing agent gets this check when its container is next recreated. New documents set this key.',
+      'Keep an agent from starting if `secret.json`, the file with its keys and tokens, is missing or incomplete. An existing agent gets this check when its container is next recreated. This is on by default with `defaults: 2`.',
   }),
   mute: muteSetting,
 };

@@ -4,6 +4,7 @@ import { defined } from '../values/defined.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
 import { defaultApi } from './api.js';
 import { type NewHost, newTopology } from './create.js';
+import { NEW_DEFAULTS } from './defaults.js';
 import { freeName, type HostFields } from './edits.js';
 import { FULLY_SECURED, NOT_SECURED } from './secure-parts.js';
 import { serialiseTopology } from './serialise.js';
@@ -40,6 +41,7 @@ export function fromTemplate(template: TemplateName, choice: TemplateChoice): st
   const secure = choice.secure !== false;
   const made = newTopology({
     name: choice.name,
+    defaults: NEW_DEFAULTS,
     image: choice.image ?? DEFAULT_IMAGE,
     bootstrap: 'robust',
     api: defaultApi({ acl: secure }, 'robust'),
@@ -55,9 +57,6 @@ export function fromTemplate(template: TemplateName, choice: TemplateChoice): st
       ...(template === 'empty' && { datacenters: [{ name: 'dc1', nodes: [] }] }),
       // With ACLs, the hosts have no token for snapshots.
       ...(!secure && { dailySnapshots: DAILY_SNAPSHOTS }),
-      hostVariables: true,
-      confirmUnverified: true,
-      checkSecrets: true,
     },
     { ssh: choice.ssh ?? {} },
   );

@@ -33,11 +33,13 @@ describe('service discovery in init', () => {
   ])('is one question that names its costs; the answers %j give %s', async (answers, on) => {
     const ran = await init([], terminal(...answers));
     expect(ran.io.questions).toEqual(['Set up service discovery? [Y/n] ']);
-    expect(ran.stderr).toMatch(/restarts Docker.*Docker’s socket/);
+    expect(ran.stderr).toMatch(/Docker is restarted only on hosts without.*Docker’s socket/);
     expect(ran.on).toBe(on);
   });
 
   it.each([
+    ['--service-discovery', true],
+    ['--no-service-discovery', false],
     ['--discovery', true],
     ['--no-discovery', false],
   ])('is answered by %s', async (option, on) => {
@@ -45,11 +47,26 @@ describe('service discovery in init', () => {
     expect((await init([option], terminal())).io.questions).toEqual([]);
   });
 
+  it('has the released settings with --discovery, which warns and is not in the help', async () => {
+    const [old, current] = [await init(['--discovery']), await init(['--service-discovery'])];
+    const withoutId = (text: string): string => text.replace(/^id: .*/m, '');
+    expect(withoutId(old.stdout)).toBe(
+      withoutId(current.stdout)
+        .replace('defaults: 2\n', '')
+        .replace('datacenters:', 'hostVariables: true\nconfirmUnverified: true\ncheckSecrets: true\n$&'),
+    );
+    expect(old.stderr).toMatch(/warning: .*Use --service-discovery/);
+    expect([current.topology?.defaults, current.stderr.includes('warning')]).toEqual([2, false]);
+    expect((await init(['--discovery', '--service-discovery'])).code).toBe(64);
+    for (const args of [['init', '--help'], ['man']])
+      expect((await raftyard(args)).stdout).not.toMatch(/(-|no)\\?-discovery/);
+  });
+
   it('is off without a terminal, with comments that turn it on', async () => {
     const { stdout, topology } = await init([]);
     expect([topology?.registerContainers, topology?.dns]).toEqual([undefined, undefined]);
     const uncommented = readTopology(stdout.replace(/^# (?= *\w+:( true)?$)/gm, '')).topology;
-    expect(uncommented).toEqual({ ...(await init(['--discovery'])).topology, id: topology?.id });
+    expect(uncommented).toEqual({ ...(await init(['--service-discovery'])).topology, id: topology?.id });
     expect((await init(['--json'], terminal())).io.questions).toEqual([]);
   });
 
@@ -58,7 +75,7 @@ describe('service discovery in init', () => {
     const ran = await init(old, terminal());
     expect(ran.io.questions).toEqual([]);
     expect(ran.stdout).not.toContain('registerContainers');
-    const refused = await init([...old, '--discovery']);
+    const refused = await init([...old, '--service-discovery']);
     expect([refused.code, refused.stdout]).toEqual([64, '']);
     expect(refused.stderr).toContain('cannot have service discovery');
   });

@@ -23,6 +23,7 @@ type Key = keyof typeof SETTINGS;
 const VALUES: Record<Exclude<Key, 'dns' | 'autopilot' | 'installDocker'>, readonly Value[]> & Record<string, readonly Value[]> = {
   name: ['shop', 'store'],
   label: [undefined, 'staging'],
+  defaults: [undefined, 2],
   image: ['hashicorp/consul:1.20.1', 'hashicorp/consul:1.20.2', 'hashicorp/consul:1.9.0'],
   pull: [undefined, { mirror: 'registry.example' }],
   'installDocker.from': ['distribution', 'docker'],
@@ -37,6 +38,8 @@ const VALUES: Record<Exclude<Key, 'dns' | 'autopilot' | 'installDocker'>, readon
   certificateLifetime: [undefined, '2160h'],
   'dns.containers': [undefined, true],
   'dns.resolver': [undefined, true],
+  'dns.restartDocker': [undefined, false],
+  'dns.localUpstream': [undefined, true],
   'dns.shortNames': [undefined, false],
   'dns.image': [undefined, 'registry.example/coredns:1.14.7'],
   'dns.hosts': [undefined, true],
@@ -73,6 +76,9 @@ const VALUES: Record<Exclude<Key, 'dns' | 'autopilot' | 'installDocker'>, readon
 /** Settings without which another one has no effect. */
 const REQUIRES: Readonly<Record<string, Written>> = {
   'dns.resolver': { 'dns.containers': true },
+  defaults: { 'dns.containers': true },
+  'dns.restartDocker': { 'dns.containers': true, 'dns.resolver': true },
+  'dns.localUpstream': { 'dns.resolver': true },
   'dns.shortNames': { 'dns.containers': true, 'dns.resolver': true },
   'dns.image': { 'dns.containers': true, 'dns.resolver': true },
   'dns.upstream': { 'dns.containers': true },

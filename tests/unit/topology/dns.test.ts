@@ -42,10 +42,23 @@ describe('the resolver', () => {
     expect(refused('hashicorp/consul:1.22', { containers: true, resolver: true }, docker)).toEqual([]);
   });
 
-  it('is refused without DNS for containers, and with an image that takes port 53', () => {
-    expect(refused('hashicorp/consul:1.22', { resolver: true }, [])).toEqual(['dns-resolver dns.resolver']);
+  it('needs no other key, but is refused with an image that takes port 53', () => {
+    expect(refused('hashicorp/consul:1.22', { resolver: true }, [])).toEqual([]);
     expect(refused('progrium/consul', { containers: true, resolver: true }, [])).toContain(
       'dns-resolver dns.resolver',
+    );
+  });
+
+  it.each([
+    ['127.0.0.53', true, true],
+    ['::1', true, true],
+    ['169.254.10.53', true, true],
+    ['127.0.0.53', false, false],
+    ['127.0.0.86', true, false],
+    ['::ffff:127.0.0.86', true, false],
+  ])('upstream %s with resolver: %s is valid: %s', (server, resolver, isValid) => {
+    expect(refused('hashicorp/consul:1.22', { containers: true, resolver, upstream: [server] }, [])).toEqual(
+      isValid ? [] : ['upstream-loopback dns.upstream.0'],
     );
   });
 

@@ -80,7 +80,9 @@ export function manual(program: Command, { say }: Style, exitCodes: string): str
   const help = program.createHelp();
   const item = (term: string, text: string): string[] => ['.TP', `\\fB${roff(term)}\\fR`, roff(text)];
   const options = (command: Command): string[] =>
-    command.options.flatMap((one) => item(help.optionTerm(one), help.optionDescription(one)));
+    command.options
+      .filter(({ description }) => description !== '')
+      .flatMap((one) => item(help.optionTerm(one), help.optionDescription(one)));
   const describe = (command: Command): string[] => [
     `.SS "${roff(help.styleUsage(help.commandUsage(command)))}"`,
     roff(help.commandDescription(command)),

@@ -1,8 +1,10 @@
 /** Creates a cluster's document from its agents' descriptions. */
+
 import { groupBy } from '../../../shared/group-by.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { sharedConfigs } from '../../../shared/topology/agent-config/import.js';
 import { configOf } from '../../../shared/topology/agent-config/keys.js';
+import { SAFEGUARDS } from '../../../shared/topology/defaults.js';
 import { newTopology, SETTINGS, serialiseTopology } from '../../../shared/topology/index.js';
 import type { Datacenter, Node, Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
@@ -116,9 +118,7 @@ export function documentOf(agents: readonly Described[], connected?: Topology): 
     // Enable it if any agent has it, so that no recreated agent loses its metrics.
     ...(agents.some(({ prometheus }) => prometheus) ? { prometheus: true } : {}),
     agentOptions: [...common],
-    hostVariables: true,
-    confirmUnverified: true,
-    checkSecrets: true,
+    ...SAFEGUARDS,
     ...settings,
     datacenters: groups.map((group, index) =>
       datacenterOf(names[index] ?? '', group, common, (agent) => configOf(ownOf(configured(agent)))),

@@ -28,10 +28,7 @@ const SECTION_SYNONYMS: Readonly<Record<SectionName, Message>> = {
 
 export const settingEntries = (): readonly Entry[] =>
   NAMED_SETTINGS.filter(
-    ({ path }) =>
-      !['applications', 'hostVariables', 'mute', 'confirmUnverified', 'checkSecrets'].includes(
-        path[0] ?? '',
-      ) && offers().hosts,
+    ({ path }) => !['applications', 'mute', 'defaults'].includes(path[0] ?? '') && offers().hosts,
   ).map(({ path, label, section }) => ({
     group: 'setting',
     icon: SlidersHorizontal,

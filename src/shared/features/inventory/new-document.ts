@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../group-by.js';
 import { defaultApi } from '../../topology/api.js';
+import { NEW_DEFAULTS, SAFEGUARDS } from '../../topology/defaults.js';
 import {
   FULLY_SECURED,
   type HostFields,
@@ -36,6 +37,8 @@ export interface NewDocument {
   readonly secure?: boolean;
   /** Whether to set up service discovery; default false. */
   readonly discovery?: boolean;
+  /** Whether to write the document without `defaults`, as `init --discovery` always has. */
+  readonly legacy?: boolean;
   /** SSH settings of the hosts that have none of their own. */
   readonly ssh?: Login;
 }
@@ -74,6 +77,7 @@ export function documentFromHosts({
   image,
   secure = true,
   discovery = false,
+  legacy = false,
   ...given
 }: NewDocument): string {
   const roles = rolesOf(given.hosts, servers);
@@ -104,6 +108,7 @@ export function documentFromHosts({
   );
   const topology = newTopology({
     name,
+    ...(!legacy && { defaults: NEW_DEFAULTS }),
     ...(image === undefined ? {} : { image }),
     api: defaultApi({ acl: secure }, 'robust'),
     secure: secure ? FULLY_SECURED : NOT_SECURED,
@@ -128,8 +133,5 @@ export function documentFromHosts({
     addresses: compactRanges(members.map(({ address }) => address)),
     ...(Object.keys(members[0]?.ssh ?? {}).length === 0 ? {} : { ssh: members[0]?.ssh }),
   }));
-  return serialiseTopology(
-    { ...topology, datacenters, hostVariables: true, confirmUnverified: true, checkSecrets: true },
-    { ssh, clients },
-  );
+  return serialiseTopology({ ...topology, datacenters, ...(legacy && SAFEGUARDS) }, { ssh, clients });
 }

@@ -1,8 +1,10 @@
 /** Merges the document that was applied to a cluster into the user's own, or recovers it. Pure. */
+
 import { structuredPatch } from 'diff';
 import { clean } from '../../clean.js';
 import { RaftyardError } from '../../errors.js';
 import { type Message, msg } from '../../text/index.js';
+import { withoutDefaults } from '../../topology/defaults.js';
 import { type Fields, fields, list } from '../../topology/lenient.js';
 import { readTopology } from '../../topology/read.js';
 import { rewrite } from '../../topology/rewrite.js';
@@ -68,7 +70,9 @@ export interface MergeInput {
  * @throws RaftyardError invalid-topology if ours is invalid; conflict if theirs is invalid or another cluster's, or the result is invalid
  */
 export function mergeDocuments(input: MergeInput, choose: Choose = () => undefined): Merge {
-  const ours = parse(input.ours, (problem) => new RaftyardError('invalid-topology', problem));
+  const parseOurs = (text: string) =>
+    parse(text, (problem) => new RaftyardError('invalid-topology', problem));
+  const ours = parseOurs(input.ours);
   const theirs = parseApplied(input.theirs, ours.topology.id);
   const base = input.base === undefined ? undefined : readTopology(input.base).topology;
   const [mine, other] = [clusterValues(ours.topology), clusterValues(theirs.topology)];
@@ -81,7 +85,12 @@ export function mergeDocuments(input: MergeInput, choose: Choose = () => undefin
     ours.topology,
     theirs.topology,
   );
-  const text = rewrite(input.ours, writtenValues(ours, theirs, merged, hosts));
+  // Which of our keys must be written depends on the defaults of the result.
+  const start =
+    merged['defaults'] === mine['defaults']
+      ? ours
+      : parseOurs(rewrite(input.ours, defined({ ...ours.written, defaults: merged['defaults'] })));
+  const text = rewrite(input.ours, writtenValues(start, theirs, merged, hosts));
   const { topology } = parse(
     text,
     (problem) =>
@@ -92,8 +101,8 @@ export function mergeDocuments(input: MergeInput, choose: Choose = () => undefin
   const result = clusterValues(topology);
   // Hosts may have been kept, and the primary datacenter removed.
   const [lost] = differences(
-    { ...result, hosts: [], [PRIMARY]: '' },
-    { ...merged, hosts: [], [PRIMARY]: '' },
+    { ...withoutDefaults(result), hosts: [], [PRIMARY]: '' },
+    { ...withoutDefaults(merged), hosts: [], [PRIMARY]: '' },
   );
   if (lost !== undefined)
     throw new RaftyardError('conflict', msg`${lost.key} cannot be merged automatically`, {

@@ -1,5 +1,7 @@
 /** Plain values of a document, in a form that does not depend on how it is written. */
+
 import { own } from '../../topology/compare.js';
+import { asWritten } from '../../topology/defaults.js';
 import { type Fields, fields, list } from '../../topology/lenient.js';
 import { writeHost } from '../../topology/serialise.js';
 import { writeServices } from '../../topology/services-shape.js';
@@ -57,7 +59,7 @@ const nodeValues = ({ services, agentOptions, bootstrap, ...node }: Node): Field
 /** Returns what a topology says about the cluster: with client groups expanded and defaults filled in, and without SSH settings. */
 export function clusterValues(topology: Topology): Fields {
   return {
-    ...writeSettings(SETTINGS, topology),
+    ...asWritten(writeSettings(SETTINGS, topology)),
     [PRIMARY]: topology.datacenters[0]?.name,
     datacenters: topology.datacenters.map(({ name, nodes }) => ({ name, nodes: nodes.map(nodeValues) })),
     // With an address for Consul, the one for SSH is personal: it can be an alias or a tunnel.

@@ -33,7 +33,8 @@ it('ignores blank lines and surrounding spaces', () => {
 it('sets hostVariables with the first application, and never changes the env files of others', () => {
   const after = (text: string, index: number) =>
     /^hostVariables: (.*)/m.exec(propose(text, { ...shop, name: 'new' }, { ...FIRST, index }).text)?.[1];
-  const older = TEXT.replace(/^hostVariables: .*\n/m, '');
+  const older = TEXT.replace(/^defaults: .*\n/m, '');
+  expect(after(TEXT, 0)).toBeUndefined();
   expect(after(older, 0)).toBe('true');
   expect(after(`${older}hostVariables: false\n`, 0)).toBe('false');
   expect(after(`${older}applications:\n  - name: shop\n`, 1)).toBeUndefined();

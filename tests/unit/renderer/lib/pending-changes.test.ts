@@ -18,7 +18,7 @@ it('ignores edits that change nothing on a host', () => {
 });
 
 it.each([
-  ['firewall: open', 'firewall: open\nhostVariables: true', []],
+  ['firewall: open', 'firewall: open\nhostVariables: false', []],
   ['firewall: open', 'firewall: open\nraftMultiplier: 2', ['changed: Raft multiplier']],
   ['consul:2.1.0', 'consul:1.21.4', ['changed: Image']],
   ['192.0.2.12', '192.0.2.22', ['changed: Server node2']],

@@ -56,10 +56,8 @@ it.each([
 });
 
 it('finds every setting by its key in the document', () => {
-  // These have no field: the page of applications and a diagnosis edit them.
-  const keys = Object.keys(SETTINGS).filter(
-    (key) => !['applications', 'hostVariables', 'mute', 'confirmUnverified', 'checkSecrets'].includes(key),
-  );
+  // These have no field: the page of applications, a diagnosis and the YAML view edit them.
+  const keys = Object.keys(SETTINGS).filter((key) => !['applications', 'mute', 'defaults'].includes(key));
   expect(keys.filter((key) => !search(index, key).some(({ detail }) => detail === key))).toEqual([]);
 });
 

@@ -31,6 +31,8 @@ export interface InitOptions {
   readonly user?: string;
   readonly identity?: string;
   readonly detectAdvertise?: boolean;
+  readonly serviceDiscovery?: boolean;
+  /** The released option, which keeps writing the settings that scripts expect. */
   readonly discovery?: boolean;
   readonly out?: string;
   readonly force?: boolean;
@@ -89,13 +91,14 @@ export async function init(app: App, words: readonly string[], options: InitOpti
       .slice(0, 64)
       .trim() ||
       'consul');
-  const text = await withChosenDiscovery(app, options.discovery, (discovery) =>
+  const text = await withChosenDiscovery(app, options, (discovery) =>
     documentFromHosts({
       name,
       hosts,
       servers: options.servers ?? DEFAULT_SERVERS,
       ...defined({ image }),
       discovery,
+      legacy: options.discovery === true,
       ssh,
     }),
   );

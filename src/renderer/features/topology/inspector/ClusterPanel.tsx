@@ -72,7 +72,9 @@ function sectionsOf(document: Fields): Record<SectionName, SectionContent> {
       summary: enabled('secure', { gossip: 'gossip', tls: 'TLS', acl: msg`ACLs` }),
       before: <SecureFields style={SETTINGS.bootstrap.chosen(document['bootstrap']).word} />,
     },
-    dns: { summary: enabled('dns', { containers: msg`containers`, hosts: msg`hosts` }) },
+    dns: {
+      summary: enabled('dns', { containers: msg`containers`, resolver: msg`resolver`, hosts: msg`hosts` }),
+    },
     containers: {
       summary: [registrationSummary(document['registerContainers'])],
       before: <RegistrarFields />,

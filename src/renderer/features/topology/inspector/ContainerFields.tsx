@@ -1,8 +1,11 @@
 /** Fields for the registrar, which registers containers as services. */
+
 import { REGISTRAR_IMAGE } from '../../../../shared/capabilities/registrar/desired/image.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
+import { defaultAt } from '../../../../shared/topology/defaults.js';
 import { type DocumentValue, setField, writtenAt } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
+import { useDocument } from '../../../stores/document.js';
 import { rename, write } from './edit.js';
 import { LinesField, SwitchField, TextField, useWritten } from './inputs.js';
 
@@ -22,8 +25,9 @@ export function RegistrarFields() {
   const written = useWritten([KEY]);
   const acl = useWritten(['secure', 'acl']) === true;
   const on = isOn(written);
+  const byDefault = useDocument((state) => defaultAt(state.shown.value, [KEY, 'variables']));
   // `true` is the form without options.
-  const setOption = (option: 'services' | 'image', value: DocumentValue | undefined): void => {
+  const setOption = (option: 'services' | 'image' | 'variables', value: DocumentValue | undefined): void => {
     const others =
       typeof written === 'object' ? Object.keys(written ?? {}).filter((key) => key !== option) : [];
     rename([KEY, option], (text) =>
@@ -54,6 +58,14 @@ export function RegistrarFields() {
             }
             placeholder={say(msg`Any name except consul`)}
             store={(names) => setOption('services', names)}
+          />
+          <SwitchField
+            path={[KEY, 'variables']}
+            label={msg`Also read environment variables`}
+            help={msg`SERVICE_* variables count like labels, as with Registrator. A container that uses SERVICE_NAME for another purpose is then registered too.`}
+            checked={(writtenAt(written, ['variables']) ?? byDefault) === true}
+            onSwitch={(next) => setOption('variables', next === byDefault ? undefined : next)}
+            onDefault={() => setOption('variables', undefined)}
           />
           <TextField
             path={[KEY, 'image']}

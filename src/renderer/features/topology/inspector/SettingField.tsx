@@ -1,6 +1,8 @@
 /** Inspector fields for the settings that shared/topology/settings.ts declares. */
+
 import { Autocomplete } from '@mantine/core';
 import { type Message, msg } from '../../../../shared/text/index.js';
+import { defaultAt } from '../../../../shared/topology/defaults.js';
 import { type DocumentPath, writtenAt } from '../../../../shared/topology/index.js';
 import { effectText } from '../../../../shared/topology/setting-effects.js';
 import { helpText } from '../../../../shared/topology/setting-kinds.js';
@@ -41,11 +43,12 @@ interface SettingFieldProps {
 export function SettingField({ path, notes = [] }: SettingFieldProps) {
   const say = useSay();
   const document = useDocument((state) => state.shown.value);
-  const { field, settings = {}, required = false, default: fallback } = settingAt(path) ?? {};
+  const { field, settings = {}, required = false, default: declared } = settingAt(path) ?? {};
   if (field === undefined)
     return Object.keys(settings).map((key) => <SettingField key={key} path={[...path, key]} />);
-  if (field.visible?.(document) === false) return null;
   const written = writtenAt(document, path);
+  if (written === undefined && field.visible?.(document) === false) return null;
+  const fallback = defaultAt(document, path) ?? declared;
   const help = helpText(field.help, written ?? fallback, document);
   const sentences = [help, effectText(field.onChange)].flatMap((text) =>
     text === undefined ? [] : say(text),
@@ -60,7 +63,11 @@ export function SettingField({ path, notes = [] }: SettingFieldProps) {
   switch (field.control) {
     case 'switch':
       return (
-        <SwitchField {...common} checked={written === true} onSwitch={(on) => write(path, on || undefined)} />
+        <SwitchField
+          {...common}
+          checked={(written ?? fallback) === true}
+          onSwitch={(on) => write(path, on === fallback ? undefined : on)}
+        />
       );
     case 'number':
       return (
@@ -72,7 +79,7 @@ export function SettingField({ path, notes = [] }: SettingFieldProps) {
         />
       );
     case 'lines':
-      return <LinesField {...common} placeholder={placeholder} />;
+      return <LinesField {...common} fallback={asList(fallback)} placeholder={placeholder} />;
     case 'choice':
       return (
         <ChoiceField

@@ -104,24 +104,26 @@ function TextareaField(props: TextareaFieldProps) {
 }
 
 interface LinesFieldProps extends FieldProps {
+  /** The list that applies while the document has none. */
+  readonly fallback?: readonly string[];
   readonly placeholder?: string;
   /** Replaces writing to the path itself; undefined stands for an empty list. */
   readonly store?: (list: readonly string[] | undefined) => void;
 }
 
 /** Edits a list, one entry per line. */
-export function LinesField({ store, ...field }: LinesFieldProps) {
+export function LinesField({ store, fallback = [], ...field }: LinesFieldProps) {
   return (
     <TextareaField
       {...field}
       {...(store === undefined ? {} : { onDefault: () => store(undefined) })}
       minRows={2}
       maxRows={8}
-      value={listToLines(asList(useWritten(field.path)))}
+      value={listToLines(asList(useWritten(field.path) ?? fallback))}
       normalise={(lines) => listToLines(linesToList(lines))}
       commit={(lines) => {
         const list = linesToList(lines);
-        const value = list.length === 0 ? undefined : list;
+        const value = listToLines(list) === listToLines(fallback) ? undefined : list;
         if (store === undefined) write(field.path, value);
         else store(value);
       }}

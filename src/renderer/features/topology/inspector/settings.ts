@@ -1,4 +1,6 @@
 /** The cluster's settings by section, and which of them differ from their defaults. Pure. */
+import { equal } from '../../../../shared/topology/compare.js';
+import { defaultAt } from '../../../../shared/topology/defaults.js';
 import { type DocumentPath, SETTINGS, writtenAt } from '../../../../shared/topology/index.js';
 import type { SectionName, Setting, Settings } from '../../../../shared/topology/setting-kinds.js';
 import { fieldKey } from './fields.js';
@@ -29,6 +31,8 @@ export function isChanged(document: unknown, path: DocumentPath): boolean {
   // A registry's password belongs to its user.
   if (top?.section === undefined || top.required || fieldKey(path) === 'pull.password') return false;
   const written = writtenAt(document, path);
+  const given = defaultAt(document, path);
+  if (given !== undefined) return written !== undefined && !equal(written, given);
   const { field, default: fallback = field?.control === 'number' ? 0 : undefined } = settingAt(path) ?? {};
   return written !== undefined && written !== fallback && (written !== false || field?.control === 'yes-no');
 }

@@ -1,7 +1,9 @@
 /** Edits of `applications`: text in, text out, comments kept. They also work on documents with errors elsewhere. */
+
 import { RaftyardError } from '../../../errors.js';
 import { msg } from '../../../text/message.js';
 import { type Application, application as shape, writeApplication } from '../../../topology/applications.js';
+import { defaultAt } from '../../../topology/defaults.js';
 import { type DocumentValue, edit, type TopologyDocument } from '../../../topology/document.js';
 import { fields, list } from '../../../topology/lenient.js';
 
@@ -20,9 +22,10 @@ function entryAt(document: TopologyDocument, index: number): unknown {
 export const addApplication = (text: string, application: Application): string =>
   edit(text, (document) => document.insert([KEY], Number.POSITIVE_INFINITY, written(application)));
 
-/** Sets `hostVariables`, unless the document has that key, or applications whose env files it would change. */
+/** Sets `hostVariables`, unless it is on by default, or the document has that key or applications whose env files it would change. */
 export const withHostVariables = (text: string): string =>
   edit(text, (document) => {
+    if (defaultAt({ defaults: document.get(['defaults']) }, ['hostVariables']) === true) return;
     if (document.get(['hostVariables']) === undefined && list(document.get([KEY])).length === 0)
       document.set(['hostVariables'], true);
   });

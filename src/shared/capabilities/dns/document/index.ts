@@ -5,9 +5,10 @@ import type { Draft } from '../../../topology/draft.js';
 import { type Fields, fields, list } from '../../../topology/lenient.js';
 import type { Report } from '../../../topology/report.js';
 import { show } from '../../../topology/text.js';
-import { familyOf } from '../../../values/index.js';
+import { familyOf, isLoopback, sameAddress } from '../../../values/index.js';
 import { neededFor } from '../../../versions/index.js';
 import type { DocumentPart } from '../../contract/document.js';
+import { INNER_ADDRESS } from './inner-address.js';
 
 /** Agent options that would move Consul's DNS away from the queried address. */
 const CONFLICTING_OPTIONS = /^--?(dns-port|domain|client)(=|$)/;
@@ -34,13 +35,11 @@ function* agentOptions(value: unknown): Generator<[readonly (string | number)[],
 /** Checks the keys of the resolver. */
 function checkResolver(dns: Fields, { image, bootstrap }: Draft, report: Report): void {
   if (dns['resolver'] !== true) {
-    for (const key of ['shortNames', 'image'].filter((one) => dns[one] !== undefined))
+    for (const key of ['localUpstream', 'shortNames', 'image'].filter((one) => dns[one] !== undefined))
       report.warn('dns-off', ['dns', key], msg`dns.${key} has no effect without dns.resolver`);
     return;
   }
   const refuse = (message: Message): void => report.add('dns-resolver', ['dns', 'resolver'], message);
-  if (dns['containers'] !== true)
-    refuse(msg`the resolver answers containers, so it needs dns.containers: true`);
   if (image !== undefined && familyOf(image) === 'progrium')
     refuse(msg`progrium/consul takes port 53 on every address, which the resolver needs; use a later image`);
   else if (bootstrap === 'classic')
@@ -49,13 +48,29 @@ function checkResolver(dns: Fields, { image, bootstrap }: Draft, report: Report)
     );
 }
 
+/** Only the resolver, which uses the host's network, can ask a server on loopback. */
+function checkUpstream(dns: Fields, report: Report): void {
+  for (const [index, server] of list(dns['upstream']).entries()) {
+    if (typeof server !== 'string' || !isLoopback(server)) continue;
+    const refuse = (message: Message): void =>
+      report.add('upstream-loopback', ['dns', 'upstream', index], message);
+    if (dns['resolver'] !== true)
+      refuse(
+        msg`"${show(server)}" is a loopback address: in a container it is the container itself; use another address, or turn dns.resolver on`,
+      );
+    else if (sameAddress(server, INNER_ADDRESS))
+      refuse(msg`"${show(server)}" is the resolver’s own address, so its queries would loop`);
+  }
+}
+
 /** Checks `dns` for conflicts with other fields of the document. */
 export function checkDns(value: unknown, draft: Draft, report: Report): void {
   const dns = fields(fields(value)['dns']);
   const containers = dns['containers'] === true;
   const resolver = dns['resolver'] === true;
   checkResolver(dns, draft, report);
-  if (!containers && dns['hosts'] !== true) {
+  checkUpstream(dns, report);
+  if (!containers && !resolver && dns['hosts'] !== true) {
     if (list(dns['upstream']).length > 0 || list(dns['search']).length > 0)
       report.warn(
         'dns-off',
