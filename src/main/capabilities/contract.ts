@@ -18,7 +18,10 @@ import type { Sections } from '../host/script-sections.js';
 import type { HostConnection } from '../host/types.js';
 import type { ConnectionOf, HostContext } from '../host/with-host.js';
 
-export type CapabilityFacts = Pick<ReachableFacts, 'applications' | 'containerApi' | 'dns' | 'registrar'>;
+export type CapabilityFacts = Pick<
+  ReachableFacts,
+  'applications' | 'containerApi' | 'dns' | 'workloads' | 'registrar'
+>;
 
 /** A host during preflight. */
 export interface InspectedHost {

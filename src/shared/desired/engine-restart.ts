@@ -1,7 +1,14 @@
 /** The script that restarts a host's Docker Engine with its containers. Plans and exports restart Docker in no other way. */
+
 import { quote, SEARCH_PATH } from '../shell/quote.js';
 import { SYSTEMD_LIST } from '../shell/systemd.js';
+import { defaultAt } from '../topology/defaults.js';
+import type { Topology } from '../topology/types.js';
 import { CLUSTER_LABEL } from './labels.js';
+
+/** Returns whether a document forbids restarting Docker on a busy host. Without DNS settings, as in their removal, the default holds. */
+export const sparesBusyHosts = (topology: Topology): boolean =>
+  (topology.dns ? topology.dns.restartDocker : defaultAt(topology, ['dns', 'restartDocker'])) === false;
 
 /** Exists, and is locked, while a restart runs. It stays if containers remain stopped and nobody has been told yet. */
 export const RESTART_HOME = '/var/lib/raftyard-docker-restart';
@@ -226,6 +233,10 @@ mode=$1
 repeats=yes
 if [ "$mode" = check ]; then
   inspect_all
+elif [ "$mode" = write ]; then
+  shift
+  changed=0
+  change_files "$@" || { ${report('unchanged')} "$(tail -n 1 log)"; restore_files "$@"; }
 elif [ "$mode" = restart ] && record; then
   client=$2
   shift 2
@@ -248,6 +259,7 @@ exit "$failed"`;
 export const RESTART_FUNCTION = `# restart_docker restart CLIENT [SOURCE TARGET]...
 #   Restarts Docker and its containers. Each TARGET is replaced by its SOURCE, and restored if Docker does not start.
 #   CLIENT is empty, or a Consul client that is killed, so that it does not leave its cluster.
+# restart_docker write [SOURCE TARGET]...   Replaces the files in the same way, and leaves Docker running.
 # restart_docker check    Fails if a restart would delete a container.
 # restart_docker resume   Waits for an earlier restart, and starts the containers that it left stopped.
 # The work goes on if the caller is killed or loses its connection.

@@ -48,6 +48,8 @@ export interface DesiredResolver {
   readonly shortNames: boolean;
   /** It may forward to a DNS service on the host's loopback address. */
   readonly asksStub?: true;
+  /** systemd-resolved asks it on a port of its own, which answers only for Consul. */
+  readonly hostPort?: true;
 }
 
 /** A part of an agent's configuration, as JSON. */

@@ -252,6 +252,7 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
       return { cause: 'firewall', what: msg`${step.before}` };
     case 'engine-dns':
     case 'engine-dns-undo':
+    case 'engine-dns-write':
     case 'resolver-run':
     case 'resolver-remove':
     case 'host-resolver':

@@ -267,6 +267,8 @@ export interface ReachableFacts extends ObstacleFacts {
   };
   /** Collected if the document enables DNS, or if Raftyard changed DNS settings here. */
   readonly dns?: DnsFacts;
+  /** What makes the host busy. It is read only if the document forbids restarting Docker on a busy host. */
+  readonly workloads?: readonly string[];
   readonly containerApi?: ContainerApiFacts;
   /** Reported by the running agent on this host, if it is ours or the one to adopt. */
   readonly agent?: AgentFacts;

@@ -25,6 +25,9 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'work-unfinished',
   // Saved plans of releases lack these.
   'application-services-stay',
+  'dns-cut-off',
+  'dns-names-end',
+  'dns-port-wanted',
   'keyring-queued',
   'api-reload-gap',
   'listen-loopback',

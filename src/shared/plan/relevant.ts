@@ -1,15 +1,21 @@
 import { digestOf } from '../digest.js';
 import type { DnsFacts } from './capability-data/dns.js';
 import type { Facts, HostFacts } from './facts.js';
+import { busyWith } from './host/engine-restart.js';
 import { restartDueOf } from './security/restart-due.js';
 
 /** Omits the messages that explain why an engine's file cannot be changed: its state and digest identify the problem. */
-const relevantDns = ({ daemonJson, dockerOpts, resolver, ...dns }: DnsFacts): unknown => ({
+const relevantDns = (
+  { daemonJson, dockerOpts, resolver, surroundings: _surroundings, ...dns }: DnsFacts,
+  isSpared: boolean,
+): unknown => ({
   ...dns,
   daemonJson: { ...daemonJson, problem: undefined },
   dockerOpts: dockerOpts && { ...dockerOpts, problem: undefined },
   // The registry's response may vary.
-  ...(resolver && { resolver: { ...resolver, pullProblem: undefined } }),
+  ...(resolver && { resolver: { ...resolver, pullProblem: undefined, ...(isSpared && { users: [] }) } }),
+  // Containers may come and go where Docker is not restarted.
+  ...(isSpared && { running: [], subnets: [] }),
 });
 
 /** Returns the facts of a host that a plan depends on: not latency, clock, free disk space or transient listeners. */
@@ -46,7 +52,7 @@ function relevant(facts: HostFacts): unknown {
     sourceTowards: facts.sourceTowards,
     // Saved plans of releases lack the lookalikes, and the steps have the rules that depend on them.
     firewall: { ...facts.firewall, lookalikes: undefined },
-    dns: facts.dns === undefined ? null : relevantDns(facts.dns),
+    dns: facts.dns === undefined ? null : relevantDns(facts.dns, busyWith(facts).length > 0),
     ...(facts.containerApi === undefined ? {} : { containerApi }),
     workdir: {
       exists: facts.workdir.exists,

@@ -71,6 +71,7 @@ const BEGINS: Partial<Record<StepKind, Phase>> = {
   'resolver-remove': 'dns',
   'engine-dns': 'dns',
   'engine-dns-undo': 'dns',
+  'engine-dns-write': 'dns',
   'host-resolver': 'dns',
   'agent-reload': 'configure',
   'application-env': 'configure',
@@ -107,7 +108,7 @@ const isFinalCheck = ({ steps: [{ action }] }: StepGroup): boolean =>
   action.kind === 'network-check' ||
   action.kind === 'exposure-check' ||
   (action.kind === 'baseline-check' && action.last) ||
-  (action.kind === 'dns-proof' && action.server === undefined);
+  (action.kind === 'dns-proof' && action.name.endsWith('.consul'));
 
 /** Groups steps without the notes that the plan also has as issues. */
 function groupsIn({ issues }: Pick<Plan, 'issues'>, steps: readonly Step[]): readonly StepGroup[] {

@@ -90,6 +90,7 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'engine-resume':     ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   'engine-dns':        ['host',      'engine',   'keeps',   'confirm', 'no',      3,    []],
   'engine-dns-undo':   ['host',      'engine',   'keeps',   'confirm', 'no',      3,    []],
+  'engine-dns-write':  ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   'resolver-run':      ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   'resolver-remove':   ['host',      'none',     'keeps',   'confirm', 'no',      3,    []],
   'host-resolver':     ['host',      'none',     'keeps',   'no',      'no',      3,    []],

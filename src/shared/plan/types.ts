@@ -4,7 +4,6 @@ import type { AutopilotValues } from '../consul/index.js';
 import type { ValidateAction } from '../desired/agent-config/validate.js';
 import type { AclPolicy, AclToken, RegisteredService } from '../desired/index.js';
 import type { DesiredContainer } from '../desired/types.js';
-import type { EngineDns, EngineFile, OurEngineDns } from '../shell/engine-file.js';
 import type { ManagedFirewall, OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
 import type { Message } from '../text/message.js';
@@ -12,7 +11,7 @@ import type { AdoptionAction } from './adopted/types.js';
 import type { BaselineAction } from './applications/baseline-types.js';
 import type { ApplicationAction } from './capability-data/applications.js';
 import type { ContainerApiAction } from './capability-data/container-api.js';
-import type { Handover, ResolverAction } from './capability-data/dns.js';
+import type { EngineAction, ResolverAction } from './capability-data/dns.js';
 import type { RegistrarAction } from './capability-data/registrar.js';
 import type { HostState, InForce } from './facts.js';
 import type { IssueCode } from './issue-codes.js';
@@ -293,28 +292,9 @@ export type StepAction =
         readonly server: boolean;
       }[];
     }
-  /** Configures the engine's DNS resolvers and restarts it; if the engine rejects the file, the previous one is restored. */
-  | (EngineDns & {
-      readonly kind: 'engine-dns';
-      readonly file: EngineFile;
-      readonly path: string;
-      /** Digest of the file when the plan was made; null: it did not exist. */
-      readonly sha256: string | null;
-      readonly mode: number;
-      /** Directory for the backup of the original file. */
-      readonly keep: string;
-      /** Entries that Raftyard added, including those of earlier applies. */
-      readonly ours: OurEngineDns;
-      readonly handover?: Handover;
-    })
-  | {
-      readonly kind: 'engine-dns-undo';
-      readonly file: EngineFile;
-      readonly path: string;
-      readonly existed: boolean;
-      readonly keep: string;
-      readonly ours: OurEngineDns;
-    }
+  | EngineAction
+  /** Changes the engine's file without a restart. */
+  | { readonly kind: 'engine-dns-write'; readonly change: EngineAction }
   /** Writes Raftyard's configuration file for systemd-resolved, or removes it (null). */
   | {
       readonly kind: 'host-resolver';

@@ -151,6 +151,10 @@ export interface OurEngineDns extends EngineDns {
   readonly displaced?: readonly string[];
 }
 
+/** Returns whether an engine's lists contain one of our entries. */
+export const holdsAny = ({ dns, search }: EngineDns, ours: EngineDns): boolean =>
+  ours.dns.some((one) => dns.includes(one)) || ours.search.some((one) => search.includes(one));
+
 /**
  * Returns the file without the entries in `ours`, and with those that they displaced; other entries are kept.
  * @throws TypeError for a file that cannot be parsed

@@ -1,13 +1,20 @@
 /** DNS in preflight, apply, status and restore. */
 
 import { resolverPaths } from '../../../shared/capabilities/dns/desired/resolver.js';
+import { defined } from '../../../shared/values/defined.js';
 import type { MainPart } from '../contract.js';
 import { resolverProblems } from './health.js';
 import { containerDnsFindings } from './lookup.js';
 import { DNS_SECTION, dnsFacts } from './preflight.js';
 import { proveDns } from './proof.js';
 import { askServersMeanwhile, removeResolver, runResolver } from './resolver-steps.js';
-import { checkDnsAnswer, configureDockerDns, restoreDockerDns, setHostResolver } from './steps.js';
+import {
+  checkDnsAnswer,
+  configureDockerDns,
+  restoreDockerDns,
+  setHostResolver,
+  writeDockerDns,
+} from './steps.js';
 
 export const dnsMain = {
   inspectedFiles: (clusterId) => [resolverPaths(clusterId).corefile, resolverPaths(clusterId).proven],
@@ -15,10 +22,11 @@ export const dnsMain = {
   hostFacts: dnsFacts,
   aclFacts: null,
   filesToMove: null,
-  factsAfterMove: (_here, { dns }) => (dns === undefined ? {} : { dns }),
+  factsAfterMove: (_here, { dns, workloads }) => defined({ dns, workloads }),
   steps: {
     'engine-dns': configureDockerDns,
     'engine-dns-undo': restoreDockerDns,
+    'engine-dns-write': writeDockerDns,
     'host-resolver': setHostResolver,
     'dns-check': checkDnsAnswer,
     'dns-proof': proveDns,

@@ -1,7 +1,13 @@
 /** Reads how a host resolves names: its resolvers, systemd-resolved, and the engine's bridge and DNS configuration. */
 
-import { resolverPaths, upstreamIn } from '../../../shared/capabilities/dns/desired/resolver.js';
+import { ENGINE_IS_MARKED } from '../../../shared/capabilities/dns/desired/engine-mark.js';
+import {
+  INNER_ADDRESS,
+  resolverPaths,
+  upstreamIn,
+} from '../../../shared/capabilities/dns/desired/resolver.js';
 import { cleanField } from '../../../shared/clean.js';
+import { sparesBusyHosts } from '../../../shared/desired/engine-restart.js';
 import { DEFAULT_BRIDGE } from '../../../shared/desired/index.js';
 import type { DnsFacts, EngineFileFacts, ResolvedFacts } from '../../../shared/plan/capability-data/dns.js';
 import type { ReachableFacts } from '../../../shared/plan/facts.js';
@@ -22,11 +28,14 @@ import {
   withAddress,
 } from '../../engine/preflight/bridge.js';
 import type { Engine } from '../../engine/preflight/docker.js';
+import { nameOf } from '../../host/docker/name.js';
 import type { Sections } from '../../host/script-sections.js';
 import { sections } from '../../host/script-sections.js';
 import { sha256 } from '../../lib/sha256.js';
+import { cutOffFromHost } from '../../probes/container/isolated.js';
+import { inspectAll, readWorkloads } from '../../probes/container/workloads.js';
 import type { CapabilityFacts, InspectedHost } from '../contract.js';
-import { resolverImageFacts, resolversOn, usersOf } from './resolver-facts.js';
+import { onDnsPort, resolverImageFacts, resolversOn, usersOf } from './resolver-facts.js';
 
 /**
  * Read-only, run as root if possible. $1: our systemd-resolved file; $2: the directory with the saved original files. Files are
@@ -68,6 +77,9 @@ grep '^hosts:' /etc/nsswitch.conf 2>/dev/null | section nss
 if have resolvectl; then resolvectl dns 2>/dev/null | section global; fi
 file ours "$1"
 [ -e "$2/engine.pending" ] && echo pending=yes
+${ENGINE_IS_MARKED} && echo outdated=yes
+grep -qs 'rewrite stop' ${resolverPaths('*').corefile} && echo short-names=yes
+grep -rhs '^server=[0-9]' /etc/dnsmasq.conf /etc/dnsmasq.d /etc/NetworkManager/dnsmasq.d
 ${BRIDGE_ZONE_FUNCTIONS}if have firewall-cmd && [ "$(firewalld_state)" = running ]; then
   for path in /sys/class/net/*/bridge; do
     [ -d "$path" ] || continue
@@ -112,8 +124,29 @@ function words(lines: readonly string[], kind: RegExp): string[] {
   ];
 }
 
+/** A link-local IPv6 address needs an interface. An IPv4 one does not, and some clouds have no other server. */
 const isServer = (address: string): boolean =>
-  isIpAddress(address) && !isLoopback(address) && !isLinkLocal(address);
+  isIpAddress(address) && !(isLinkLocal(address) && address.includes(':'));
+
+/** Returns the servers that the host's programs ask, and whether the one on loopback passes every name to the resolver. */
+function stubFacts(all: Sections, bridge: readonly string[]) {
+  const ours = [...bridge, INNER_ADDRESS];
+  const asked = words(all.get('resolv') ?? [], /^nameserver/);
+  const ownFile = Buffer.from(first(all, 'ours'), 'base64').toString('utf8');
+  const uplinks = words(all.get('uplink') ?? [], /^nameserver/).filter(
+    (one) => !ownFile.includes(`DNS=${one}`),
+  );
+  // dnsmasq also forwards to the other servers in resolv.conf.
+  const targets = [
+    ...asked,
+    ...uplinks,
+    ...(all.get('server') ?? []).map((one) => one.trim().replace(/#53$/, '')),
+  ];
+  return {
+    nameServers: asked.filter((address) => isServer(address) && !ours.includes(address)),
+    stubLoops: targets.some((address) => ours.includes(address)),
+  };
+}
 
 /**
  * Returns the host's current resolvers and search domains. Omits ours and loopback; replaces the systemd-resolved stub by its upstream
@@ -129,7 +162,11 @@ export function resolversOf(
   const servers = [...(stubbed ? words(uplink, /^nameserver/) : []), ...words(plain, /^nameserver/)];
   const search = words(plain, /^search/);
   return {
-    resolvers: [...new Set(servers.filter((address) => isServer(address) && !ours.includes(address)))],
+    resolvers: [
+      ...new Set(
+        servers.filter((address) => isServer(address) && !isLoopback(address) && !ours.includes(address)),
+      ),
+    ],
     search: (search.length > 0 ? search : words(plain, /^domain/))
       .map((domain) => cleanField(domain, 253))
       .filter((domain) => domain !== '.'),
@@ -182,25 +219,22 @@ export function parseDns(
     flags: dnsFlags(all.get('arg') ?? []),
     pending: first(all, 'pending') === 'yes',
     running: engine.running,
+    surroundings: {
+      ...stubFacts(all, ours),
+      engineOutdated: all.has('outdated'),
+      shortNames: all.has('short-names'),
+    },
     ...(resolved === undefined ? {} : { resolved }),
   };
 }
 
-/** Container states that `docker ps` lists without `--all`. */
-const UP: ReadonlySet<string> = new Set(['running', 'paused', 'restarting']);
-
 /** Returns the engine's bridge, the subnets of its networks, and the other running containers. */
 async function engineFacts(engine: Engine, own: string | undefined) {
-  const [networks, listed] = await Promise.all([
-    engine.docker.listNetworks({ filters: { driver: ['bridge'] } }),
-    engine.containers(),
-  ]);
-  const infos = await Promise.all(
-    listed.filter(({ State }) => UP.has(State)).map((entry) => engine.container(entry.Id)),
-  );
+  const [all, inspected] = await Promise.all([engine.networks(), inspectAll(engine)]);
+  const networks = all.filter(({ Driver }) => Driver === 'bridge');
   const bridge = defaultBridge(networks);
   return {
-    inspected: infos.filter((info) => info !== null),
+    inspected,
     ...(bridge === undefined ? {} : { bridge }),
     subnets: [
       ...new Set(
@@ -209,10 +243,10 @@ async function engineFacts(engine: Engine, own: string | undefined) {
           .flatMap((subnet) => ipv4Network(subnet) ?? []),
       ),
     ].sort(),
-    running: infos
+    running: inspected
       .flatMap((info) => {
-        const name = info?.Name.replace(/^\//, '');
-        if (info === null || name === undefined || name === own) return [];
+        const name = nameOf(info);
+        if (!info.State.Running || name === own) return [];
         const policy = info.HostConfig.RestartPolicy?.Name ?? '';
         const { StopTimeout } = info.Config as { readonly StopTimeout?: number | null };
         return {
@@ -236,7 +270,7 @@ if [ "$names" = yes ] || { [ -f "$state" ] && grep -q '"dns"' "$state"; } || ls 
 fi`;
 
 /** Returns the DNS facts of a host; empty if {@link DNS_SCRIPT} was not run or the engine does not answer. */
-export async function dnsFacts(inspection: InspectedHost): Promise<CapabilityFacts> {
+async function readDns(inspection: InspectedHost): Promise<CapabilityFacts> {
   const { connection, engine, node, facts, output, topology } = inspection;
   if (engine === undefined) return {};
   const containers = await resolversOn(engine, topology.id);
@@ -246,10 +280,17 @@ export async function dnsFacts(inspection: InspectedHost): Promise<CapabilityFac
     engineFacts(engine, node?.container.name),
     resolverImageFacts(inspection),
   ]);
-  const dns = parseDns(names, found, facts.addresses);
+  const parsed = parseDns(names, found, facts.addresses);
+  const cutOff = cutOffFromHost(inspected, await engine.networks());
+  const dns = {
+    ...parsed,
+    surroundings: { ...parsed.surroundings, cutOff, onDnsPort: onDnsPort(inspected, parsed) },
+  };
   if (containers.length === 0)
     return { dns: image ? { ...dns, resolver: { ...image, containers, users: [] } } : dns };
-  const engineStart = Number.parseInt(first(names, 'engine-start'), 10) * 1000;
+  const engineStart = facts.workdir.state?.dns?.neverDefault
+    ? 0
+    : Number.parseInt(first(names, 'engine-start'), 10) * 1000;
   const users = usersOf(inspected, dns, engineStart, topology.id).toSorted((a, b) =>
     a.name.localeCompare(b.name),
   );
@@ -257,4 +298,14 @@ export async function dnsFacts(inspection: InspectedHost): Promise<CapabilityFac
   const corefile = isRecorded ? null : await connection.readFile(resolverPaths(topology.id).corefile);
   const upstream = upstreamIn(corefile?.toString('utf8') ?? '');
   return { dns: { ...dns, resolver: { ...image, ...defined({ upstream }), containers, users } } };
+}
+
+/** Returns the DNS facts of a host, and its workloads if they decide whether Docker may restart. @throws Docker's errors */
+export async function dnsFacts(inspection: InspectedHost): Promise<CapabilityFacts> {
+  const { engine, topology } = inspection;
+  const [facts, workloads] = await Promise.all([
+    readDns(inspection),
+    engine !== undefined && sparesBusyHosts(topology) ? readWorkloads(engine, topology.id) : undefined,
+  ]);
+  return { ...facts, ...defined({ workloads }) };
 }

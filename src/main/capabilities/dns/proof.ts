@@ -1,6 +1,7 @@
 /** Resolves a name from inside a container, as an application does. */
 
 import { LOOKUP_SCRIPT, NO_TOOL } from '../../../shared/capabilities/dns/desired/lookup-script.js';
+import { RESOLVER_OWN_NAME } from '../../../shared/capabilities/dns/desired/resolver.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Action, StepContext } from '../../engine/apply/context.js';
@@ -31,17 +32,17 @@ export async function proveDns(action: Action<'dns-proof'>, context: StepContext
   }
   context.output(`${output}\n`);
   if (code === 0) return 'done';
+  const asksConsul = server === undefined || name !== RESOLVER_OWN_NAME;
   throw new RaftyardError(
     'command-failed',
-    server === undefined
+    asksConsul
       ? msg`a container on this host cannot resolve ${name}`
       : msg`a container on this host gets no answer from the resolver at ${server}`,
     {
       host,
-      hint:
-        server === undefined
-          ? msg`Check that the agent runs, and see the resolver’s log with \`docker logs\`. Then apply again.`
-          : msg`Allow containers to reach port 53 of ${server} in the host’s firewall, then apply again. Docker’s settings were not changed.`,
+      hint: asksConsul
+        ? msg`Check that the agent runs, and see the resolver’s log with \`docker logs\`. Then apply again.`
+        : msg`Allow containers to reach port 53 of ${server} in the host’s firewall, then apply again. Docker’s settings were not changed.`,
       retryable: true,
     },
   );

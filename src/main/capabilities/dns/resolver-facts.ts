@@ -2,7 +2,7 @@
 import type Docker from 'dockerode';
 import { resolverImage } from '../../../shared/capabilities/dns/desired/image.js';
 import { RESOLVER_LABEL } from '../../../shared/capabilities/dns/desired/resolver.js';
-import { namesBridge } from '../../../shared/capabilities/dns/plan/resolver-need.js';
+import { isDefault } from '../../../shared/capabilities/dns/plan/engine-need.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import type { DnsFacts, ResolverFacts } from '../../../shared/plan/capability-data/dns.js';
 import { companionFacts, companionImageFacts } from '../../engine/preflight/companion.js';
@@ -20,30 +20,49 @@ export async function resolversOn(engine: Engine, clusterId: string): Promise<Re
 /**
  * Returns the containers that send their queries to the bridge's address. A container keeps the name servers that it started with, so one
  * that has outlived an engine restart may have the engine's earlier settings.
- * @param engineStart in milliseconds; NaN if unknown
+ * @param engineStart in milliseconds; NaN if unknown, and 0 if the engine has never had that address
  */
 export function usersOf(
-  running: readonly Docker.ContainerInspectInfo[],
+  containers: readonly Docker.ContainerInspectInfo[],
   dns: DnsFacts,
   engineStart: number,
   clusterId: string,
 ): ResolverFacts['users'] {
   const { bridge } = dns;
   if (bridge === undefined) return [];
-  const isDefault = dns.pending || namesBridge(dns);
-  return running.flatMap((info) => {
+  return containers.flatMap((info) => {
     const { HostConfig, Config, State } = info;
     const labels = Config.Labels ?? {};
     const ownServers: readonly string[] = HostConfig.Dns ?? [];
     const uses =
       ownServers.length > 0
         ? ownServers.includes(bridge.address)
-        : HostConfig.NetworkMode !== 'none' && (isDefault || !(Date.parse(State.StartedAt) >= engineStart));
+        : State.Running &&
+          HostConfig.NetworkMode !== 'none' &&
+          (isDefault(dns) || !(Date.parse(State.StartedAt) >= engineStart));
     if (!uses || RESOLVER_LABEL in labels) return [];
     const ours = OWN_LABELS.some((label) => labels[label] === clusterId);
     return [{ name: nameOf(info), by: ownServers.length > 0 ? 'option' : 'engine', ours } as const];
   });
 }
+
+type PortBindings = Readonly<Record<string, readonly Docker.PortBinding[] | null>>;
+
+/** Returns the containers that publish port 53 on an address that the resolver needs. */
+export const onDnsPort = (
+  containers: readonly Docker.ContainerInspectInfo[],
+  { bridge }: DnsFacts,
+): string[] =>
+  containers
+    .filter(({ HostConfig }) =>
+      Object.values((HostConfig.PortBindings ?? {}) as PortBindings)
+        .flatMap((bindings) => bindings ?? [])
+        .some(
+          ({ HostIp = '', HostPort }) =>
+            HostPort === '53' && ['', '0.0.0.0', bridge?.address].includes(HostIp),
+        ),
+    )
+    .map(nameOf);
 
 /** Returns the resolver's image on a host that needs it. @throws Docker's errors */
 export async function resolverImageFacts({ engine, topology, node }: InspectedHost) {

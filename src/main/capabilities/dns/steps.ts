@@ -1,11 +1,17 @@
 /** DNS steps: configure the resolvers of the Docker Engine, forward Consul's domain in systemd-resolved, and verify Consul's DNS. */
 
 import { dirname } from 'node:path/posix';
+import {
+  ENGINE_IS_MARKED,
+  ENGINE_MARK,
+  MARK_ENGINE,
+} from '../../../shared/capabilities/dns/desired/engine-mark.js';
 import { resolverPaths } from '../../../shared/capabilities/dns/desired/resolver.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import type { Handover } from '../../../shared/plan/capability-data/dns.js';
 import {
   type EngineFile,
+  holdsAny,
   type OurEngineDns,
   readEngineFile,
   withEngineDns,
@@ -18,7 +24,7 @@ import type { StepResult } from '../../engine/apply/scheduler.js';
 import { restartWithAgent } from '../../engine/apply/steps/engine.js';
 import { createDirectories, runAsRoot } from '../../engine/apply/steps/files.js';
 import { restartWithoutLeaving } from '../../engine/apply/steps/halt.js';
-import { type FileChange, restartEngine } from '../../host/docker/restart.js';
+import { changeFiles, type FileChange, restartEngine } from '../../host/docker/restart.js';
 import type { HostConnection } from '../../host/types.js';
 import { sha256 } from '../../lib/sha256.js';
 import { reloadResolver } from './resolver-steps.js';
@@ -79,10 +85,17 @@ async function changeEngineConfig(
   handover?: Handover,
 ): Promise<void> {
   const files = [...own, ...(handover === undefined ? [] : handoverFiles(handover, context))];
+  files.push({ path: ENGINE_MARK, content: null });
   await restartWithAgent(context, async (options) => {
     await restartEngine(context.connection, { ...options, files });
     if (handover !== undefined) await completeHandover(handover, context);
   });
+}
+
+/** Changes the files, and leaves the engine running with its present settings. */
+async function writeFiles({ connection }: StepContext, files: readonly FileChange[]): Promise<void> {
+  await runAsRoot(connection, ['sh', '-c', MARK_ENGINE]);
+  await changeFiles(connection, files);
 }
 
 /** Saves the file that destroy restores: the original, or the current one without our entries if others changed it. */
@@ -98,12 +111,8 @@ async function backUpOriginal(
   if (now === null) return await runAsRoot(connection, ['rm', '-f', was]);
   const text = now.toString('utf8');
   const read = readEngineFile(file, text);
-  const holdsOurs =
-    read.good &&
-    (read.dns.some((entry) => ours.dns.includes(entry)) ||
-      read.search.some((entry) => ours.search.includes(entry)));
   const content =
-    written !== null && holdsOurs
+    written !== null && read.good && holdsAny(read, ours)
       ? edited(file, text, withoutEngineDns, path, connection.host.name)(ours)
       : now;
   await connection.writeFile(was, content, 0o600);
@@ -113,6 +122,7 @@ async function backUpOriginal(
 export async function configureDockerDns(
   action: Action<'engine-dns'>,
   context: StepContext,
+  change = changeEngineConfig,
 ): Promise<StepResult> {
   const { connection } = context;
   const { path, file, mode } = action;
@@ -138,7 +148,7 @@ export async function configureDockerDns(
     { path: ours, content },
     { path: pending, content: null },
   ];
-  await changeEngineConfig(context, files, action.handover);
+  await change(context, files, action.handover);
   return 'done';
 }
 
@@ -146,34 +156,46 @@ export async function configureDockerDns(
 export async function restoreDockerDns(
   action: Action<'engine-dns-undo'>,
   context: StepContext,
+  change = changeEngineConfig,
 ): Promise<StepResult> {
   const { connection } = context;
   const { path, file, existed, ours } = action;
   const files = backupPaths(action.keep);
-  const [now, left, before, pending] = await Promise.all([
+  const [now, left, before, pending, marked] = await Promise.all([
     connection.readFile(path),
     connection.readFile(files.ours),
     connection.readFile(files.was),
     connection.readFile(files.pending),
+    connection.exec(['sh', '-c', ENGINE_IS_MARKED], { root: true }),
   ]);
   const untouched = now !== null && left?.equals(now) === true;
+  const read = readEngineFile(file, now?.toString('utf8') ?? '');
   const target =
-    now === null
-      ? null
+    now === null || (read.good && !holdsAny(read, ours))
+      ? now
       : untouched && (before !== null || !existed)
         ? existed
           ? before
           : null
         : edited(file, now.toString('utf8'), withoutEngineDns, path, connection.host.name)(ours);
   const changes = now !== null && (target === null || !target.equals(now));
-  if (!changes && pending === null) {
-    await runAsRoot(connection, ['rm', '-f', files.was, files.ours]);
+  if (!changes && pending === null && marked.code !== 0) {
+    await runAsRoot(connection, ['rm', '-f', files.was, files.ours, ENGINE_MARK]);
     return 'skipped';
   }
   const records = Object.values(files).map((record) => ({ path: record, content: null }));
-  await changeEngineConfig(context, [{ path, content: target }, ...records]);
+  await change(context, [{ path, content: target }, ...records]);
   return 'done';
 }
+
+/** Changes Docker's configuration without a restart. @throws RaftyardError conflict, command-failed */
+export const writeDockerDns = (
+  { change }: Action<'engine-dns-write'>,
+  context: StepContext,
+): Promise<StepResult> =>
+  change.kind === 'engine-dns'
+    ? configureDockerDns(change, context, writeFiles)
+    : restoreDockerDns(change, context, writeFiles);
 
 async function restartResolved(connection: HostConnection): Promise<void> {
   await runAsRoot(connection, ['systemctl', 'restart', 'systemd-resolved.service']);

@@ -228,11 +228,13 @@ export async function applyPlan(
     );
     const more = [
       ...(clock.notes ?? []),
-      ...plan.issues.flatMap(({ code, host = '', message }) =>
-        code === 'resolver-kept' ? [msg`${host}: ${message}`] : [],
-      ),
       ...plan.issues.flatMap(({ code, host = '', message, hint = '' }) =>
-        code === 'engine-restart-deferred' ? [msg`${host}: ${msg`${message}. ${hint}`}`] : [],
+        code === 'engine-restart-deferred' || code === 'resolver-kept'
+          ? [msg`${host}: ${msg`${message}. ${hint}`}`]
+          : [],
+      ),
+      ...plan.issues.flatMap(({ code, message, hint = '' }) =>
+        code === 'dns-opt-in' && ended.result === 'done' ? [msg`${message}. ${hint}`] : [],
       ),
     ];
     const notes = more.length === 0 ? {} : { notes: [...(ended.notes ?? []), ...more] };

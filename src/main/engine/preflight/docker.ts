@@ -41,6 +41,7 @@ export interface DockerAnswer {
 /** Caches the engine's answers during one preflight, since several facts need the same ones. */
 export class Engine {
   #list: Promise<Docker.ContainerInfo[]> | undefined;
+  #networks: Promise<Docker.NetworkInspectInfo[]> | undefined;
   readonly #inspected = new Map<string, Promise<Docker.ContainerInspectInfo | null>>();
 
   constructor(readonly docker: Docker) {}
@@ -49,6 +50,11 @@ export class Engine {
   containers(): Promise<Docker.ContainerInfo[]> {
     this.#list ??= this.docker.listContainers({ all: true });
     return this.#list;
+  }
+
+  networks(): Promise<Docker.NetworkInspectInfo[]> {
+    this.#networks ??= this.docker.listNetworks();
+    return this.#networks;
   }
 
   /** Returns the result of `docker inspect`; null if the container was removed meanwhile. */

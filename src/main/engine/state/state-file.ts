@@ -39,6 +39,8 @@ const dnsRecord = z.object({
       displaced: texts.exactOptional(),
     })
     .exactOptional(),
+  optIn: z.literal(true).exactOptional(),
+  neverDefault: z.literal(true).exactOptional(),
   resolver: z.object({ path: z.string(), sha256: z.string() }).exactOptional(),
 });
 const fileSettings = z.object({

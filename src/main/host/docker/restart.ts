@@ -77,12 +77,8 @@ async function run(connection: HostConnection, args: readonly string[], { signal
   throw failureOf(connection.host.name, result, files?.[0]?.path);
 }
 
-/**
- * Restarts the engine, and the containers that ran.
- * @throws RaftyardError blocked if that would delete a container; docker-failed, also if a container does not run afterwards
- */
-export async function restartEngine(connection: HostConnection, options: RestartOptions = {}): Promise<void> {
-  const { files = [], client = '' } = options;
+/** Uploads the new contents. @returns the sources and targets, as the script takes them */
+async function upload(connection: HostConnection, files: readonly FileChange[]): Promise<string[]> {
   const pairs = await Promise.all(
     files.map(async ({ path, content, mode = 0o600 }, index) => {
       if (content === null) return ['', path];
@@ -91,7 +87,21 @@ export async function restartEngine(connection: HostConnection, options: Restart
       return [source, path];
     }),
   );
-  await run(connection, ['restart', client, ...pairs.flat()], options);
+  return pairs.flat();
+}
+
+/** Changes all of the files or none, without a restart. @throws RaftyardError docker-failed */
+export async function changeFiles(connection: HostConnection, files: readonly FileChange[]): Promise<void> {
+  await run(connection, ['write', ...(await upload(connection, files))], { files });
+}
+
+/**
+ * Restarts the engine, and the containers that ran.
+ * @throws RaftyardError blocked if that would delete a container; docker-failed, also if a container does not run afterwards
+ */
+export async function restartEngine(connection: HostConnection, options: RestartOptions = {}): Promise<void> {
+  const { files = [], client = '' } = options;
+  await run(connection, ['restart', client, ...(await upload(connection, files))], options);
 }
 
 /** Starts the containers that an earlier restart left stopped. @throws RaftyardError docker-failed */

@@ -33,7 +33,7 @@ export interface ResolverFacts extends CompanionImageFacts {
   readonly containers: readonly (CompanionFacts & { readonly name: string })[];
   /** The upstream servers of a resolver that an exported script started; absent if the host state records DNS. */
   readonly upstream?: readonly string[];
-  /** Running containers that ask it, because of their own `--dns` option or the engine's settings when they started. */
+  /** The containers that ask it, because of their own `--dns` option or the engine's settings when they started. */
   readonly users: readonly {
     readonly name: string;
     readonly by: 'option' | 'engine';
@@ -51,6 +51,22 @@ interface RunningContainer {
   readonly paused?: boolean;
   /** Its own stop timeout; negative if there is no limit. */
   readonly stopSeconds?: number;
+}
+
+/** Facts that count in a plan's ID only through its steps and issues, because saved plans of releases lack them. */
+interface Surroundings {
+  /** The DNS servers in the host's resolv.conf, including those on loopback. */
+  readonly nameServers?: readonly string[];
+  /** The DNS service on loopback forwards every name to the resolver, because of settings that are not Raftyard's. */
+  readonly stubLoops?: boolean;
+  /** The engine's file was changed without a restart, so the engine still runs with our earlier settings. */
+  readonly engineOutdated?: boolean;
+  /** The present resolver answers names without a dot as services. */
+  readonly shortNames?: boolean;
+  /** The containers that get the engine's DNS servers, but cannot reach their host. */
+  readonly cutOff?: readonly string[];
+  /** The containers that publish port 53 on the bridge's address or on all, also the stopped ones. */
+  readonly onDnsPort?: readonly string[];
 }
 
 export interface DnsFacts {
@@ -73,6 +89,7 @@ export interface DnsFacts {
   /** The running containers, except the agent's. */
   readonly running: readonly RunningContainer[];
   readonly resolved?: ResolvedFacts;
+  readonly surroundings?: Surroundings;
   /** Absent if the host has no resolver and needs none. */
   readonly resolver?: ResolverFacts;
 }
@@ -90,6 +107,10 @@ export interface DnsHostState {
     /** Whether the file existed before Raftyard. */
     readonly existed: boolean;
   };
+  /** The host was busy, so its containers opt in. That stays so when it becomes idle. */
+  readonly optIn?: true;
+  /** The resolver has never been in the engine's settings, so only the containers that name it can use it. */
+  readonly neverDefault?: true;
   /** Our file for systemd-resolved. */
   readonly resolver?: { readonly path: string; readonly sha256: string };
 }
@@ -114,6 +135,30 @@ export interface Handover {
   readonly agentFile: DesiredFile;
 }
 
+export type EngineAction =
+  /** Configures the engine's DNS resolvers and restarts it; if the engine rejects the file, the previous one is restored. */
+  | (EngineDns & {
+      readonly kind: 'engine-dns';
+      readonly file: EngineFile;
+      readonly path: string;
+      /** Digest of the file when the plan was made; null: it did not exist. */
+      readonly sha256: string | null;
+      readonly mode: number;
+      /** Directory for the backup of the original file. */
+      readonly keep: string;
+      /** Entries that Raftyard added, including those of earlier applies. */
+      readonly ours: OurEngineDns;
+      readonly handover?: Handover;
+    })
+  | {
+      readonly kind: 'engine-dns-undo';
+      readonly file: EngineFile;
+      readonly path: string;
+      readonly existed: boolean;
+      readonly keep: string;
+      readonly ours: OurEngineDns;
+    };
+
 export type ResolverAction =
   | {
       readonly kind: 'resolver-run';
@@ -136,12 +181,18 @@ export interface DnsNeed {
   readonly engine?: EngineNeed;
   /** Our engine settings to be removed. */
   readonly engineUndo?: NonNullable<DnsHostState['engine']>;
-  /** Our engine settings stay with the resolver and the rules, because Docker cannot be restarted now. */
+  /** `engine` or `engineUndo` changes only the file. */
+  readonly withoutRestart?: true;
+  /** Containers have to name the bridge's address as their DNS server. */
+  readonly optIn?: true;
+  /** The running engine keeps our settings, so the resolver and the rules stay too. */
   readonly undoDeferred?: true;
   /** File that systemd-resolved lacks. */
   readonly resolved?: { readonly path: string; readonly content: string };
   readonly resolvedUndo?: NonNullable<DnsHostState['resolver']>;
   readonly resolver?: ResolverNeed;
+  /** The Corefile that follows once systemd-resolved has stopped sending every name to the resolver. */
+  readonly finalCorefile?: string;
   readonly handover?: Handover;
   /** The resolver is removed, because the agent needs its address or because no container uses it. */
   readonly resolverUndo?: 'for-agent' | 'unused';

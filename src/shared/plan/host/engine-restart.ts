@@ -13,6 +13,9 @@ export const temporaryContainers = (names: readonly string[]): RestartObstacle =
   hint: msg`Wait until they have finished, or save their data and recreate them without --rm.`,
 });
 
+/** Returns the containers and networks because of which the document forbids a restart of Docker; none if it allows one. */
+export const busyWith = ({ workloads = [] }: ReachableFacts): readonly string[] => workloads;
+
 /** Returns why Docker must not be restarted for DNS; undefined if it may be. */
 export function restartObstacle({ dns, docker }: ReachableFacts): RestartObstacle | undefined {
   const names = (dns?.running ?? []).filter(({ temporary }) => temporary).map(({ name }) => name);

@@ -1,10 +1,13 @@
 /** Steps that restart a host's Docker Engine, and the host's agent with it. */
 
+import { sparesBusyHosts } from '../../../../shared/desired/engine-restart.js';
 import { OWN_LABELS } from '../../../../shared/desired/own-containers.js';
 import { RaftyardError } from '../../../../shared/errors.js';
-import { msg } from '../../../../shared/text/index.js';
+import { msg, nameList } from '../../../../shared/text/index.js';
 import { type RestartOptions, resumeRestart } from '../../../host/docker/restart.js';
 import { dockerChainsBroken, RESTART_BY_HAND, repairDockerChains } from '../../../host/firewall/index.js';
+import { readWorkloads } from '../../../probes/container/workloads.js';
+import { Engine } from '../../preflight/docker.js';
 import { type StepContext, stopIfCancelled } from '../context.js';
 import { isAgentHealthy, oneServerAtATime, rollingRestart } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
@@ -14,6 +17,21 @@ type Restart = (options: RestartOptions) => Promise<void>;
 
 /** The queue of the hosts that run applications. No datacenter can have this name. */
 const BUSY_HOSTS = 'busy hosts';
+
+/** @throws RaftyardError blocked if the document spares busy hosts, and this one is busy */
+async function assertIdle({ connection, topology }: StepContext): Promise<void> {
+  if (!sparesBusyHosts(topology)) return;
+  const workloads = await readWorkloads(new Engine(await connection.docker()), topology.id);
+  if (workloads.length > 0)
+    throw new RaftyardError(
+      'blocked',
+      msg`Docker was not restarted, because the host is now busy with ${nameList(workloads)}`,
+      {
+        host: connection.host.name,
+        hint: msg`Run this command again. Its new plan leaves Docker running.`,
+      },
+    );
+}
 
 /** Restarts an engine with the checks for its agent. Hosts that run applications take turns, whatever the order of their steps. */
 export async function restartWithAgent(context: StepContext, restart: Restart): Promise<void> {
@@ -30,6 +48,7 @@ export async function restartWithAgent(context: StepContext, restart: Restart): 
 async function restartBehindGate(context: StepContext, restart: Restart): Promise<void> {
   const begin = async (client?: string): Promise<void> => {
     stopIfCancelled(context);
+    await assertIdle(context);
     await restart({ client, signal: context.cutOff });
   };
   const node = context.step.node ?? '';

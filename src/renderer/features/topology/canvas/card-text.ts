@@ -77,6 +77,7 @@ const STEP_PROGRESS: Record<StepKind, Message> = {
   'network-check': msg`testing ports to other nodes…`,
   'engine-resume': msg`restarting Docker…`,
   'engine-dns': msg`restarting Docker…`,
+  'engine-dns-write': msg`changing Docker’s settings…`,
   'engine-dns-undo': msg`restarting Docker…`,
   'host-resolver': msg`changing its DNS settings…`,
   'data-backup': msg`copying its data…`,

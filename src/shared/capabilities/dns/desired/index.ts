@@ -1,4 +1,5 @@
 import { bridgeAddress, bridgeOn, LOW_PORTS, readsVariable } from '../../../desired/discovered.js';
+import { sparesBusyHosts } from '../../../desired/engine-restart.js';
 import { desiredImage } from '../../../desired/image.js';
 import { resolverPath } from '../../../desired/paths.js';
 import type { AgentListeners, DesiredDns, DesiredResolver } from '../../../desired/types.js';
@@ -7,6 +8,7 @@ import { oncePer } from '../../../memo.js';
 import { allNodes } from '../../../topology/create.js';
 import type { Topology } from '../../../topology/types.js';
 import { defined } from '../../../values/defined.js';
+import { isLoopback } from '../../../values/index.js';
 import type { DesiredPart, Placement } from '../../contract/desired.js';
 import { resolverImage } from './image.js';
 import { RESOLVER_LABEL, resolverContainer } from './resolver.js';
@@ -26,12 +28,14 @@ function desiredResolver({ topology, node }: Placement): DesiredResolver | undef
   const wanted = resolverImage(topology);
   if (wanted === undefined) return undefined;
   const servers = serversByNode(topology).get(node.name) ?? [];
+  const { hosts, localUpstream, upstream = [] } = topology.dns ?? {};
   return {
     container: resolverContainer(topology.id, wanted.image),
     image: desiredImage(wanted),
     servers: servers.filter((server) => server.node.name !== node.name).map(({ host }) => host.advertise),
     shortNames: topology.dns?.shortNames !== false,
-    ...(topology.dns?.localUpstream === true && { asksStub: true }),
+    ...(localUpstream === true && { asksStub: true }),
+    ...(hosts && (localUpstream === true || upstream.some(isLoopback)) && { hostPort: true }),
   };
 }
 
@@ -48,7 +52,7 @@ function desiredDns(placement: Placement): DesiredDns | undefined {
     hosts,
     upstream,
     search,
-    ...(dns.restartDocker === false && { sparesBusyHost: true }),
+    ...(sparesBusyHosts(topology) && { sparesBusyHost: true }),
     ...defined({ resolver: desiredResolver(placement) }),
     bridge: bridgeOn(host, found),
     at: onBridge ? 'bridge' : 'loopback',

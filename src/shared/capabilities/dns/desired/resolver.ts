@@ -3,7 +3,7 @@ import { COMPANION_HOST_CONFIG } from '../../../desired/companion.js';
 import { CONFIG_LABEL } from '../../../desired/labels.js';
 import type { CompanionContainer } from '../../../desired/types.js';
 import { digestOf } from '../../../digest.js';
-import { endpoint, isIpAddress, parseImage, runReference } from '../../../values/index.js';
+import { endpoint, isIpAddress, isLoopback, parseImage, runReference } from '../../../values/index.js';
 
 /** Label whose value is the cluster's ID. The `raftyard.cluster` label would make the resolver look like an agent. */
 export const RESOLVER_LABEL = 'raftyard.resolver';
@@ -13,6 +13,15 @@ export const AGENT_DNS_PORT = 8600;
 
 /** The address on which the resolver asks itself, once it has turned a single label into the name of a service. */
 export const INNER_ADDRESS = '127.0.0.86';
+
+/**
+ * Where systemd-resolved asks a resolver that may forward to it. A global server gets every name, whatever its routing domain is, so this port
+ * forwards nothing upstream. Docker does not pass a loopback address on to containers.
+ */
+export const HOST_ENDPOINT = { address: INNER_ADDRESS, port: 8653 } as const;
+
+/** Ends a forwarding loop that a later change of the host's own DNS service creates. */
+export const LOOP_LIMIT = 'max_concurrent 1000';
 
 /** A name that the resolver answers by itself, which shows that it can be reached whatever the state of Consul. */
 export const RESOLVER_OWN_NAME = 'resolver.raftyard.internal';
@@ -42,6 +51,8 @@ export interface CorefileSettings {
   readonly upstream: readonly string[];
   /** Whether a single label is answered as a service. */
   readonly shortNames: boolean;
+  /** Whether it listens on {@link HOST_ENDPOINT}. */
+  readonly hostPort?: boolean | undefined;
 }
 
 const block = (head: string, lines: readonly string[]): string[] => [
@@ -68,9 +79,9 @@ const IMPORT_FAILOVER = 'import failover{$RAFTYARD_FAILOVER}';
  * Returns the resolver's configuration. It has no cache, so an answer is never older than Consul's. Apart from
  * `failover`, it uses only what CoreDNS 1.8 has, which practice hosts without a registry run.
  */
-export function corefile({ bridge, servers, upstream, shortNames }: CorefileSettings): string {
-  const zone = (name: string, addresses: readonly string[], lines: readonly string[]): string[] =>
-    block(`${name}:53`, [
+export function corefile({ bridge, servers, upstream, shortNames, hostPort }: CorefileSettings): string {
+  const zone = (name: string, addresses: readonly string[], lines: readonly string[], port = 53): string[] =>
+    block(`${name}:${port}`, [
       `bind ${addresses.join(' ')}`,
       ...block('errors', ['consolidate 1m ".*"']),
       ...lines,
@@ -85,6 +96,12 @@ export function corefile({ bridge, servers, upstream, shortNames }: CorefileSett
   // A block has one `forward`, so the rewritten name takes a second pass. Otherwise it would be sent upstream.
   const secondPass = block(`forward . ${INNER_ADDRESS}`, ['max_fails 0']);
   const rewrites = shortNames && bridge !== undefined;
+  const { address, port } = HOST_ENDPOINT;
+  const forHost = [
+    ...zone('consul', [address], forward(agents, [IMPORT_FAILOVER]), port),
+    // systemd-resolved prefers any positive answer to this one. An error could replace another server's NXDOMAIN.
+    ...zone('.', [address], block('template ANY ANY', ['rcode NXDOMAIN']), port),
+  ];
   return [
     '# The DNS server for the containers on this host. Written by Raftyard.',
     ...FAILOVER_SNIPPETS,
@@ -95,8 +112,13 @@ export function corefile({ bridge, servers, upstream, shortNames }: CorefileSett
       all,
       block('hosts /dev/null', [`${bridge ?? INNER_ADDRESS} ${RESOLVER_OWN_NAME}`]),
     ),
-    ...zone('.', rewrites ? [INNER_ADDRESS] : all, forward(upstream)),
+    ...zone(
+      '.',
+      rewrites ? [INNER_ADDRESS] : all,
+      forward(upstream, upstream.some(isLoopback) ? [LOOP_LIMIT] : []),
+    ),
     ...(rewrites ? zone('.', outer, [...asService, ...secondPass]) : []),
+    ...(hostPort ? forHost : []),
     '',
   ].join('\n');
 }
@@ -109,7 +131,7 @@ export const upstreamIn = (text: string): readonly string[] | undefined =>
 
 /** Returns a Corefile in which the host's own agent is asked before the servers, or after them. */
 export const withLocalAgent = (text: string, position: 'first' | 'last'): string =>
-  text.replace(/^( +forward \. )(.*127\.0\.0\.1:8600.*)( \{)$/m, (_, start, targets: string, end) => {
+  text.replace(/^( +forward \. )(.*127\.0\.0\.1:8600.*)( \{)$/gm, (_, start, targets: string, end) => {
     const servers = targets.split(' ').filter((target) => target !== LOCAL_AGENT);
     const ordered = position === 'first' ? [LOCAL_AGENT, ...servers] : [...servers, LOCAL_AGENT];
     return `${start}${ordered.join(' ')}${end}`;

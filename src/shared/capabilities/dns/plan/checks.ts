@@ -4,7 +4,8 @@ import type { DesiredNode } from '../../../desired/types.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { type Message, msg } from '../../../text/index.js';
 import { dnsBlockers } from './issues.js';
-import { endpointOf, upstreamOf } from './need.js';
+import { endpointOf } from './need.js';
+import { upstreamOf } from './upstream.js';
 
 type Add = (check: 'dns', severity: 'ok' | 'blocker', message: Message, hint?: Message) => void;
 
@@ -15,7 +16,7 @@ export function dnsChecks(node: DesiredNode | undefined, facts: ReachableFacts, 
   for (const { message, hint } of blockers) add('dns', 'blocker', message, hint);
   const at = facts.dns === undefined ? undefined : endpointOf(node.dns, facts.dns);
   if (blockers.length > 0 || at === undefined) return;
-  const upstream = upstreamOf(node.dns.upstream, facts);
+  const upstream = upstreamOf(node.dns, facts);
   add(
     'dns',
     'ok',

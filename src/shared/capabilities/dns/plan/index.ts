@@ -6,13 +6,15 @@ import type { Topology } from '../../../topology/types.js';
 import { sameAddress } from '../../../values/index.js';
 import type { PlanPart } from '../../contract/plan.js';
 import { dnsChecks } from './checks.js';
+import { containerIssues, optInNotes } from './container-notes.js';
 import { dnsBlockers, dnsNotes } from './issues.js';
-import { closesLast, dnsChanges, dnsNeed, upstreamOf } from './need.js';
+import { closesLast, dnsChanges, dnsNeed } from './need.js';
 import { addEarlySteps, addLateSteps } from './order.js';
 import { resolverNotes } from './resolver-notes.js';
 import { addResolverRemoval } from './resolver-steps.js';
 import { restartIssue } from './restart.js';
 import { addDnsRules, undoDns } from './steps.js';
+import { upstreamOf } from './upstream.js';
 
 function isBehindNat({ hosts }: Topology, { host, addresses }: ReachableFacts): boolean {
   const advertise = hosts.find(({ name }) => name === host)?.advertise ?? '';
@@ -22,7 +24,9 @@ function isBehindNat({ hosts }: Topology, { host, addresses }: ReachableFacts): 
 export const dnsPlan: PlanPart = {
   discover: (topology, facts) => ({
     ...(facts.dns?.bridge === undefined ? {} : { bridge: facts.dns.bridge.interface }),
-    ...(topology.dns === undefined ? {} : { upstream: upstreamOf(topology.dns.upstream, facts) }),
+    ...(topology.dns === undefined
+      ? {}
+      : { upstream: upstreamOf({ upstream: topology.dns.upstream }, facts) }),
     ...(topology.dns?.resolver && isBehindNat(topology, facts) ? { behindNat: true } : {}),
   }),
   hostChecks: ({ desired, facts, add }) => dnsChecks(desired, facts, add),
@@ -32,6 +36,7 @@ export const dnsPlan: PlanPart = {
       ...dnsBlockers(node, facts, adopted),
       ...restartIssue(node, facts, need),
       ...dnsNotes(node, facts, need),
+      ...containerIssues(node, facts, need),
     ];
   },
   foreignFiles: null,
@@ -57,16 +62,16 @@ export const dnsPlan: PlanPart = {
   },
   beforeAgents: addEarlySteps,
   phase: (builder, draft) => {
-    for (const issue of resolverNotes(draft)) builder.issue(issue);
+    for (const issue of [...resolverNotes(draft), ...optInNotes(draft)]) builder.issue(issue);
     addLateSteps(builder, draft);
   },
   purposes: null,
   overlappingTokens: null,
   beforeNodeLeaves: null,
   beforeDestroy: null,
-  removeContainers: (lane, facts) => {
+  removeContainers: (lane, facts, { command }) => {
     // An earlier destroy has deleted the host state, and kept the resolver.
-    if (facts.workdir.state?.clusterId !== lane.node.clusterId) undoDns(lane, facts, undefined);
+    if (facts.workdir.state?.clusterId !== lane.node.clusterId) undoDns(lane, facts, undefined, command);
   },
   removeFromHost: (lane, facts, { command }) => undoDns(lane, facts, facts.workdir.state?.dns, command),
   forTwin: ({ dns: _dns, ...topology }) => topology,

@@ -1,6 +1,7 @@
 /** Issues that prevent a host from resolving names through Consul, and the side effects if it does. Pure. */
+
 import { isUbi } from '../../../consul/index.js';
-import type { DesiredNode } from '../../../desired/types.js';
+import type { DesiredDns, DesiredNode } from '../../../desired/types.js';
 import type { DnsFacts, DnsNeed } from '../../../plan/capability-data/dns.js';
 import type { ListenerFacts, ReachableFacts } from '../../../plan/facts.js';
 import { existingContainer } from '../../../plan/host/compare.js';
@@ -8,10 +9,14 @@ import type { IssueCode } from '../../../plan/issue-codes.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { withRestartWarning } from '../../../text/docker-restart.js';
 import { type Message, msg } from '../../../text/index.js';
-import { AGENT_DNS_PORT, INNER_ADDRESS, resolverName } from '../desired/resolver.js';
-import { dnsChanges, dnsNeed, engineFile, factsOf, upstreamOf } from './need.js';
+import { isLoopback } from '../../../values/index.js';
+import { AGENT_DNS_PORT, HOST_ENDPOINT, INNER_ADDRESS, resolverName } from '../desired/resolver.js';
+import { publishElsewhere } from './container-notes.js';
+import { engineFile, factsOf, optsIn } from './engine-need.js';
+import { dnsChanges, dnsNeed } from './need.js';
 import { keptIssue } from './resolver-notes.js';
 import { deferralIssues } from './restart.js';
+import { upstreamOf } from './upstream.js';
 
 type Block = (code: IssueCode, message: Message, hint: Message) => void;
 
@@ -38,6 +43,7 @@ function wantedListeners({ dns: wanted, role, advertise }: DesiredNode, { bridge
     return [{ port: wanted.port, addresses: wanted.everywhere ? undefined : own }];
   return [
     { port: wanted.port, addresses: [...own, INNER_ADDRESS] },
+    ...(wanted.resolver.hostPort ? [{ port: HOST_ENDPOINT.port, addresses: [HOST_ENDPOINT.address] }] : []),
     { port: AGENT_DNS_PORT, addresses: ['127.0.0.1', ...(role === 'server' ? [advertise] : [])] },
   ];
 }
@@ -51,7 +57,7 @@ function holder(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts): Listen
     // Without root the process is unknown; if our agent is running, it is the likely one.
     if (process === 'consul' || (process === undefined && runs)) return false;
     const any = /^(\*|0\.0\.0\.0|::)$/.test(address);
-    if (process === 'coredns' && hasResolver && port === 53 && !any) return false;
+    if (process === 'coredns' && hasResolver && port !== AGENT_DNS_PORT && !any) return false;
     return wanted.some((one) => one.port === port && (any || (one.addresses?.includes(address) ?? true)));
   });
 }
@@ -59,7 +65,9 @@ function holder(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts): Listen
 function portIssue(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts, block: Block): void {
   const found = holder(node, facts, dns);
   if (found === undefined || node.dns === undefined) return;
-  const who = found.process ?? msg`another program`;
+  const publishes = found.port === 53 && (found.process ?? 'docker').startsWith('docker');
+  const container = dns.running.find(({ name }) => publishes && dns.surroundings?.onDnsPort?.includes(name));
+  const who = container ? msg`the container ${container.name}` : (found.process ?? msg`another program`);
   const where = `${found.address}:${found.port}/${found.protocol}`;
   const former = dns.running.find(({ name }) => name.startsWith(resolverName('')))?.name;
   const hint =
@@ -72,14 +80,22 @@ function portIssue(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts, bloc
     node.dns.resolver !== undefined && found.port === 53
       ? msg`The resolver for containers needs port 53, and ${who} uses ${where}`
       : msg`Consul's DNS needs port ${found.port}, and ${who} uses ${where}`,
-    hint,
+    container ? publishElsewhere(node) : hint,
   );
 }
 
-/** Blocks a switch to the resolver together with another Consul image: the old agent restarts once with the new configuration file. */
+/** Blocks a switch to the resolver without a restart of Docker, or with another Consul image: the old agent restarts once with the new configuration file. */
 function handoverIssue(node: DesiredNode, facts: ReachableFacts, block: Block): void {
   const existing = existingContainer(node, facts);
-  if (existing?.image === node.container.image || dnsNeed(node, facts)?.handover === undefined) return;
+  const need = dnsNeed(node, facts);
+  if (need?.handover === undefined) return;
+  if (need.optIn || need.withoutRestart)
+    block(
+      'dns-handover',
+      msg`${node.node} can pass port 53 to the resolver only while Docker restarts`,
+      msg`Set dns.containers and dns.restartDocker to true for this change.`,
+    );
+  if (existing?.image === node.container.image) return;
   block(
     'dns-handover',
     msg`${node.node} cannot get the resolver in the same plan as another image or name`,
@@ -105,9 +121,10 @@ function rightIssue({ dns, container }: DesiredNode, { listeners }: ReachableFac
   );
 }
 
-function engineIssues(facts: ReachableFacts, dns: DnsFacts, block: Block): void {
+function engineIssues(wanted: DesiredDns, facts: ReachableFacts, dns: DnsFacts, block: Block): void {
   const snap = facts.docker?.kind === 'snap';
-  if (snap || !facts.systemd) {
+  const changesEngine = !optsIn(wanted, facts);
+  if (snap || (changesEngine && !facts.systemd)) {
     block(
       'dns-engine',
       snap
@@ -125,14 +142,15 @@ function engineIssues(facts: ReachableFacts, dns: DnsFacts, block: Block): void 
     );
   const file = engineFile(dns, facts.workdir.state?.dns);
   const now = factsOf(dns, file);
-  if (now.state === 'bad')
+  // The file also names the upstream servers.
+  if (now.state === 'bad' && (changesEngine || wanted.upstream.length === 0))
     block(
       'dns-engine-file',
       msg`cannot change ${now.path}: ${now.problem ?? msg`it cannot be read`}`,
       msg`Correct the file manually, then plan again; nothing was changed.`,
     );
   // dockerd refuses to start with the same setting in both places.
-  if (file === 'daemon-json' && dns.flags.dns.length + dns.flags.search.length > 0)
+  if (changesEngine && file === 'daemon-json' && dns.flags.dns.length + dns.flags.search.length > 0)
     block(
       'dns-flags',
       msg`the Docker Engine service sets --dns or --dns-search, and dockerd does not start if daemon.json sets them too`,
@@ -164,7 +182,20 @@ function resolvedIssues(node: DesiredNode, dns: DnsFacts, block: Block): void {
       msg`systemd-resolved sends all queries to ${resolved.global}, including those for .consul`,
       msg`Set these servers on the link (netplan, NetworkManager, systemd-networkd) and not in resolved.conf, or turn dns.hosts off.`,
     );
-  if (node.dns?.port !== 53 && resolved.version > 0 && resolved.version < RESOLVED_PORTS)
+  const isOld = resolved.version > 0 && resolved.version < RESOLVED_PORTS;
+  if (node.dns?.resolver?.hostPort && isOld)
+    block(
+      'dns-resolved-old',
+      msg`systemd ${resolved.version} can query DNS servers on port 53 only, where the resolver would send its queries back`,
+      msg`Set dns.localUpstream: false and name no loopback address in dns.upstream, or turn dns.hosts off.`,
+    );
+  if (node.dns?.resolver?.hostPort && dns.resolvers.length === 0 && resolved.sha256 === undefined)
+    block(
+      'dns-no-upstream',
+      msg`systemd-resolved has no DNS server on a link, and would stop using its fallback servers`,
+      msg`Set DNS servers on the link (netplan, NetworkManager, systemd-networkd), or turn dns.hosts off.`,
+    );
+  if (node.dns?.port !== 53 && isOld)
     block(
       'dns-resolved-old',
       msg`systemd ${resolved.version} can query DNS servers on port 53 only, but Consul listens on port ${node.dns?.port ?? 8600}`,
@@ -193,12 +224,22 @@ export function dnsBlockers(node: DesiredNode, facts: ReachableFacts, adopted: b
     );
     return issues;
   }
-  if (node.dns.containers) engineIssues(facts, dns, block);
+  if (node.dns.at === 'bridge') engineIssues(node.dns, facts, dns, block);
   if (node.dns.hosts) resolvedIssues(node, dns, block);
   portIssue(node, facts, dns, block);
   rightIssue(node, facts, block);
   handoverIssue(node, facts, block);
-  if (upstreamOf(node.dns.upstream, facts).length === 0)
+  const upstream = upstreamOf(node.dns, facts);
+  const looping = upstream.filter(
+    (server) => server === dns.bridge?.address || (isLoopback(server) && dns.surroundings?.stubLoops),
+  );
+  if (node.dns.resolver !== undefined && looping.length > 0)
+    block(
+      'dns-loop',
+      msg`the resolver cannot forward to ${looping}, because those queries would come back to it`,
+      msg`Set other servers in dns.upstream.`,
+    );
+  if (upstream.length === 0)
     block(
       'dns-no-upstream',
       msg`this host has no upstream DNS server for other names: it lists only loopback addresses, or none`,
@@ -211,12 +252,14 @@ export function dnsBlockers(node: DesiredNode, facts: ReachableFacts, adopted: b
 export function dnsNotes(node: DesiredNode, facts: ReachableFacts, need: DnsNeed | undefined): PlanIssue[] {
   const { dns, workdir } = facts;
   const recorded = workdir.state?.dns;
-  if (need?.undoDeferred) return deferralIssues(facts);
+  if (need?.undoDeferred) return deferralIssues(node, facts);
   if (need?.resolverKeptFor !== undefined) return [keptIssue(node, need.resolverKeptFor)];
   if (dns === undefined || node.dns === undefined) return [];
   const kept = recorded?.upstream ?? [];
   const moved =
     node.dns.upstream.length === 0 &&
+    !node.dns.resolver?.asksStub &&
+    !kept.some(isLoopback) &&
     kept.length > 0 &&
     dns.resolvers.length > 0 &&
     !dns.resolvers.some((server) => kept.includes(server));
@@ -235,6 +278,7 @@ export function dnsNotes(node: DesiredNode, facts: ReachableFacts, need: DnsNeed
     // Without live-restore, the containers of a host with a resolver get them from the restart of Docker.
     ...(dnsChanges(need) &&
     need?.engine !== undefined &&
+    !need.withoutRestart &&
     (node.dns.resolver === undefined || facts.docker?.liveRestore === true)
       ? [
           {

@@ -15,18 +15,12 @@ import type { PlanOptions } from '../../../plan/options.js';
 import { isLarge } from '../../../plan/scale.js';
 import { commandLine } from '../../../shell/quote.js';
 import { msg } from '../../../text/index.js';
+import { RESOLVER_OWN_NAME } from '../desired/resolver.js';
+import { addEngine, addEngineUndo, addEngineWrite } from './engine-steps.js';
 import { closesLast, dnsChanges } from './need.js';
-import { addProof, addResolver, addResolverRemoval, type Order } from './resolver-steps.js';
+import { addProof, addResolver, addResolverRemoval, CONSUL_NAME, type Order } from './resolver-steps.js';
 import { isIdle } from './restart.js';
-import {
-  addAfter,
-  addCheck,
-  addDnsRules,
-  addEngine,
-  addEngineUndo,
-  addResolved,
-  addResolvedUndo,
-} from './steps.js';
+import { addAfter, addCheck, addDnsRules, addResolved, addResolvedUndo } from './steps.js';
 
 /** How many clients of a datacenter resolve a name in a large cluster, besides its servers. */
 const SAMPLED_CLIENTS = 3;
@@ -54,12 +48,18 @@ function addContainersDns(
   options: PlanOptions,
   order: Order,
 ): string | undefined {
-  const { resolver, engine, engineUndo, handover } = needOf(work);
+  const { resolver, engine, engineUndo, handover, withoutRestart, optIn } = needOf(work);
   if (resolver !== undefined) addResolver(lane, work.facts, resolver, options, { needs: [] });
+  const reachable = { name: RESOLVER_OWN_NAME, server: work.facts.dns?.bridge?.address };
+  if (optIn && resolver?.cause === 'missing') addProof(lane, reachable, { needs: [] });
+  if (withoutRestart) {
+    addEngineWrite(lane, needOf(work));
+    return undefined;
+  }
   if (engine === undefined) return engineUndo && addEngineUndo(lane, work, engineUndo, order);
   // During a handover, containers already reach that address.
   const isUntested = work.node.dns?.resolver !== undefined && handover === undefined;
-  const tested = isUntested ? [addProof(lane, work.facts.dns?.bridge?.address, { needs: [] })] : [];
+  const tested = isUntested ? [addProof(lane, reachable, { needs: [] })] : [];
   return addEngine(lane, work, engine, handover, { ...order, needs: [...order.needs, ...tested] });
 }
 
@@ -95,7 +95,7 @@ function addPerHostSteps(
   const restarts: string[] = [];
   for (const work of inRestartOrder(works.filter(({ names }) => dnsChanges(names?.need)))) {
     const lane = builder.lane(work.node);
-    const { resolved, resolvedUndo, resolverUndo, check, rules } = needOf(work);
+    const { resolved, resolvedUndo, resolverUndo, check, rules, finalCorefile } = needOf(work);
     // Without a resolver, the agent must answer before Docker uses it. With one, only systemd-resolved waits for Consul.
     const isDirect = work.node.dns?.resolver === undefined;
     const checked: Order = check !== undefined && isDirect ? { needs: [addCheck(lane, check, gate)] } : gate;
@@ -104,6 +104,14 @@ function addPerHostSteps(
     if (resolved !== undefined && check !== undefined && !isDirect) addCheck(lane, check, order);
     if (resolved !== undefined)
       addResolved(lane, resolved, restart === undefined ? checked.needs : [restart]);
+    if (finalCorefile !== undefined)
+      addResolver(
+        lane,
+        work.facts,
+        { cause: 'settings', corefile: finalCorefile, lacksImage: false },
+        options,
+        { needs: [] },
+      );
     if (resolverUndo === 'unused') addResolverRemoval(lane, false);
     if (closesLast(needOf(work))) addDnsRules(lane, work.facts, { open: [], close: rules?.close ?? [] });
     addAfter(lane, work);
@@ -119,14 +127,15 @@ function addProofs(builder: PlanBuilder, draft: Draft, works: readonly NodeWork[
   let clients = 0;
   for (const work of works) {
     const { node, facts } = work;
-    const { engine, resolver } = needOf(work);
+    const { engine, resolver, optIn } = needOf(work);
     const marker = failedCheckPath(node.workdir, 'dns-proof');
     const failedBefore = fileAt(facts, marker) !== undefined;
     const isNew = engine !== undefined || (resolver !== undefined && resolver.cause !== 'settings');
     if (node.dns?.resolver === undefined || !(isNew || failedBefore)) continue;
     if (!failedBefore && node.role === 'client' && isLarge(draft.topology) && ++clients > SAMPLED_CLIENTS)
       continue;
-    const proof = addProof(builder.lane(node), undefined, order);
+    const server = optIn ? facts.dns?.bridge?.address : undefined;
+    const proof = addProof(builder.lane(node), { name: CONSUL_NAME, server }, order);
     if (failedBefore)
       builder.add(
         node.host,

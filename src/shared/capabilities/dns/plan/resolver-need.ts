@@ -7,24 +7,38 @@ import type { DnsFacts, DnsNeed, ResolverNeed } from '../../../plan/capability-d
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { compareCompanionImage } from '../../../plan/host/companion.js';
 import { fileAt } from '../../../plan/host/files.js';
-import type { EngineDns } from '../../../shell/engine-file.js';
-import { corefile, resolverPaths, withLocalAgent } from '../desired/resolver.js';
+import { isLoopback } from '../../../values/index.js';
+import { resolverFile } from '../desired/index.js';
+import { corefile, HOST_ENDPOINT, resolverPaths, withLocalAgent } from '../desired/resolver.js';
+import { isDefault } from './engine-need.js';
 
 /** Returns whether the host's agent answers the containers itself, so that a resolver cannot have that address yet. */
 const agentHoldsPort = ({ listeners }: ReachableFacts): boolean =>
   listeners.some(({ port, process }) => port === 53 && process === 'consul');
 
-/** Returns the changes that a host's resolver needs; none if the document has no resolver, or the host's matches it. */
+/**
+ * Returns the changes that a host's resolver needs; none if the document has no resolver, or the host's matches it.
+ * @param changesResolved the plan writes or removes our file for systemd-resolved
+ */
 export function resolverChange(
   node: DesiredNode,
   facts: ReachableFacts,
   upstream: readonly string[],
-): Pick<DnsNeed, 'resolver' | 'handover'> {
+  changesResolved: boolean,
+): Pick<DnsNeed, 'resolver' | 'handover' | 'finalCorefile'> {
   const wanted = node.dns?.resolver;
   const bridge = facts.dns?.bridge?.address;
   if (wanted === undefined || bridge === undefined) return {};
   const paths = resolverPaths(node.clusterId);
-  const settings = { servers: wanted.servers, shortNames: wanted.shortNames, upstream };
+  const { resolved, resolvers = [] } = facts.dns ?? {};
+  // With our earlier file, systemd-resolved would send the forwarded names back.
+  const waitsForStub =
+    changesResolved &&
+    resolved?.sha256 !== undefined &&
+    resolved.sha256 !== sha256Hex(resolverFile(HOST_ENDPOINT.address, HOST_ENDPOINT.port)) &&
+    upstream.some(isLoopback) &&
+    resolvers.length > 0;
+  const settings = { ...wanted, upstream: waitsForStub ? resolvers : upstream };
   const complete = corefile({ ...settings, bridge });
   const agentFile = node.files.find(({ path }) => path.endsWith('/raftyard.json'));
   const handover =
@@ -56,6 +70,7 @@ export function resolverChange(
       ? {}
       : { resolver: { cause, corefile: text, lacksImage: lacksImage && cause !== 'settings' } }),
     ...(handover === undefined ? {} : { handover }),
+    ...(waitsForStub && { finalCorefile: corefile({ ...wanted, upstream, bridge }) }),
   };
 }
 
@@ -64,28 +79,24 @@ export const hasResolver = ({ clusterId }: DesiredNode, { dns, workdir }: Reacha
   (dns?.resolver?.containers.length ?? 0) > 0 ||
   workdir.files.some(({ path }) => path.startsWith(`${resolverPaths(clusterId).root}/`));
 
-/** Returns whether Docker's settings name the bridge's address as a DNS server. */
-export const namesBridge = ({ bridge, daemonJson, dockerOpts }: DnsFacts): boolean =>
-  [daemonJson, dockerOpts].some((file) => file?.dns.includes(bridge?.address ?? ''));
-
 /**
- * Returns the running containers that will still send their queries to the resolver when the plan has run. The list is empty if only
+ * Returns the containers that will still send their queries to the resolver when the plan has run. The list is empty if only
  * Docker's settings still name it, and undefined if the resolver can be removed.
- * @param plan.engineUndo the entries that it removes from Docker's settings before it restarts Docker
+ * @param plan.engineUndo the entries that it removes from Docker's settings
  * @param plan.removesOurs it removes the agent and its companions
  */
 export function keepsResolverFor(
   dns: DnsFacts,
   { docker }: ReachableFacts,
-  plan: { readonly engineUndo: EngineDns | undefined; readonly removesOurs: boolean },
+  plan: Pick<DnsNeed, 'engineUndo' | 'withoutRestart'> & { readonly removesOurs: boolean },
 ): readonly string[] | undefined {
   const { resolver, bridge } = dns;
   if ((resolver?.containers.length ?? 0) === 0) return undefined;
   // An exported script may have added the address, which is then not Raftyard's to remove.
-  const dropsAddress = plan.engineUndo?.dns.includes(bridge?.address ?? '') === true;
+  const dropsAddress = !plan.withoutRestart && plan.engineUndo?.dns.includes(bridge?.address ?? '') === true;
   const getNewSettings = dropsAddress && docker?.liveRestore !== true;
   const users = (resolver?.users ?? [])
     .filter(({ by, ours }) => !(by === 'engine' && getNewSettings) && !(ours && plan.removesOurs))
     .map(({ name }) => name);
-  return users.length > 0 || (namesBridge(dns) && !dropsAddress) ? users : undefined;
+  return users.length > 0 || (isDefault(dns) && !dropsAddress) ? users : undefined;
 }

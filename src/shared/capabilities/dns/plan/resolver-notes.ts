@@ -7,26 +7,31 @@ import type { NodeWork } from '../../../plan/host/work.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { isOpenable } from '../../../shell/firewall.js';
 import { withRestartWarning } from '../../../text/docker-restart.js';
-import { msg, nameList } from '../../../text/index.js';
+import { msg, nameList, suggest } from '../../../text/index.js';
 import { isIpAddress } from '../../../values/index.js';
+import type { RemovalOptions } from '../../contract/plan.js';
 import { AGENT_DNS_PORT, resolverName } from '../desired/resolver.js';
 import { loadsArchive } from './resolver-steps.js';
 
 /** Returns the note for a resolver that stays although the document or the cluster is gone. */
-export const keptIssue = ({ host, clusterId }: DesiredNode, users: readonly string[]): PlanIssue => ({
+export const keptIssue = (
+  { host, clusterId }: DesiredNode,
+  users: readonly string[],
+  command: RemovalOptions['command'] = 'apply',
+): PlanIssue => ({
   severity: 'warning',
   code: 'resolver-kept',
   host,
   message:
     users.length === 0
       ? msg`The resolver ${resolverName(clusterId)} is kept, because Docker’s settings still give its address to new containers`
-      : msg`The resolver ${resolverName(clusterId)} is kept, because running containers still use it: ${nameList(users)}`,
+      : msg`The resolver ${resolverName(clusterId)} is kept, because containers still use it: ${nameList(users)}`,
   hint:
     users.length === 0
       ? withRestartWarning(
           msg`Remove that address from Docker’s DNS settings and restart Docker. Then run this command again to remove the resolver.`,
         )
-      : msg`Restart each of these containers. If one was created with --dns, recreate it without that option. Then run this command again to remove the resolver.`,
+      : msg`Restart each of these containers. If one names the resolver in dns: or --dns, remove it or recreate it without that option. Then remove the resolver${suggest(command)}.`,
 });
 
 /** Returns whether Raftyard's rules in an active firewall limit who reaches a host's ports. */
@@ -61,7 +66,10 @@ function startNotes(draft: Draft): readonly PlanIssue[] {
   const changing = nodeWorkOf(draft).filter(({ names }) => names?.need.resolver !== undefined);
   const wanted = changing[0]?.node.dns?.resolver;
   if (wanted === undefined) return [];
-  const starting = changing.filter(({ names }) => names?.need.engine !== undefined);
+  const starting = changing.filter(
+    ({ names }) =>
+      names?.need.engine !== undefined || (names?.need.optIn && names.need.resolver?.cause === 'missing'),
+  );
   const open = starting.filter((work) => work.node.role === 'server' && !isGuarded(work));
   const pulling = loadsArchive(draft.options)
     ? []
@@ -76,8 +84,8 @@ function startNotes(draft: Draft): readonly PlanIssue[] {
     issues.push({
       severity: 'note',
       code: 'resolver-short-names',
-      message: msg`In containers, a name without a dot, such as web, resolves as a Consul service. A container of that name on the same Docker network comes first while it is running.`,
-      hint: msg`If containers need your own DNS servers to answer such names, set dns.shortNames: false.`,
+      message: msg`In containers, a name without a dot, such as web, resolves as a Consul service. While a container of that name restarts, its clients can connect to the service instead, and stay connected. Short names of your own network may stop resolving.`,
+      hint: msg`To use full names only, set dns.shortNames: false and dns.search: [].`,
     });
   if (open.length > 0)
     issues.push({

@@ -9,7 +9,7 @@ import type { PlanOptions } from '../../../plan/options.js';
 import type { Step } from '../../../plan/types.js';
 import { commandLine } from '../../../shell/quote.js';
 import { type Message, msg } from '../../../text/index.js';
-import { RESOLVER_OWN_NAME, resolverName, resolverPaths } from '../desired/resolver.js';
+import { resolverName, resolverPaths } from '../desired/resolver.js';
 
 export type Order = Pick<Step, 'needs' | 'startAfter'>;
 
@@ -71,7 +71,7 @@ export function addResolver(
         ],
         settings: [write, `kill -USR1 …   # the process of ${container.name}`],
       }[cause],
-      undo: msg`destroy removes it when no running container uses it`,
+      undo: msg`destroy removes it when no container uses it`,
       ...order,
     },
   );
@@ -102,19 +102,22 @@ export function addResolverRemoval(lane: Lane, handsBack: boolean, needs: readon
 
 /**
  * Adds a lookup from a temporary container after the host's steps so far. Only the steps that need its ID wait for it.
- * @param server the resolver's address, to test it before Docker uses it; absent to test Docker's settings, and Consul behind them
+ * @param query.server the resolver's address; absent to test Docker's settings
  */
-export function addProof(lane: Lane, server: string | undefined, order: Order): string {
+export function addProof(
+  lane: Lane,
+  { name, server }: { readonly name: string; readonly server: string | undefined },
+  order: Order,
+): string {
   const { host, node, container } = lane.node;
   const { image } = container;
-  const name = server === undefined ? CONSUL_NAME : RESOLVER_OWN_NAME;
   const option = server === undefined ? [] : ['--dns', server];
   return lane.builder.add(
     host,
     { kind: 'dns-proof', image, name, ...(server === undefined ? {} : { server }) },
     {
       title:
-        server === undefined
+        name === CONSUL_NAME
           ? msg`Resolve ${name} from a container on ${host}`
           : msg`Check that containers on ${host} reach the resolver`,
       before: msg`not used yet`,

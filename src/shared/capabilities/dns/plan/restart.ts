@@ -1,11 +1,13 @@
 /** What a plan says about a restart of Docker for DNS. Pure. */
+
 import type { DesiredNode } from '../../../desired/types.js';
 import type { DnsNeed } from '../../../plan/capability-data/dns.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
-import { restartObstacle } from '../../../plan/host/engine-restart.js';
+import { busyWith, restartObstacle } from '../../../plan/host/engine-restart.js';
 import type { PlanIssue } from '../../../plan/types.js';
-import { type Message, msg, suggest } from '../../../text/index.js';
+import { type Message, msg, nameList, suggest } from '../../../text/index.js';
 import type { RemovalOptions } from '../../contract/plan.js';
+import { resolverName } from '../desired/resolver.js';
 
 /** A plan names the containers with a longer stop timeout. */
 const LONG_STOP_SECONDS = 30;
@@ -26,13 +28,11 @@ export function restartIssue(
   removed: readonly string[] = [],
 ): PlanIssue[] {
   if (need?.engine === undefined && need?.engineUndo === undefined) return [];
+  if (need.withoutRestart) return [];
   const { host } = node;
   const obstacle = restartObstacle(facts);
-  // An undo that is not deferred despite an obstacle finds nothing to change.
   if (obstacle !== undefined)
-    return need.engine === undefined
-      ? []
-      : [{ severity: 'blocker', code: 'engine-restart-blocked', host, ...obstacle }];
+    return [{ severity: 'blocker', code: 'engine-restart-blocked', host, ...obstacle }];
   if (isIdle(node, facts)) return [];
   const isLive = facts.docker?.liveRestore === true;
   return [restartText(node, facts, removed), ...(isLive ? [] : sideEffects(facts))].map((message) => ({
@@ -52,8 +52,6 @@ export function restartText(
   facts: ReachableFacts,
   removed: readonly string[] = [],
 ): Message {
-  if (restartObstacle(facts) !== undefined)
-    return msg`Docker’s settings on ${node.host} are restored already, so it is not restarted.`;
   if (isIdle(node, facts)) return msg`Docker Engine is restarted; no container runs on ${node.host} yet.`;
   if (facts.docker?.liveRestore === true)
     return msg`Docker Engine is restarted; live-restore keeps all containers running.`;
@@ -93,9 +91,24 @@ function sideEffects({ dns }: ReachableFacts): Message[] {
 
 /** Returns the warning for DNS settings that stay until Docker can be restarted. */
 export function deferralIssues(
+  { clusterId }: DesiredNode,
   facts: ReachableFacts,
   command: RemovalOptions['command'] = 'apply',
 ): PlanIssue[] {
+  const busy = nameList(busyWith(facts));
+  const hasResolver = (facts.dns?.resolver?.containers.length ?? 0) > 0;
+  if (busyWith(facts).length > 0)
+    return [
+      {
+        severity: 'warning',
+        code: hasResolver ? 'resolver-kept' : 'engine-restart-deferred',
+        host: facts.host,
+        message: hasResolver
+          ? msg`The resolver ${resolverName(clusterId)} is kept, because Docker gives its address to containers until Docker restarts, and the host is busy with ${busy}`
+          : msg`Docker gives Consul’s address to containers until Docker restarts, and the host is busy with ${busy}`,
+        hint: msg`After the host’s next reboot, or when it is idle, finish the removal${suggest(command)}.`,
+      },
+    ];
   const obstacle = restartObstacle(facts);
   if (obstacle === undefined) return [];
   return [

@@ -1,43 +1,24 @@
-/** The steps that change a host's firewall, engine and systemd-resolved for DNS, and those that undo them. */
+/** The steps that change a host's firewall and systemd-resolved for DNS, and the removal of DNS from a host. */
 
 import { statePath } from '../../../desired/paths.js';
 import type { Lane } from '../../../plan/builder.js';
-import type { DnsHostState, DnsNeed, EngineNeed, Handover } from '../../../plan/capability-data/dns.js';
+import type { DnsHostState, DnsNeed } from '../../../plan/capability-data/dns.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { addClosing } from '../../../plan/host/closing.js';
-import { restartCommands } from '../../../plan/host/engine-restart.js';
 import type { CapabilityState } from '../../../plan/host/steps.js';
 import type { NodeWork } from '../../../plan/host/work.js';
-import type { EngineDns } from '../../../shell/engine-file.js';
 import { isOpenable, opening, ruleTarget } from '../../../shell/firewall.js';
 import { commandLine } from '../../../shell/quote.js';
-import { type Message, msg, rulesIn } from '../../../text/index.js';
+import { msg, rulesIn } from '../../../text/index.js';
 import { defined } from '../../../values/defined.js';
 import type { RemovalOptions } from '../../contract/plan.js';
-import { registrarName } from '../../registrar/desired/paths.js';
-import { resolverPaths } from '../desired/resolver.js';
-import { defersUndo } from './need.js';
+import { engineUndoOf } from './engine-need.js';
+import { addEngineUndo, addEngineWrite, removedOn } from './engine-steps.js';
 import { hasResolver, keepsResolverFor } from './resolver-need.js';
 import { keptIssue } from './resolver-notes.js';
 import { addResolverRemoval, CONSUL_NAME, type Order } from './resolver-steps.js';
-import { deferralIssues, restartIssue, restartText } from './restart.js';
+import { deferralIssues, restartIssue } from './restart.js';
 import { markedRules } from './rules.js';
-
-/** Returns the directory with the backup of the engine's original file. */
-export const keepDirectory = (workdir: string): string => `${workdir}/.raftyard`;
-
-/** Returns the resolver lists as a plan shows them. */
-const listed = ({ dns, search }: EngineDns): Message =>
-  dns.length + search.length === 0
-    ? msg`no DNS settings: containers use the host’s`
-    : msg`dns ${dns.length === 0 ? '–' : dns}; search ${search.length === 0 ? '–' : search}`;
-
-/** Returns the lists as they appear in daemon.json. */
-const jsonLine = ({ dns, search }: EngineDns): string =>
-  JSON.stringify({ dns, ...(search.length === 0 ? {} : { 'dns-search': search }) });
-
-const optionLine = ({ dns, search }: EngineDns): string =>
-  `DOCKER_OPTS="… ${[...dns.map((server) => `--dns ${server}`), ...search.map((domain) => `--dns-search ${domain}`)].join(' ')}"`;
 
 /** Adds the rules that let containers reach Consul's DNS, and removes obsolete ones. */
 export function addDnsRules(lane: Lane, facts: ReachableFacts, { open, close }: DnsNeed['rules']): void {
@@ -58,108 +39,6 @@ export function addDnsRules(lane: Lane, facts: ReachableFacts, { open, close }: 
     );
   }
   addClosing(lane, firewall, close, (count, from) => msg`Remove ${rulesIn(count)} for DNS from ${from}`);
-}
-
-/** Adds the step that gives the engine its DNS servers and restarts it. */
-export function addEngine(
-  lane: Lane,
-  { node, facts }: Place,
-  need: EngineNeed,
-  handover: Handover | undefined,
-  order: Order,
-): string {
-  const { file, now, dns, search, ours } = need;
-  const line = file === 'daemon-json' ? jsonLine(need) : optionLine(need);
-  return lane.add(
-    {
-      kind: 'engine-dns',
-      file,
-      path: now.path,
-      sha256: now.sha256 ?? null,
-      mode: now.mode,
-      keep: keepDirectory(node.workdir),
-      dns,
-      search,
-      ours,
-      ...defined({ handover }),
-    },
-    {
-      title:
-        node.dns?.resolver === undefined
-          ? msg`Set Consul as the DNS server for containers on ${node.host}, and restart Docker`
-          : msg`Set the resolver as the DNS server for containers on ${node.host}, and restart Docker`,
-      before: listed(now),
-      after: listed(need),
-      risk: 'medium',
-      note: restartText(node, facts),
-      needsRoot: true,
-      commands: [
-        ...(handover === undefined
-          ? []
-          : [
-              `write ${handover.agentFile.path}   # the agent gives up port 53`,
-              `write ${resolverPaths(node.clusterId).corefile}   # the resolver takes it`,
-            ]),
-        `edit ${commandLine([now.path])}   # ${line}; other settings are kept`,
-        ...(file === 'daemon-json'
-          ? ['dockerd --validate --config-file …   # if the engine supports it']
-          : []),
-        ...restartCommands('on failure, restore the file and restart the engine'),
-      ],
-      undo: msg`destroy restores the previous settings`,
-      ...order,
-    },
-  );
-}
-
-type Place = Pick<NodeWork, 'node' | 'facts'>;
-
-/** Returns our containers that are gone after the host's steps so far. */
-function removedOn({ builder, node }: Lane, { containers }: ReachableFacts): string[] {
-  const actions = builder.stepsOn(node.host).map(({ action }) => action);
-  const agent = node.container.name;
-  const hasAgent =
-    containers.some(({ name }) => name === agent) ||
-    actions.some(({ kind }) => kind === 'container-run' || kind === 'container-replace');
-  const removed = actions.flatMap((action) => {
-    if (action.kind === 'registrar-remove') return registrarName(node.clusterId);
-    return action.kind === 'container-remove' && action.successor === undefined ? action.name : [];
-  });
-  return hasAgent ? removed : [...removed, agent];
-}
-
-/** Adds the step that removes our resolvers from the engine. */
-export function addEngineUndo(
-  lane: Lane,
-  { node, facts }: Place,
-  { file, path, existed, dns, search, displaced }: NonNullable<DnsHostState['engine']>,
-  order: Order,
-): string {
-  return lane.add(
-    {
-      kind: 'engine-dns-undo',
-      file,
-      path,
-      existed,
-      keep: keepDirectory(node.workdir),
-      ours: { dns, search, ...defined({ displaced }) },
-    },
-    {
-      title: msg`Restore Docker’s DNS settings on ${node.host}, and restart it`,
-      before: listed({ dns, search }),
-      after: msg`the original settings, with later changes by others; containers no longer resolve service names`,
-      risk: 'medium',
-      note: restartText(node, facts, removedOn(lane, facts)),
-      needsRoot: true,
-      commands: [
-        existed
-          ? `edit ${commandLine([path])}   # remove the entries that Raftyard added`
-          : `rm -f ${commandLine([path])}   # only if unchanged since Raftyard wrote it`,
-        ...restartCommands(),
-      ],
-      ...order,
-    },
-  );
 }
 
 const RESOLVED_RESTART = 'systemctl restart systemd-resolved';
@@ -238,7 +117,7 @@ export function addAfter(lane: Lane, { node, names }: NodeWork): void {
 
 /**
  * Restores the DNS settings of containers and host from before Raftyard, and removes the resolver unless containers still use it.
- * @returns the record of what stays because Docker cannot be restarted
+ * @returns the record of what a later run has to remove
  */
 export function undoDns(
   lane: Lane,
@@ -248,23 +127,31 @@ export function undoDns(
 ): CapabilityState {
   const { node, builder } = lane;
   const { engine, resolver: resolved, rules = [] } = recorded ?? {};
-  const plan = { engineUndo: engine, removesOurs: true };
-  const keptFor = facts.dns && keepsResolverFor(facts.dns, facts, plan);
-  const isPresent = hasResolver(node, facts);
+  const undo = engineUndoOf(facts, engine);
   if (resolved !== undefined) addResolvedUndo(lane, resolved);
-  if (recorded !== undefined && defersUndo(facts, engine)) {
-    for (const issue of deferralIssues(facts, command)) builder.issue(issue);
+  if (undo.withoutRestart) addEngineWrite(lane, undo);
+  else if (undo.engineUndo !== undefined) {
+    const need = { rules: { open: [], close: [] }, ...undo };
+    for (const issue of restartIssue(node, facts, need, removedOn(lane, facts))) builder.issue(issue);
+    addEngineUndo(lane, { node, facts }, undo.engineUndo, { needs: [] });
+  }
+  if (recorded !== undefined && undo.undoDeferred) {
+    for (const issue of deferralIssues(node, facts, command)) builder.issue(issue);
     const { resolver: _removed, ...dns } = recorded;
     return { dns };
   }
-  if (engine !== undefined) {
-    const need = { rules: { open: [], close: [] }, engineUndo: engine };
-    for (const issue of restartIssue(node, facts, need, removedOn(lane, facts))) builder.issue(issue);
-    addEngineUndo(lane, { node, facts }, engine, { needs: [] });
+  if (!hasResolver(node, facts)) {
+    addDnsRules(lane, facts, { open: [], close: rules });
+    return {};
   }
-  if (!isPresent) addDnsRules(lane, facts, { open: [], close: rules });
-  if (keptFor !== undefined) builder.issue(keptIssue(node, keptFor));
-  if (keptFor !== undefined || !isPresent) return {};
+  const keptFor = facts.dns && keepsResolverFor(facts.dns, facts, { ...undo, removesOurs: true });
+  if (keptFor !== undefined) {
+    builder.issue(keptIssue(node, keptFor, command));
+    const { upstream = [], neverDefault } = recorded ?? {};
+    return rules.length > 0 || neverDefault
+      ? { dns: { upstream, search: [], rules, ...defined({ neverDefault }) } }
+      : {};
+  }
   addDnsRules(lane, facts, { open: [], close: recorded === undefined ? markedRules(node, facts) : rules });
   addResolverRemoval(lane, false);
   return {};
