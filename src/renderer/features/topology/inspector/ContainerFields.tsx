@@ -65,7 +65,6 @@ export function RegistrarFields() {
             help={msg`SERVICE_* variables count like labels, as with Registrator. A container that uses SERVICE_NAME for another purpose is then registered too.`}
             checked={(writtenAt(written, ['variables']) ?? byDefault) === true}
             onSwitch={(next) => setOption('variables', next === byDefault ? undefined : next)}
-            onDefault={() => setOption('variables', undefined)}
           />
           <TextField
             path={[KEY, 'image']}
