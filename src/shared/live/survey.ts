@@ -3,8 +3,7 @@
 import { z } from 'zod';
 import type { IgnoredChange } from '../plan/adopted/old-files.js';
 import type { GoneServer } from '../plan/facts.js';
-import { WORK_STATES } from '../plan/open-work/record.js';
-import { OPERATIONS } from '../plan/operation.js';
+import { WORK_KINDS, WORK_STATES } from '../plan/open-work/record.js';
 import type { KeyringFacts } from '../plan/security/keyring-types.js';
 import { msg } from '../text/index.js';
 import {
@@ -86,7 +85,7 @@ const disk = z.object({
 /** A host's record of an unfinished change, without the values that only its operation reads. */
 export const workSummary = z.object({
   run: name,
-  operation: z.enum([...OPERATIONS, 'unknown']),
+  operation: z.enum([...WORK_KINDS, 'unknown']),
   who: name,
   at: date,
   state: z.enum(WORK_STATES),
