@@ -1,13 +1,15 @@
 /** consul-dns.sh for a document with a resolver, with stand-ins for the host's programs. */
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { ENGINE_MARK } from '../../../src/shared/capabilities/dns/desired/engine-mark.js';
 import { corefile, resolverPaths } from '../../../src/shared/capabilities/dns/desired/resolver.js';
 import { RESTART_HOME } from '../../../src/shared/desired/engine-restart.js';
 import { OWN_LABELS } from '../../../src/shared/desired/own-containers.js';
 import { exportTopology } from '../../../src/shared/export/index.js';
-import type { Topology } from '../../../src/shared/topology/types.js';
+import type { DnsOptions, Topology } from '../../../src/shared/topology/types.js';
 import { modernTopology } from '../desired/arbitrary.js';
 import { FakeDocker } from '../desired/fake-docker.js';
 import { at } from './parse.js';
@@ -16,7 +18,7 @@ const BRIDGE = '172.17.0.1';
 const OWNERS = '{ "dns": ["192.0.2.53", "192.0.2.54"], "log-driver": "journald" }\n';
 const dns = { containers: true, resolver: true, hosts: false, upstream: [], search: [] } as const;
 
-/** A resolver is listed once it has been renamed. APP is what `docker inspect` says of an application's container. JOB has --rm. */
+/** A resolver is listed once it has been renamed. APP is what `docker inspect` says of an application's container. JOB has --rm. OTHER may make the host busy. */
 const DOCKER = `case "$*" in
   'run -d'*) echo new ;;
   'run --rm'*) exit "\${LOOKUP-0}" ;;
@@ -24,22 +26,26 @@ const DOCKER = `case "$*" in
   logs*) echo CoreDNS-1.8.4 ;;
   rename*) touch resolver ;;
   'rm -fv resolver') rm resolver ;;
-  'ps -aq') echo "$JOB" ;;
-  *AutoRemove*) echo "1|/$JOB|running|true|app" ;;
+  'ps -aq') echo $JOB \${APP:+app} \${OTHER:+other} ;;
+  *RestartPolicy*) echo "$OTHER" ;;
+  *AutoRemove*) [ -z "$JOB" ] || echo "1|/$JOB|running|true|app" ;;
   'ps -aq'*) ls resolver 2>/dev/null || true ;;
   'ps -q') echo resolver \${APP:+app} ;;
   *HostConfig*) echo "$APP" ;;
 esac`;
 
+let settings: Partial<DnsOptions>;
 let host: FakeDocker;
 const path = (name: string): string => join(host.directory, name);
 const read = (name: string): string => readFileSync(path(name), 'utf8');
-const document = (): Topology => modernTopology({ workdir: path('workdir'), dns });
+const document = (): Topology => modernTopology({ workdir: path('workdir'), dns: { ...dns, ...settings } });
 
 function run(args: readonly string[] = [], env: Record<string, string> = {}) {
   const topology = document();
   const script = at(exportTopology(topology, 'scripts'), 'docker01/consul-dns.sh')
     .replace('/etc/docker/daemon.json', path('daemon.json'))
+    .replaceAll(ENGINE_MARK, path('mark'))
+    .replaceAll('/etc/resolv.conf', path('resolv.conf'))
     .replaceAll(RESTART_HOME, path('restart'))
     .replaceAll('/var/run/docker.pid', path('docker.pid'))
     .replaceAll(resolverPaths(topology.id).root, path('etc'));
@@ -47,6 +53,7 @@ function run(args: readonly string[] = [], env: Record<string, string> = {}) {
 }
 
 beforeEach(() => {
+  settings = {};
   host = new FakeDocker();
   const programs = {
     docker: DOCKER,
@@ -132,4 +139,50 @@ it('pulls a pinned image through the mirror, in a script that shellcheck accepts
   expect(host.run(script, ['--pull']).stdout).toContain(`pull mirror.example/coredns/coredns@${digest}\n`);
   expect(at(files, 'playbook.yaml')).toMatch(/Pull the image of the resolver.*Run the DNS script/s);
   execFileSync('shellcheck', ['--shell=sh', '--severity=style', '-'], { input: script });
+});
+
+const BUSY = { OTHER: '/shop|true|running no 0 |' };
+
+it.each([
+  [BUSY.OTHER, true],
+  ['/shop|false|exited always 0 |', true],
+  ['/shop|false|exited on-failure 1 |', true],
+  ['/shop|false|exited unless-stopped 137 |', false],
+  ['/hello|false|exited no 0 |', false],
+  [`/agent|true|running always 0 |${modernTopology().id}`, false],
+])('counts %s as a busy host, also later: %s', (OTHER, isBusy) => {
+  settings = { restartDocker: false };
+  for (const env of [{ OTHER }, {}]) {
+    const { code, stdout } = run([], env);
+    expect([code, stdout.includes(`--dns ${BRIDGE}`), read('daemon.json') === OWNERS]).toEqual([
+      0,
+      isBusy,
+      isBusy,
+    ]);
+  }
+});
+
+it('restores the settings on a busy host without a restart, and removes the resolver once the host is idle', () => {
+  settings = { restartDocker: false };
+  run();
+  const engine = read('docker.pid');
+  expect(run(['--undo'], BUSY)).toMatchObject({ code: 0, stdout: expect.stringContaining('is kept') });
+  expect([read('daemon.json'), read('docker.pid'), existsSync(path('resolver'))]).toEqual([
+    OWNERS,
+    engine,
+    true,
+  ]);
+  expect(run(['--undo']).code).toBe(0);
+  expect([read('docker.pid') === engine, existsSync(path('resolver'))]).toEqual([false, false]);
+});
+
+it.each([
+  ['127.0.0.53 192.0.2.1', true],
+  [`127.0.0.53 ${BRIDGE} 192.0.2.1`, false],
+])('only starts the resolver without dns.containers; with %s, it asks the stub: %s', (servers, asks) => {
+  settings = { containers: false, localUpstream: true };
+  writeFileSync(path('daemon.json'), '{}');
+  writeFileSync(path('resolv.conf'), servers.replace(/(\S+) ?/g, 'nameserver $1\n'));
+  expect([run().code, read('daemon.json')]).toEqual([0, '{}']);
+  expect(read('etc/Corefile').includes('forward . 127.0.0.53 192.0.2.1 {')).toBe(asks);
 });

@@ -48,7 +48,8 @@ export function after(topology: Topology, before: Look, plan: Plan): Look {
       const steps = plan.steps.filter((step) => step.host === host);
       let dns = value.dns ?? LOOK;
       const outside = (before[host]?.workdir.files ?? []).filter(({ path }) => path.startsWith('/etc/'));
-      for (const { action } of steps) {
+      for (const step of steps) {
+        const action = step.action.kind === 'engine-dns-write' ? step.action.change : step.action;
         if (action.kind === 'resolver-run') {
           const { name, image, labels } = action.container;
           const containers = [{ id: 'resolver', name, image, labels, imageId: 'sha256:2', running: true }];

@@ -2,6 +2,7 @@
 
 import { ENGINE_IS_MARKED } from '../../../shared/capabilities/dns/desired/engine-mark.js';
 import {
+  DNSMASQ_SERVERS,
   INNER_ADDRESS,
   resolverPaths,
   upstreamIn,
@@ -79,7 +80,7 @@ file ours "$1"
 [ -e "$2/engine.pending" ] && echo pending=yes
 ${ENGINE_IS_MARKED} && echo outdated=yes
 grep -qs 'rewrite stop' ${resolverPaths('*').corefile} && echo short-names=yes
-grep -rhs '^server=[0-9]' /etc/dnsmasq.conf /etc/dnsmasq.d /etc/NetworkManager/dnsmasq.d
+${DNSMASQ_SERVERS}
 ${BRIDGE_ZONE_FUNCTIONS}if have firewall-cmd && [ "$(firewalld_state)" = running ]; then
   for path in /sys/class/net/*/bridge; do
     [ -d "$path" ] || continue

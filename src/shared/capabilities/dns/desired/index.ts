@@ -111,6 +111,9 @@ function agentDns(placement: Placement): AgentListeners {
   };
 }
 
+/** First systemd version whose resolved.conf accepts ports. https://www.freedesktop.org/software/systemd/man/latest/resolved.conf.html */
+export const RESOLVED_PORTS = 246;
+
 /** Returns the configuration for systemd-resolved: it resolves `.consul` through Consul, and all other names as before. */
 export function resolverFile(address: string, port: number): string {
   const server = port === 53 ? address : `${address}:${port}`;

@@ -21,7 +21,11 @@ export const INNER_ADDRESS = '127.0.0.86';
 export const HOST_ENDPOINT = { address: INNER_ADDRESS, port: 8653 } as const;
 
 /** Ends a forwarding loop that a later change of the host's own DNS service creates. */
-export const LOOP_LIMIT = 'max_concurrent 1000';
+const LOOP_LIMIT = 'max_concurrent 1000';
+
+/** Prints the servers to which dnsmasq forwards every name, as `server=ADDRESS`. */
+export const DNSMASQ_SERVERS =
+  "grep -rhs '^server=[0-9]' /etc/dnsmasq.conf /etc/dnsmasq.d /etc/NetworkManager/dnsmasq.d";
 
 /** A name that the resolver answers by itself, which shows that it can be reached whatever the state of Consul. */
 export const RESOLVER_OWN_NAME = 'resolver.raftyard.internal';
@@ -53,6 +57,8 @@ export interface CorefileSettings {
   readonly shortNames: boolean;
   /** Whether it listens on {@link HOST_ENDPOINT}. */
   readonly hostPort?: boolean | undefined;
+  /** Whether the upstream servers may be the host's own DNS service. */
+  readonly asksStub?: boolean | undefined;
 }
 
 const block = (head: string, lines: readonly string[]): string[] => [
@@ -79,7 +85,14 @@ const IMPORT_FAILOVER = 'import failover{$RAFTYARD_FAILOVER}';
  * Returns the resolver's configuration. It has no cache, so an answer is never older than Consul's. Apart from
  * `failover`, it uses only what CoreDNS 1.8 has, which practice hosts without a registry run.
  */
-export function corefile({ bridge, servers, upstream, shortNames, hostPort }: CorefileSettings): string {
+export function corefile({
+  bridge,
+  servers,
+  upstream,
+  shortNames,
+  hostPort,
+  asksStub,
+}: CorefileSettings): string {
   const zone = (name: string, addresses: readonly string[], lines: readonly string[], port = 53): string[] =>
     block(`${name}:${port}`, [
       `bind ${addresses.join(' ')}`,
@@ -115,7 +128,7 @@ export function corefile({ bridge, servers, upstream, shortNames, hostPort }: Co
     ...zone(
       '.',
       rewrites ? [INNER_ADDRESS] : all,
-      forward(upstream, upstream.some(isLoopback) ? [LOOP_LIMIT] : []),
+      forward(upstream, asksStub || upstream.some(isLoopback) ? [LOOP_LIMIT] : []),
     ),
     ...(rewrites ? zone('.', outer, [...asService, ...secondPass]) : []),
     ...(hostPort ? forHost : []),

@@ -9,6 +9,7 @@ import { code } from '../../../export/text.js';
 import { literal } from '../../../export/yaml.js';
 import { commandLine } from '../../../shell/quote.js';
 import { bridgeRules } from './firewall.js';
+import { optInLines } from './readme.js';
 import { DNS_SCRIPT } from './script.js';
 
 /** Returns the script that lets containers, or the host, use Consul's DNS. */
@@ -25,12 +26,13 @@ export function nameSection(node: DesiredNode): string[] {
   const { dns, workdir } = node;
   if (dns === undefined) return [];
   const does = dns.resolver
-    ? 'which starts the resolver (a CoreDNS container), configures containers to use it, and restarts Docker Engine and its containers'
+    ? `which starts the resolver (a CoreDNS container)${dns.containers ? ', configures containers to use it, and restarts Docker Engine and its containers' : ''}`
     : dns.containers
       ? 'which configures containers to use Consul DNS and restarts Docker Engine and its containers'
       : 'which configures systemd-resolved to forward .consul queries to Consul';
   return [
     `DNS: with ${code('-e raftyard_dns=true')}, the playbook also runs ${code(DNS_SCRIPT)} on one host at a time, ${does}. To undo this, run ${code(commandLine(['sh', `${workdir}/${DNS_SCRIPT}`, '--undo']))} on each host before you remove the agents. 加上 \`-e raftyard_dns=true\` 时还会逐台运行该脚本（容器 DNS 需重启 Docker 引擎）；在主机上用 \`--undo\` 撤销。`,
+    ...optInLines(dns),
     ...bridgeRules(node),
   ];
 }

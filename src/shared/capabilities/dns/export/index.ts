@@ -3,7 +3,8 @@
 import type { Topology } from '../../../topology/types.js';
 import type { ExportPart } from '../../contract/export.js';
 import { dnsPlays, dnsVariables, nameSection } from './ansible.js';
-import { dnsFiles, dnsSection } from './script.js';
+import { dnsSection } from './readme.js';
+import { dnsFiles } from './script.js';
 
 /** Returns the README's note that resolvers have no fallback in the classic style. */
 const dnsOmissions = ({ dns, bootstrap }: Topology): readonly string[] =>

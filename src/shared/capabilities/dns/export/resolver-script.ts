@@ -6,15 +6,23 @@ import { CLUSTER_LABEL, CONFIG_LABEL } from '../../../desired/labels.js';
 import type { DesiredNode, DesiredResolver } from '../../../desired/types.js';
 import { commandLine, quote } from '../../../shell/quote.js';
 import { LOOKUP_SCRIPT } from '../desired/lookup-script.js';
-import { corefile, RESOLVER_LABEL, RESOLVER_OWN_NAME, resolverPaths } from '../desired/resolver.js';
+import {
+  corefile,
+  DNSMASQ_SERVERS,
+  INNER_ADDRESS,
+  RESOLVER_LABEL,
+  RESOLVER_OWN_NAME,
+  resolverPaths,
+} from '../desired/resolver.js';
 
 /** Returns the resolver's variables and functions. The Corefile has placeholders for the addresses that only the host knows. */
 export function resolverSettings(
-  { clusterId, container: agent }: DesiredNode,
-  { container, image, servers, shortNames }: DesiredResolver,
+  { clusterId, container: agent, dns }: DesiredNode,
+  { container, image, ...settings }: DesiredResolver,
 ): string[] {
   const paths = resolverPaths(clusterId);
-  const template = corefile({ bridge: '@address@', upstream: ['@upstream@'], servers, shortNames });
+  const upstream = dns?.upstream.length ? dns.upstream : ['@upstream@'];
+  const template = corefile({ ...settings, bridge: '@address@', upstream });
   return [
     `name=${quote(container.name)}`,
     `image=${quote(container.image)}`,
@@ -34,8 +42,20 @@ export function resolverSettings(
   ];
 }
 
+const HOST_SERVERS = `# The host's DNS service on loopback is left out if it would send the names back.
+if [ -z "$upstream" ] && ! grep -qsF "\\"$address\\"" "$original"; then
+  uplinks=/run/systemd/resolve/resolv.conf
+  [ ! -e "$resolver" ] || uplinks=/dev/null
+  if ! { grep -hs '^nameserver' /etc/resolv.conf "$uplinks" || true; ${DNSMASQ_SERVERS}; } | grep -qwF -e "$address" -e ${INNER_ADDRESS}; then
+    upstream=$(awk '$1 == "nameserver" && $2 !~ /^fe80:/ && !seen[$2]++ { printf "%s ", $2 }' /etc/resolv.conf || true)
+  fi
+fi
+`;
+
 /** Replaces the upstream servers of a script without a resolver. They are chosen in the same order as in a plan. */
-export const FIND_UPSTREAM = `# The resolver takes over the DNS servers that Docker had before. Without those, it keeps its own, or takes the host's.
+export const findUpstream = ({
+  asksStub,
+}: DesiredResolver): string => `# The resolver takes over the DNS servers that Docker had before. Without those, it keeps its own, or takes the host's.
 original=$daemon
 [ ! -e "$keep/written" ] || original=$keep/daemon.json
 if [ -z "$upstream" ] && [ -s "$original" ]; then
@@ -44,7 +64,11 @@ if [ -z "$upstream" ] && [ -s "$original" ]; then
 print(*(entry for entry in json.load(open(sys.argv[1])).get("dns", []) if entry != sys.argv[2]))' "$original" "$address") ||
     fail "$original cannot be read; nothing was changed."
 fi
-if [ -z "$upstream" ] && [ -e "$corefile" ]; then
+if [ -z "$upstream" ] && [ -r /var/run/docker.pid ]; then
+  upstream=$(tr '\\000=' '  ' 2>/dev/null <"/proc/$(cat /var/run/docker.pid)/cmdline" |
+    awk -v own="$address" '{ for (i = 2; i <= NF; i++) if ($(i - 1) == "--dns" && $i != own) printf "%s ", $i }')
+fi
+${asksStub ? HOST_SERVERS : ''}if [ -z "$upstream" ] && [ -e "$corefile" ]; then
   upstream=$(sed -n '/^\\.:53 {$/,/^}$/s/^  forward \\. \\(.*\\) {$/\\1/p' "$corefile" | head -n 1)
 fi`;
 
@@ -108,7 +132,8 @@ export const REMOVE_RESOLVER = `  resolvers=$(docker ps -aq --filter "$label")
     users=
     running=$(docker ps -q)
     ours="$resolvers $(docker ps -q --filter label=${CLUSTER_LABEL})"
-    for id in $running; do
+    all=$(docker ps -aq)
+    for id in $all; do
       case $ours in *"$id"*) continue ;; esac
       # A container that cannot be inspected counts as a user.
       about=$(docker inspect --format '{{.Name}} {{.State.StartedAt}} {{.HostConfig.NetworkMode}} {{json .HostConfig.Dns}}' "$id") ||
@@ -121,14 +146,19 @@ END
         *"\\"$address\\""*) ;;
         *'"'*) continue ;;
         # With live-restore, a container outlives the restart of Docker.
-        *) if [ "$(date -d "$started" +%s)" -ge "$(date -r /var/run/docker.pid +%s)" ]; then continue; fi ;;
+        *)
+          case $running in *"$id"*) ;; *) continue ;; esac
+          if [ "$(date -d "$started" +%s)" -ge "$(date -r /var/run/docker.pid +%s)" ]; then continue; fi
+          ;;
       esac
       users="$users \${container#/}"
     done
     if grep -qsF "\\"$address\\"" "$daemon"; then
       say "$name is kept, because $daemon still has its address, $address. Remove that, restart Docker (which deletes containers with --rm), and run this command again."
+    elif engine_outdated; then
+      say "$name is kept, because Docker gives its address to containers until Docker restarts. After the next reboot, or when the host is idle, run this command again."
     elif [ -n "$users" ]; then
-      say "$name is kept, because running containers still use it:$users. Restart each one, or recreate it if it has its own --dns option, and run this command again."
+      say "$name is kept, because containers still use it:$users. Restart each one, or recreate it if it has its own --dns option, and run this command again."
     else
       for id in $resolvers; do docker rm -fv "$id" >/dev/null; done
       rm -rf "\${corefile%/*}"

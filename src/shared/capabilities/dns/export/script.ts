@@ -1,14 +1,14 @@
 /** DNS in exports: one script for every format, the manual equivalent of an apply's DNS steps on a host. */
 
 import { RESTART_HOME, RESTART_OR_FAIL } from '../../../desired/engine-restart.js';
-import { REGISTRY_PASSWORD } from '../../../desired/image.js';
-import type { DesiredDns, DesiredNode, DesiredResolver } from '../../../desired/types.js';
-import { code, shellBlock } from '../../../export/text.js';
+import type { DesiredDns, DesiredNode } from '../../../desired/types.js';
+import { busyFunction } from '../../../desired/workloads.js';
 import type { ExportedFile } from '../../../export/types.js';
 import { quote } from '../../../shell/quote.js';
-import { resolverFile } from '../desired/index.js';
-import { bridgeRules } from './firewall.js';
-import { FIND_UPSTREAM, REMOVE_RESOLVER, resolverSettings, START_RESOLVER } from './resolver-script.js';
+import { ENGINE_IS_MARKED, ENGINE_MARK, MARK_ENGINE } from '../desired/engine-mark.js';
+import { RESOLVED_PORTS, resolverFile } from '../desired/index.js';
+import { HOST_ENDPOINT } from '../desired/resolver.js';
+import { findUpstream, REMOVE_RESOLVER, resolverSettings, START_RESOLVER } from './resolver-script.js';
 
 export const DNS_SCRIPT = 'consul-dns.sh';
 
@@ -33,21 +33,20 @@ else:
 
 /** Returns the variables that the following parts read. */
 const settings = (dns: DesiredDns, { workdir, role, container }: DesiredNode): string[] => [
-  ...(dns.containers
+  ...(dns.at === 'bridge'
     ? [
         `bridge=${quote(dns.bridge)}`,
         `upstream=${quote(dns.upstream.join(' '))}`,
-        `search=${quote(dns.search.join(' '))}`,
         `keep=${quote(`${workdir}/dns-before`)}`,
         `client=${quote(role === 'client' ? container.name : '')}`,
         'daemon=/etc/docker/daemon.json',
-        `merge=${quote(merge(dns))}`,
       ]
     : []),
-  ...(dns.hosts ? [`resolver=${quote(dns.resolverPath)}`] : []),
+  ...(dns.containers ? [`search=${quote(dns.search.join(' '))}`, `merge=${quote(merge(dns))}`] : []),
+  ...(dns.hosts || dns.resolver?.asksStub ? [`resolver=${quote(dns.resolverPath)}`] : []),
 ];
 
-const head = ({ resolver }: DesiredDns): string[] => [
+const head = ({ resolver, sparesBusyHost }: DesiredDns): string[] => [
   '#!/bin/sh',
   '# Configures this host or its containers to use Consul DNS. Written by Raftyard.',
   '#',
@@ -55,7 +54,7 @@ const head = ({ resolver }: DesiredDns): string[] => [
   '#   consul-dns.sh --undo   restore the previous settings',
   ...(resolver ? ['#   consul-dns.sh --pull   only pull the image of the resolver'] : []),
   '#',
-  '# Run it as root, on one host at a time, once the local agent responds. It does not restart Docker while a container with --rm runs.',
+  `# Run it as root, on one host at a time, once the local agent responds. It does not restart Docker while ${sparesBusyHost ? 'other containers run' : 'a container with --rm runs'}.`,
   'set -eu',
   'umask 022',
 ];
@@ -79,16 +78,38 @@ case \${1-} in
 esac
 [ "$(id -u)" = 0 ] || fail 'Run this script as root.'`;
 
+const engineFunctions = ({ sparesBusyHost }: DesiredDns, { clusterId }: DesiredNode): string[] => [
+  RESTART_OR_FAIL,
+  ...(sparesBusyHost ? [busyFunction(clusterId)] : []),
+  `may_restart() { ${sparesBusyHost ? '! is_busy' : 'true'}; }
+# Succeeds if Docker still runs with settings that were changed without a restart.
+engine_outdated() { ${ENGINE_IS_MARKED}; }
+# Takes pairs of a source and a target, and describes the result in $effect.
+change_engine() {
+  if may_restart; then
+    restart_or_fail restart "$client" "$@"
+    effect='the engine was restarted'
+  else
+    ${MARK_ENGINE}
+    restart_or_fail write "$@"
+    effect='this takes effect when Docker next restarts'
+  fi
+}`,
+];
+
 const UNDO_CONTAINERS = `  if [ -e "$keep/written" ]; then
     cmp -s "$keep/written" "$daemon" ||
       fail "$daemon was edited since; take dns and dns-search out of it by hand, restart Docker (which deletes containers with --rm), and remove $keep"
-    if ! restart_docker check >&2; then
+    if may_restart && ! restart_docker check >&2; then
       fail 'The DNS setup for containers is kept, and still works. Run consul-dns.sh --undo again when Docker can be restarted.'
     fi
     original=$keep/daemon.json
     [ -e "$original" ] || original=
-    restart_or_fail restart "$client" "$original" "$daemon" '' "$keep/written"
-    say "changed: $daemon is as it was; the engine was restarted"
+    change_engine "$original" "$daemon" '' "$keep/written"
+    say "changed: $daemon is as it was; $effect"
+  elif engine_outdated && may_restart; then
+    restart_or_fail restart "$client" '' ${ENGINE_MARK}
+    say 'changed: the engine was restarted'
   fi
   rm -rf "$keep"`;
 
@@ -140,33 +161,60 @@ else
     rm -f "$keep/daemon.json"
     [ ! -e "$daemon" ] || cp -p "$daemon" "$keep/daemon.json"
   fi
-  restart_or_fail restart "$client" "$keep/new" "$daemon" "$keep/new" "$keep/written"
+  change_engine "$keep/new" "$daemon" "$keep/new" "$keep/written"
   rm -f "$keep/new"
-  say "changed: $daemon; the engine was restarted"
+  say "changed: $daemon; $effect"
 fi`;
 
-function containersPart({ resolver }: DesiredDns): string[] {
-  if (resolver === undefined)
-    return [
-      "# The address of Docker's bridge, on which Consul listens.",
-      FIND_ADDRESS,
-      HOST_UPSTREAM,
-      REFUSE_OPTIONS,
-      writeDaemon('$address and then $upstream'),
-    ];
+const SAY_OPT_IN = `say "Docker keeps its DNS settings. To resolve services, a container needs --dns $address, or dns: $address in Compose."`;
+
+const CHOOSE_OPT_IN = `# On a busy host, containers opt in. That stays so when the host becomes idle.
+opt_in=no
+if ! grep -qsF "\\"$address\\"" "$daemon" && ! engine_outdated && { [ -e "$keep/opt-in" ] || is_busy; }; then opt_in=yes; fi`;
+
+function containersPart(dns: DesiredDns): string[] {
+  const { resolver, containers, sparesBusyHost } = dns;
+  const find = resolver
+    ? ['find_address']
+    : ["# The address of Docker's bridge, on which Consul listens.", FIND_ADDRESS];
+  const prepare = resolver
+    ? [
+        findUpstream(resolver),
+        HOST_UPSTREAM,
+        ...(resolver.asksStub || resolver.hostPort ? [DROP_LOOPING_FILE] : []),
+        START_RESOLVER,
+      ]
+    : [HOST_UPSTREAM];
+  const write = writeDaemon(resolver ? 'only $address' : '$address and then $upstream');
+  if (!containers) return [...find, ...prepare, SAY_OPT_IN];
+  if (!sparesBusyHost) return [...find, REFUSE_OPTIONS, ...prepare, write];
   return [
-    'find_address',
-    REFUSE_OPTIONS,
-    FIND_UPSTREAM,
-    HOST_UPSTREAM,
-    START_RESOLVER,
-    writeDaemon('only $address'),
+    ...find,
+    CHOOSE_OPT_IN,
+    'if [ "$opt_in" = no ]; then',
+    indented(REFUSE_OPTIONS),
+    'fi',
+    ...prepare,
+    'if [ "$opt_in" = yes ]; then',
+    '  mkdir -p "$keep" && touch "$keep/opt-in"',
+    indented(SAY_OPT_IN),
+    'else',
+    indented(write),
+    'fi',
   ];
 }
 
+const indented = (text: string): string => text.replace(/^/gm, '  ');
+
+/** An earlier script's file makes systemd-resolved send every name to the resolver, which may now forward them back. */
+const DROP_LOOPING_FILE = `if grep -qsxF "DNS=$address" "$resolver"; then
+  rm -f "$resolver"
+  systemctl restart systemd-resolved
+fi`;
+
 const ADDRESS_FUNCTION = `# Finds the address of Docker's bridge, on which the resolver listens.
 find_address() {
-${FIND_ADDRESS.replace(/^/gm, '  ')}
+${indented(FIND_ADDRESS)}
 }`;
 
 const UNDO_HOSTS = `  if [ -e "$resolver" ]; then
@@ -177,10 +225,16 @@ const UNDO_HOSTS = `  if [ -e "$resolver" ]; then
 
 function hostsPart(dns: DesiredDns): string[] {
   const server = dns.at === 'bridge' ? '$address' : '127.0.0.1';
-  const text = resolverFile(server, dns.port).trimEnd();
+  const { address, port } = dns.resolver?.hostPort ? HOST_ENDPOINT : { address: server, port: dns.port };
+  const text = resolverFile(address, port).trimEnd();
   return [
     '# Forward .consul queries from systemd-resolved to Consul. Other names are resolved as before.',
     "systemctl -q is-active systemd-resolved || fail 'systemd-resolved does not run here.'",
+    ...(port !== HOST_ENDPOINT.port
+      ? []
+      : [
+          `[ "$(systemctl --version | awk 'NR == 1 { print $2 + 0 }')" -ge ${RESOLVED_PORTS} ] || fail 'This systemd can query DNS servers on port 53 only.'`,
+        ]),
     `content="${text.replaceAll('`', '')}"`,
     'if [ "$(cat "$resolver" 2>/dev/null)" != "$content" ]; then',
     `  mkdir -p "\${resolver%/*}"`,
@@ -198,25 +252,26 @@ function hostsPart(dns: DesiredDns): string[] {
 export function dnsScript(node: DesiredNode): string | undefined {
   const { dns } = node;
   if (dns === undefined) return undefined;
+  const onBridge = dns.at === 'bridge';
   const lines = [
     ...head(dns),
     '',
     ...settings(dns, node),
     FUNCTIONS,
-    ...(dns.containers ? [RESTART_OR_FAIL] : []),
+    ...(onBridge ? engineFunctions(dns, node) : []),
     ...(dns.resolver ? [ADDRESS_FUNCTION, ...resolverSettings(node, dns.resolver)] : []),
     '',
     start(dns),
-    ...(dns.containers ? [`[ ! -e ${RESTART_HOME} ] || restart_or_fail resume`] : []),
+    ...(onBridge ? [`[ ! -e ${RESTART_HOME} ] || restart_or_fail resume`] : []),
     '',
     'if [ "$undo" = yes ]; then',
     ...(dns.hosts ? [UNDO_HOSTS] : []),
-    ...(dns.containers ? [UNDO_CONTAINERS] : []),
+    ...(onBridge ? [UNDO_CONTAINERS] : []),
     ...(dns.resolver ? [REMOVE_RESOLVER] : []),
     '  exit 0',
     'fi',
     '',
-    ...(dns.containers ? containersPart(dns) : []),
+    ...(onBridge ? containersPart(dns) : []),
     ...(dns.hosts ? hostsPart(dns) : []),
   ];
   return `${lines.join('\n').replaceAll('’', "'")}\n`;
@@ -226,55 +281,4 @@ export function dnsScript(node: DesiredNode): string | undefined {
 export function dnsFiles(node: DesiredNode): ExportedFile[] {
   const content = dnsScript(node);
   return content === undefined ? [] : [{ path: DNS_SCRIPT, mode: 0o755, content }];
-}
-
-/** Returns the DNS section for a host with a resolver. The firewall comes first, because containers will have no other DNS server. */
-function resolverSection(
-  node: DesiredNode,
-  { bridge, upstream }: DesiredDns,
-  { container, image }: DesiredResolver,
-): string[] {
-  return [
-    '## DNS',
-    `${code(DNS_SCRIPT)} starts the resolver, a CoreDNS container named ${code(container.name)}, on port 53 of Docker’s bridge ${code(bridge)}. The resolver sends .consul queries to the agent, or to the servers while the agent is down, and all other queries to the upstream DNS servers. The script then makes it the only DNS server in ${code('/etc/docker/daemon.json')} and restarts Docker Engine, which also restarts its containers.`,
-    `${code(DNS_SCRIPT)} 先启动解析器（CoreDNS 容器），再将其设为 Docker 唯一的 DNS 服务器，并重启 Docker 引擎及其容器。`,
-    ...(upstream.length === 0
-      ? [
-          'The document specifies no upstream DNS servers, so the resolver uses Docker’s current servers, or else the host’s. 文档未指定上游 DNS 服务器，解析器将沿用 Docker 当前的 DNS 服务器；若没有，则沿用主机的。',
-        ]
-      : []),
-    ...(image.user === undefined
-      ? []
-      : [
-          `To pull the resolver’s image, the script needs the registry’s password in ${code(REGISTRY_PASSWORD)}, or an existing Docker login. 拉取解析器镜像时，需要通过该环境变量提供镜像仓库密码，或事先登录仓库。`,
-        ]),
-    ...bridgeRules(node),
-    'Run the script as root on one host at a time, once the agent responds. agent 启动并正常响应后，以 root 身份逐台执行：',
-    shellBlock([`sh ${DNS_SCRIPT}`]),
-    'Undo these changes before you remove the agents. The resolver is kept while a running container still uses it. 移除 agent 之前请先撤销上述变更；只要仍有运行中的容器在使用解析器，就会保留它：',
-    shellBlock([`sh ${DNS_SCRIPT} --undo`]),
-  ];
-}
-
-/** Returns the DNS section of a host's README. */
-export function dnsSection(node: DesiredNode): string[] {
-  const { dns } = node;
-  if (dns === undefined) return [];
-  if (dns.resolver !== undefined) return resolverSection(node, dns, dns.resolver);
-  return [
-    '## DNS',
-    dns.containers
-      ? `Consul serves DNS on port ${dns.port} of Docker’s bridge ${code(dns.bridge)}. ${code(DNS_SCRIPT)} configures containers to use it: the script updates ${code('/etc/docker/daemon.json')} and restarts Docker Engine, which also restarts its containers. Containers that keep running use Consul DNS after their next restart. Run it on one host at a time, once the agent responds.`
-      : `${code(DNS_SCRIPT)} configures systemd-resolved on this host to forward .consul queries to Consul.`,
-    'agent 启动并正常响应后，以 root 身份逐台执行（容器 DNS 需重启 Docker 引擎）：',
-    shellBlock([`sh ${DNS_SCRIPT}`]),
-    ...(dns.upstream.length === 0
-      ? [
-          'The document specifies no upstream DNS servers. The script uses the host’s current servers, and Consul resolves only .consul names. 文档未指定上游 DNS 服务器，脚本将沿用主机当前的 DNS 服务器。',
-        ]
-      : []),
-    ...bridgeRules(node),
-    'Undo these changes before you remove the agents. 移除 agent 之前请先撤销上述变更：',
-    shellBlock([`sh ${DNS_SCRIPT} --undo`]),
-  ];
 }

@@ -10,6 +10,7 @@ import type { PlanIssue } from '../../../plan/types.js';
 import { withRestartWarning } from '../../../text/docker-restart.js';
 import { type Message, msg } from '../../../text/index.js';
 import { isLoopback } from '../../../values/index.js';
+import { RESOLVED_PORTS } from '../desired/index.js';
 import { AGENT_DNS_PORT, HOST_ENDPOINT, INNER_ADDRESS, resolverName } from '../desired/resolver.js';
 import { publishElsewhere } from './container-notes.js';
 import { engineFile, factsOf, optsIn } from './engine-need.js';
@@ -19,9 +20,6 @@ import { deferralIssues } from './restart.js';
 import { upstreamOf } from './upstream.js';
 
 type Block = (code: IssueCode, message: Message, hint: Message) => void;
-
-/** First systemd version whose resolved.conf accepts ports. https://www.freedesktop.org/software/systemd/man/latest/resolved.conf.html */
-const RESOLVED_PORTS = 246;
 
 /** Hints on how to make common programs on port 53 release an address. */
 const ROOM: Readonly<Record<string, (address: string) => Message>> = {
