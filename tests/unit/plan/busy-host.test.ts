@@ -4,7 +4,7 @@ import { sections } from '../../../src/main/host/script-sections.js';
 import { upstreamIn } from '../../../src/shared/capabilities/dns/desired/resolver.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { DnsFacts } from '../../../src/shared/plan/capability-data/dns.js';
-import { changeCount, isConverged, planApply } from '../../../src/shared/plan/index.js';
+import { isConverged, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { DnsOptions, Topology } from '../../../src/shared/topology/types.js';
@@ -82,7 +82,9 @@ describe('a busy host', () => {
     expect(said(plan, 'dns-names-end')).toMatch(
       /without a dot.*when Docker next restarts.*: service.consul\n/s,
     );
-    expect(changeCount(planApply(topology, after(topology, before, plan)))).toBe(0);
+    expect(dnsSteps(planApply(topology, after(topology, before, plan)))).toEqual([]);
+    const interrupted = { ...plan, steps: plan.steps.filter(({ id }) => id.endsWith('/record/1')) };
+    expect(dnsSteps(planApply(topology, after(topology, before, interrupted)))).toContain('engine-dns-write');
   });
 });
 

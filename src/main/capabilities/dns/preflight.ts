@@ -282,7 +282,8 @@ async function readDns(inspection: InspectedHost): Promise<CapabilityFacts> {
     resolverImageFacts(inspection),
   ]);
   const parsed = parseDns(names, found, facts.addresses);
-  const cutOff = cutOffFromHost(inspected, await engine.networks());
+  const inheriting = inspected.filter(({ HostConfig }) => !HostConfig.Dns?.length);
+  const cutOff = cutOffFromHost(inheriting, await engine.networks());
   const dns = {
     ...parsed,
     surroundings: { ...parsed.surroundings, cutOff, onDnsPort: onDnsPort(inspected, parsed) },

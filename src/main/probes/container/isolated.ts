@@ -13,7 +13,7 @@ function routeOf({ NetworkSettings }: Docker.ContainerInspectInfo, internal: Rea
   return attached.sort((a, b) => b.priority - a.priority || (a.name < b.name ? -1 : 1))[0]?.name;
 }
 
-/** Returns the names of the containers that get Docker's DNS servers, and would ask them through a macvlan or ipvlan network. */
+/** Returns the names of the containers that would ask the resolver through a macvlan or ipvlan network. */
 export function cutOffFromHost(
   containers: readonly Docker.ContainerInspectInfo[],
   networks: readonly Docker.NetworkInspectInfo[],
@@ -22,7 +22,7 @@ export function cutOffFromHost(
   if (bypassing.size === 0) return [];
   const internal = new Set(networks.filter(({ Internal }) => Internal).map(({ Name }) => Name));
   return containers
-    .filter((info) => !info.HostConfig.Dns?.length && bypassing.has(routeOf(info, internal) ?? ''))
+    .filter((info) => bypassing.has(routeOf(info, internal) ?? ''))
     .map(nameOf)
     .sort();
 }

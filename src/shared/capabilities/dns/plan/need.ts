@@ -89,12 +89,20 @@ export function dnsNeed(node: DesiredNode, facts: ReachableFacts): DnsNeed | und
     ...(neverDefault && { neverDefault }),
     ...defined({ engine: kept?.engine ?? engine.record, resolver: resolved.record }),
   };
+  // Entries that this plan takes out of the engine's file stay ours until it has done so.
+  const { record: next, need: change } = engine;
+  const shrinks =
+    next &&
+    change &&
+    change.ours.dns.length + change.ours.search.length > next.dns.length + next.search.length;
   const record: DnsHostState = {
     ...after,
     rules: [...rules.ours, ...rules.close],
+    ...(shrinks && { engine: { ...next, ...change.ours } }),
     ...defined({ engine: engineUndo, resolver: resolvedUndo }),
   };
   const going =
+    shrinks ||
     engineUndo !== undefined ||
     (former.resolverUndo && recorded?.neverDefault) ||
     resolvedUndo !== undefined ||
