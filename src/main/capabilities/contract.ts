@@ -3,9 +3,11 @@
 import type { Abortable } from 'node:events';
 import type { DesiredNode } from '../../shared/desired/types.js';
 import type { LookupNote, LookupResult } from '../../shared/live/lookup.js';
+import type { ContainerDns } from '../../shared/live/survey.js';
 import type { LiveProblem } from '../../shared/live/types.js';
 import type { AclFacts, TokenFacts } from '../../shared/plan/acl-facts.js';
 import type { Facts, ReachableFacts } from '../../shared/plan/facts.js';
+import type { Reading } from '../../shared/reading.js';
 import type { Topology } from '../../shared/topology/types.js';
 import type { AclTokenAnswer } from '../consul/acl.js';
 import type { ConsulApi } from '../consul/client.js';
@@ -17,6 +19,7 @@ import type { ClusterSecrets } from '../engine/secrets/index.js';
 import type { Sections } from '../host/script-sections.js';
 import type { HostConnection } from '../host/types.js';
 import type { ConnectionOf, HostContext } from '../host/with-host.js';
+import type { RunScript } from '../probes/unprompted.js';
 
 export type CapabilityFacts = Pick<
   ReachableFacts,
@@ -54,6 +57,11 @@ export interface HealthCheck {
   isEnabled(topology: Topology): boolean;
   /** What it checks works without the agent, so it also runs while the agent is down. */
   readonly standalone?: true;
+  /** Reads the DNS settings of a host's containers, whatever the state of its agent. */
+  readonly containerDns?: {
+    isEnabled(topology: Topology): boolean;
+    read(topology: Topology, connection: HostConnection, run: RunScript): Promise<Reading<ContainerDns>>;
+  };
   problems(
     topology: Topology,
     node: NodeLocation,

@@ -1,14 +1,24 @@
 /** Reads a host's running containers and Docker's bridge networks. */
+
 import { setMaxListeners } from 'node:events';
 import type Docker from 'dockerode';
 import type { BridgeNetwork } from '../../shared/live/confined-address.js';
-import { complete, gapOf, partial, type Reading, unavailable, visibleIn } from '../../shared/reading.js';
+import {
+  complete,
+  gapOf,
+  mapReading,
+  partial,
+  type Reading,
+  unavailable,
+  visibleIn,
+} from '../../shared/reading.js';
 import { msg } from '../../shared/text/index.js';
 import { attempt, gapFrom } from '../consul/reading.js';
 import { DockerTimeout, orNull } from '../host/docker/errors.js';
 import type { HostConnection } from '../host/types.js';
 import { forEachAtOnce } from '../lib/concurrent.js';
 import { inTime } from '../lib/wait.js';
+import { cutOffFromHost } from './container/isolated.js';
 
 const MAX_CONTAINERS = 60;
 const AT_ONCE = 8;
@@ -20,6 +30,8 @@ export interface Workloads {
   /** Sorted by name. Partial on a host with too many, or if one of them cannot be inspected. */
   readonly containers: Reading<readonly Docker.ContainerInspectInfo[]>;
   readonly bridges: Reading<BridgeNetwork[]>;
+  /** The containers that cannot reach their own host, as far as both readings show. */
+  readonly cutOff: readonly string[];
 }
 
 /** https://docs.docker.com/engine/network/port-publishing/#gateway-modes */
@@ -27,13 +39,14 @@ const isRouted = (options: Readonly<Record<string, string>>, subnet: string): bo
   options[`${OPTION}.enable_ip_masquerade`] === 'false' ||
   options[`${OPTION}.gateway_mode_${subnet.includes(':') ? 'ipv6' : 'ipv4'}`] === 'routed';
 
-async function readBridges(docker: Docker, abortSignal: AbortSignal): Promise<BridgeNetwork[]> {
-  const networks = await docker.listNetworks({ filters: { driver: ['bridge'] }, abortSignal });
-  return networks.flatMap(({ Name, IPAM, Options }) =>
-    (IPAM?.Config ?? []).flatMap(({ Subnet }) =>
-      Subnet ? { name: Name, subnet: Subnet, routed: isRouted(Options ?? {}, Subnet) } : [],
-    ),
-  );
+function bridgesAmong(networks: readonly Docker.NetworkInspectInfo[]): BridgeNetwork[] {
+  return networks
+    .filter(({ Driver }) => Driver === 'bridge')
+    .flatMap(({ Name, IPAM, Options }) =>
+      (IPAM?.Config ?? []).flatMap(({ Subnet }) =>
+        Subnet ? { name: Name, subnet: Subnet, routed: isRouted(Options ?? {}, Subnet) } : [],
+      ),
+    );
 }
 
 async function readContainers(
@@ -72,13 +85,17 @@ export async function readWorkloads(connection: HostConnection, wanted?: string)
     (await inTime(DOCKER_MS, attempt(connection.docker()))) ??
     unavailable(gapFrom(new DockerTimeout(connection.host.name, DOCKER_MS)));
   if (engine.state !== 'complete')
-    return { containers: unavailable(engine.gap), bridges: unavailable(engine.gap) };
+    return { containers: unavailable(engine.gap), bridges: unavailable(engine.gap), cutOff: [] };
   const abortSignal = AbortSignal.timeout(DOCKER_MS);
   // Each request in flight listens to it twice.
   setMaxListeners(0, abortSignal);
-  const [containers, bridges] = await Promise.all([
+  const [containers, networks] = await Promise.all([
     readContainers(engine.value, abortSignal, wanted),
-    attempt(readBridges(engine.value, abortSignal)),
+    attempt(engine.value.listNetworks({ abortSignal })),
   ]);
-  return { containers, bridges };
+  return {
+    containers,
+    bridges: mapReading(networks, bridgesAmong),
+    cutOff: cutOffFromHost(visibleIn(containers) ?? [], visibleIn(networks) ?? []),
+  };
 }

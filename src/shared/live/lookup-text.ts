@@ -4,6 +4,7 @@ import { english, type Message, msg, plural, suggest, type Text } from '../text/
 import { firstWith } from '../versions/index.js';
 import { DENIED } from './access.js';
 import { REGISTER_HOST_ADDRESS } from './confined-address.js';
+import { dnsOptions } from './container-dns.js';
 import type { ExplainedInstance, LookupNote, Reason } from './lookup.js';
 import type { NameProblem } from './lookup-name.js';
 
@@ -147,6 +148,8 @@ export function noteText(note: LookupNote): Message {
       return msg`containers cannot resolve the service ${note.service}, because its name is not a DNS label. Use only the letters a to z, digits and dashes.`;
     case 'container-dns-off':
       return msg`containers cannot resolve ${note.name}, because DNS for containers is off. Set ${note.setting} in the document, and apply it${suggest('apply')}.`;
+    case 'container-dns-opt-in':
+      return msg`a container on ${note.host} uses the resolver only if it opts in, with ${dnsOptions([note.address])}`;
     case 'resolver-down':
       return note.hint === undefined ? msg`${note.reason}` : msg`${note.reason}. ${note.hint}`;
     case 'full-name-needed':

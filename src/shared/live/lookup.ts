@@ -119,6 +119,8 @@ export type LookupNote =
   | { readonly code: 'not-dns-label'; readonly service: string }
   /** The document does not turn on DNS for containers. `setting` is the YAML that does. */
   | { readonly code: 'container-dns-off'; readonly name: string; readonly setting: string }
+  /** A container of the queried host has to name the resolver's address. */
+  | { readonly code: 'container-dns-opt-in'; readonly host: string; readonly address: string }
   /** The containers of the queried host cannot resolve names, although the document turns that on. */
   | { readonly code: 'resolver-down'; readonly host: string; readonly reason: Text; readonly hint?: Text }
   /** Containers resolve `name`, but not the short form that was entered. */

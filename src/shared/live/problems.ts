@@ -58,6 +58,8 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'snapshot-old': 'warning',
   'services-truncated': 'warning',
   'dns-musl': 'note',
+  'dns-short-names': 'note',
+  'resolver-unreachable': 'warning',
   'node-maintenance': 'note',
   'service-maintenance': 'note',
 };

@@ -137,6 +137,8 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'resolver-down': suggestedOrPlan,
   'resolver-silent': (problem) => [PLAN, place(problem)],
   'dns-musl': { manual: msg`Raftyard adds resolvers only if the document has dns.resolver: true.` },
+  'dns-short-names': { manual: msg`Raftyard cannot tell whether your applications still use short names.` },
+  'resolver-unreachable': { manual: msg`Raftyard does not recreate your containers.` },
   'autopilot-unhealthy': () => [{ kind: 'page', page: 'metrics' }],
   'version-unsupported': () => [{ kind: 'hint', action: 'upgrade' }],
   'snapshot-old': () => [{ kind: 'back-up' }],

@@ -73,6 +73,10 @@ export function* liveStateSteps(
   const problems = yield* problemSteps(evidence, datacenters);
   const stale = datacenters.flatMap(({ staleSince }) => staleSince ?? []).sort();
   const connection = connectionOf(evidence);
+  const optInHosts = evidence.survey.hosts.flatMap(({ host, containerDns }) => {
+    const address = containerDns && lastKnown(containerDns)?.optIn;
+    return address === undefined ? [] : { host, address };
+  });
   const liveState: LiveState = {
     ...(connection === undefined ? {} : { connection }),
     cluster: evidence.name,
@@ -88,6 +92,7 @@ export function* liveStateSteps(
     wan: wanLinks(evidence),
     services,
     problems,
+    ...(optInHosts.length > 0 && { optInHosts }),
   };
   yield;
   const built = previous === null ? liveState : reuse(previous, liveState);

@@ -134,6 +134,22 @@ const oldFile = schemaOf<IgnoredChange>()(
 const keyring = schemaOf<KeyringFacts>()(z.object({ configured: name, installed: names, primary: names }));
 
 /** A reading is absent if the host has nothing of its kind. */
+const containerDns = z.object({
+  /** The resolver's address, if containers have to name it. */
+  optIn: name.optional(),
+  /** The resolver or Docker's files complete short names to those of services. */
+  shortNames: flag,
+  /** Although those files no longer do, the running Docker gives containers a search domain of Consul. */
+  engineSearches: flag,
+  /** The applications' containers that still have such a domain. */
+  searching: list(name, 10_000),
+  /** The containers that ask only the resolver, and cannot reach it. */
+  cutOff: list(name, 10_000),
+  /** The name servers that they can use instead. */
+  upstream: list(name, 100),
+});
+export type ContainerDns = z.output<typeof containerDns>;
+
 const host = z.object({
   host: name,
   /** The document gives the host a timer that saves daily snapshots. */
@@ -149,6 +165,7 @@ const host = z.object({
   renewed: reading(renewed).optional(),
   oldFiles: reading(list(oldFile, 1000)).optional(),
   keyring: reading(keyring).optional(),
+  containerDns: reading(containerDns).exactOptional(),
   /** Running servers of this cluster that the document does not have here. `member`: the server is in the gossip pool, as during a migration. */
   formerServers: reading(
     list(z.object({ node: name, id: name.optional(), member: flag }), MAX_SERVERS),

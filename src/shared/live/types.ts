@@ -187,6 +187,8 @@ export type LiveProblemCode =
   | 'checks-unsynced'
   | 'dns-denied'
   | 'dns-musl'
+  | 'dns-short-names'
+  | 'resolver-unreachable'
   | 'resolver-down'
   | 'resolver-silent'
   | 'unchecked';
@@ -258,6 +260,12 @@ export interface LiveConnection {
   readonly unavailable: Readonly<Partial<Record<AddressFeature, Unavailable>>>;
 }
 
+/** A host whose containers use the resolver only if they name its address. */
+export interface OptInHost {
+  readonly host: string;
+  readonly address: string;
+}
+
 export interface LiveState {
   /** Only for a cluster that is connected by address. Its datacenters are empty until the address has answered. */
   readonly connection?: LiveConnection;
@@ -272,6 +280,7 @@ export interface LiveState {
   readonly wan: readonly LiveWanLink[];
   readonly services: readonly LiveService[];
   readonly problems: readonly LiveProblem[];
+  readonly optInHosts?: readonly OptInHost[];
 }
 
 export type LiveEventKind =

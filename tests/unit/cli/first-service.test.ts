@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
 import { containerExample } from '../../../src/shared/capabilities/registrar/labels/example.js';
 import { withDiscovery } from '../../../src/shared/topology/discovery.js';
-import { serialiseTopology } from '../../../src/shared/topology/index.js';
+import { serialiseTopology, setField } from '../../../src/shared/topology/index.js';
 import { changed, PROGRAM } from '../features/registrar/fixture.js';
 import { bare, cluster, document, GOOD, reset, topology } from './fake-cluster.js';
 import { fakeIo, raftyard } from './fake-io.js';
@@ -43,6 +43,15 @@ it('ends the apply that sets up service discovery with commands to try', async (
     `  ${request}`,
     '',
   ]);
+});
+
+it('names the resolver in the request if the hosts are busy', async () => {
+  const text = withDiscovery(serialiseTopology(topology));
+  writeFileSync(document, setField(text, ['dns', 'restartDocker'], false));
+  const busy = cluster({ facts: changed(facts, () => ({ workloads: ['db'] })), summary: GOOD });
+  const { stdout } = await raftyard(['apply', document, '--yes'], fakeIo(), busy);
+  expect(stdout).toContain('docker run --rm --dns 172.17.0.1 alpine wget');
+  expect(stdout).not.toContain(request);
 });
 
 it('prints none for a preview, as JSON, after a failure, or without service discovery', async () => {

@@ -8,8 +8,10 @@ import { brotliDecompressSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { Sender } from '../../../src/main/features/lookup/path/probes.js';
 import { tryPaths } from '../../../src/main/features/lookup/path/run.js';
+import { parseResolver } from '../../../src/main/probes/resolv-conf.js';
 import { evaluate } from '../../../src/shared/doctor/index.js';
-import type { PathsEvidence } from '../../../src/shared/doctor/paths/evidence.js';
+import { nameserversOf } from '../../../src/shared/doctor/paths/dns.js';
+import type { ContainerSetup, PathsEvidence } from '../../../src/shared/doctor/paths/evidence.js';
 import { Network } from '../../../src/shared/doctor/paths/network.js';
 import { chooseTrips } from '../../../src/shared/doctor/paths/sample.js';
 import { walk } from '../../../src/shared/doctor/paths/walk.js';
@@ -147,6 +149,67 @@ it('does not blame DNS on a host whose agent is down', () => {
   const agents = inspection.agents.map((one) => (one.node === 'node2' ? { ...one, leader: NO_LOGIN } : one));
   const { findings } = evaluate({ ...rest, inspection: { ...inspection, agents } });
   expect(findings.map(({ code }) => code)).not.toContain('dns-disabled');
+});
+
+/** Returns a report whose forwarder on host2 is Raftyard's resolver, which Docker's settings do not name. */
+function withResolver(report: string, change: Partial<ContainerSetup> = {}, forAllContainers = false) {
+  const { paths, ...rest } = evidenceOf(report);
+  const hosts = paths.hosts.map(({ name, setup }) => ({
+    name,
+    setup: mapReading(setup, (host) => ({
+      ...host,
+      dockerDns: [],
+      forwarders: host.forwarders.map((one) => ({ ...one, isOwn: name === 'host2' })),
+      containers: host.containers.map((one) => (one.name === 'app' ? { ...one, ...change } : one)),
+    })),
+  }));
+  const net = new Network({ ...paths, hosts, forAllContainers });
+  const trips = chooseTrips(
+    net,
+    paths.targets.filter(({ service }) => service !== 'consul'),
+    false,
+  ).filter(({ container }) => container !== undefined);
+  const { findings } = evaluate({ ...rest, paths: { ...net.evidence, trips } });
+  return {
+    net,
+    trips,
+    said: findings
+      .filter(({ code }) => code.startsWith('dns-'))
+      .map(({ severity, message, next }) => `${severity}: ${english(message)} ${english(next)}`),
+  };
+}
+
+describe('a container that has not opted in', () => {
+  it('is left alone', () => {
+    expect(withResolver('other-dns', { uses: [] }).trips).toEqual([]);
+  });
+
+  it('is a risk if it mentions one of Consul’s names', () => {
+    expect(withResolver('other-dns').said).toEqual([
+      expect.stringMatching(/^risk: .*dns: \[172.17.0.1\].*--dns 172.17.0.1.*full names/),
+    ]);
+  });
+
+  it('is a fault if the document gives every container the resolver', () => {
+    expect(withResolver('other-dns', {}, true).said).toEqual([expect.stringMatching(/^fault: /)]);
+  });
+});
+
+it('blames macvlan, and no firewall, if a container cannot reach its own host', () => {
+  const { said } = withResolver('bridge-firewall', { isCutOff: true });
+  expect(said).toEqual([expect.stringMatching(/^fault: .*macvlan.*dns: \[/)]);
+  expect(said.join()).not.toContain('firewall');
+});
+
+it.each([
+  ['[host(192.0.2.53) 192.0.2.54]', ['host 192.0.2.53', 'app 192.0.2.54']],
+  ['[{192.0.2.53 true}]', ['app 192.0.2.55']],
+])('asks the servers behind Docker’s own from where Docker does: %s', (servers, expected) => {
+  const { net } = withResolver('other-dns', { ownDns: ['192.0.2.55'] });
+  const app = net.origin({ host: 'host2', container: 'app' });
+  const resolver = parseResolver(['nameserver 127.0.0.11', `# ExtServers: ${servers}`]);
+  const asked = app && nameserversOf({ ...app, resolver }).servers;
+  expect(asked?.map(({ from, to }) => `${from.space ?? 'host'} ${to.address}`)).toEqual(expected);
 });
 
 describe('the sample', () => {

@@ -84,7 +84,7 @@ it('reads the containers and bridges of a host with one request each, and says w
   const answers: Readonly<Record<string, unknown>> = {
     '/containers/json': ['web', 'gone', 'broken'].map((Id) => ({ Id, Names: [`/${Id}`] })),
     '/containers/web/json': { Name: '/web', State: { Pid: 7 } },
-    '/networks': [{ Name: 'bridge', IPAM: { Config: [{ Subnet: '172.17.0.0/16' }] } }],
+    '/networks': [{ Name: 'bridge', Driver: 'bridge', IPAM: { Config: [{ Subnet: '172.17.0.0/16' }] } }],
   };
   const asked: string[] = [];
   const { connection } = await engine((response, path) => {

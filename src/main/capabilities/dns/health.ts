@@ -1,4 +1,5 @@
 /** Reads the health of a host's resolver. Needs access to Docker, but neither root nor the agent. */
+
 import {
   INNER_ADDRESS,
   RESOLVER_LABEL,
@@ -14,6 +15,8 @@ import type { NodeLocation } from '../../engine/agents/servers.js';
 import { orNull } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 import { pause } from '../../lib/wait.js';
+import type { HealthCheck } from '../contract.js';
+import { readContainerDns } from './containers.js';
 
 const TIMEOUT_MS = 10_000;
 /** A resolver that has just started needs a moment before it listens, and one that replaces another gets its name last. */
@@ -75,6 +78,17 @@ export const resolverProblems = async (
   connection: HostConnection,
 ): Promise<readonly LiveProblem[]> => (await readResolver(topology, node, connection)).problems;
 
+export const dnsHealth: HealthCheck = {
+  isEnabled: ({ dns }) => dns?.resolver === true,
+  standalone: true,
+  problems: resolverProblems,
+  containerDns: {
+    // The tutorial relies on short names.
+    isEnabled: ({ dns, bootstrap }) => dns !== undefined && bootstrap !== 'classic',
+    read: readContainerDns,
+  },
+};
+
 function problemsOf(
   id: string,
   { name: node, datacenter, host }: NodeLocation,
@@ -90,7 +104,7 @@ function problemsOf(
         problem(
           'resolver-silent',
           place,
-          msg`the resolver on ${host} does not answer, so the containers there cannot resolve any name`,
+          msg`the resolver on ${host} does not answer, so the containers that use it cannot resolve any name`,
           msg`On the host, read \`docker logs ${name}\`, then run \`docker restart ${name}\`.`,
         ),
       ];
@@ -101,7 +115,7 @@ function problemsOf(
           place,
           state === 'missing'
             ? msg`${host} has no resolver, so the containers that use it cannot resolve any name`
-            : msg`the resolver on ${host} is not running, so the containers there cannot resolve any name`,
+            : msg`the resolver on ${host} is not running, so the containers that use it cannot resolve any name`,
           msg`Apply the document to start the resolver${suggest('apply')}.`,
         ),
       ];

@@ -3,7 +3,7 @@
 import { resolverPaths } from '../../../shared/capabilities/dns/desired/resolver.js';
 import { defined } from '../../../shared/values/defined.js';
 import type { MainPart } from '../contract.js';
-import { resolverProblems } from './health.js';
+import { dnsHealth } from './health.js';
 import { containerDnsFindings } from './lookup.js';
 import { DNS_SECTION, dnsFacts } from './preflight.js';
 import { proveDns } from './proof.js';
@@ -35,7 +35,7 @@ export const dnsMain = {
   },
   aroundRestart: askServersMeanwhile,
   afterApply: null,
-  health: { isEnabled: ({ dns }) => dns?.resolver === true, standalone: true, problems: resolverProblems },
+  health: dnsHealth,
   afterLookup: containerDnsFindings,
   afterRestore: null,
 } satisfies MainPart;

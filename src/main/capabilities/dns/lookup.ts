@@ -1,12 +1,16 @@
 /** Says whether containers can resolve the name of a lookup. */
+
 import { digCommand, type LookupNote, type LookupResult } from '../../../shared/live/index.js';
+import { isForAllContainers } from '../../../shared/topology/container-dns.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
 import { familyOf, isIpAddress } from '../../../shared/values/index.js';
 import { gapFrom } from '../../consul/reading.js';
 import type { ClusterAccess } from '../../engine/access/index.js';
 import { withHost } from '../../host/with-host.js';
+import { type RunScript, scriptRunner } from '../../probes/unprompted.js';
 import type { LookupFindings } from '../contract.js';
+import { readDnsSettings } from './containers.js';
 import { readResolver } from './health.js';
 
 /** Returns the YAML that turns on DNS for containers. The classic style and progrium/consul have no resolver. */
@@ -24,18 +28,28 @@ function shortNameNotes(dns: NonNullable<Topology['dns']>, written: string, name
   return resolves ? [] : [{ code: 'full-name-needed', name }];
 }
 
+const unreadNotes = (error: unknown): LookupNote[] => [
+  { code: 'unread', of: 'container-dns', reason: gapFrom(error).reason },
+];
+
+async function optInNotes(topology: Topology, host: string, run: RunScript): Promise<LookupNote[]> {
+  const address = isForAllContainers(topology) ? undefined : (await readDnsSettings(topology, run)).optIn;
+  return address === undefined ? [] : [{ code: 'container-dns-opt-in', host, address }];
+}
+
 /** Returns the problem of the resolver on the queried host, or the command that asks it as a container does. */
 async function resolverFindings(
-  { topology, context, routes }: ClusterAccess,
+  { topology, context, routes, readsAsRoot }: ClusterAccess,
   { name, asked }: LookupResult,
 ): Promise<LookupFindings> {
   const { node, via } = routes.find((route) => route.node?.name === asked.node) ?? {};
   if (node == null || via === undefined) return { notes: [] };
   return await withHost(via, context, async (connection): Promise<LookupFindings> => {
-    const {
-      problems: [problem],
-      address = '',
-    } = await readResolver(topology, node, connection);
+    const [{ problems, address = '' }, notes] = await Promise.all([
+      readResolver(topology, node, connection),
+      optInNotes(topology, asked.host, scriptRunner(connection, readsAsRoot)).catch(unreadNotes),
+    ]);
+    const [problem] = problems;
     if (problem !== undefined)
       return {
         notes: [
@@ -47,10 +61,8 @@ async function resolverFindings(
           },
         ],
       };
-    return { notes: [], commands: isIpAddress(address) ? [digCommand(name, { address, port: 53 })] : [] };
-  }).catch((error: unknown) => ({
-    notes: [{ code: 'unread', of: 'container-dns', reason: gapFrom(error).reason }],
-  }));
+    return { notes, commands: isIpAddress(address) ? [digCommand(name, { address, port: 53 })] : [] };
+  }).catch((error: unknown) => ({ notes: unreadNotes(error) }));
 }
 
 /** Returns notes on what keeps containers from resolving a name. @throws RaftyardError cancelled */
@@ -62,8 +74,11 @@ export async function containerDnsFindings(
   const { topology } = access;
   const { dns } = topology;
   const { name } = result;
-  if (dns?.containers !== true)
+  if (dns === undefined || !(dns.containers || dns.resolver))
     return { notes: [{ code: 'container-dns-off', name, setting: settingFor(topology) }] };
   const found = dns.resolver === true ? await resolverFindings(access, result) : { notes: [] };
-  return { ...found, notes: [...found.notes, ...shortNameNotes(dns, written, name)] };
+  // Search domains are among Docker's settings, which such a host does not get.
+  const isOptIn = !dns.containers || found.notes.some(({ code }) => code === 'container-dns-opt-in');
+  const given = isOptIn ? { ...dns, search: [] } : dns;
+  return { ...found, notes: [...found.notes, ...shortNameNotes(given, written, name)] };
 }

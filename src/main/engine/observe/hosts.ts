@@ -217,6 +217,16 @@ function readStandalone({ observer, signal, host, place }: Visit): Promise<HostS
   );
 }
 
+async function readContainerDns({ observer, signal, host }: Visit): Promise<HostSurvey['containerDns']> {
+  const { topology, readsAsRoot } = observer.access;
+  const [reader] = hooks(MAIN_PARTS, 'health').flatMap(({ containerDns }) => containerDns ?? []);
+  if (host.unmanaged !== undefined || !reader?.isEnabled(topology)) return undefined;
+  const read = await observer.on(host.name, signal, (connection) =>
+    reader.read(topology, connection, scriptRunner(connection, readsAsRoot)),
+  );
+  return read.state === 'complete' ? read.value : unavailable(read.gap);
+}
+
 async function readOldFiles({ observer, signal, host, node }: Visit): Promise<HostSurvey['oldFiles']> {
   if (host.unmanaged !== undefined) return undefined;
   const read = await observer.on(host.name, signal, (connection) =>
@@ -241,7 +251,7 @@ async function surveyHost(
   const { topology, secrets } = observer.access;
   const savesDaily = visit !== undefined && dailyKept(topology, visit.node) !== undefined;
   const tls = host.unmanaged === undefined && topology.secure.tls ? host.runtime?.tls : undefined;
-  const [health, certificates, renewed, keyring, formerServers, withAgent, standalone = []] =
+  const [health, certificates, renewed, keyring, formerServers, withAgent, standalone = [], containerDns] =
     await Promise.all([
       observer.on(host.name, signal, async (connection, own) =>
         readHostHealth(connection, topology, {
@@ -260,6 +270,7 @@ async function surveyHost(
       readFormerServers(round, host, visit?.node),
       visit && readWithAgent(visit),
       visit && readStandalone(visit),
+      visit && readContainerDns(visit),
       // Later requests then take one round trip.
       ready !== undefined &&
         visit?.node.role === 'server' &&
@@ -286,6 +297,7 @@ async function surveyHost(
     capabilities: [],
     ...withAgent,
     ...(standalone.length > 0 && { standalone }),
+    ...(containerDns && { containerDns }),
   };
 }
 

@@ -70,7 +70,7 @@ function unreadEvidence({ topology, routes, hosts, address, token }: ClusterAcce
     startedAt: Date.now(),
     token,
     managesDns: topology.secure.acl && topology.keptSecurity?.anonymousAccess !== true,
-    ...((topology.dns?.containers === true || topology.dns?.hosts === true) && { needsDns: true }),
+    ...(topology.dns !== undefined && { needsDns: true }),
     ...(topology.dns?.containers === true && topology.dns.resolver !== true && { lacksResolver: true }),
     ...(address && { address: { url: address.url, agent: PENDING, datacenters: PENDING } }),
     datacenters: topology.datacenters.map(({ name, nodes }) =>

@@ -2,6 +2,7 @@ import { firstService } from '../../../shared/capabilities/registrar/labels/firs
 import { msg } from '../../../shared/text/index.js';
 import { lacksDiscovery, SET_UP_DISCOVERY, setUpDiscovery } from '../../commands/discovery.js';
 import { useSay } from '../../i18n/index.js';
+import { useLive } from '../../stores/live.js';
 import { useVisit } from '../../stores/visit.js';
 import { CopyableCode } from '../../ui/Code.js';
 import { useAppliedTopology } from './applied.js';
@@ -14,7 +15,8 @@ export function FirstService({ guided }: { readonly guided: boolean }) {
   const hidden = useVisit((visit) => visit.nextStepsHidden);
   const applied = useAppliedTopology();
   const topology = guided && !hidden ? applied : undefined;
-  const commands = topology === undefined ? [] : firstService(topology);
+  const optInHosts = useLive(({ liveState }) => liveState?.optInHosts);
+  const commands = topology === undefined ? [] : firstService(topology, optInHosts ?? []);
   const canSetUp = lacksDiscovery(topology);
   return (
     <>

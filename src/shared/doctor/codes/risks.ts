@@ -78,6 +78,10 @@ export const CLUSTER_RISKS = {
     msg`A server does not vote`,
     msg`A new server normally becomes a voter after ten seconds. A read replica never votes.`,
   ),
+  'resolver-unreachable': entry(
+    msg`Containers on a macvlan or ipvlan network cannot reach the resolver`,
+    msg`Give them a DNS server that their network can reach.`,
+  ),
   'env-file-outdated': entry(msg`An application’s env file is outdated`, APPLY),
   'old-file-changed': entry(
     msg`Someone changed a file that the agent has not read since its adoption`,

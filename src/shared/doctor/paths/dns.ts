@@ -1,4 +1,5 @@
 /** Follows a query from a resolv.conf to an agent. Each server is asked directly; its configuration only says where to ask next. */
+
 import { firstBroken, type PathHop } from '../../live/lookup-path.js';
 import { visibleIn } from '../../reading.js';
 import { withRestartWarning } from '../../text/docker-restart.js';
@@ -34,6 +35,7 @@ import {
   type Server,
   type Space,
 } from './network.js';
+import { cutOff, notOptedIn } from './own-resolver.js';
 
 /** Resolvers ignore any further name servers. */
 const MAX_SERVERS = 3;
@@ -207,6 +209,8 @@ function follow(walk: Walk, from: Space, to: Place, sender?: Parameters<typeof n
     return to.address === EMBEDDED_DNS
       ? own.foreign()
       : own.broken(nobodyListens(net, from, to, server, sender));
+  const isolated = outcome.reply === undefined ? cutOff(from, to) : undefined;
+  if (isolated !== undefined) return own.broken(isolated);
   const isRefused = outcome.reply?.status === 'REFUSED' && forwarder !== undefined;
   if ((outcome.reply === undefined || isRefused) && !isSameSpace(from, { host }) && !isLoopback(to.address)) {
     const local = net.try({ host }, to, query);
@@ -250,14 +254,17 @@ export function nameserversOf({ host, container, resolver }: Application) {
   const isEmbedded = container?.space !== undefined && resolver.nameservers[0] === EMBEDDED_DNS;
   const given = [container?.ownDns ?? [], host.dockerDns].find((list) => list.length > 0);
   const listed = isEmbedded ? (given ?? host.resolver.nameservers) : resolver.nameservers;
+  // Docker 28 asks all of the host's servers in the host's namespace. Versions that do not list them do that only for loopback.
+  const servers =
+    (isEmbedded ? resolver.external : undefined) ??
+    listed.map((address) => ({
+      address,
+      fromHost: isEmbedded && given === undefined && isLoopback(address),
+    }));
   return {
     isEmbedded,
-    // Docker asks the loopback addresses of the host's resolv.conf in the host's namespace.
-    servers: listed.slice(0, MAX_SERVERS).map((address) => ({
-      from:
-        isEmbedded && given === undefined && isLoopback(address)
-          ? { host }
-          : { host, space: container?.space },
+    servers: servers.slice(0, MAX_SERVERS).map(({ address, fromHost }) => ({
+      from: fromHost ? { host } : { host, space: container?.space },
       to: { address, port: DNS_PORT },
     })),
   };
@@ -269,6 +276,7 @@ function judge(
   app: Application,
   legs: readonly Leg[],
   asksAll: boolean,
+  { name }: Query,
 ): { readonly leg: Leg | undefined; readonly problem?: Problem | undefined } {
   const { host } = app;
   const good = legs.find(({ verdict }) => verdict === 'good');
@@ -285,12 +293,14 @@ function judge(
     const likely = legs.some(({ verdict }) => verdict === 'outside');
     return {
       leg: undefined,
-      problem: bypassed(
-        net,
-        app,
-        legs.map(({ to }) => to.address),
-        likely,
-      ),
+      problem:
+        notOptedIn(net, app, name) ??
+        bypassed(
+          net,
+          app,
+          legs.map(({ to }) => to.address),
+          likely,
+        ),
     };
   }
   const before = legs.slice(0, legs.indexOf(good));
@@ -362,7 +372,7 @@ export function followDns(
   const relayed = isEmbedded ? net.try(app, embedded, query) : undefined;
   const legs = servers.map(({ from, to }) => follow({ net, query, depth: 0, isThorough }, from, to));
   const asksAll = !isEmbedded && (rotate || (depends && app.container?.isMusl === true));
-  const judged = judge(net, app, legs, asksAll);
+  const judged = judge(net, app, legs, asksAll, query);
   const settings = [
     `nameserver ${nameservers.join(' ')}`,
     ...(search.length === 0 ? [] : [`search ${search.join(' ')}`, `ndots:${ndots}`]),

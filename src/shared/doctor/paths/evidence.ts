@@ -15,6 +15,8 @@ const resolver = z.object({
   nameservers: names,
   /** Those whose line has a form that glibc does not accept. */
   ignored: names.exactOptional(),
+  /** Those behind Docker's embedded server, which Docker 26 and later list in a comment. */
+  external: list(z.object({ address: name, fromHost: flag }), MANY).exactOptional(),
   search: names,
   ndots: number,
   rotate: flag,
@@ -33,6 +35,8 @@ const container = z.object({
   resolver: resolver.optional(),
   /** The servers of its `--dns` options. */
   ownDns: names,
+  /** Its macvlan or ipvlan network keeps it from its own host. */
+  isCutOff: flag.exactOptional(),
   /** Its C library asks all name servers at once. */
   isMusl: flag,
   /** It is an agent or one of Raftyard's helpers. */
@@ -44,6 +48,8 @@ const container = z.object({
 const forwarder = z.object({
   program: z.enum(['systemd-resolved', 'dnsmasq', 'Unbound', 'BIND', 'CoreDNS']),
   isRunning: flag,
+  /** It is Raftyard's resolver. */
+  isOwn: flag.exactOptional(),
   /** The container in whose network namespace it runs. */
   space: optionalName,
   /** Empty if the login may not see it. */
@@ -176,6 +182,8 @@ export const pathsEvidence = z.object({
   at: time,
   /** Whether addresses that belong to none of the hosts may be contacted. */
   dialsOutside: flag,
+  /** The document gives every container Consul's DNS, so none has to opt in. */
+  forAllContainers: flag.exactOptional(),
   hosts: list(z.object({ name, setup: reading(host) }), MANY),
   agents: list(agent, MANY),
   /** The number of services that each datacenter has. */

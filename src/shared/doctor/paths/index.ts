@@ -20,6 +20,7 @@ interface Walked {
   readonly trip: Trip;
   readonly service: string | undefined;
   readonly hops: readonly PathHop[];
+  readonly isCutOff: boolean;
 }
 
 const walkAll = oncePer((evidence: PathsEvidence): Walked[] => {
@@ -28,6 +29,7 @@ const walkAll = oncePer((evidence: PathsEvidence): Walked[] => {
     trip,
     service: net.target(trip.name, trip.datacenter)?.service,
     hops: walk(net, trip),
+    isCutOff: net.origin(trip)?.container?.isCutOff === true,
   }));
 });
 
@@ -111,7 +113,13 @@ const pathCauses: CauseRule = (c) => {
   // An application that is known to use the name speaks for its group.
   found.sort((a, b) => Number(b.path.trip.dns === 'named') - Number(a.path.trip.dns === 'named'));
   const groups = groupBy(found, (one) =>
-    JSON.stringify([isSure(one), one.hop.code, one.hop.host, isOfService(one.hop) && one.path.service]),
+    JSON.stringify([
+      isSure(one),
+      one.path.isCutOff,
+      one.hop.code,
+      one.hop.host,
+      isOfService(one.hop) && one.path.service,
+    ]),
   );
   return [...groups.values()].map((group): Cause => {
     const [first] = group;
@@ -151,8 +159,12 @@ const pathCauses: CauseRule = (c) => {
         c.evidence.lacksResolver && trip.container !== undefined && hop.code === 'nameservers-mixed'
           ? msg`To fix this, set dns.resolver: true in the document, and apply it.`
           : hop.next,
-      explains: ({ code, datacenter }) =>
-        hop.code === 'dns-hidden' && code === 'dns-denied' && datacenter === trip.datacenter,
+      explains: ({ code, datacenter, host }) =>
+        (hop.code === 'dns-hidden' && code === 'dns-denied' && datacenter === trip.datacenter) ||
+        (path.isCutOff &&
+          hop.code === 'dns-blocked' &&
+          code === 'resolver-unreachable' &&
+          host === trip.host),
     };
   });
 };

@@ -1,4 +1,5 @@
 /** Chooses the paths that `doctor` follows. DNS is tried only where something shows that it is meant to be used. */
+
 import { groupBy } from '../../group-by.js';
 import { visibleIn } from '../../reading.js';
 import { insideOf, isIpAddress, isLoopback, isUnspecified } from '../../values/index.js';
@@ -15,6 +16,7 @@ import {
   type Place,
   type Space,
 } from './network.js';
+import { optInAddress } from './own-resolver.js';
 import { answersOf, instanceName } from './walk.js';
 
 /** For each host. */
@@ -57,7 +59,11 @@ function applicationsOn(host: HostSetup): Application[] {
       const { resolver, space } = container;
       return resolver === undefined ? [] : { host, space, container, resolver };
     })
-    .sort((a, b) => b.container.uses.length - a.container.uses.length);
+    .sort(
+      (a, b) =>
+        b.container.uses.length - a.container.uses.length ||
+        b.container.ownDns.length - a.container.ownDns.length,
+    );
   const kinds = groupBy(containers, ({ container: { networks, resolver, ownDns, isMusl, uses } }) =>
     JSON.stringify([networks, resolver, ownDns, isMusl, uses]),
   );
@@ -156,7 +162,11 @@ function dnsTrips(net: Network, services: readonly Target[], forHosts: boolean):
     );
     const usual = own.filter((target) => !isUnusual(target));
     const control = usual[0]?.name ?? `consul.service.${domain}`;
+    const isOptIn = optInAddress(net, host) !== undefined;
+    // A container is free not to opt in. If it mentions one of Consul's names, that is a risk.
+    if (isOptIn && container && !isSet) return uses.length > 0 ? [trip(control, 'nearby')] : [];
     if (!users.includes(one)) {
+      if (isOptIn || container?.isCutOff) return [];
       const isNearby = container
         ? users.some((user) => user.app.host === host) || servesDns(net, host)
         : (servesDns(net, host) &&

@@ -10,6 +10,7 @@ import { withSafeHints } from '../server-sets.js';
 import type { LiveDatacenter, LiveProblem } from '../types.js';
 import { ADOPTED_RULES } from './adopted.js';
 import { BACKUP_RULES } from './backups.js';
+import { CONTAINER_DNS_RULES } from './container-dns.js';
 import { FEDERATION_RULES } from './federation.js';
 import { gapProblems } from './gaps.js';
 import { HOST_RULES } from './hosts.js';
@@ -28,6 +29,7 @@ const RULES = [
   SPLIT_RULES,
   SECURITY_RULES,
   SERVICE_RULES,
+  CONTAINER_DNS_RULES,
   FEDERATION_RULES,
   HOST_RULES,
   ADOPTED_RULES,

@@ -1,7 +1,9 @@
 /** The parsers that find the next hop of a DNS query, and the names that a program uses. */
+
 import { describe, expect, it } from 'vitest';
 import { FORWARDERS, parseRedirects } from '../../../../src/main/features/lookup/path/forwarders.js';
-import { namesIn, parseResolver } from '../../../../src/main/features/lookup/path/survey.js';
+import { namesIn } from '../../../../src/main/features/lookup/path/survey.js';
+import { parseResolver } from '../../../../src/main/probes/resolv-conf.js';
 
 describe('a forwarder’s configuration', () => {
   it.each<[keyof typeof FORWARDERS, string, string[], string[]]>([

@@ -76,7 +76,7 @@ export async function readPaths({
       [...groupBy(running, ({ datacenter }) => datacenter)].map(([name, own]) => readSample(name, own)),
     ),
   ]);
-  const { evidence: begun, senders } = beginEvidence(hosts, dnsAgents);
+  const { evidence: begun, senders } = beginEvidence(topology, hosts, dnsAgents);
   const net = new Network(begun);
   const apis = new Map<string, ConsulApi | undefined>(
     samples.map(({ datacenter, api }) => [datacenter, api]),

@@ -1,11 +1,13 @@
 /** Gathers the evidence for some paths, by sending the probes that walking them asks for. */
+
 import type { DnsAgent, PathsEvidence, Probe, Target } from '../../../../shared/doctor/paths/evidence.js';
 import { Network, probeKey } from '../../../../shared/doctor/paths/network.js';
 import { walk } from '../../../../shared/doctor/paths/walk.js';
 import { groupBy } from '../../../../shared/group-by.js';
 import { firstBroken } from '../../../../shared/live/lookup-path.js';
 import { mapReading, type Reading, visibleIn } from '../../../../shared/reading.js';
-import type { Host } from '../../../../shared/topology/types.js';
+import { isForAllContainers } from '../../../../shared/topology/container-dns.js';
+import type { Host, Topology } from '../../../../shared/topology/types.js';
 import { attempt } from '../../../consul/reading.js';
 import type { HostConnection } from '../../../host/types.js';
 import { stopIfAborted } from '../../../lib/wait.js';
@@ -27,6 +29,7 @@ export interface SurveyedHost {
 
 /** Returns the evidence before any path is chosen, and the means to send probes. */
 export function beginEvidence(
+  topology: Topology,
   hosts: readonly SurveyedHost[],
   agents: readonly DnsAgent[],
 ): { readonly evidence: PathsEvidence; readonly senders: Senders } {
@@ -35,6 +38,7 @@ export function beginEvidence(
     evidence: {
       at: Date.now(),
       dialsOutside: false,
+      ...(isForAllContainers(topology) && { forAllContainers: true }),
       hosts: hosts.map(({ connection, survey }) => ({
         name: connection.host.name,
         setup: mapReading(survey, ({ setup }) => setup(domains)),

@@ -1,4 +1,5 @@
 /** Reads how a host and its containers resolve names, and what listens there. It runs nothing inside a container. */
+
 import type Docker from 'dockerode';
 import { OWN_LABELS } from '../../../../shared/desired/own-containers.js';
 import type {
@@ -24,6 +25,7 @@ import {
   parseAddresses,
   parseListeners,
 } from '../../../probes/network.js';
+import { parseResolver } from '../../../probes/resolv-conf.js';
 import { readWorkloads } from '../../../probes/workloads.js';
 import { FORWARDERS, parseRedirects } from './forwarders.js';
 
@@ -58,7 +60,7 @@ ${Object.keys(FORWARDERS)
   .join('\n')}
   esac
 }
-resolver='^[[:space:]]*(nameserver|search|domain|options)[[:space:]]|^[0-9a-f].*\\.(service|node|query)\\.'
+resolver='^[[:space:]]*(nameserver|search|domain|options)[[:space:]]|^# ExtServers:|^[0-9a-f].*\\.(service|node|query)\\.'
 show resolver "$resolver|^hosts:" /etc/resolv.conf /etc/hosts /etc/nsswitch.conf
 ${ADDRESSES_SCRIPT}
 (${LISTENERS_SCRIPT})
@@ -126,34 +128,6 @@ export function namesIn(texts: readonly string[], domains: readonly string[]): s
   });
 }
 
-export function parseResolver(lines: readonly string[]): ResolverSetup {
-  const rows = lines.map((line) =>
-    line
-      .replace(/[#;].*/, '')
-      .trim()
-      .toLowerCase()
-      .split(/\s+/),
-  );
-  const valuesOf = (...keys: string[]): string[][] =>
-    rows.filter(([key = '']) => keys.includes(key)).map((row) => row.slice(1));
-  const nameservers = valuesOf('nameserver').flatMap(([address = '']) =>
-    isIpAddress(address) ? address : [],
-  );
-  const options = valuesOf('options').flat();
-  return {
-    nameservers: nameservers.length === 0 ? ['127.0.0.1'] : nameservers,
-    search: (valuesOf('search', 'domain').at(-1) ?? [])
-      .map((one) => one.replace(/\.$/, ''))
-      .filter((one) => /^[\w.-]+$/.test(one))
-      .slice(0, 6),
-    ndots: Number(options.findLast((one) => /^ndots:\d+$/.test(one))?.slice('ndots:'.length) ?? 1),
-    rotate: options.includes('rotate'),
-    pinned: rows.flatMap(([address = '', ...names]) =>
-      isIpAddress(address) ? names.map((name) => ({ name, address })) : [],
-    ),
-  };
-}
-
 /** Returns the resolver of the host, or of the container with this PID. */
 function resolverIn(all: Sections, pid?: string): ResolverSetup {
   const file = `${pid === undefined ? '' : `/proc/${pid}/root`}/etc/resolv.conf:`;
@@ -167,6 +141,8 @@ function resolverIn(all: Sections, pid?: string): ResolverSetup {
 }
 
 type Inspected = Docker.ContainerInspectInfo;
+
+const isOwn = ({ Config }: Inspected): boolean => OWN_LABELS.some((label) => label in (Config.Labels ?? {}));
 
 function spaceOf(info: Inspected, all: readonly Inspected[]): string | undefined {
   const [mode, id] = (info.HostConfig.NetworkMode ?? '').split(':');
@@ -208,8 +184,7 @@ function containerSetup(
     ownDns: ((HostConfig.Dns ?? []) as string[]).filter(isIpAddress),
     isMusl: all.get('musl')?.includes(pid) === true,
     isInfrastructure:
-      (command.includes('agent') && /consul/.test(`${Config.Image} ${command.join(' ')}`)) ||
-      OWN_LABELS.some((label) => label in (Config.Labels ?? {})),
+      (command.includes('agent') && /consul/.test(`${Config.Image} ${command.join(' ')}`)) || isOwn(info),
     uses: namesIn([...command, ...(Config.Env ?? [])], domains),
   };
 }
@@ -230,9 +205,13 @@ function forwardersIn(all: Sections, containers: readonly Inspected[]): Forwarde
           address,
           port,
         }));
+        const settings = all.get(`settings-${pid}`) ?? [];
+        const runsIt = ({ Args }: Inspected): boolean =>
+          (Args ?? []).some((word) => word.endsWith('/Corefile') && settings.includes(word));
         return {
           program,
           isRunning: true,
+          ...(containers.filter(isOwn).some(runsIt) && { isOwn: true }),
           space: container && spaceOf(container, containers),
           // It also has sockets for its own queries, on high ports.
           listens: listens.filter(
@@ -241,7 +220,7 @@ function forwardersIn(all: Sections, containers: readonly Inspected[]): Forwarde
               listens.findIndex((one) => one.port === port && one.address === listens[index]?.address) ===
                 index,
           ),
-          ...parse((all.get(`settings-${pid}`) ?? []).join('\n')),
+          ...parse(settings.join('\n')),
         };
       }),
       ...(stopped === undefined
@@ -254,7 +233,15 @@ function forwardersIn(all: Sections, containers: readonly Inspected[]): Forwarde
 function hostSetup(
   { host }: HostConnection,
   all: Sections,
-  { containers, bridges }: { readonly containers: readonly Inspected[]; readonly bridges: readonly string[] },
+  {
+    containers,
+    bridges,
+    cutOff,
+  }: {
+    readonly containers: readonly Inspected[];
+    readonly bridges: readonly string[];
+    readonly cutOff: readonly string[];
+  },
   domains: readonly string[],
 ): HostSetup {
   const forwarders = forwardersIn(all, containers);
@@ -289,7 +276,10 @@ function hostSetup(
       .filter((rule) => /-j (DROP|REJECT)/.test(rule) && !rule.includes('DOCKER-ISOLATION'))
       .map((text) => ({ text })),
     dockerDns: [...daemon.split(/[\s",]+/), ...flags].filter(isIpAddress),
-    containers: containers.map((info) => containerSetup(info, containers, all, domains)),
+    containers: containers.map((info) => ({
+      ...containerSetup(info, containers, all, domains),
+      ...(cutOff.includes(nameOf(info)) && { isCutOff: true }),
+    })),
   };
 }
 
@@ -325,5 +315,5 @@ export async function surveyHost(
   });
   const all = sections(stdout);
   if (!all.has('done')) throw new RaftyardError('command-failed', msg`the host’s response cannot be read`);
-  return { pids, setup: (domains) => hostSetup(connection, all, { containers, bridges }, domains) };
+  return { pids, setup: (domains) => hostSetup(connection, all, { ...read, containers, bridges }, domains) };
 }

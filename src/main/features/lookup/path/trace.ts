@@ -115,6 +115,7 @@ async function trace(
       await Promise.all(related.map((one) => inTime(OTHERS.withinMs, attempt(readOther(one)))))
     ).flatMap((one) => (one?.state === 'complete' ? [one.value] : []));
     const { evidence, senders } = beginEvidence(
+      topology,
       [{ connection, survey: complete(survey) }, ...others.map(([one]) => one)],
       [...own, ...others.flatMap(([, agents]) => agents)],
     );
@@ -168,6 +169,7 @@ export async function lookUpFrom(
   const notes = found.notes.filter(
     ({ code }) =>
       code !== 'full-name-needed' &&
+      code !== 'container-dns-opt-in' &&
       !((resolves || from.container === undefined) && code === 'container-dns-off'),
   );
   return { ...found, notes, path };

@@ -101,7 +101,7 @@ export function statusLines(raw: ClusterStatus, style: Style, verbose = false): 
   list(style('yellow', msg`warning:`), raw.warnings);
   list(
     style('yellow', msg`note:`),
-    raw.notes.filter(({ code }) => code === 'dns-musl'),
+    raw.notes.filter(({ code }) => code === 'dns-musl' || code === 'dns-short-names'),
   );
   const gaps = notCheckedLines(raw.notes, style, verbose);
   return gaps.length === 0 ? lines : [...lines, '', ...gaps];

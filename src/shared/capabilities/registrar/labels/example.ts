@@ -18,14 +18,15 @@ export interface ContainerExample {
  * Returns the example.
  * @param name a valid service name, which needs no quoting. The default is unlikely to be in use: the example must not receive the requests
  *   of a real service.
+ * @param resolver the address that the requesting container has to name
  */
-export function containerExample(name = 'hello'): ContainerExample {
+export function containerExample(name = 'hello', resolver?: string): ContainerExample {
   const labels = [`SERVICE_NAME=${name}`, 'SERVICE_CHECK_HTTP=/'];
   const url = `http://${name}.service.consul:${PORT}`;
   return {
     labels,
     run: `docker run -d -p ${PORT}:80 ${labels.map((label) => `-l ${label}`).join(' ')} nginx:alpine`,
     url,
-    request: `docker run --rm alpine wget -qO- ${url}`,
+    request: `docker run --rm ${resolver === undefined ? '' : `--dns ${resolver} `}alpine wget -qO- ${url}`,
   };
 }

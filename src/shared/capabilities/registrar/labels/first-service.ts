@@ -1,5 +1,10 @@
 /** What to try first on a cluster with service discovery. */
+
+import { groupBy } from '../../../group-by.js';
+import { firstOf } from '../../../text/counts.js';
 import { type Message, msg } from '../../../text/message.js';
+import { isForAllContainers } from '../../../topology/container-dns.js';
+import { allNodes } from '../../../topology/create.js';
 import { hasDiscovery } from '../../../topology/discovery.js';
 import type { Topology } from '../../../topology/types.js';
 import { containerExample } from './example.js';
@@ -9,12 +14,27 @@ interface CommandToTry {
   readonly command: string;
 }
 
-/** Returns the commands that start a service and request it by name; none without service discovery, or if only listed names register. */
-export function firstService(topology: Topology): CommandToTry[] {
+/**
+ * Returns the commands that start a service and request it by name; none without service discovery, or if only listed names register.
+ * @param optInHosts where a container has to name the resolver's address; undefined if that is unknown
+ */
+export function firstService(
+  topology: Topology,
+  optInHosts?: readonly { readonly host: string; readonly address: string }[],
+): CommandToTry[] {
   if (!hasDiscovery(topology) || topology.registerContainers?.services !== undefined) return [];
   const { run, request } = containerExample();
+  const title =
+    optInHosts === undefined && !isForAllContainers(topology)
+      ? msg`Then request it by its name and published port. On a host where containers opt in, add --dns with the address of Docker’s bridge:`
+      : msg`Then request it from another host, by its name and published port:`;
+  const optedIn = [...groupBy(optInHosts ?? [], ({ address }) => address)].map(([address, hosts]) => ({
+    title: msg`To request it from ${firstOf(hosts.map(({ host }) => host))}, a container has to name the resolver:`,
+    command: containerExample(undefined, address).request,
+  }));
   return [
     { title: msg`Start a service on any host:`, command: run },
-    { title: msg`Then request it from another host, by its name and published port:`, command: request },
+    ...(optInHosts?.length === allNodes(topology).length ? [] : [{ title, command: request }]),
+    ...optedIn,
   ];
 }

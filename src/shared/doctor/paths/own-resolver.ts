@@ -1,0 +1,63 @@
+/** Explains why an application does not use Raftyard's resolver on its host, or cannot reach it. */
+import { cutOffAdvice, dnsOptions } from '../../live/container-dns.js';
+import { msg } from '../../text/index.js';
+import { isLoopback } from '../../values/index.js';
+import type { ContainerSetup, Forwarder, HostSetup } from './evidence.js';
+import { containerOf, type Network, type Place, type Problem, problemAt, type Space } from './network.js';
+
+const resolverAddress = ({ forwarders }: HostSetup): string | undefined =>
+  forwarders.find(({ isOwn }) => isOwn)?.listens.find(({ address }) => !isLoopback(address))?.address;
+
+/** Returns the address of a host's resolver, if only the containers that name it are meant to use it. */
+export function optInAddress({ evidence }: Network, host: HostSetup): string | undefined {
+  const address = resolverAddress(host);
+  return evidence.forAllContainers || host.dockerDns.some((one) => one === address) ? undefined : address;
+}
+
+/** Returns the problem of an application whose name servers do not lead to Consul, if it only has to ask for the resolver. */
+export function notOptedIn(
+  net: Network,
+  { host, container }: Space & { readonly container?: ContainerSetup | undefined },
+  name: string,
+): Problem | undefined {
+  const unused = msg`it does not use the resolver on ${host.name}`;
+  if (resolverAddress(host) === undefined) return undefined;
+  if (container === undefined)
+    return problemAt(host, 'dns-bypassed', unused, {
+      next: msg`Programs on a host resolve Consul’s names through systemd-resolved. Make sure that the host uses it, set dns.hosts: true in the document, and apply it.`,
+    });
+  if (containerOf({ host, space: container.space })?.isCutOff)
+    return problemAt(host, 'dns-bypassed', unused, {
+      next: msg`A macvlan or ipvlan network cannot reach the resolver. To use Consul’s names, move the container to a bridge network.`,
+    });
+  const address = optInAddress(net, host);
+  // Docker refuses --dns for a container in another's network namespace.
+  const owner = container.space ?? container.name;
+  return address === undefined
+    ? undefined
+    : problemAt(host, 'dns-bypassed', msg`it has not opted in to the resolver on ${host.name}`, {
+        next: msg`Recreate ${owner} with the resolver as its only DNS server: ${dnsOptions([address])}. Use full names, such as ${name}.`,
+      });
+}
+
+/** Returns the problem of a container that asks its own host, if its network keeps it from that. */
+export function cutOff(from: Space, to: Place): Problem | undefined {
+  const { host } = from;
+  if (!containerOf(from)?.isCutOff || !host.addresses.includes(to.address)) return undefined;
+  const upstreamOf = ({ routes }: Forwarder): string[] =>
+    routes.flatMap(({ domain, address }) =>
+      domain === '' && !isLoopback(address) && !host.addresses.includes(address) ? address : [],
+    );
+  const [upstream = []] = [
+    ...host.forwarders.filter(({ isOwn }) => isOwn),
+    ...host.forwarders.filter(({ isRunning }) => isRunning),
+  ]
+    .map(upstreamOf)
+    .filter((servers) => servers.length > 0);
+  return problemAt(
+    host,
+    'dns-blocked',
+    msg`${to.address} is an address of its own host, which a container on a macvlan or ipvlan network cannot reach`,
+    { next: cutOffAdvice(upstream) },
+  );
+}
