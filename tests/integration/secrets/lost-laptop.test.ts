@@ -99,7 +99,9 @@ describe('a cluster whose latest secrets are lost', { timeout: 300_000 }, () => 
   });
 
   it('gets its CA’s key back from an old kit', async () => {
+    const token = (await secretsOn(cy)).token(MANAGEMENT_TOKEN);
     await cy.must('secrets', 'restore', kit, '--force', '--kit-passphrase-file', ann.passphrase);
+    expect((await secretsOn(cy)).token(MANAGEMENT_TOKEN)).toBe(token);
     await cy.must('apply', cy.file, '--yes');
     await expectControl(cy);
     expect((await reclaim(cy)).text).not.toContain('CA’s key');

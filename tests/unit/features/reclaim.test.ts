@@ -1,9 +1,11 @@
 /** Taking a cluster's secrets from its hosts, through the command line. The hosts have the files that a plan writes. */
+
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
+import { sha256 } from '../../../src/main/lib/sha256.js';
 import { chooseSecrets } from '../../../src/main/operations/secrets/reclaim/choose.js';
 import type { HostSecrets } from '../../../src/main/operations/secrets/reclaim/read.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
@@ -168,10 +170,12 @@ describe('the choice of secrets', () => {
     expect(chosen(hosts, values, [theirs.value(CA_KEY)])[CA_KEY]).toBe(theirs.value(CA_KEY));
   });
 
-  it('includes the tokens that an adopted agent kept', () => {
+  it('includes the tokens that an adopted agent kept, unless a host lists them as revoked', () => {
     const adopted = { ...topology, keptSecurity: { servers: { defaultTokenOf: 'node1' } } };
     expect(chosen(hostsWith({}, { tokens: { default: 'kept' } }), {}, [], adopted)).toEqual({
       'acl-kept/default/node1': 'kept',
     });
+    const revoked = new Map([[sha256('kept'), '']]);
+    expect(chosen(hostsWith({ revoked }, { tokens: { default: 'kept' } }), {}, [], adopted)).toEqual({});
   });
 });

@@ -132,6 +132,7 @@ export class RevocationList {
   }
 
   async #list(secret: string, accessor: string): Promise<void> {
+    this.secrets.revoked.add(secret);
     await Promise.all(this.#servers.map((host) => this.#add(host, new Map([[sha256(secret), accessor]]))));
   }
 

@@ -65,7 +65,7 @@ async function noteRevoked(
   const { revoked, gap } = await withHosts(topology.hosts, context, (connectionOf) =>
     new RevocationList(secrets, connectionOf).read([...hosts].filter((host) => facts[host]?.reachable)),
   );
-  secrets.noteRevoked(gap === undefined ? revoked.keys() : null);
+  secrets.revoked.note(gap === undefined ? revoked.keys() : null);
   return revoked;
 }
 
@@ -84,7 +84,7 @@ async function compareTokens(
     tokens: Object.fromEntries(
       [...tokens].map(([name, token]) => {
         const links = describeLinks(token);
-        const stored = token.secret === secrets.token(name) && !secrets.hasRevoked(name);
+        const stored = token.secret === secrets.token(name) && !secrets.revoked.covers(name);
         return [name, { stored, policies: token.policies, ...(links.length === 0 ? {} : { links }) }];
       }),
     ),

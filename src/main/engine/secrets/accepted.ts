@@ -31,8 +31,14 @@ const searches = new WeakMap<ClusterSecrets, Map<string, Remembered>>();
 /** Until when the current value is used without a search. The window reads the secrets anew for every poll. */
 const settled = new Map<string, number>();
 
-/** Forgets which former values the agents have accepted, after Consul's tokens were replaced. */
-export const forgetAccepted = (secrets: ClusterSecrets): void => void searches.delete(secrets);
+/**
+ * Forgets the agents' answers, after Consul's tokens were replaced and before a plan or a change. An agent that rejected every value during
+ * an election or a restore may accept one now.
+ */
+export function forgetAccepted(secrets: ClusterSecrets): void {
+  searches.delete(secrets);
+  settled.clear();
+}
 
 /** Returns whether an agent accepts a token that may read its configuration. Needs no leader. */
 export const canReadAgent = (api: ConsulApi): Promise<boolean> =>

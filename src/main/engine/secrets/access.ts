@@ -1,9 +1,10 @@
 /** Gives access to clusters' secrets and recovery kits. The command line and the app differ only in how they prompt. */
+
 import { CA_CERTIFICATE, hasSecrets, type SecretValues } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { SecretsState } from '../../../shared/ipc/secrets.js';
 import { KIT_OR_HOSTS } from '../../../shared/plan/security/lost.js';
-import { type Message, msg, suggest } from '../../../shared/text/index.js';
+import { type Message, msg, nameList, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { expiryOf } from '../../consul/certificates.js';
 import type { HostConnection } from '../../host/types.js';
@@ -27,6 +28,7 @@ import {
 import { restored } from './merge.js';
 import { prepareReplacement } from './passphrase.js';
 import { isRetired, readSeals, refuseLeaked, retiredIn } from './retired.js';
+import { missedRevocation } from './revocations.js';
 import { hasConflict, hasUsedSharedFile, isSharedFile, SharedFile } from './shared-file.js';
 import { type MergedSecrets, mergeSecrets, type SharedSecrets, shareSecrets } from './sharing.js';
 import { type DocumentLocator, type SecretOptions, Stores } from './stores.js';
@@ -288,8 +290,10 @@ export class SecretAccess {
       (cluster === undefined ? null : await this.#stores.shared(id)) ?? (await this.#stores.madeLocal());
     if (of.size === 0) return 0;
     const contents = contentsOf(id, secrets);
+    let revoked: readonly string[] = [];
     await store.change(clusterPrefix(id), (present) => {
       const there = contentsOf(id, present);
+      revoked = Object.keys(contents.values).filter((name) => missedRevocation(contents, name, there));
       const other = Object.entries(contents.values).some(
         ([name, value]) => (there.values[name] ?? value) !== value,
       );
@@ -313,6 +317,10 @@ export class SecretAccess {
         [exportName(id)]: exportRecord(contents),
       };
     });
+    if (revoked.length > 0)
+      this.#options.notice?.(
+        msg`These tokens in the kit were revoked, so they were not restored: ${nameList(revoked)}.`,
+      );
     if (cluster === undefined && hasUsedSharedFile(id) && !isSharedFile(await opened.read('')))
       this.#options.notice?.(
         msg`A secrets file beside the document takes precedence over these secrets. To restore them into it, add --into FILE.`,

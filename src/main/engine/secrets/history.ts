@@ -18,6 +18,8 @@ export const LINEAGE = 'lineage';
 export const EXPOSURE = 'exposure';
 /** Prefix of the seals of passphrases that have leaked. */
 export const RETIRED_SEAL = 'retired-seal/';
+/** The digests of revoked tokens are stored as the former values of this name, which earlier releases keep and merge too. */
+export const REVOKED = 'revoked-digests';
 const HISTORY = 'history';
 
 /** Former values kept of an agent's certificate and key. They are large, may be renewed daily, and the CA can issue new ones. */
@@ -105,7 +107,8 @@ export const changedAt = ({ history }: Contents, name: string): number => histor
 /** Returns the texts to hide in logs. PEM keys are listed by line, because quoting may break or escape the lines. */
 export function redactable({ values, history }: Omit<Contents, 'lineage'>): readonly string[] {
   const { [GOSSIP_GENERATION]: _, ...current } = values;
-  const former = Object.values(history).flatMap((record) => record.former.map(({ value }) => value));
+  const { [REVOKED]: _digests, ...records } = history;
+  const former = Object.values(records).flatMap((record) => record.former.map(({ value }) => value));
   return [...new Set([...Object.values(current), ...former])].flatMap((value) => {
     if (!value.startsWith('-----BEGIN ')) return [value];
     const lines = value.split('\n').filter((line) => line.length > 8 && !line.startsWith('-----'));

@@ -13,7 +13,7 @@ import {
   type SecretValues,
   secretDirectory,
 } from '../../../shared/desired/index.js';
-import { KEPT_TOKEN_PREFIX, SECONDARY_KEY_PREFIX } from '../../../shared/desired/kept-security.js';
+import { SECONDARY_KEY_PREFIX } from '../../../shared/desired/kept-security.js';
 import { CA_CERTIFICATE_NEXT } from '../../../shared/desired/next-ca.js';
 import { tlsPaths } from '../../../shared/desired/tls.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
@@ -24,7 +24,6 @@ import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { KeyPair } from '../../consul/certificates.js';
 import type { HostConnection } from '../../host/types.js';
-import { sha256 } from '../../lib/sha256.js';
 import type { Changes, SecretStore } from '../../store/secrets/types.js';
 import { sealedVault } from '../../store/secrets/vault.js';
 import type { SnapshotKeys } from '../../store/snapshots/index.js';
@@ -55,6 +54,7 @@ import { Holders } from './holders.js';
 import { kitNotCopied, sealName } from './kits.js';
 import { nextCaEntries, ownCaEntries, promotedCa, withoutRetiredCa } from './next-ca.js';
 import { recognizeCa } from './on-hosts.js';
+import { Revocations } from './revocations.js';
 
 /** AES-256, same as `consul keygen`. https://developer.hashicorp.com/consul/commands/keygen */
 const GOSSIP_KEY_BYTES = 32;
@@ -81,10 +81,7 @@ export class ClusterSecrets {
   readonly #accepted = new Set<string>();
   /** Whether Consul has tokens that were deliberately replaced since, and no unknown ones. */
   #consulBehind = false;
-  /** The digests on the hosts' list of revoked tokens; null if no host's list could be read. */
-  #revoked: ReadonlySet<string> | null = new Set();
-  /** Names of the stored tokens that Consul has and that the document does not need. Their revocation may have been interrupted. */
-  readonly #leftover = new Set<string>();
+  readonly revoked = new Revocations(() => this.#values);
   #expectsFormer = false;
   /** Secrets of a cluster that is being adopted, which are not stored yet. */
   #inherited: SecretValues = {};
@@ -154,42 +151,19 @@ export class ClusterSecrets {
       );
   }
 
-  /** Notes the digests of the revoked tokens, or null if they are unknown. Such a token never becomes current, and is never given to Consul. */
-  noteRevoked(digests: Iterable<string> | null): void {
-    this.#revoked = digests && new Set(digests);
-  }
-
-  #isRevoked(value: string): boolean {
-    return this.#revoked?.has(sha256(value)) === true;
-  }
-
-  /**
-   * Returns whether a token that Raftyard writes to Consul is stored with a revoked secret, as after restoring an old kit. It counts as
-   * missing in a plan, and {@link make} replaces it.
-   */
-  hasRevoked(name: string): boolean {
-    const isWritten =
-      name.startsWith('acl-') && name !== MANAGEMENT_TOKEN && !name.startsWith(KEPT_TOKEN_PREFIX);
-    return isWritten && !this.#leftover.has(name) && this.has(name) && this.#isRevoked(this.value(name));
-  }
-
   /**
    * Compares the secrets that the cluster uses with the former values. One that a restore or merge displaced counts as current again.
    * One that was replaced on purpose, perhaps because it had leaked, does not: an apply gives Consul the current value.
    */
   recognize(used: ReadonlyMap<string, { readonly secret: string }>): void {
-    const revoked = [...used].filter(
-      ([name, { secret }]) => this.hasRevoked(name) && secret === this.#values[name],
-    );
-    const wanted = revoked.length === 0 ? [] : aclObjects(this.topology).tokens.map(({ secret }) => secret);
-    for (const [name] of revoked) if (!wanted.includes(name)) this.#leftover.add(name);
+    this.revoked.noteUsed(this.topology, used);
     if (this.has(TOKENS_AHEAD)) return;
     const differing = () =>
       [...used].filter(([name, { secret }]) => this.has(name) && secret !== this.#values[name]);
     for (const [name, { secret }] of differing())
       if (
         !this.isFresh(name) &&
-        !this.#isRevoked(secret) &&
+        !this.revoked.has(secret) &&
         this.formerValues(name, { displaced: true }).includes(secret)
       ) {
         this.#recognized.set(name, secret);
@@ -206,7 +180,7 @@ export class ClusterSecrets {
    */
   async keepRecognized(): Promise<void> {
     const [token, other] = this.#accepted;
-    const isAllowed = token !== undefined && this.#revoked !== null && !this.#isRevoked(token);
+    const isAllowed = token !== undefined && !this.revoked.mayHave(token);
     if (isAllowed && other === undefined && token !== this.#values[MANAGEMENT_TOKEN])
       this.#recognized.set(MANAGEMENT_TOKEN, token);
     if (this.#recognized.size > 0) await this.#set(Object.fromEntries(this.#recognized));
@@ -292,7 +266,7 @@ export class ClusterSecrets {
   async make({ gossipKey = true, nextCa = false } = {}): Promise<void> {
     const { secure } = this.topology;
     const made: Record<string, string | null> = { ...this.#inherited };
-    for (const name of this.names) if (this.hasRevoked(name)) made[name] = null;
+    for (const name of this.names) if (this.revoked.covers(name)) made[name] = null;
     if (secure.gossip && gossipKey && !this.has(GOSSIP_KEY)) made[GOSSIP_KEY] = newGossipKey();
     if (secure.tls)
       Object.assign(
@@ -302,7 +276,7 @@ export class ClusterSecrets {
       );
     if (secure.acl)
       for (const { secret } of aclObjects(this.topology).tokens)
-        if (!this.has(secret) || this.hasRevoked(secret)) made[secret] = randomUUID();
+        if (!this.has(secret) || this.revoked.covers(secret)) made[secret] = randomUUID();
     await this.#set(made);
     this.#inherited = {};
   }
@@ -498,7 +472,7 @@ export class ClusterSecrets {
     // In a new cluster no host has any secrets.
     const newcomers = this.names.length === 0 ? [] : this.#holders.newcomers;
     const usable = Object.fromEntries(
-      Object.entries(this.#values).filter(([name]) => !this.hasRevoked(name)),
+      Object.entries(this.#values).filter(([name]) => !this.revoked.covers(name)),
     );
     return { ...planSecretsOf(this.topology, usable), rotate: this.rotating, newcomers };
   }
@@ -524,7 +498,7 @@ export class ClusterSecrets {
       const contents = contentsOf(id, present);
       // Even if this computer's clock is behind, a new secret is later than an exposure.
       const now = Math.max(Date.now(), exposureIn(contents)?.since ?? 0);
-      const next = withChanges(contents, changes, now, displaced);
+      const next = this.revoked.copiedInto(withChanges(contents, changes, now, displaced));
       history = next.history;
       return changesTo(id, present, next);
     });

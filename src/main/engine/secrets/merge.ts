@@ -1,4 +1,5 @@
 /** Combines two versions of a cluster's secrets without losing a value. Pure. */
+
 import { GOSSIP_KEY } from '../../../shared/desired/index.js';
 import { areRelated as areRelatedLineages } from '../../../shared/plan/lineage/find.js';
 import type { Lineage } from '../../../shared/plan/lineage/types.js';
@@ -13,6 +14,7 @@ import {
   tidyFormer,
   withChanges,
 } from './history.js';
+import { missedRevocation } from './revocations.js';
 
 const lineageOf = ({ lineage }: Contents): Lineage | undefined => jsonAs(lineageSchema, lineage);
 
@@ -43,14 +45,14 @@ function newerIn(ours: Contents, theirs: Contents, name: string): Contents {
   return b > a ? theirs : ours;
 }
 
-/** Takes each current value from the version that `choose` returns; the other version's value becomes a former one. */
+/** Takes each current value from the version that `choose` returns, unless it was revoked; the other version's value becomes a former one. */
 function combine(ours: Contents, theirs: Contents, choose: (name: string) => Contents): Contents {
   const names = [ours, theirs].flatMap(({ values, history }) => Object.keys({ ...values, ...history }));
   const values: Record<string, string> = {};
   const history: Record<string, Contents['history'][string]> = {};
   for (const name of new Set(names)) {
-    const winner = choose(name);
-    const loser = winner === ours ? theirs : ours;
+    const [chosen, other] = choose(name) === ours ? [ours, theirs] : [theirs, ours];
+    const [winner, loser] = missedRevocation(chosen, name, other) ? [other, chosen] : [chosen, other];
     const [current, lost] = [winner.values[name], loser.values[name]];
     const known = [...formerOf(winner, name), ...formerOf(loser, name)];
     if (lost !== undefined && !known.some(({ value }) => value === lost))
@@ -66,14 +68,15 @@ function combine(ours: Contents, theirs: Contents, choose: (name: string) => Con
 export const merged = (ours: Contents, theirs: Contents): Contents =>
   combine(ours, theirs, (name) => newerIn(ours, theirs, name));
 
-/** Makes a kit's secrets current, whatever their age, and keeps those that it lacks. */
+/** Makes a kit's secrets current, whatever their age, except revoked tokens. Keeps those that it lacks. */
 export function restored(ours: Contents, kit: Contents, now: number): Contents {
   const both = combine(ours, kit, (name) => {
     const newer = newerIn(ours, kit, name);
     return name in ours.values && !(name in newer.values) ? ours : newer;
   });
+  const valid = Object.entries(kit.values).filter(([name]) => !missedRevocation(kit, name, ours));
   // Where the kit is older, this counts as a new change, so that a later merge does not undo it.
-  return withChanges(both, kit.values, now, true);
+  return withChanges(both, Object.fromEntries(valid), now, true);
 }
 
 /** Returns the secrets that both versions changed independently: neither has ever had the other's value. */

@@ -1,8 +1,11 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { inspectHosts } from '../../../../src/main/engine/runner/planner.js';
 import { acceptedToken } from '../../../../src/main/engine/secrets/accepted.js';
 import { type Contents, withChanges } from '../../../../src/main/engine/secrets/history.js';
 import type { ClusterSecrets } from '../../../../src/main/engine/secrets/index.js';
 import { merged } from '../../../../src/main/engine/secrets/merge.js';
+import { Revocations } from '../../../../src/main/engine/secrets/revocations.js';
+import type { Site } from '../../../../src/main/engine/types.js';
 import { sha256 } from '../../../../src/main/lib/sha256.js';
 import {
   formerToken,
@@ -13,6 +16,7 @@ import {
 } from '../../../../src/shared/desired/index.js';
 import { computer, lineage, rotate } from './computer.js';
 
+vi.mock('../../../../src/main/engine/preflight/index.js', () => ({ preflight: async () => ({}) }));
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(() => vi.unstubAllEnvs());
 
@@ -117,6 +121,18 @@ describe('the search for an accepted management token', () => {
     expect(accepts).toHaveBeenCalledTimes(6);
   });
 
+  it('is repeated for a plan, although the agent has just rejected every value', async () => {
+    const one = await withFormer(2);
+    const { accepts, ask } = server('none');
+    await ask(await one.secrets());
+    accepts.mockImplementation(async (token) => token === 'token 1');
+    const secrets = await one.secrets();
+    expect(await ask(secrets)).toBe('token 2');
+    const context = { connector: {}, signal: new AbortController().signal };
+    await inspectHosts({}, { topology: secrets.topology, secrets, context } as Site);
+    expect(await ask(secrets)).toBe('token 1');
+  });
+
   it('makes the accepted one current at an apply, unless two sets of servers disagree', async () => {
     const one = await withFormer(3);
     const split = await one.secrets();
@@ -142,11 +158,39 @@ describe('a revoked token', () => {
       const secrets = await one.deploy();
       for (const token of ['old', 'new']) await secrets.keepManagementToken(token);
       secrets.noteAccepted(MANAGEMENT_TOKEN, 'old');
-      secrets.noteRevoked(list);
+      secrets.revoked.note(list);
       await secrets.keepRecognized();
       expect((await one.secrets()).value(MANAGEMENT_TOKEN)).toBe('new');
     },
   );
+
+  it('does not return with a forced kit, whose other secrets do', async () => {
+    const one = computer();
+    const secrets = await one.deploy();
+    const [kit, key] = [await one.exportKit(), secrets.value(GOSSIP_KEY)];
+    secrets.revoked.add(secrets.value(MANAGEMENT_TOKEN));
+    secrets.revoked.note([sha256(secrets.value(READ_TOKEN))]);
+    await secrets.keepManagementToken('new');
+    await secrets.forget([READ_TOKEN]);
+    await rotate(secrets);
+    await one.use().restore(kit, { force: true });
+    const after = await one.secrets();
+    expect([after.value(MANAGEMENT_TOKEN), after.has(READ_TOKEN), after.value(GOSSIP_KEY)]).toEqual([
+      'new',
+      false,
+      key,
+    ]);
+  });
+
+  it('loses a merge, even as the later change', () => {
+    const list = new Revocations(() => ({}));
+    list.add('old');
+    const ours = list.copiedInto(withChanges(EMPTY, { [READ_TOKEN]: 'new' }, 1));
+    const theirs = withChanges(EMPTY, { [READ_TOKEN]: 'old', [formerToken(READ_TOKEN)]: 'old' }, 2);
+    const both = merged(ours, theirs);
+    expect(both.values).toEqual(ours.values);
+    expect([merged(theirs, ours), merged(both, theirs)]).toEqual([both, both]);
+  });
 
   it('does not return after another store has displaced it, although Consul has it', async () => {
     const one = computer();
@@ -154,7 +198,7 @@ describe('a revoked token', () => {
     const secret = first.value(READ_TOKEN);
     await first.reclaim({ [READ_TOKEN]: 'new' }, []);
     const secrets = await one.secrets();
-    secrets.noteRevoked([sha256(secret)]);
+    secrets.revoked.note([sha256(secret)]);
     secrets.recognize(new Map([[READ_TOKEN, { secret }]]));
     expect([secrets.value(READ_TOKEN), secrets.tokensAhead]).toEqual(['new', true]);
   });
@@ -167,7 +211,7 @@ describe('a revoked token', () => {
       const used = new Map(
         [READ_TOKEN, formerToken(READ_TOKEN)].map((name) => [name, { secret: secrets.value(name) }]),
       );
-      secrets.noteRevoked([...used.values()].map(({ secret }) => sha256(secret)));
+      secrets.revoked.note([...used.values()].map(({ secret }) => sha256(secret)));
       if (inConsul) secrets.recognize(used);
       expect(secrets.forPlan().digest(secretPlaceholder(READ_TOKEN))).toBeUndefined();
       await secrets.make();

@@ -1,4 +1,5 @@
 /** Decides which of the hosts' secrets a store needs, so that plans accept it again. Pure. */
+
 import {
   CA_CERTIFICATE,
   CA_KEY,
@@ -17,6 +18,7 @@ import { type Message, msg, nameList, suggest } from '../../../../shared/text/in
 import { allNodes } from '../../../../shared/topology/index.js';
 import { keptSettingsOf } from '../../../../shared/topology/kept-security.js';
 import type { Topology } from '../../../../shared/topology/types.js';
+import { isRevoked, unionOf } from '../../../engine/acl/revoked.js';
 import { certificatesFor, trustedCas } from '../../../engine/secrets/certificates.js';
 import { GOSSIP_GENERATION } from '../../../engine/secrets/history.js';
 import { withoutNextCa } from '../../../engine/secrets/next-ca.js';
@@ -32,7 +34,7 @@ export interface Stored {
 
 export interface Choice {
   readonly changes: Changes;
-  /** Certificates that are needed, and that a host has in an unusable form. */
+  /** Certificates and tokens that are needed, and that a host has in an unusable form. */
   readonly unusable: readonly { readonly message: Message; readonly hint: Message }[];
 }
 
@@ -126,14 +128,23 @@ function certificateChoice(topology: Topology, hosts: readonly HostSecrets[], va
 }
 
 /** Takes the tokens from before an adoption, which a reset cannot replace. */
-function keptTokenChanges(topology: Topology, hosts: readonly HostSecrets[], values: SecretValues): Changes {
+function keptTokenChoice(topology: Topology, hosts: readonly HostSecrets[], values: SecretValues): Choice {
   const found = allNodes(topology).flatMap(({ node }) =>
     keptTokensOf(topology.keptSecurity && keptSettingsOf(topology, node)).flatMap(([kind, name]) => {
       const token = hosts.find((one) => one.node === node.name)?.tokens[kind];
       return token === undefined || name in values ? [] : [[name, token] as const];
     }),
   );
-  return Object.fromEntries(found);
+  const list = unionOf(hosts.flatMap(({ revoked }) => revoked ?? []));
+  const revoked = found.flatMap(([name, token]) => (isRevoked(list, token) ? name : []));
+  const issue = {
+    message: msg`These tokens on the hosts were revoked, so they are not taken: ${nameList(revoked)}`,
+    hint: msg`Remove them from keptSecurity in the document.`,
+  };
+  return {
+    changes: Object.fromEntries(found.filter(([name]) => !revoked.includes(name))),
+    unusable: revoked.length > 0 ? [issue] : [],
+  };
 }
 
 /** Returns the changes to the store. @throws RaftyardError conflict if the hosts contradict each other */
@@ -142,12 +153,13 @@ export function chooseSecrets(topology: Topology, hosts: readonly HostSecrets[],
   const { gossip, tls, acl } = topology.secure;
   const ca = tls ? caChanges(topology, hosts, stored) : {};
   const certificates = certificateChoice(topology, hosts, { ...values, ...ca });
+  const tokens = keptTokenChoice(topology, acl ? hosts : [], values);
   const all: Changes = {
     ...(gossip && gossipChanges(topology, hosts, values)),
     ...ca,
     ...certificates.changes,
-    ...(acl && keptTokenChanges(topology, hosts, values)),
+    ...tokens.changes,
   };
   const changes = Object.entries(all).filter(([name, value]) => (values[name] ?? null) !== value);
-  return { changes: Object.fromEntries(changes), unusable: certificates.unusable };
+  return { changes: Object.fromEntries(changes), unusable: [...certificates.unusable, ...tokens.unusable] };
 }

@@ -1,4 +1,5 @@
 /** Reads the secrets in the files of a cluster's agent, as root. Their content is untrusted. */
+
 import { z } from 'zod';
 import { secretDirectory, tlsPaths } from '../../../../shared/desired/index.js';
 import type { KeptTokenKind } from '../../../../shared/desired/kept-security.js';
@@ -7,6 +8,7 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import { allNodes } from '../../../../shared/topology/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
+import { type RevokedTokens, readRevoked } from '../../../engine/acl/revoked.js';
 import { readState } from '../../../engine/state/state-file.js';
 import type { HostConnection } from '../../../host/types.js';
 import { jsonAs } from '../../../lib/json.js';
@@ -42,6 +44,8 @@ export interface HostSecrets {
   readonly key?: string | undefined;
   /** The tokens that it kept when it was adopted. */
   readonly tokens: { readonly [Kind in KeptTokenKind]?: string | undefined };
+  /** Its list of revoked tokens. It is read only for an adopted cluster, because no other tokens are taken. */
+  readonly revoked?: RevokedTokens | undefined;
 }
 
 /** Returns undefined if the host has no secrets of the cluster. @throws RaftyardError io, and errors of the connection */
@@ -62,7 +66,7 @@ export async function readHostSecrets(
   if (settings === undefined) throw new RaftyardError('io', msg`${path} is damaged`, { host });
   const paths = tlsPaths(secretDirectory(workdir));
   const container = allNodes(topology).find(({ node }) => node.host === host)?.node.container;
-  const [ca, certificate, key, keyring] = await Promise.all([
+  const [ca, certificate, key, keyring, revoked] = await Promise.all([
     read(paths.ca),
     read(paths.certificate),
     read(paths.key),
@@ -70,6 +74,7 @@ export async function readHostSecrets(
     container === undefined || settings.encrypt === undefined
       ? undefined
       : keysIn(connection, { id: container, image }, 'local').catch(() => undefined),
+    topology.keptSecurity && readRevoked(connection, id),
   ]);
   const { agent_master, ...tokens } = settings.acl?.tokens ?? {};
   return {
@@ -80,6 +85,7 @@ export async function readHostSecrets(
     ca,
     certificate,
     key,
+    revoked,
     tokens: { ...tokens, agent_recovery: tokens.agent_recovery ?? agent_master },
   };
 }
