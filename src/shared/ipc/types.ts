@@ -155,6 +155,8 @@ export interface PlanOptionsInput {
 export interface PlanView {
   /** The plan closes the record of an unfinished change, so it can run although it has no changes. */
   readonly closesWork?: boolean;
+  /** The plan has no changes, but its run makes servers take the snapshot that keeps DNS working after a power failure. */
+  readonly protectsDns?: boolean;
   readonly plan: Plan;
   readonly request: PlanRequest;
   readonly operation: PlannedOperation;

@@ -1,9 +1,17 @@
 /** The app and the command line name an unfinished change, and finish or abandon it. */
+import { join } from 'node:path';
 import { expect } from 'vitest';
 import { loadTopology } from '../../../src/main/cli/documents.js';
+import { ANONYMOUS } from '../../../src/main/engine/acl/inventory.js';
+import { ClusterSecrets } from '../../../src/main/engine/index.js';
 import type { Change } from '../../../src/main/operations/cluster.js';
+import { Vault } from '../../../src/main/store/secrets/vault.js';
+import { DNS_POLICY, MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
+import { reaches } from '../../../src/shared/values/index.js';
+import { asking } from '../../integration/secured.js';
 import { more } from '../../integration/steps.js';
 import { raftyard, rootScript, runChange } from '../../integration/support.js';
+import { temporaryFolder } from '../../temporary.js';
 import { appOnRange } from '../fixture.js';
 
 const SLOW = { timeout: 120_000 };
@@ -20,6 +28,44 @@ async function interrupt(path: string, change: Change, step: RegExp): Promise<vo
   });
   expect(summary.result).toBe('cancelled');
 }
+
+more.describe('a plan without changes', () => {
+  const PASSPHRASE = 'a vault for the tests';
+  const home = temporaryFolder('raftyard-e2e-empty-');
+  const secured = appOnRange(
+    () => ({ home, servers: 1, change: (text) => `${text}secure: { acl: true }\n` }),
+    'test',
+  );
+
+  secured(
+    'runs while a server’s snapshot lacks the anonymous token',
+    async ({ file, page, plan, questions }) => {
+      await plan.make();
+      const deployed = plan.apply();
+      await questions.passphrase(PASSPHRASE, { isNew: true });
+      expect(await deployed).toBe('done');
+      const topology = await loadTopology(file.path);
+      const secrets = await ClusterSecrets.of(
+        topology,
+        await Vault.open(join(home, 'vault.json'), PASSPHRASE),
+      );
+      const button = page.getByTestId('apply-button');
+      await asking(topology, 'docker01', secrets.token(MANAGEMENT_TOKEN), async (api) => {
+        await api.aclPutToken(
+          { accessor: ANONYMOUS, description: 'changed', policies: [DNS_POLICY.name] },
+          true,
+        );
+        if (!reaches((await api.self()).version, '1.15.0')) return;
+        await plan.make();
+        await button.getByText('Protect DNS').waitFor(SLOW);
+        expect(await plan.apply()).toBe('done');
+        expect(await api.lastSnapshotIndex()).toBeGreaterThanOrEqual(await api.aclTokenIndex(ANONYMOUS));
+      });
+      await plan.make();
+      expect(await button.count()).toBe(0);
+    },
+  );
+});
 
 more.describe('an unfinished change', () => {
   it('is a warning after an apply, until it is abandoned', async ({ file, plan, main, overview }) => {

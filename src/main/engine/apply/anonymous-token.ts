@@ -42,10 +42,38 @@ export async function keepAnonymousToken(
   await attempt(take());
 }
 
+/** Returns the index of the token's last change; undefined if the server's last snapshot has it. */
+async function unsavedChange(api: ConsulApi): Promise<number | undefined> {
+  const [changed, saved] = await Promise.all([api.aclTokenIndex(ANONYMOUS), api.lastSnapshotIndex()]);
+  return saved !== null && saved >= changed ? undefined : changed;
+}
+
+type Access = Pick<GateContext, 'connectionOf' | 'secrets' | 'signal' | 'topology'>;
+
+const affectedAmong = ({ topology, secrets }: Access, nodes: readonly NodeLocation[]): NodeLocation[] =>
+  topology.secure.acl && hasAffectedImage(topology) && secrets?.has(MANAGEMENT_TOKEN) === true
+    ? nodes.filter(({ role, datacenter }) => role === 'server' && datacenter === primaryDatacenter(topology))
+    : [];
+
+const apiOf = async ({ connectionOf, secrets, signal }: Access, server: NodeLocation): Promise<ConsulApi> =>
+  verifiedAgent(await connectionOf(server.host), server, secrets, MANAGEMENT_TOKEN, signal);
+
+/** Returns whether a server among these nodes needs {@link persistAnonymousToken}, or cannot be asked. */
+export async function mayLoseAnonymousToken(
+  access: Access,
+  nodes: readonly NodeLocation[],
+): Promise<boolean> {
+  const changes = await Promise.allSettled(
+    affectedAmong(access, nodes).map(async (server) => unsavedChange(await apiOf(access, server))),
+  );
+  access.signal.throwIfAborted();
+  return changes.some((one) => one.status === 'rejected' || one.value !== undefined);
+}
+
 /** A snapshot of a large cluster is costly, so a server whose last one has the present token takes none. */
 async function snapshotIfOutdated(api: ConsulApi, signal: AbortSignal): Promise<void> {
-  const [changed, saved] = await Promise.all([api.aclTokenIndex(ANONYMOUS), api.lastSnapshotIndex()]);
-  if (saved !== null && saved >= changed) return;
+  const changed = await unsavedChange(api);
+  if (changed === undefined) return;
   const hasToken = async (): Promise<boolean> => ((await api.self()).raft?.appliedIndex ?? 0) >= changed;
   if (!(await pollUntil({ ...CATCHING_UP, signal }, hasToken, (has) => has)))
     throw new RaftyardError('consul-api', msg`the server has not caught up with the leader`);
@@ -58,29 +86,16 @@ async function snapshotIfOutdated(api: ConsulApi, signal: AbortSignal): Promise<
  * @returns a note for each server among these nodes that may be unprotected
  */
 export async function persistAnonymousToken(
-  {
-    connectionOf,
-    secrets,
-    signal,
-    topology,
-  }: Pick<GateContext, 'connectionOf' | 'secrets' | 'signal' | 'topology'>,
+  access: Access,
   nodes: readonly NodeLocation[],
 ): Promise<Message[]> {
-  if (!topology.secure.acl || !hasAffectedImage(topology) || secrets?.has(MANAGEMENT_TOKEN) !== true)
-    return [];
-  const notes = nodes
-    .filter(({ role, datacenter }) => role === 'server' && datacenter === primaryDatacenter(topology))
-    .map(async (server) => {
-      try {
-        const connection = await connectionOf(server.host);
-        await snapshotIfOutdated(
-          verifiedAgent(connection, server, secrets, MANAGEMENT_TOKEN, signal),
-          signal,
-        );
-        return [];
-      } catch (error) {
-        return msg`${server.name} may lack the Raft snapshot that keeps DNS working after a power failure: ${errorText(error)}. The next apply tries again${suggest('apply')}.`;
-      }
-    });
+  const notes = affectedAmong(access, nodes).map(async (server) => {
+    try {
+      await snapshotIfOutdated(await apiOf(access, server), access.signal);
+      return [];
+    } catch (error) {
+      return msg`${server.name} may lack the Raft snapshot that keeps DNS working after a power failure: ${errorText(error)}. The next apply tries again${suggest('apply')}.`;
+    }
+  });
   return (await Promise.all(notes)).flat();
 }

@@ -101,6 +101,13 @@ export function PlanPage() {
               {say(msg`When the run is done, Raftyard updates the document and saves it.`)}
             </p>
           )}
+          {canApply(run, text) && view.protectsDns && (
+            <Note>
+              {say(
+                msg`DNS may stop working after a power failure. To prevent that, each server takes a Raft snapshot. No agent is restarted.`,
+              )}
+            </Note>
+          )}
           {summary === null && phase !== 'applying' && <SnapshotChoice />}
           {summary === null && run.rehearsal?.plan === view.plan.id && (
             <RehearsalReport report={run.rehearsal} />

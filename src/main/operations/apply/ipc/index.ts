@@ -14,6 +14,7 @@ import type { HeldPlans } from '../../../ipc/held-plans.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import { prepareAdoption } from '../../adopt/prepare.js';
 import type { Change, ClusterOperations, PlannedChange } from '../../cluster.js';
+import { protectsDns } from '../empty-plan.js';
 import { isSavable, type LastOpenedPlan, PlanFiles } from './saved-plan.js';
 
 export function applyHandlers(
@@ -42,7 +43,11 @@ export function applyHandlers(
       if (saved !== undefined) files.refuseOutdated(saved, planned.plan);
       plans.add(planned);
       const savable = image === undefined && isSavable(planned);
-      return { ...viewOf(planned), savable };
+      return {
+        ...viewOf(planned),
+        savable,
+        ...((await protectsDns(cluster, planned, signal)) && { protectsDns: true }),
+      };
     });
   const planAdoption = (
     task: string,
