@@ -42,6 +42,12 @@ export function hintButton(action: HintAction, words?: readonly string[]): HintB
   switch (action) {
     case 'apply':
       return { ...button, run: () => showPlan({ adopt: has('--adopt'), keepData, limit: after('--limit') }) };
+    case 'app-rotate':
+    case 'app-finish': {
+      const [application = ''] = after('FILE') ?? [];
+      const step = has('--finish') ? 'finish' : 'begin';
+      return { ...plan, run: () => showPlan({ rotation: { application, step } }) };
+    }
     case 'destroy':
       return { ...button, run: () => planDestroy(keepData) };
     case 'recover':

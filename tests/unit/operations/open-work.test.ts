@@ -3,10 +3,13 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { RecordUse } from '../../../src/main/engine/runner/open-work.js';
 import type { RunSite } from '../../../src/main/engine/runner/operation.js';
 import { type RunnerSession, runOperation } from '../../../src/main/engine/runner/run.js';
 import { readWork } from '../../../src/main/engine/state/work-files.js';
 import { suggestedBy } from '../../../src/shared/live/index.js';
+import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
+import { withoutLeader } from '../../../src/shared/plan/open-work/facts.js';
 import {
   finishes,
   openAmong,
@@ -17,18 +20,22 @@ import {
 } from '../../../src/shared/plan/open-work/rules.js';
 import { finishHint, openWorkIssues } from '../../../src/shared/plan/open-work/text.js';
 import { OPERATIONS, type Operation } from '../../../src/shared/plan/operation.js';
-import { english } from '../../../src/shared/text/index.js';
+import { english, type Message } from '../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { LockHosts } from '../cluster/lock-hosts.js';
-import { threeServers } from '../plan/fixture.js';
+import { bareFacts, threeServers } from '../plan/fixture.js';
+import { afterLoss } from '../plan/outage.js';
 
 const topology = threeServers();
 const names = topology.hosts.map(({ name }) => name);
 let hosts: LockHosts;
+let notices: string[];
+const USES: Partial<Record<Operation, RecordUse>> = { abandon: 'only-closes', destroy: 'erased' };
 
 beforeEach(() => {
   vi.stubEnv('RAFTYARD_HOME', temporaryFolder('raftyard-home-'));
   hosts = new LockHosts();
+  notices = [];
 });
 afterEach(() => vi.unstubAllEnvs());
 
@@ -40,6 +47,7 @@ function run(
   operation: Operation,
   change: (site: RunSite) => Promise<unknown>,
   details: WorkDetails = {},
+  promised?: readonly string[],
 ): Promise<unknown> {
   const context = {
     connector: hosts.connector,
@@ -47,7 +55,7 @@ function run(
     holder: 'ann@laptop',
   };
   const session = {
-    caller: {},
+    caller: { secrets: { notice: (text: Message): void => void notices.push(english(text)) } },
     connections: { use: (_of, _signal, work) => work(context) },
   } as RunnerSession;
   return runOperation(
@@ -58,6 +66,8 @@ function run(
       prepare: async () => undefined,
       history: () => ({ operation, hosts: [] }),
       work: () => ({ operation, ...details }),
+      record: USES[operation],
+      ...(promised && { closes: () => promised }),
       run: (_prepared, site) => change(site),
     },
     { signal: new AbortController().signal },
@@ -121,8 +131,44 @@ describe('the runner', () => {
   it('runs a repair on hosts that cannot store its record, but no change that needs stored values', async () => {
     hosts.programs = 'mv() { return 1; }\n';
     expect(await run('apply', succeed)).toBe('done');
+    expect(notices).toEqual([expect.stringContaining('No host could record this change')]);
     expect(await run('restore', succeed, { values: {} })).toBeInstanceOf(Error);
     expect(files()).toEqual([]);
+  });
+
+  it('fails to abandon a record that no host closes, and warns after other runs', async () => {
+    await run('apply', fail);
+    hosts.programs = 'mv() { case $4 in *.closed) return 1;; esac; command mv "$@"; }\n';
+    expect(String(await run('abandon', succeed, { scope: 'apply' }))).toContain('still record a change');
+    expect(await run('apply', succeed)).toBe('done');
+    expect(notices).toEqual([expect.stringContaining('still record a change')]);
+  });
+
+  it('fails to abandon a record unless one of its hosts can be locked', async () => {
+    await run('apply', fail);
+    const promised = (await open()).map((one) => one.run);
+    for (const name of names) hosts.unreachable.add(name);
+    expect(await run('abandon', succeed, { scope: 'apply' }, promised)).toMatchObject({
+      code: 'host-unreachable',
+    });
+    hosts.unreachable.delete('docker01');
+    expect(await run('abandon', succeed, { scope: 'apply' }, promised)).toBe('done');
+    expect(await open()).toEqual([]);
+  });
+
+  it('leaves no file after a destroy that never releases its locks', async () => {
+    await run('apply', fail);
+    hosts.programs = '[ "$1" != free ] || exit 1\n';
+    await run('destroy', succeed);
+    expect(files()).toEqual([]);
+  });
+
+  it('keeps a destroy closed if one host fails to delete its record', async () => {
+    await run('destroy', async () => {
+      hosts.programs = 'case $1 in *docker02-lib*) exit 1;; esac\n';
+    });
+    expect(files()).toHaveLength(names.length);
+    expect(await open()).toEqual([]);
   });
 
   it.each(['', '{"version":1,', '{"version":2}'])(
@@ -183,9 +229,21 @@ describe('the rules', () => {
   });
 
   it('block an apply during a restore, unless the restore needs it to get a leader', () => {
-    const severity = (lacksLeader: boolean) =>
-      openWorkIssues({ operation: 'apply' }, [record('restore')], lacksLeader)[0]?.severity;
-    expect([severity(false), severity(true)]).toEqual(['blocker', 'warning']);
+    const severity = (leaderless: string) =>
+      openWorkIssues({ operation: 'apply' }, [record('restore', { scope: 'dc1' })], [leaderless])[0]
+        ?.severity;
+    expect([severity('dc2'), severity('dc1')]).toEqual(['blocker', 'warning']);
+  });
+
+  it('do not take a datacenter that cannot be read for one without a leader', () => {
+    const lacks = (facts: Facts): boolean => withoutLeader(topology, facts).length > 0;
+    const alone = afterLoss(topology, 'alone', 'lost', 'lost');
+    const { agent: _, ...unread } = alone['docker01'] as ReachableFacts;
+    expect([alone, bareFacts(topology)].map(lacks)).toEqual([true, true]);
+    expect([{ ...alone, docker01: unread }, afterLoss(topology, 'lost', 'lost', 'lost')].map(lacks)).toEqual([
+      false,
+      false,
+    ]);
   });
 
   it('report only the last attempt, and none while this computer repeats it', () => {

@@ -8,7 +8,7 @@ import {
 import type { ContainerFacts, Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { blockingIssues, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
-import { actionsOf } from '../../../src/shared/text/index.js';
+import { actionsOf, english } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';
 import { afterLoss, idOf } from './outage.js';
 
@@ -133,6 +133,8 @@ describe('lists without a record', () => {
   const facts = withoutRecord(killed(lost, FIRST, unread));
 
   it('block an apply, and are read in a recovery', () => {
+    const messages = blockingIssues(planApply(five, facts)).map(({ message }) => english(message));
+    expect(messages.join()).toMatch(/peers\.json.*after a reboot/);
     expect(advice(planApply(five, facts))).toEqual(['recover', 'abandon-recovery']);
     expectVoters(killed(facts, AGAIN), 2);
   });

@@ -13,14 +13,14 @@ import { msg } from '../../../shared/text/index.js';
 import { portOf } from '../../../shared/topology/listen.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { addressOf, isLoopback, isUnspecified, sameAddress } from '../../../shared/values/index.js';
-import { LINES_FUNCTION, type Sections, sections } from '../../host/script-sections.js';
+import { LINES_FUNCTION, sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
 import { CLOCK_SCRIPT, clockOffset } from '../../probes/clock.js';
 import { DISKS_SCRIPT, disksOf, dockerDiskScript, dockerFreeBytes } from '../../probes/disks.js';
 import { LISTENERS_SCRIPT, parseListeners } from '../../probes/network.js';
 import { directoryOf } from '../state/adoption-record.js';
 import { type Identity, PRINT_STATE, parseStateFile } from '../state/state-file.js';
-import { parseWork, printWork } from '../state/work-files.js';
+import { parseWork, printWork, readWork } from '../state/work-files.js';
 import { isInDocker } from './containers.js';
 
 /**
@@ -66,7 +66,7 @@ interface HealthOptions {
   readonly onIdentity?: (identity: Identity) => void;
 }
 
-const summariesIn = (all: Sections): WorkSummary[] => parseWork(all).map((one) => workSummary.parse(one));
+const summaryOf = (record: WorkSummary): WorkSummary => workSummary.parse(record);
 
 /** Reads only the records of unfinished changes, which a hung disk or systemd must not hide. @throws errors of the connection */
 export async function readWorkAlone(
@@ -74,8 +74,7 @@ export async function readWorkAlone(
   { id }: Topology,
   signal: AbortSignal,
 ): Promise<WorkSummary[]> {
-  const { stdout } = await connection.script(printWork(id), [], { timeoutMs: TIMEOUT_MS, signal });
-  return summariesIn(sections(stdout));
+  return (await readWork(connection, id, { timeoutMs: TIMEOUT_MS, signal })).map(summaryOf);
 }
 
 /** @throws RaftyardError command-failed, and errors of the connection */
@@ -138,7 +137,7 @@ export async function readHostHealth(
     open,
     ...(all.has('adopted') && { adopted: true }),
     ...(state?.clusterId === id && state.adopting && { adopting: true }),
-    ...(all.has('work') && { work: summariesIn(all) }),
+    ...(all.has('work') && { work: parseWork(all).map(summaryOf) }),
     disks: disksOf(all, isInDocker(own), dataDir),
     vitals: { clockOffsetMs: offset, latencyMs: received - sent, diskFreeBytes: dockerFreeBytes(all) },
     gone: state?.clusterId === id ? (state.gone ?? []) : [],

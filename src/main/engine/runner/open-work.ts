@@ -1,5 +1,7 @@
 /** Opens and closes the records of unfinished work on the hosts that a run has locked. */
+
 import { statePath } from '../../../shared/desired/paths.js';
+import { errorText, RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import {
   finishes,
   type Intent,
@@ -10,14 +12,27 @@ import {
 } from '../../../shared/plan/open-work/rules.js';
 import type { Operation } from '../../../shared/plan/operation.js';
 import type { RecordedRun } from '../../../shared/run/history.js';
+import { type Message, msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { amendState, readRuns } from '../state/state-file.js';
 import { closeWork, type StoredWork, writeWork } from '../state/work-files.js';
 import type { HostLock } from './host-lock.js';
+import type { HostLocks } from './locks.js';
 
 /** How a run has ended: it has done its work, it has failed before any change, or it has left the work half done. */
 export type WorkEnd = 'finished' | 'unchanged' | 'unfinished';
+
+/**
+ * `only-closes`: the run has no record of its own, and fails unless it closes those of others. `erased`: its success leaves no closed record,
+ * even for a moment, because no later run would delete it.
+ */
+export type RecordUse = 'only-closes' | 'erased';
+
+interface Failure {
+  readonly text: Message;
+  readonly error: RaftyardError;
+}
 
 const nameOf = ({ connection }: HostLock): string => connection.host.name;
 
@@ -25,14 +40,25 @@ export class WorkRecords {
   /** The records of earlier runs, newest first. */
   readonly open: readonly StoredWork[];
   #own: StoredWork | undefined;
+  #failure: Failure | undefined;
 
-  /** @param intent undefined for a run that has no record, and finishes none */
+  /**
+   * @param intent undefined for a run that has no record, and finishes none
+   * @param promised the runs whose records its plan closes, also on hosts that could not be locked
+   */
   constructor(
     private readonly topology: Topology,
-    private readonly locks: readonly HostLock[],
+    private readonly locks: Pick<HostLocks, 'held' | 'refused'>,
     private readonly intent: (Intent & WorkDetails) | undefined,
+    readonly use?: RecordUse,
+    private readonly promised: readonly string[] = [],
   ) {
-    this.open = openAmong(locks.flatMap(({ work }) => work));
+    this.open = openAmong(locks.held.flatMap(({ work }) => work));
+  }
+
+  /** Why no host has stored the run's record, or closed one that the run has settled. */
+  get failure(): Failure | undefined {
+    return this.#failure;
   }
 
   /**
@@ -40,23 +66,24 @@ export class WorkRecords {
    * @throws RaftyardError if no host stores the values that are needed to finish. Other runs continue, because they may repair that host.
    */
   async begin(entry: RecordedRun, details: WorkDetails = {}): Promise<void> {
-    if (this.intent === undefined || this.intent.operation === 'abandon') return;
+    if (this.intent === undefined || this.use === 'only-closes') return;
     const clients = new Set(
       allNodes(this.topology).flatMap(({ node }) => (node.role === 'client' ? node.host : [])),
     );
-    const locked = this.locks.map(nameOf);
+    const locked = this.locks.held.map(nameOf);
+    if (locked.length === 0) return;
     const servers = locked.filter((host) => !clients.has(host));
     const { run, who, at } = entry;
     const hosts = servers.length > 0 ? servers : locked;
     this.#own = { ...this.intent, ...details, run, who, at, hosts, entry, state: 'running' };
     const results = await this.#write(this.#own);
     const [first] = results;
-    if (
-      first?.status === 'rejected' &&
-      this.#own.values !== undefined &&
-      results.every(({ status }) => status === 'rejected')
-    )
-      throw first.reason;
+    if (first?.status !== 'rejected' || results.some(({ status }) => status === 'fulfilled')) return;
+    if (this.#own.values !== undefined) throw first.reason;
+    this.#fail(
+      msg`No host could record this change, so other computers cannot see whether it is finished: ${errorText(first.reason)}`,
+      first.reason,
+    );
   }
 
   /** Notes that only an apply is left of an operation, in this run's record and in earlier ones. */
@@ -71,7 +98,7 @@ export class WorkRecords {
    * @returns the records of earlier runs that it has closed
    */
   async end(how: WorkEnd): Promise<readonly StoredWork[]> {
-    const { intent, topology, locks } = this;
+    const { intent } = this;
     const own = this.#own;
     const earlier = this.open.filter((one) => {
       if (intent === undefined || how === 'unchanged') return false;
@@ -79,27 +106,59 @@ export class WorkRecords {
       // Otherwise a script that keeps failing would add a record each time.
       return own !== undefined && isSameWork(own, one) && one.values === undefined;
     });
+    const keepsOwn = own === undefined || (how === 'unfinished' && !SINGLE_REQUESTS.includes(own.operation));
+    const settled = keepsOwn ? earlier : [...earlier, own];
+    const { closed, errors } = await this.#close(settled, how === 'finished' && this.use === 'erased');
+    const due = [...settled.map(({ run }) => run), ...(how === 'finished' ? this.promised : [])];
+    const [cause] = [...errors, ...this.locks.refused.values()];
+    if (cause !== undefined && due.some((run) => !closed.has(run)))
+      this.#fail(msg`The hosts still record a change as unfinished: ${errorText(cause)}`, cause);
+    return earlier.filter(({ run }) => closed.has(run));
+  }
+
+  /** Returns the runs whose records at least one host has closed, and the errors of the other hosts. */
+  async #close(
+    settled: readonly StoredWork[],
+    mayErase: boolean,
+  ): Promise<{ closed: ReadonlySet<string>; errors: readonly unknown[] }> {
+    const { id } = this.topology;
+    const { held } = this.locks;
     const closing = [
-      ...earlier,
-      ...(own === undefined || (how === 'unfinished' && !SINGLE_REQUESTS.includes(own.operation))
-        ? []
-        : [own]),
-      ...locks.flatMap(({ work }) => work.filter(({ state }) => state === 'closed')),
+      ...settled,
+      ...held.flatMap(({ work }) => work.filter(({ state }) => state === 'closed')),
     ];
-    const runsOn = (lock: HostLock, records: readonly StoredWork[]): string[] => [
+    const runsOn = (lock: HostLock, records = closing): string[] => [
       ...new Set(records.filter((one) => this.#isOn(lock, one)).map(({ run }) => run)),
     ];
-    const missing = new Set(topology.hosts.map(({ name }) => name));
-    await Promise.allSettled(
-      locks.map(async (lock) => {
-        const runs = runsOn(lock, closing);
-        if (runs.length > 0) await closeWork(lock.connection, topology.id, runs);
-        missing.delete(nameOf(lock));
+    const onlyOn = (locks: readonly HostLock[]): StoredWork[] => {
+      const others = new Set(this.topology.hosts.map(({ name }) => name));
+      for (const lock of locks) others.delete(nameOf(lock));
+      return closing.filter(({ hosts }) => !hosts.some((host) => others.has(host)));
+    };
+    const erase = mayErase && onlyOn(held).length === closing.length;
+    const results = await Promise.allSettled(
+      held.map(async (lock) => {
+        const runs = runsOn(lock);
+        if (runs.length > 0) await closeWork(lock.connection, id, runs, { erase });
       }),
     );
-    const everywhere = closing.filter(({ hosts }) => !hosts.some((host) => missing.has(host)));
-    for (const lock of locks) lock.deleteAtRelease(runsOn(lock, everywhere));
-    return earlier;
+    const done = held.filter((_, index) => results[index]?.status === 'fulfilled');
+    if (erase && done.length < held.length) {
+      // Only closed copies can overrule the one that a host has kept.
+      await Promise.all(closing.map((one) => this.#write(one)));
+      return await this.#close(settled, false);
+    }
+    const everywhere = onlyOn(done);
+    for (const lock of held) lock.deleteAtRelease(runsOn(lock, everywhere));
+    return {
+      closed: new Set(done.flatMap((lock) => runsOn(lock))),
+      errors: results.flatMap((one) => (one.status === 'rejected' ? [one.reason] : [])),
+    };
+  }
+
+  #fail(text: Message, cause: unknown): void {
+    const { code, host, hint } = toEnvelope(cause);
+    this.#failure ??= { text, error: new RaftyardError(code, text, { host, hint, cause }) };
   }
 
   /** Adds the runs of closed records to the hosts' history, because a killed run has no other trace there. */
@@ -108,7 +167,7 @@ export class WorkRecords {
     const runs = [...closed.map(({ entry }) => entry).toReversed(), closer].filter(
       (run) => run !== undefined,
     );
-    const locks = this.locks.filter((lock) => closed.some((one) => this.#isOn(lock, one)));
+    const locks = this.locks.held.filter((lock) => closed.some((one) => this.#isOn(lock, one)));
     await Promise.allSettled(
       locks.map(async ({ connection }) => {
         const known = new Set((await readRuns(connection, path)).map(({ run }) => run));
@@ -123,7 +182,7 @@ export class WorkRecords {
   }
 
   #write(record: StoredWork): Promise<PromiseSettledResult<void>[]> {
-    const locks = this.locks.filter((lock) => this.#isOn(lock, record));
+    const locks = this.locks.held.filter((lock) => this.#isOn(lock, record));
     return Promise.allSettled(locks.map(({ connection }) => writeWork(connection, this.topology.id, record)));
   }
 }

@@ -10,7 +10,7 @@ import type { HostConnector } from '../../host/types.js';
 import type { SecretAccess } from '../secrets/access.js';
 import type { HostsOf } from '../secrets/registry-login.js';
 import type { KeptSecrets, RunHistory, Site } from '../types.js';
-import type { WorkEnd } from './open-work.js';
+import type { RecordUse, WorkEnd } from './open-work.js';
 
 /** The hosts that no other run may change while an operation runs. */
 export interface Locks {
@@ -46,6 +46,8 @@ export interface RunSite extends Site {
   readonly history: RunHistory;
   /** The unfinished changes that the locked hosts record, newest first. */
   readonly open: readonly OpenWork[];
+  /** Returns why a record could not be written or closed. */
+  recordFailure(): Message | undefined;
   /** The hosts that could not be locked, each with the reason. */
   readonly unlocked: ReadonlyMap<string, RaftyardError>;
 }
@@ -81,8 +83,12 @@ export interface Operation<Prepared, Result> {
    * `shared/plan/open-work/rules.ts` declares which records each operation finishes or refuses.
    */
   work?(prepared: Prepared): Intent & WorkDetails;
-  /** `prepare` has already refused the open records that forbid the change. */
-  readonly reviewsOpenWork?: boolean;
+  readonly record?: RecordUse | undefined;
+  /**
+   * Returns the runs whose records `prepare` has promised to close. Such an operation has already refused the records that forbid the change,
+   * and its result reports {@link RunSite.recordFailure}.
+   */
+  closes?(prepared: Prepared): readonly string[];
   /** The conditions to wait for after `run`. A small operation declares none. */
   settled?(prepared: Prepared, site: RunSite): Expectation | undefined;
   run(prepared: Prepared, site: RunSite): Promise<Result>;

@@ -3,7 +3,7 @@
 import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import type { LegacyTokens, PlanOptions } from '../../../shared/plan/index.js';
-import type { OpenWork, WorkDetails } from '../../../shared/plan/open-work/rules.js';
+import type { Intent, OpenWork, WorkDetails } from '../../../shared/plan/open-work/rules.js';
 import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
@@ -12,7 +12,7 @@ import type { Message } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { StepHandlers } from '../apply/context.js';
 import type { SecretAccess } from '../secrets/access.js';
-import type { ClusterSecrets, KeptSecrets, Site } from '../types.js';
+import type { ApplySummary, ClusterSecrets, KeptSecrets, Site } from '../types.js';
 import type { Operation } from './operation.js';
 
 /** Everything that a plan is made from, apart from the document and the request. */
@@ -43,7 +43,7 @@ interface RevisionOptions {
   readonly compare?: boolean;
 }
 
-export interface PlanDefinition extends Pick<Operation<Plan, never>, 'route'> {
+export interface PlanDefinition extends Pick<Operation<Plan, never>, 'route' | 'record'> {
   /** Returns the name of a run in the history, and the sentence that introduces it in the confirmation for a production cluster. */
   describe(plan: Plan): { readonly operation: PlannedOperation; readonly purpose: Message };
   /** The effects that the user confirms before the hosts are inspected, instead of those of the plan. */
@@ -64,7 +64,9 @@ export interface PlanDefinition extends Pick<Operation<Plan, never>, 'route'> {
   checks?(facts: Facts): readonly HostCheck[];
   plan(inputs: PlanInputs): Plan;
   /** Returns what the open record needs, so that another computer can finish the change. */
-  work?(plan: Plan, inputs: PlanInputs): WorkDetails;
+  work?(plan: Plan, inputs: PlanInputs): Partial<Intent> & WorkDetails;
+  /** Returns whether a run that is not done closes its record all the same. */
+  isFinished?(summary: ApplySummary): boolean;
   /** Present if the operation applies the document. It then records a revision, and must not undo a newer one. */
   readonly revision?: RevisionOptions | undefined;
   /**

@@ -154,8 +154,9 @@ export function planOperation<Planned extends RunnablePlan>(
             startsLater: true,
           }
         : undefined,
-    work: ({ planned }) => ({ ...planned.work, operation: definition.describe(planned.plan).operation }),
-    reviewsOpenWork: true,
+    work: ({ planned }) => ({ operation: definition.describe(planned.plan).operation, ...planned.work }),
+    record: definition.record,
+    closes: ({ planned }) => planned.closes ?? [],
     run: ({ planned, recorder }, site) => {
       const { context, secrets, history, unlocked } = site;
       const { planAgain } = run;
@@ -174,15 +175,12 @@ export function planOperation<Planned extends RunnablePlan>(
       });
     },
     // Only a run that is done has achieved its request, and is named after it.
-    outcome: (summary, { planned: { request, plan } }) => {
-      const { result = 'done', changed = 0, failed = [] } = summary ?? {};
-      // A host that a recovery could not reach is left to an apply, which its open record would refuse.
-      const isRecovered =
-        definition.describe(plan).operation === 'recovery' && result !== 'cancelled' && failed.length === 0;
+    outcome: (summary, { planned: { request } }) => {
+      const { result = 'done', changed = 0 } = summary ?? {};
       return {
         result,
         changed,
-        ...(isRecovered && { work: 'finished' }),
+        ...(summary && definition.isFinished?.(summary) && { work: 'finished' }),
         ...(result === 'done' && changed > 0 && request && { request: request.title }),
       };
     },
@@ -192,7 +190,7 @@ export function planOperation<Planned extends RunnablePlan>(
       const notes = [
         ...(summary.notes ?? []),
         ...(definition.notes?.(planned.plan, site.secrets) ?? []),
-        ...[journal.failure?.text ?? recorder?.failure ?? []].flat(),
+        ...[journal.failure?.text ?? recorder?.failure ?? [], site.recordFailure() ?? []].flat(),
       ];
       const whole = {
         ...summary,

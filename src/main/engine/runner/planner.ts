@@ -9,7 +9,8 @@ import { checkHosts } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import type { ArchivedImages } from '../../../shared/plan/host/image.js';
 import { blockingIssues, changeCount, NEW_HOLDER, type PlanOptions } from '../../../shared/plan/index.js';
-import { finishes, openAmong } from '../../../shared/plan/open-work/rules.js';
+import { openIn, withoutLeader } from '../../../shared/plan/open-work/facts.js';
+import { finishes } from '../../../shared/plan/open-work/rules.js';
 import { openWorkIssues } from '../../../shared/plan/open-work/text.js';
 import { requestOf } from '../../../shared/plan/request/index.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
@@ -26,6 +27,7 @@ import { knownClusters } from '../lineage/known.js';
 import { LocalRecords } from '../lineage/local-records.js';
 import { withEffects } from '../preflight/effects/index.js';
 import { preflight } from '../preflight/index.js';
+import { forgetAccepted } from '../secrets/accepted.js';
 import { withReadToken } from '../secrets/tokens.js';
 import type { Caller } from '../session.js';
 import { snapshotRefusals } from '../snapshots/access.js';
@@ -66,6 +68,7 @@ export async function inspectHosts(
     await caller.prepareHosts?.(topology, context.signal).catch((error: unknown) => {
       if (needsImages || toEnvelope(error).code !== 'image-unavailable') throw error;
     });
+  if (secrets) forgetAccepted(secrets);
   const done = caller.onPreflight?.(topology.hosts.length);
   const facts = await preflight(topology, withReadToken({ ...context, limit }, secrets), secrets).finally(
     done,
@@ -80,12 +83,6 @@ export async function checkedHosts(caller: Progress, site: Site): Promise<Prefli
   const facts = await inspectHosts(caller, site);
   return { facts, checks: checkHosts(site.topology, facts) };
 }
-
-/** Returns whether a datacenter has no leader. */
-const lacksLeader = ({ datacenters }: Topology, facts: Facts): boolean =>
-  datacenters.some(
-    ({ nodes }) => !nodes.some(({ host }) => facts[host]?.reachable && facts[host].agent?.leader),
-  );
 
 /** Inspects the hosts and plans a change, adding the journal's records of similar plans. */
 export async function planWithoutEffects(
@@ -103,7 +100,7 @@ export async function planWithoutEffects(
   const runs = mergedRuns([journal.runs()]);
   const records = new LocalRecords(context.journalDir, topology.id);
   const known = await knownClusters(topology.id, records, secrets, runs);
-  const open = openAmong(Object.values(facts).flatMap((found) => (found.reachable && found.work) || []));
+  const open = openIn(facts);
   const inputs = { facts, secrets, legacy, known, open, snapshotAccess: snapshotAccessWith(secrets) };
   const made = await withWorkingSnapshots(
     (refused) => definition.plan({ ...inputs, snapshotAccess: snapshotAccessWith(secrets, refused) }),
@@ -121,9 +118,9 @@ export async function planWithoutEffects(
         );
   const { operation } = definition.describe(checked);
   const work = definition.work?.(checked, inputs);
-  const intent = { operation, scope: work?.scope };
+  const intent = { operation, ...work };
   const closes = open.filter((one) => finishes(intent, one)).map(({ run }) => run);
-  const issues = openWorkIssues(intent, open, lacksLeader(topology, facts));
+  const issues = openWorkIssues(intent, open, withoutLeader(topology, facts));
   const plan = issues.length === 0 ? checked : { ...checked, issues: [...issues, ...checked.issues] };
   const changes = changeCount(plan);
   const applicable = blockingIssues(plan).length === 0;

@@ -94,16 +94,22 @@ export class RunRecord implements RunHistory {
   /**
    * Records the result.
    * @param settled the history waits for it. The open record does not, because the work is done even if that wait is interrupted.
+   * @throws RaftyardError if the run only closes records, and one of them stays open
    */
   async end({ work, ...outcome }: Outcome, settled?: Promise<unknown>): Promise<void> {
     const left = this.#isUnchanged ? 'unchanged' : 'unfinished';
+    const closing = this.#opening
+      .catch(() => undefined)
+      .then(() => this.work?.end(work ?? (outcome.result === 'done' ? 'finished' : left)));
+    const onlyCloses = this.work?.use === 'only-closes';
+    await Promise.allSettled([settled, onlyCloses && closing]);
+    const failure = onlyCloses ? this.work?.failure : undefined;
     const [closed = [], run] = await Promise.all([
-      this.#opening
-        .catch(() => undefined)
-        .then(() => this.work?.end(work ?? (outcome.result === 'done' ? 'finished' : left))),
-      Promise.allSettled([settled]).then(() => this.#storeResult(outcome)),
+      closing,
+      this.#storeResult(failure === undefined ? outcome : { ...outcome, result: 'failed' }),
     ]);
-    await this.work?.keepInHistory(closed, run.operation === 'abandon' ? run : undefined);
+    await this.work?.keepInHistory(closed, onlyCloses ? run : undefined);
+    if (failure !== undefined) throw failure.error;
   }
 
   async #storeResult({ request, ...result }: Omit<Outcome, 'work'>): Promise<NamedRun> {

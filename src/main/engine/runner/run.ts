@@ -6,6 +6,7 @@ import { finishHint, unfinishedText } from '../../../shared/plan/open-work/text.
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { labelKind } from '../../../shared/values/index.js';
+import { forgetAccepted } from '../secrets/accepted.js';
 import type { ClusterSession } from '../session.js';
 import type { Site } from '../types.js';
 import { HostLocks } from './locks.js';
@@ -16,7 +17,8 @@ import type { RunOptions } from './types.js';
 
 /** What the runner needs of a caller's session. */
 export interface RunnerSession extends Pick<ClusterSession, 'secrets'> {
-  readonly caller: Pick<ClusterSession['caller'], 'confirmName'>;
+  readonly caller: Pick<ClusterSession['caller'], 'confirmName'> &
+    Partial<Pick<ClusterSession['caller'], 'secrets'>>;
   readonly connections: Pick<ClusterSession['connections'], 'use'>;
 }
 
@@ -45,6 +47,7 @@ export const connect = <T>(
 
 /** Records the start, runs the operation, waits until the cluster has settled, and records the result, also that of a failure. */
 async function runRecorded<Prepared, Result>(
+  { caller }: RunnerSession,
   operation: Operation<Prepared, Result>,
   prepared: Prepared,
   connected: Site,
@@ -52,11 +55,16 @@ async function runRecorded<Prepared, Result>(
 ): Promise<Result> {
   const entry = operation.history?.(prepared);
   const intent = operation.work?.(prepared) ?? (entry && { operation: entry.operation });
-  const work = new WorkRecords(connected.topology, locks.held, intent);
-  const refusing = intent && !operation.reviewsOpenWork && refusedBy(intent, work.open);
+  const closes = operation.closes?.(prepared);
+  const work = new WorkRecords(connected.topology, locks, intent, operation.record, closes);
+  const refusing = intent && closes === undefined && refusedBy(intent, work.open);
   if (refusing) throw new RaftyardError('blocked', unfinishedText(refusing), { hint: finishHint(refusing) });
   const record = new RunRecord(connected, entry, locks, work);
-  const site = { ...connected, history: record, open: work.open, unlocked: locks.refused };
+  const recordFailure = (): Message | undefined => work.failure?.text;
+  const site = { ...connected, history: record, open: work.open, unlocked: locks.refused, recordFailure };
+  const report = (): void => {
+    if (work.failure !== undefined) caller.secrets?.notice?.(work.failure.text);
+  };
   const expectation = operation.settled?.(prepared, site);
   const settled =
     expectation && (await (await import('../settle/index.js')).expectSettled(site, expectation));
@@ -66,11 +74,13 @@ async function runRecorded<Prepared, Result>(
     result = await operation.run(prepared, site);
   } catch (error) {
     await record.end({ result: toEnvelope(error).code === 'cancelled' ? 'cancelled' : 'failed', changed: 0 });
+    report();
     throw error;
   }
   const outcome = operation.outcome?.(result, prepared) ?? { result: 'done', changed: 1 };
   const settling = outcome.result === 'done' && settled !== undefined ? settled() : undefined;
   await record.end(outcome, settling);
+  if (closes === undefined) report();
   const pending = (await settling) ?? [];
   return operation.finish === undefined ? result : operation.finish(result, pending, prepared, site);
 }
@@ -88,6 +98,7 @@ export async function runOperation<Prepared, Result>(
   const { confirmation = [], route } = operation;
   if (typeof confirmation !== 'function') await confirm(session, topology, confirmation);
   const secrets = await operation.secrets?.(session.secrets);
+  if (secrets) forgetAccepted(secrets);
   signal.throwIfAborted();
   return await connect(session, topology, route, signal, async (connected) => {
     const context = { ...connected, ...(onEvent && { onEvent }) };
@@ -105,7 +116,7 @@ export async function runOperation<Prepared, Result>(
       const early = await operation.begin?.(prepared, site);
       if (early !== undefined) return early.ended;
       await locks.take(operation.moreLocks?.(prepared) ?? []);
-      return await runRecorded(operation, prepared, site, locks);
+      return await runRecorded(session, operation, prepared, site, locks);
     } finally {
       await locks.release();
     }

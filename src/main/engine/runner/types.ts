@@ -2,7 +2,7 @@
 
 import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
-import type { WorkDetails } from '../../../shared/plan/open-work/rules.js';
+import type { Intent, WorkDetails } from '../../../shared/plan/open-work/rules.js';
 import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import type { PlanRequest } from '../../../shared/plan/request/types.js';
 import type { Plan } from '../../../shared/plan/types.js';
@@ -34,7 +34,7 @@ export interface PlannedRun extends PreflightResult {
   /** Whether the plan needs confirmation: it changes hosts, closes a record, or gives a host the cluster's keys for the first time. */
   readonly needsConfirmation: boolean;
   readonly imageArchive: string | undefined;
-  readonly work?: WorkDetails | undefined;
+  readonly work?: (Partial<Intent> & WorkDetails) | undefined;
   /** The runs whose open records its success closes. */
   readonly closes?: readonly string[];
   readonly secrets: KeptSecrets;

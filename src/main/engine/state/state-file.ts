@@ -192,8 +192,7 @@ export async function amendState(
   const state = contentOf(before ?? null);
   if (Object.keys(state).length === 0) return;
   const connection = await connecting;
-  const written =
-    run?.end?.result === 'done' && run.operation !== 'abandon' ? { replacedFiles: undefined } : {};
+  const written = run?.end?.result === 'done' && run.end.changed > 0 ? { replacedFiles: undefined } : {};
   await write(connection, path, { ...state, ...written, ...(await identityOf?.(connection)) }, run, {
     timeoutMs: WRITE_MS,
   });

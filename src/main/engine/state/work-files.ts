@@ -6,8 +6,8 @@ import { z } from 'zod';
 import { cleanField, maskControls } from '../../../shared/clean.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { lockPath, workPrefix } from '../../../shared/plan/lock-paths.js';
+import { WORK_KINDS } from '../../../shared/plan/open-work/record.js';
 import type { OpenWork } from '../../../shared/plan/open-work/rules.js';
-import { OPERATIONS } from '../../../shared/plan/operation.js';
 import type { RecordedRun } from '../../../shared/run/history.js';
 import { flushFile } from '../../../shared/shell/flush.js';
 import { quote } from '../../../shared/shell/quote.js';
@@ -38,7 +38,7 @@ const word = z
   .transform((text) => maskControls(text));
 const stored = z.object({
   version: z.literal(1),
-  operation: z.enum(OPERATIONS),
+  operation: z.enum(WORK_KINDS),
   who: word,
   at: z.iso.datetime(),
   hosts: z.array(word),
@@ -70,8 +70,12 @@ export function parseWork(all: Sections): StoredWork[] {
 }
 
 /** Reads the records of a host. @throws errors of the connection */
-export const readWork = async (connection: HostConnection, clusterId: string): Promise<StoredWork[]> =>
-  parseWork(sections((await connection.script(printWork(clusterId), [])).stdout));
+export const readWork = async (
+  connection: HostConnection,
+  clusterId: string,
+  options?: Parameters<HostConnection['script']>[2],
+): Promise<StoredWork[]> =>
+  parseWork(sections((await connection.script(printWork(clusterId), [], options)).stdout));
 
 /** Arguments: the record's path without its suffix, and its content. */
 const WRITE = `umask 022
@@ -80,6 +84,9 @@ sync "\${1%/*}" 2>/dev/null || true`;
 
 /** Arguments: the records' paths without their suffix. Renaming works on a full disk. */
 const CLOSE = `for record; do [ ! -f "$record.open" ] || mv -f -- "$record.open" "$record.closed" || exit 1; done
+sync "\${1%/*}" 2>/dev/null || true`;
+
+const ERASE = `for record; do rm -f -- "$record.open" "$record.closed" || exit 1; done
 sync "\${1%/*}" 2>/dev/null || true`;
 
 async function change(connection: HostConnection, script: string, args: readonly string[]): Promise<void> {
@@ -98,15 +105,16 @@ export const writeWork = (
 ): Promise<void> =>
   change(connection, WRITE, [workPrefix(clusterId) + run, JSON.stringify({ version: 1, ...record })]);
 
-/** Marks records as closed. @throws RaftyardError io; errors of the connection */
+/** Marks records as closed, or deletes them at once. @throws RaftyardError io; errors of the connection */
 export const closeWork = (
   connection: HostConnection,
   clusterId: string,
   runs: readonly string[],
+  { erase = false } = {},
 ): Promise<void> =>
   change(
     connection,
-    CLOSE,
+    erase ? ERASE : CLOSE,
     runs.map((run) => workPrefix(clusterId) + run),
   );
 

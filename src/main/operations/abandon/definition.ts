@@ -19,6 +19,7 @@ export const define = (topology: Topology): PlanDefinition => ({
     operation: 'abandon',
     purpose: msg`This abandons an unfinished change of ${topology.name}.`,
   }),
+  record: 'only-closes',
   checks: () => [],
   plan: ({ facts, open = [] }) => {
     const [newest] = open;

@@ -17,6 +17,7 @@ import {
   requireAcls,
   withApplicationCheck,
 } from './document.js';
+import { hasTakenEffect, rotationWork } from './token-rotation.js';
 
 interface ApplyRequest {
   readonly options: DocumentOptions;
@@ -29,6 +30,8 @@ export function define(topology: Topology, { options }: ApplyRequest): PlanDefin
     applicationNamed(topology, rotation.application);
     requireAcls(topology);
   }
+  /** The rotation that the last plan contains. */
+  let planned = rotation;
   return {
     ...REPLACEMENT_PARTS,
     // Any apply can turn out to be an upgrade.
@@ -46,7 +49,14 @@ export function define(topology: Topology, { options }: ApplyRequest): PlanDefin
       });
     },
     checks: (facts) => checkHosts(topology, facts, options),
-    plan: (inputs) => withApplicationCheck(topology, inputs, planApplied(topology, inputs, options)),
+    plan: (inputs) => {
+      planned = rotation && hasTakenEffect(rotation, inputs) ? undefined : rotation;
+      return withApplicationCheck(
+        topology,
+        inputs,
+        planApplied(topology, inputs, { ...options, rotation: planned }),
+      );
+    },
     work: () => ({
       scope: limit?.toSorted().join(),
       arguments: [
@@ -54,13 +64,14 @@ export function define(topology: Topology, { options }: ApplyRequest): PlanDefin
         ...(options.keepData ? ['--keep-data'] : []),
         ...(limit ? ['--limit', ...limit] : []),
       ],
+      ...(rotation && rotationWork(rotation)),
     }),
     revision: { overwrite, startsEmpty: startEmpty.length > 0, compare: true },
     makeSecrets: async (secrets, plan) => {
       await makeMissingSecrets(secrets, plan);
       await continueReplacement(secrets, plan);
-      if (rotation?.step === 'begin')
-        for (const token of overlappingTokensOf(rotation.application)) await secrets.overlapToken(token);
+      if (planned?.step === 'begin')
+        for (const token of overlappingTokensOf(planned.application)) await secrets.overlapToken(token);
     },
     settled: expectationAfter,
     remaining: remainingApply(topology, options),

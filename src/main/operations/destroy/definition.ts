@@ -37,6 +37,7 @@ export function define(
     inspect: async (preflight, { context }) => withStoppedAgents(topology, await preflight(), context),
     plan: ({ facts, snapshotAccess }) => planDestroy(topology, facts, { keepData, snapshot, snapshotAccess }),
     work: () => ({ arguments: keepData ? ['--keep-data'] : [] }),
+    record: 'erased',
     revision: { overwrite },
   };
 }

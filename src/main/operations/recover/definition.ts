@@ -25,6 +25,8 @@ export const define = (
     arguments: options.abandon ? ['--abandon'] : options.gone.length > 0 ? ['--gone', ...options.gone] : [],
     values: valuesToFinish(topology, facts, options),
   }),
+  // A host that a recovery could not reach is left to an apply, which its open record would refuse.
+  isFinished: ({ result, failed }) => result !== 'cancelled' && failed.length === 0,
   settled: expectationAfter,
   steps: {
     'container-stop': stopServer,

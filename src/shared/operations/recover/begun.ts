@@ -6,7 +6,7 @@ import { pendingGone, tracesIn } from '../../plan/cluster/peer-lists.js';
 import { desiredOn } from '../../plan/discovered.js';
 import type { Facts } from '../../plan/facts.js';
 import { isInspected } from '../../plan/host/containers.js';
-import { openAmong } from '../../plan/open-work/rules.js';
+import { openIn } from '../../plan/open-work/facts.js';
 import type { Topology } from '../../topology/types.js';
 import { defined } from '../../values/defined.js';
 import { addressOf, quorumOf, sameAddress } from '../../values/index.js';
@@ -38,8 +38,7 @@ export type RecoveryValues = z.infer<typeof recoveryValues>;
 
 /** Returns the values of the newest open recovery; undefined if there is none. If they are damaged, the hosts' files alone decide. */
 export function openValues(facts: Facts): RecoveryValues | undefined {
-  const open = openAmong(Object.values(facts).flatMap((found) => (found.reachable && found.work) || []));
-  const record = open.find(({ operation }) => operation === 'recovery');
+  const record = openIn(facts).find(({ operation }) => operation === 'recovery');
   return record && (recoveryValues.safeParse(record.values).data ?? { recoveries: [], volumes: [] });
 }
 

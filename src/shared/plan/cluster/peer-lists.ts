@@ -42,7 +42,7 @@ export const tracesIn = (clusterId: string, facts: Facts): (RecoveryTraces & { f
   );
 
 export const hasUnreadList = (server: string): Message =>
-  msg`${server} has the peer list of an unfinished recovery (raft/peers.json), and could overwrite the other servers’ data if it starts`;
+  msg`${server} has the peer list of an unfinished recovery (raft/peers.json), and could overwrite the other servers’ data if it starts, for example after a reboot`;
 
 export const FINISH_OR_ABANDON = msg`Finish the recovery${suggest('recover')}. If the lost servers are back, abandon it instead${suggest('abandon-recovery')}.`;
 

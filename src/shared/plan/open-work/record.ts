@@ -2,7 +2,8 @@
 import type { PastRun } from '../host-state.js';
 import { OPERATIONS } from '../operation.js';
 
-export const WORK_KINDS = OPERATIONS;
+/** The two halves of an application's token rotation are applies in the history, but no other apply finishes them. */
+export const WORK_KINDS = [...OPERATIONS, 'token-rotation', 'token-revocation'] as const;
 export type WorkKind = (typeof WORK_KINDS)[number];
 
 /** What another computer needs to finish a change. Every user of the hosts can read it, so it must contain no secret. */

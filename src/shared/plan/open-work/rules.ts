@@ -2,7 +2,7 @@
 
 import type { Operation } from '../operation.js';
 import type { Step, StepKind } from '../types.js';
-import { type OpenWork, WORK_STATES, type WorkDetails } from './record.js';
+import { type OpenWork, WORK_STATES, type WorkDetails, type WorkKind } from './record.js';
 
 export type { OpenWork, WorkDetails };
 
@@ -15,6 +15,8 @@ export type WorkSummary = Omit<OpenWork, 'hosts' | 'values'>;
 interface Stance {
   readonly finishes?: readonly Kind[] | 'all';
   readonly refuses?: readonly Kind[];
+  /** It applies the whole document, whatever its scope. */
+  readonly appliesAll?: true;
 }
 
 /** These make a single request, so nothing is left to finish. Only a kill leaves their records open, and any later success closes them. */
@@ -27,14 +29,17 @@ const DOCUMENT: readonly Kind[] = ['apply', 'upgrade', 'images', 'docker-install
 const REWRITES: readonly Kind[] = ['restore', 'recovery'];
 
 const APPLIES: Stance = { finishes: DOCUMENT, refuses: REWRITES };
+const ROTATES: Stance = { ...APPLIES, appliesAll: true };
 const TOLERATES: Stance = {};
 
 /** The refusals must form no cycle, or open records could block each other. */
-const STANCES: Readonly<Record<Operation, Stance>> = {
+const STANCES: Readonly<Record<WorkKind, Stance>> = {
   apply: APPLIES,
   upgrade: APPLIES,
   'key-rotation': APPLIES,
   'ca-replacement': APPLIES,
+  'token-rotation': { ...ROTATES, finishes: [...DOCUMENT, 'token-revocation'] },
+  'token-revocation': { ...ROTATES, finishes: [...DOCUMENT, 'token-rotation'] },
   'secret-replacement': { ...APPLIES, finishes: [...DOCUMENT, 'token-reset'] },
   // It is the repair for lost tokens, which a restore needs.
   'token-reset': { finishes: DOCUMENT },
@@ -73,7 +78,7 @@ export const isCritical = (operation: Kind): boolean =>
 
 /** A change that is about to run. */
 export interface Intent extends Pick<WorkDetails, 'scope'> {
-  readonly operation: Operation;
+  readonly operation: WorkKind;
 }
 
 /** Returns whether two runs make the same change. */
@@ -83,10 +88,11 @@ export const isSameWork = (a: WorkSummary, b: WorkSummary): boolean =>
 /** Returns whether the success of a change closes a record. */
 export function finishes({ operation, scope }: Intent, record: WorkSummary): boolean {
   if (operation === 'abandon') return scope === record.operation;
-  const { finishes: others = [] } = STANCES[operation];
+  const { finishes: others = [], appliesAll } = STANCES[operation];
   if (others === 'all' || SINGLE_REQUESTS.includes(record.operation)) return true;
-  if (scope !== undefined && scope !== record.scope) return false;
-  return operation === record.operation || others.includes(record.onlyApplyLeft ? 'apply' : record.operation);
+  const left = record.onlyApplyLeft ? 'apply' : record.operation;
+  if (scope !== undefined && scope !== record.scope) return appliesAll === true && DOCUMENT.includes(left);
+  return operation === record.operation || others.includes(left);
 }
 
 /** Returns the first record that forbids a change. */

@@ -49,6 +49,16 @@ const DESCRIPTIONS: Partial<Record<WorkSummary['operation'], Description>> = {
     finish: ['acl-reset', 'acl-reset FILE'],
     remains: msg`The old ACL tokens may still work.`,
   },
+  'token-rotation': {
+    name: msg`a rotation of an application’s token`,
+    finish: ['app-rotate', 'app rotate FILE'],
+    remains: msg`The application may not have its new token on every host.`,
+  },
+  'token-revocation': {
+    name: msg`the revocation of an application’s previous token`,
+    finish: ['app-finish', 'app rotate FILE'],
+    remains: msg`The previous token may still work.`,
+  },
   'key-rotation': {
     name: msg`a rotation of the gossip key`,
     finish: ['rotate', 'rotate FILE'],
@@ -111,16 +121,16 @@ export function finishHint(work: WorkSummary): Message {
 
 /**
  * Returns the issues that name the open records in a plan.
- * @param lacksLeader a restore cannot be finished without a leader, so it does not refuse the plan that may bring one back
+ * @param leaderless the datacenters without a leader. A restore there cannot be finished, so it does not refuse the plan that may bring one back
  */
 export function openWorkIssues(
   intent: Intent,
   open: readonly WorkSummary[],
-  lacksLeader: boolean,
+  leaderless: readonly string[],
 ): PlanIssue[] {
   const refusing = refusedBy(
     intent,
-    open.filter(({ operation }) => !(lacksLeader && operation === 'restore')),
+    open.filter(({ operation, scope = '' }) => !(operation === 'restore' && leaderless.includes(scope))),
   );
   return toReport(open).map((work) => {
     const issue = { code: 'work-unfinished', message: unfinishedText(work) } as const;
