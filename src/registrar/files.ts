@@ -12,6 +12,7 @@ const RULES: Readonly<Record<keyof RegistrarSettings, (value: unknown) => boolea
   node: isText,
   address: (value) => isText(value) && isIP(value) !== 0,
   allowedNames: (value) => value === undefined || (Array.isArray(value) && value.every(isText)),
+  labelsOnly: (value) => value === undefined || value === true,
   dockerSocket: isText,
   statusFile: isText,
 };

@@ -15,7 +15,7 @@ import { until } from '../until.js';
 import { tryExampleService } from './example-service.js';
 
 const out = temporaryFolder('raftyard-e2e-out-');
-const it = appOnRange(() => ({ change: withDiscovery }));
+const it = appOnRange(() => ({ change: (text) => withDiscovery(`${text}defaults: 2\n`) }));
 
 /** Each test continues from the state of the previous one. */
 describe('the lifecycle of a cluster in the app', () => {

@@ -15,6 +15,7 @@ import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { registrarToken } from '../../../src/shared/capabilities/registrar/desired/acl.js';
 import { registrarName } from '../../../src/shared/capabilities/registrar/desired/paths.js';
 import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
+import type { Plan } from '../../../src/shared/plan/types.js';
 import { renderMessages } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
@@ -141,6 +142,9 @@ const run = (host: string, name: string, options: string): Promise<string> =>
 const curl = (host: string, token: string, args: string): Promise<string> =>
   on(host, `curl -s -H 'X-Consul-Token: ${token}' ${args.replace('/v1', '127.0.0.1:8500/v1')}`);
 
+const said = ({ issues }: Plan, wanted: string): string[] =>
+  renderMessages(issues).flatMap(({ code, host, message }) => (code === wanted ? `${host}: ${message}` : []));
+
 const remains = (host: string): Promise<string> =>
   on(
     host,
@@ -163,7 +167,11 @@ beforeEach(afterEarlierTests);
 
 describe('containers that Compose scales on two hosts', () => {
   it('resolve by DNS, and a second plan is empty', async () => {
+    await run('docker02', 'early', '-p 8089:80 -e SERVICE_NAME=wiki');
     const plan = await apply();
+    expect(said(plan, 'registrations-begin')).toEqual([
+      'docker02: These running containers will be registered: early as wiki.',
+    ]);
     expect(plan.issues).toContainEqual(
       expect.objectContaining({ code: 'registrar-socket', severity: 'confirm' }),
     );
@@ -303,11 +311,21 @@ describe('a registrar', () => {
     expect((await statusOf(topology, secrets)).problems).toEqual([]);
   }, 300_000);
 
-  it('loses the instances and permission of a service name that is no longer allowed', async () => {
+  it('loses the instances and permission of a service name that is no longer allowed, and the instances of variables', async () => {
     await run('docker02', 'api', '-p 8081:80 -l SERVICE_NAME=api');
     await resolvesTo('api', [`${addressOf('docker02')}:8081`]);
-    topology = { ...topology, registerContainers: { services: ['web', 'late'] } };
-    await apply();
+    await resolvesTo('wiki', [`${addressOf('docker02')}:8089`]);
+    topology = { ...topology, registerContainers: { services: ['web', 'late', 'wiki'], variables: false } };
+    const plan = await apply();
+    expect(said(plan, 'registrations-end')).toEqual([
+      'docker02: These registrations will end: api as api, early as wiki.',
+    ]);
+    expect(said(plan, 'registrations-begin')).toEqual([]);
+    await resolvesTo('wiki', []);
+    const { hosts } = renderMessages(await listContainers(cluster, topology, { signal, node: 'node2' }));
+    expect(hosts[0]?.containers.find(({ name }) => name === 'early')?.reason).toContain(
+      'These environment variables are ignored: SERVICE_NAME.',
+    );
     expect(await resolved('api')).toEqual([]);
     expect(await resolved('web')).toEqual(await published('docker01', 'docker02'));
     // At the server: a client caches the previous policy for half a minute.
@@ -384,7 +402,9 @@ describe('a registrar', () => {
     const token = secrets.value(registrarToken('node2'));
     const { registerContainers: _, ...off } = topology;
     topology = off;
-    expect(kinds((await apply()).steps, 'registrar-remove')).toHaveLength(2);
+    const plan = await apply();
+    expect(kinds(plan.steps, 'registrar-remove')).toHaveLength(2);
+    expect(said(plan, 'registrations-end').join()).toMatch(/docker02: .*web/);
     expect(await resolved('web', 'docker03')).toEqual([]);
     expect(await curl('docker02', secrets.value(MANAGEMENT_TOKEN), '/v1/agent/services')).toBe('{}');
     expect(await curl('docker03', token, '/v1/acl/token/self')).toContain('not found');

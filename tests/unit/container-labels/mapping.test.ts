@@ -30,6 +30,16 @@ const bound = (...addresses: string[]): Run => ({
   ports: { '80/tcp': addresses.map((HostIp, index) => ({ HostIp, HostPort: String(8080 + index) })) },
 });
 
+it('reads no variable but SERVICE_IGNORE if only labels count', () => {
+  const services = (run: Run) => map(run, { labelsOnly: true }).services;
+  const env = ['SERVICE_NAME=wiki', 'SERVICE_81_NAME=admin', 'SERVICE_TAGS=a', 'SERVICE_CHECK_TCP=1'];
+  expect(services({ env })).toEqual([]);
+  expect(services({ env, labels: WEB, network: 'host' })).toMatchObject([
+    { Name: 'web', Tags: [], Checks: [] },
+  ]);
+  expect(services({ env: ['SERVICE_IGNORE=1'], labels: WEB })).toEqual([]);
+});
+
 describe('names and IDs', () => {
   it('maps a labelled container to a service on the advertise address', () => {
     expect(web({})).toEqual({
@@ -356,6 +366,7 @@ describe('tags', () => {
     ['headers.customrequestheaders.Authorization', 'x1'],
     ['headers.customrequestheaders.X-Upstream', 'Bearer eyJhbGciOiJIUzI1NiJ9'],
     ['plugin.oidc.clientSecret', 'x1'],
+    ['headers.customrequestheaders.X-Api-Key-Prod', 'x1'],
     ['forwardauth.address', 'https://user:pw@auth.example'],
   ])('leaves out the whole middleware with %s, and keeps the router’s reference to it', (option, value) => {
     const key = `traefik.http.middlewares.auth.${option}`;
@@ -386,6 +397,32 @@ describe('tags', () => {
       reasons: [{ code: 'credentials-required', key: RULE }],
     });
   });
+
+  it.each([
+    'PASSWORD_POSTGRES',
+    'PASSWORD_64_APP',
+    'PASSWORDWITHSYMBOLS_DB',
+    'BASE64_64_APP',
+    'HEX_32_APP',
+    'SECRET_KEY_BASE',
+    'API_KEY_PROD',
+    'DB_PASS_1',
+    'TOKEN2',
+    'apiKeyProd',
+  ])('keeps %s out of metadata and tags', (key) => {
+    const mapping = web({ [`SERVICE_${key}`]: 'hunter2', SERVICE_TAGS: `a,${key}=hunter2` });
+    expect([tags(mapping), codes(mapping)]).toEqual([[['a']], ['credentials', 'credentials']]);
+    expect(JSON.stringify(mapping)).not.toContain('hunter2');
+  });
+
+  it.each([
+    'token_url=https://a.example',
+    'password_file=/run/a',
+    'auth_mode=oidc',
+    'token_required=true',
+    'keyboard_layout=us',
+    'urlprefix-/password-reset strip=/a',
+  ])('keeps the tag %s', (tag) => expect(tags(web({ SERVICE_TAGS: tag }))).toEqual([[tag]]));
 
   it('looks for credentials in SERVICE_TAGS too', () => {
     const mapping = map({

@@ -13,6 +13,7 @@ import {
   withSwarmMode,
 } from '../../../shared/capabilities/registrar/labels/swarm.js';
 import type { InspectedContainer } from '../../../shared/capabilities/registrar/labels/types.js';
+import { ignoredVariables } from '../../../shared/capabilities/registrar/labels/variables.js';
 import type { HostContainers } from '../../../shared/capabilities/registrar/live/containers.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import { toEnvelope } from '../../../shared/errors.js';
@@ -20,6 +21,7 @@ import { visibleIn } from '../../../shared/reading.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { type allNodes, locateNode } from '../../../shared/topology/index.js';
 import type { Node, Topology } from '../../../shared/topology/types.js';
+import { defined } from '../../../shared/values/defined.js';
 import { attempt } from '../../consul/reading.js';
 import { toCheck } from '../../engine/agents/answers.js';
 import { agentApi } from '../../engine/agents/servers.js';
@@ -60,12 +62,12 @@ function withSwarmModes(
  * @param instances those of the agent
  * @throws Docker's errors, and those of the connection
  */
-export async function mappedContainers(
+export async function inspectContainers(
   topology: Topology,
   node: string,
   connection: HostConnection,
   instances: AgentView['instances'] = [],
-): Promise<readonly Named[]> {
+) {
   const docker = await connection.docker();
   const found = await eachContainer(await containersOn(connection), ({ Id }) =>
     orNull(docker.getContainer(Id).inspect()),
@@ -79,7 +81,22 @@ export async function mappedContainers(
   };
   // The engine's JSON has no undefined values, which dockerode's types allow.
   const inspected = await withSwarmModes(docker, all as readonly InspectedContainer[]);
-  const mappings = mapContainers(inspected, options);
+  return { all, inspected, options, mappings: mapContainers(inspected, options) };
+}
+
+/** Returns the containers of {@link inspectContainers} with what a listing says about them. */
+export async function mappedContainers(
+  topology: Topology,
+  node: string,
+  connection: HostConnection,
+  instances: AgentView['instances'] = [],
+): Promise<readonly Named[]> {
+  const { all, inspected, options, mappings } = await inspectContainers(
+    topology,
+    node,
+    connection,
+    instances,
+  );
   const agent = locateNode(topology, node).node.container;
   const catalog = usesTraefik(mappings)
     ? await agentApi(connection, agent)
@@ -99,6 +116,8 @@ export async function mappedContainers(
       state: all[index]?.State.Status ?? '',
       remarks: remarks[index] ?? [],
       names: inspected[index] === undefined ? [] : namesOf(inspected[index]),
+      ignoredVariables: inspected[index] === undefined ? [] : ignoredVariables(inspected[index], options),
+      ...defined({ project: labels['com.docker.compose.project'] }),
       ...(isOwn ? { own: true } : {}),
     };
   });

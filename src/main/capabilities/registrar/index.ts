@@ -11,8 +11,7 @@ import { withdrawRestored } from './withdraw.js';
 export const registrarMain = {
   inspectedFiles: (_clusterId, workdir) => registrarFiles(workdir),
   preflightScript: null,
-  hostFacts: async ({ engine, topology, node }) =>
-    engine === undefined ? {} : await registrarFacts(engine, topology, node !== undefined),
+  hostFacts: registrarFacts,
   aclFacts: null,
   filesToMove: null,
   factsAfterMove: null,

@@ -1,5 +1,7 @@
 /** The operation behind `raftyard containers` and the Containers page. */
+
 import type { ClusterContainers } from '../../../shared/capabilities/registrar/live/containers.js';
+import { withProjectRemarks } from '../../../shared/capabilities/registrar/live/projects.js';
 import { allNodes, locateNode } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { AskOptions } from '../../engine/session.js';
@@ -21,7 +23,7 @@ export async function listContainers(
   const nodes = allNodes(topology).filter(({ node }) => node === (wanted ?? node));
   return await cluster.ask(
     topology,
-    async (context) => ({ hosts: await readHosts(topology, nodes, context) }),
+    async (context) => ({ hosts: withProjectRemarks(await readHosts(topology, nodes, context)) }),
     options,
   );
 }

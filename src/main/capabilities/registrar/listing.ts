@@ -1,4 +1,5 @@
 /** Compares the containers of a host with the services of its agent. Pure. */
+
 import { reasonMessage, reasonSeverity } from '../../../shared/capabilities/registrar/labels/messages.js';
 import { containerOfService } from '../../../shared/capabilities/registrar/labels/ownership.js';
 import type { RegistrarStatus } from '../../../shared/capabilities/registrar/labels/status.js';
@@ -6,6 +7,7 @@ import type {
   ContainerMapping,
   ServiceDefinition,
 } from '../../../shared/capabilities/registrar/labels/types.js';
+import { USE_LABELS } from '../../../shared/capabilities/registrar/labels/variables.js';
 import type {
   ContainerService,
   ListedContainer,
@@ -14,7 +16,8 @@ import type {
 import { isMaintenanceCheck } from '../../../shared/live/maintenance.js';
 import type { ObservedCheck } from '../../../shared/live/observations.js';
 import { checkCount, worstOf } from '../../../shared/live/service-health.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { firstOf, type Message, msg } from '../../../shared/text/index.js';
+import { show } from '../../../shared/topology/text.js';
 import { addressOf, isLoopback } from '../../../shared/values/index.js';
 import type { NodeInstance } from '../../consul/instances.js';
 
@@ -27,7 +30,10 @@ export interface AgentView {
 }
 
 /** A container with the services that its labels define. */
-export type Mapped = ContainerMapping & Pick<ListedContainer, 'image' | 'state' | 'remarks' | 'own'>;
+export type Mapped = ContainerMapping &
+  Pick<ListedContainer, 'image' | 'state' | 'remarks' | 'own' | 'project'> & {
+    readonly ignoredVariables?: readonly string[];
+  };
 
 function healthOf(
   container: string,
@@ -56,7 +62,7 @@ export function listed(
   agent: AgentView | undefined,
   registrar: RegistrarStatus | 'off' | undefined,
 ): ListedContainer {
-  const { id, name, image, state, remarks = [], own } = mapped;
+  const { id, name, image, state, remarks = [], own, project, ignoredVariables = [] } = mapped;
   const services = mapped.services.map(
     ({ ID, Name, Address, Port, Tags }: ServiceDefinition): ContainerService => ({
       id: ID,
@@ -75,6 +81,15 @@ export function listed(
     ...reasons.map((reason) =>
       own && reason.code === 'not-labelled' ? msg`Raftyard manages it.` : reasonMessage(reason),
     ),
+    ...(ignoredVariables.length === 0
+      ? []
+      : [
+          msg`These environment variables are ignored: ${firstOf(
+            ignoredVariables.map((key) => show(key)),
+            5,
+          )}.`,
+          USE_LABELS,
+        ]),
     ...(registrar === 'off' && services.length > 0
       ? [msg`The document does not set registerContainers.`]
       : []),
@@ -84,6 +99,7 @@ export function listed(
     id,
     name,
     image,
+    ...(project === undefined ? {} : { project }),
     state,
     services,
     ...(first === undefined ? {} : { reason: others.reduce((all, one) => msg`${all} ${one}`, first) }),

@@ -1,5 +1,7 @@
 /** Facts, steps and issue codes of the registrar. */
+
 import type { CompanionContainer } from '../../desired/types.js';
+import type { Text } from '../../text/index.js';
 import type { CompanionFacts, CompanionImageFacts } from './companion.js';
 
 /** Preflight facts about a host's registrar. */
@@ -8,6 +10,17 @@ export interface RegistrarFacts extends CompanionImageFacts {
   readonly container?: CompanionFacts;
   /** SHA-256 of the program that this Raftyard installs; absent if the host needs none. */
   readonly program?: string;
+  /** The host's running containers; absent if the registrar already runs as the document says. */
+  readonly running?: readonly {
+    readonly id: string;
+    readonly name: string;
+    /** Names of the services that it gets with the document's settings. */
+    readonly services: readonly string[];
+    /** Whether it has `SERVICE_*` variables that do not count. */
+    readonly ignoresVariables: boolean;
+  }[];
+  /** Why they could not be read. */
+  readonly runningProblem?: Text;
 }
 
 export type RegistrarAction =
@@ -37,4 +50,16 @@ export type RegistrarAction =
       };
     };
 
-export type RegistrarIssueCode = 'registrar-image' | 'registrar-socket' | 'registrar-version';
+/** These depend on which containers run at the moment. */
+export const REGISTRATION_CODES = [
+  'registrar-variables',
+  'registrations-begin',
+  'registrations-end',
+  'registrations-unknown',
+] as const;
+
+export type RegistrarIssueCode =
+  | (typeof REGISTRATION_CODES)[number]
+  | 'registrar-image'
+  | 'registrar-socket'
+  | 'registrar-version';

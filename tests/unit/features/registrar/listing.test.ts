@@ -1,4 +1,5 @@
 /** Containers beside the services of their agent. */
+
 import { describe, expect, it } from 'vitest';
 import {
   type AgentView,
@@ -8,6 +9,7 @@ import {
 import { mapContainers } from '../../../../src/shared/capabilities/registrar/labels/mapping.js';
 import { CONTAINER_META } from '../../../../src/shared/capabilities/registrar/labels/ownership.js';
 import { shownStatus } from '../../../../src/shared/capabilities/registrar/live/containers.js';
+import { withProjectRemarks } from '../../../../src/shared/capabilities/registrar/live/projects.js';
 import { renderMessages } from '../../../../src/shared/text/index.js';
 
 function container(name: string, Labels: Record<string, string>, Running = true) {
@@ -120,4 +122,24 @@ describe('stale instances', () => {
     const view = agent({ instances: [instance('web')], checks: [{ ...critical('web'), output }] });
     expect(staleInstances([], view, [])).toHaveLength(isStale ? 1 : 0);
   });
+});
+
+it('remarks on a service name that Compose projects of different names share in one datacenter', () => {
+  const remarks = (...places: (readonly [datacenter: string, project: string])[]) =>
+    renderMessages(
+      withProjectRemarks(
+        places.map(([datacenter, project]) => ({
+          host: 'h',
+          node: 'n',
+          datacenter,
+          registrar: 'running',
+          stale: [],
+          containers: [listed({ ...WEB, project }, undefined, undefined)],
+        })),
+      ),
+    ).flatMap(({ containers }) => containers[0]?.remarks ?? []);
+  expect(remarks(['dc1', 'shop'], ['dc1', 'shop'], ['dc2', 'staging'])).toEqual([]);
+  expect(remarks(['dc1', 'shop'], ['dc1', 'staging'])).toEqual(
+    Array(2).fill(expect.stringContaining('shop, staging share the service name web')),
+  );
 });

@@ -229,3 +229,19 @@ describe('removing registrars', () => {
     });
   });
 });
+
+it.each<[RegistrarFacts, string]>([
+  [
+    { running: [{ id: 'a', name: 'shop-1', services: ['web'], ignoresVariables: false }] },
+    'will be registered: shop-1 as web.',
+  ],
+  [{ running: [{ id: 'a', name: 'oracle', services: [], ignoresVariables: true }] }, 'variables of oracle.'],
+  [{ runningProblem: 'timeout' }, 'Could not read which containers will be registered: timeout'],
+])('says what becomes of running containers, which do not change the ID of the plan: %j', (found, text) => {
+  const plan = planApply(
+    on,
+    onSecond((registrar) => ({ ...registrar, ...found }), running(on)),
+  );
+  expect(plan.issues.map(({ message }) => english(message))).toContainEqual(expect.stringContaining(text));
+  expect(plan.id).toBe(planApply(on, running(on)).id);
+});

@@ -1,4 +1,5 @@
 /** Desired state of the registrar on a node's host. */
+
 import { API_PORT } from '../../../consul/index.js';
 import { COMPANION_HOST_CONFIG } from '../../../desired/companion.js';
 import { CONFIG_LABEL } from '../../../desired/labels.js';
@@ -6,6 +7,7 @@ import { secretPlaceholder } from '../../../desired/paths.js';
 import { DOCKER_SOCKET } from '../../../desired/services.js';
 import type { CompanionContainer, DesiredNode } from '../../../desired/types.js';
 import { digestOf } from '../../../digest.js';
+import { defaultAt } from '../../../topology/defaults.js';
 import type { Topology } from '../../../topology/types.js';
 import {
   canonicalAddress,
@@ -20,14 +22,20 @@ import { registrarToken } from './acl.js';
 import { REGISTRAR_LABEL, registrarName, registrarPaths } from './paths.js';
 
 /** Returns the options with which a node's containers are mapped to services. */
-export const mappingOptions = (
-  { registerContainers }: Topology,
+export function mappingOptions(
+  topology: Topology,
   { node, advertise }: Pick<DesiredNode, 'node' | 'advertise'>,
-): MappingOptions => ({
-  node,
-  address: canonicalAddress(advertise),
-  ...(registerContainers?.services === undefined ? {} : { allowedNames: registerContainers.services }),
-});
+): MappingOptions {
+  const { registerContainers: settings } = topology;
+  // Without a registrar, `containers` shows what one would register.
+  const variables = settings ? settings.variables : defaultAt(topology, ['registerContainers', 'variables']);
+  return {
+    node,
+    address: canonicalAddress(advertise),
+    ...(settings?.services === undefined ? {} : { allowedNames: settings.services }),
+    ...(variables === false && { labelsOnly: true }),
+  };
+}
 
 /** Returns the text of the settings file; with ACLs it has a placeholder for the token. */
 export function settingsTemplate(topology: Topology, node: DesiredNode): string {

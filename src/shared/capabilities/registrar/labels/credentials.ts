@@ -33,6 +33,35 @@ function isSecretKey(key: string): boolean {
   );
 }
 
+/** Endings of a key that only describes a secret, as in `token-url`. */
+const ABOUT_SECRET =
+  /^(ur[il]|endpoint|file|path|dir|name|header|claim|type|prefix|ttl|expiry|lifetime|timeout|length|size|policy|algorithm|issuer)s?$/;
+
+/** Usually not secret if more words follow, as in `auth-mode` and `cookie-domain`. */
+const ONLY_AT_END = /^(auth|cookies?)$/;
+
+/** In Traefik's other keys, the last part is one of its own options, and the rest names routers and middlewares. */
+const FREE_TRAEFIK_NAME = /\.middlewares\.[^.]+\.(?:headers\.custom\w+|plugin\.[^.]+)\.(.+)$/i;
+
+/** Returns whether a key names a secret and then what it is for, as in `password_postgres`, `apiKeyProd` and `token2`. */
+function hasSecretInside(key: string, value: string): boolean {
+  const name = /^traefik\./i.test(key) ? (FREE_TRAEFIK_NAME.exec(key)?.[1] ?? '') : key;
+  // A tag with a path before its equals sign is a route, such as Fabio's.
+  if (!/^[\w.[\]-]{1,256}$/.test(name) || /^(true|false)$/i.test(value)) return false;
+  // Coolify's generated secrets
+  if (/^((real)?base64|hex_\d+)_/i.test(name)) return true;
+  const words =
+    name
+      .replace(/([a-z])([A-Z])/g, '$1 $2')
+      .toLowerCase()
+      .match(/[a-z]+/g) ?? [];
+  return (
+    !ABOUT_SECRET.test(words.at(-1) ?? '') &&
+    words.some((word) => /pass(word|wd|phrase)/.test(word) || (!ONLY_AT_END.test(word) && isSecretKey(word)))
+  );
+}
+
 /** Returns whether a label, or a tag of the form `key=value`, looks like a credential by its key or its value. */
 export const holdsCredentials = (key: string, value: string): boolean =>
-  value !== '' && (isSecretKey(key) || SECRET_VALUES.some((pattern) => pattern.test(value)));
+  value !== '' &&
+  (isSecretKey(key) || hasSecretInside(key, value) || SECRET_VALUES.some((pattern) => pattern.test(value)));

@@ -3,7 +3,7 @@ import { closest, distance } from 'fastest-levenshtein';
 import { type Message, msg } from '../../../text/index.js';
 import { show } from '../../../topology/text.js';
 import { checkType } from './checks.js';
-import { type PortSettings, readSettings, type Setting, sortedLabels } from './labels.js';
+import { type PortSettings, type Setting, sortedLabels } from './labels.js';
 import type { InspectedContainer } from './types.js';
 
 const PROBES = ['http', 'https', 'tcp', 'grpc'];
@@ -129,10 +129,11 @@ function ineffective(setting: Setting, services: readonly PortSettings[]): Messa
  */
 export function labelRemarks(
   container: InspectedContainer,
+  written: readonly Setting[],
   services: ReadonlyMap<number, PortSettings>,
   isExplained: boolean,
 ): Message[] {
-  const all = [...new Map(readSettings(container).map((setting) => [setting.key, setting])).values()];
+  const all = [...new Map(written.map((setting) => [setting.key, setting])).values()];
   const known = all.filter(({ name, value }) => KNOWN.includes(name) && value !== '');
   const ignored = known.filter(({ name }) => name === 'ignore').map(({ port }) => port);
   const isStray = ({ port, value }: Setting): boolean =>

@@ -1,5 +1,5 @@
 /** Reads a container's `SERVICE_*` labels and environment variables by registrator's rules. */
-import type { InspectedContainer } from './types.js';
+import type { InspectedContainer, MappingOptions } from './types.js';
 
 export interface Setting {
   /** The label or variable as written, such as `SERVICE_80_NAME`. */
@@ -28,12 +28,17 @@ export const sortedLabels = (container: InspectedContainer): [string, string][] 
   Object.entries(container.Config?.Labels ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
 
 /** Returns all settings of a container: variables first, then the labels that override them. */
-export function readSettings(container: InspectedContainer): Setting[] {
+export function readSettings(
+  container: InspectedContainer,
+  { labelsOnly }: Pick<MappingOptions, 'labelsOnly'>,
+): Setting[] {
   const variables = (container.Config?.Env ?? []).flatMap((entry) => {
     const equals = entry.indexOf('=');
     return equals < 0 ? [] : parse(entry.slice(0, equals), entry.slice(equals + 1), 'environment');
   });
-  return [...variables, ...sortedLabels(container).flatMap(([key, value]) => parse(key, value, 'label'))];
+  // A container that asks to be left out always is.
+  const counted = variables.filter(({ name }) => !labelsOnly || name === 'ignore');
+  return [...counted, ...sortedLabels(container).flatMap(([key, value]) => parse(key, value, 'label'))];
 }
 
 /** Returns the settings of a port. A setting for the port overrides a general one, and an empty value unsets. */

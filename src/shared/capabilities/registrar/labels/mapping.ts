@@ -137,7 +137,7 @@ function mapServices(
   options: HostOptions,
 ): Outcome {
   const none = (reason: Reason) => ({ services: [], reasons: [reason] });
-  const written = readSettings(container);
+  const written = readSettings(container, options);
   const named = [...new Set(written.flatMap(({ port }) => port ?? []))];
   const scopes = [undefined, ...named].map((port) => settingsOfPort(written, port));
   const optsIn = optInTest(written);

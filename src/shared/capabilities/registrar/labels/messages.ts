@@ -67,7 +67,7 @@ export const reasonSeverity = ({ code }: Reason): ReasonSeverity => SEVERITY[cod
 export function reasonMessage(reason: Reason): Message {
   switch (reason.code) {
     case 'not-labelled':
-      return msg`It has no SERVICE_NAME label or variable.`;
+      return msg`It has no SERVICE_NAME label.`;
     case 'not-running':
       return msg`It is not running.`;
     case 'paused':

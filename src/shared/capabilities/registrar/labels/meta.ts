@@ -24,7 +24,7 @@ export function serviceMeta(settings: PortSettings): {
     if (source !== 'label' || NOT_META.includes(name)) continue;
     if (!VALID_KEY.test(name)) reasons.push({ code: 'meta-key', key });
     else if (byteLength(value) > MAX_META_VALUE_BYTES) reasons.push({ code: 'meta-value', key });
-    else if (holdsCredentials(name, value)) reasons.push({ code: 'credentials', key });
+    else if (holdsCredentials(key.slice(-name.length), value)) reasons.push({ code: 'credentials', key });
     else if (pairs.length === MAX_META_LABELS) reasons.push({ code: 'meta-count', key });
     else pairs.push([name, value]);
   }

@@ -147,7 +147,7 @@ export function containerPorts(
     const ports = among([]);
     return { ports, routable: ports };
   }
-  const settings = readSettings(container);
+  const settings = readSettings(container, options);
   const exposed = Object.keys(container.Config?.ExposedPorts ?? {}).map(parsePort);
   const named = settings.flatMap(({ port }) =>
     port === undefined || exposed.some(({ number }) => number === port)

@@ -77,7 +77,7 @@ export function remarksOn(
   return containers.map((container, index) => {
     const mapping = mappings[index];
     if (mapping === undefined || container.State?.Running !== true) return [];
-    const written = readSettings(container);
+    const written = readSettings(container, options);
     const sockets = mapping.services.map(socketOf);
     const served = containerPorts(container, containers, options).ports.flatMap(
       ({ number, protocol, reached }) =>
@@ -89,6 +89,7 @@ export function remarksOn(
     const remarks = [
       ...labelRemarks(
         container,
+        written,
         new Map(served.map(({ number, settings }) => [number, settings])),
         isRefused,
       ),

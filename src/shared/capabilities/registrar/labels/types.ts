@@ -64,6 +64,8 @@ export interface MappingOptions {
   readonly address: string;
   /** The only service names that containers may claim; absent: any name. */
   readonly allowedNames?: readonly string[];
+  /** Set if environment variables do not count. */
+  readonly labelsOnly?: true;
 }
 
 /** The options, with what only the host knows. */

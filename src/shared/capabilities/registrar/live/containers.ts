@@ -28,6 +28,8 @@ export interface ListedContainer {
   readonly id: string;
   readonly name: string;
   readonly image: string;
+  /** Its Compose project; absent if it has none. */
+  readonly project?: string;
   /** Docker's state: `running`, `exited`, `paused` … */
   readonly state: string;
   readonly services: readonly ContainerService[];

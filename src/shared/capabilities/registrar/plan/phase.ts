@@ -19,6 +19,7 @@ import { registrarContainer, settingsTemplate } from '../desired/container.js';
 import { registrarImage } from '../desired/image.js';
 import { registrarPaths } from '../desired/paths.js';
 import { claims, imageIssues, registrarBlocker, socketIssue } from './issues.js';
+import { registrationIssues, removalIssues } from './registrations.js';
 import { addRegistrarRemoval, ownRegistrar } from './removal.js';
 
 type Wanted = Pick<Topology, 'image' | 'pull'>;
@@ -149,7 +150,8 @@ export function addRegistrars(
   const wanted = registrarImage(topology);
   if (wanted === undefined) {
     for (const { node, facts } of nodeWorkOf(draft))
-      addRegistrarRemoval(builder.lane(node), facts, 'stays', ready);
+      if (addRegistrarRemoval(builder.lane(node), facts, 'stays', ready).length > 0)
+        for (const issue of removalIssues(facts)) builder.issue(issue);
     return;
   }
   const changes = nodeWorkOf(draft).flatMap((work) => {
@@ -167,6 +169,7 @@ export function addRegistrars(
     ...(fresh.length === 0 ? [] : [socketIssue(topology, fresh)]),
     ...(changes.some(({ first }) => first !== undefined) ? imageIssues(wanted) : []),
     ...companionPullIssues(desiredImage(wanted), pulling),
+    ...changes.flatMap(({ facts }) => registrationIssues(facts)),
   ])
     builder.issue(issue);
   const needs = topology.secure.acl ? [...new Set([...ready, ...makeTokens(ready)])] : ready;
