@@ -87,7 +87,7 @@ export const exampleOf = (command: string): string | undefined =>
 export const FIRST_STEPS: readonly (readonly [Message, ...string[]])[] = [
   [
     msg`Create a cluster with service discovery on three hosts`,
-    'raftyard init 10.0.0.1 10.0.0.2 10.0.0.3 --service-discovery --out shop.raftyard',
+    "raftyard init '10.0.0.[1:3]' --service-discovery --out shop.raftyard",
     'raftyard apply shop.raftyard',
   ],
   [

@@ -29,6 +29,33 @@ it('writes the registrar in its shortest form', async ({ app, file, page, inspec
   expect((await written(app, file)).registerContainers).toBe(true);
 });
 
+it('shows the document’s defaults, and writes only what differs from them', async ({
+  app,
+  file,
+  page,
+  inspector,
+}) => {
+  const flip = async (name: string, from: boolean) => {
+    const control = page.getByRole('switch', { name });
+    expect(await control.isChecked(), name).toBe(from);
+    await control.press('Space');
+  };
+  await flip('Also read environment variables', false);
+  await flip('Host address in env files', true);
+  await inspector.open('dns');
+  await flip('Resolver in front of the agent', false);
+  await flip('Ask the host’s local DNS service', true);
+  await flip('Answer single names as services', false);
+  await flip('Answer single names as services', true);
+  const { dns, registerContainers, hostVariables } = await written(app, file);
+  expect([dns, registerContainers, hostVariables]).toEqual([
+    { resolver: true, localUpstream: false },
+    { variables: true },
+    false,
+  ]);
+  await flip('Host address in env files', false);
+});
+
 it('reports a refused or unreadable configuration at its field', async ({ app, file, page, inspector }) => {
   await inspector.open('config');
   const field = page.locator('[data-field="serverConfig"]');

@@ -14,9 +14,9 @@ describe('DNS for containers', () => {
       .getByText('Containers use the host’s DNS servers, which cannot resolve .consul names.')
       .waitFor();
     await containers.click({ force: true });
-    await page
-      .getByText(/Docker Engine and its containers are restarted once on each host, one host at a time/)
-      .waitFor();
+    await page.getByText(/This needs one restart of Docker Engine on each host/).waitFor();
+    expect(await page.getByRole('switch', { name: 'Restart Docker on busy hosts' }).isChecked()).toBe(true);
+    expect(await page.getByLabel('Search domains').inputValue()).toBe('service.consul');
     await page.getByLabel('DNS servers for other names').fill('192.0.2.53');
     expect(await app.saved(file.path)).toMatch(
       /\ndns:\n {2}containers: true\n {2}upstream:\n {4}- 192\.0\.2\.53/,

@@ -84,11 +84,11 @@ async function deployCluster(text: string): Promise<void> {
     expect(found.problems).toEqual([]);
     expect(found.datacenters.every(({ leader }) => leader !== null)).toBe(true);
     expect(await changesLeft(topology, secrets ?? (await secretsFor(topology)))).toBe(0);
-    // Containers on every host resolve healthy services by their short name.
+    // Containers on every host resolve healthy services by name.
     if (topology.dns?.containers === true && web.length > 0)
       await Promise.all(
         topology.hosts.map(async ({ name }) =>
-          expect(await namesFound(topology, name, 'web')).toEqual(advertised(topology, web)),
+          expect(await namesFound(topology, name, 'web.service.consul')).toEqual(advertised(topology, web)),
         ),
       );
     expect((await destroyAll(topology)).result).toBe('done');

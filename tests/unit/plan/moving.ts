@@ -49,8 +49,11 @@ export const onEach = (
   );
 
 /** Returns the facts of hosts on which a document was applied, with at most gossip encryption. */
-export function deployedWith(topology: Topology): Record<string, ReachableFacts> {
-  const bare = onEach(bareFacts(topology), (found) => ({ ...found, ...ABILITIES }));
+export function deployedWith(
+  topology: Topology,
+  more: Partial<ReachableFacts> = {},
+): Record<string, ReachableFacts> {
+  const bare = onEach(bareFacts(topology), (found) => ({ ...found, ...ABILITIES, ...more }));
   const plan = planApply(topology, bare, { secrets: KNOWN });
   const nodes = desiredOn(topology, bare);
   const peers = desiredNodes(topology).flatMap(({ role, advertise }) =>
