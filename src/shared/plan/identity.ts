@@ -1,9 +1,11 @@
 /** Decides whether two plans are the same. No message is compared, so rewording one never invalidates a plan. */
+
 import { releasedText } from '../desired/released-text.js';
 import { digestOf, sha256Hex } from '../digest.js';
 import { oncePer } from '../memo.js';
 import type { Topology } from '../topology/types.js';
 import { EFFECT_CODES } from './applications/codes.js';
+import { REGISTRATION_CODES } from './capability-data/registrar.js';
 import type { IssueCode } from './issue-codes.js';
 import { STEP_KINDS } from './step-kinds.js';
 import type { Plan, PlanIssue, Step } from './types.js';
@@ -20,6 +22,7 @@ export interface PlanContent extends Omit<Plan, 'id' | 'issues' | 'steps'> {
 /** Issues that depend on a timeout, on applications or on the computer that plans, and may be missing from the next plan although its steps are the same. */
 const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   ...EFFECT_CODES,
+  ...REGISTRATION_CODES,
   'host-unreachable',
   'image-unavailable',
   'work-unfinished',

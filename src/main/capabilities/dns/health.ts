@@ -1,11 +1,11 @@
 /** Reads the health of a host's resolver. Needs access to Docker, but neither root nor the agent. */
 
 import {
-  INNER_ADDRESS,
   RESOLVER_LABEL,
   RESOLVER_OWN_NAME,
   resolverName,
 } from '../../../shared/capabilities/dns/desired/resolver.js';
+import { INNER_ADDRESS } from '../../../shared/capabilities/dns/document/inner-address.js';
 import { toEnvelope } from '../../../shared/errors.js';
 import { type LiveProblem, problem } from '../../../shared/live/index.js';
 import { msg, suggest } from '../../../shared/text/index.js';

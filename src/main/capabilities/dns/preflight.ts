@@ -3,10 +3,10 @@
 import { ENGINE_IS_MARKED } from '../../../shared/capabilities/dns/desired/engine-mark.js';
 import {
   DNSMASQ_SERVERS,
-  INNER_ADDRESS,
   resolverPaths,
   upstreamIn,
 } from '../../../shared/capabilities/dns/desired/resolver.js';
+import { INNER_ADDRESS } from '../../../shared/capabilities/dns/document/inner-address.js';
 import { cleanField } from '../../../shared/clean.js';
 import { sparesBusyHosts } from '../../../shared/desired/engine-restart.js';
 import { DEFAULT_BRIDGE } from '../../../shared/desired/index.js';

@@ -1,18 +1,17 @@
 /** The resolver: a CoreDNS container on every host, which containers ask instead of the agent. */
+
 import { COMPANION_HOST_CONFIG } from '../../../desired/companion.js';
 import { CONFIG_LABEL } from '../../../desired/labels.js';
 import type { CompanionContainer } from '../../../desired/types.js';
 import { digestOf } from '../../../digest.js';
 import { endpoint, isIpAddress, isLoopback, parseImage, runReference } from '../../../values/index.js';
+import { INNER_ADDRESS } from '../document/inner-address.js';
 
 /** Label whose value is the cluster's ID. The `raftyard.cluster` label would make the resolver look like an agent. */
 export const RESOLVER_LABEL = 'raftyard.resolver';
 
 /** The port on which agents answer the resolvers. */
 export const AGENT_DNS_PORT = 8600;
-
-/** The address on which the resolver asks itself, once it has turned a single label into the name of a service. */
-export const INNER_ADDRESS = '127.0.0.86';
 
 /**
  * Where systemd-resolved asks a resolver that may forward to it. A global server gets every name, whatever its routing domain is, so this port

@@ -9,11 +9,11 @@ import { LOOKUP_SCRIPT } from '../desired/lookup-script.js';
 import {
   corefile,
   DNSMASQ_SERVERS,
-  INNER_ADDRESS,
   RESOLVER_LABEL,
   RESOLVER_OWN_NAME,
   resolverPaths,
 } from '../desired/resolver.js';
+import { INNER_ADDRESS } from '../document/inner-address.js';
 
 /** Returns the resolver's variables and functions. The Corefile has placeholders for the addresses that only the host knows. */
 export function resolverSettings(
