@@ -16,6 +16,10 @@ const WINDOW_LANES = hasDisplay() ? 1 : LANES;
 const LONG =
   /\/(a11y|adoption|adoption-container|drill|exports-ansible|firewall|install|interrupted|keyring|lab|leaderless|leaving|lifecycle|lying-host|migration|plan-reads|plan-safety|production-cluster|replace-all|resolver|secure-wan|split-servers|team|three-ways|tokens|try|twin|upgrade)\.test\.ts$/;
 
+/** Some files need firewalld only for the tests that CI leaves out, and call this under a condition. */
+const WITH_FIREWALLD =
+  process.env['RAFTYARD_TEST_MORE'] === '1' ? /withFirewalld\(\);/ : /^withFirewalld\(\);/m;
+
 /** It comes first, so that its check runs after every other hook of a file. */
 const NO_WARNINGS = 'tests/node-warnings.ts';
 
@@ -37,9 +41,7 @@ const WITH_SHORTCUTS = {
  */
 function rankOf({ moduleId, project }: TestSpecification): number {
   if (project.name === 'integration' && !usesRange([moduleId])) return 4;
-  return (
-    (readFileSync(moduleId, 'utf8').includes('withFirewalld();') ? 0 : 2) + (LONG.test(moduleId) ? 0 : 1)
-  );
+  return (WITH_FIREWALLD.test(readFileSync(moduleId, 'utf8')) ? 0 : 2) + (LONG.test(moduleId) ? 0 : 1);
 }
 
 class LongFirst extends BaseSequencer {

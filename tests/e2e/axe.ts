@@ -14,10 +14,13 @@ const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.mi
 /** Serious and critical findings, each with the element, so that a failure says where. */
 export async function findings(page: Page): Promise<string[]> {
   // Evaluated, not added as a script element, which the content policy would refuse.
-  await page.evaluate(axe);
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe);
   const found = await page.evaluate(async () => {
-    const { axe: engine } = window as unknown as { axe: { run(): Promise<{ violations: AxeFinding[] }> } };
-    return (await engine.run()).violations;
+    const { axe: engine } = window as unknown as {
+      axe: { run(options: object): Promise<{ violations: AxeFinding[] }> };
+    };
+    // Otherwise axe also describes every element that passes.
+    return (await engine.run({ resultTypes: ['violations'] })).violations;
   });
   return found
     .filter(({ impact }) => impact === 'serious' || impact === 'critical')

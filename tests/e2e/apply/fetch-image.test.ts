@@ -1,8 +1,8 @@
 /** Hosts that do not reach the registry: the window pulls the image with this computer's Docker, and sends it. */
-import { beforeEach, describe, expect } from 'vitest';
+import { beforeEach, expect } from 'vitest';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { giveImage, ownImage, takeImage } from '../../integration/own-engine.js';
-import { afterEarlierTests } from '../../integration/steps.js';
+import { afterEarlierTests, more } from '../../integration/steps.js';
 import { range, rangeDocument, rootScript } from '../../integration/support.js';
 import { withSteadyLeader } from '../../shortcuts.js';
 import { appOnRange, wipe } from '../fixture.js';
@@ -27,7 +27,7 @@ const it = appOnRange(async () => {
 });
 beforeEach(afterEarlierTests);
 
-describe('a host without the image or access to the registry', () => {
+more.describe('a host without the image or access to the registry', () => {
   it('is named in the plan, which offers to fetch the image locally and explains a failed fetch', async ({
     page,
     plan,

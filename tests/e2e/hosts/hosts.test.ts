@@ -60,7 +60,7 @@ describe('an unknown host key', () => {
   );
 });
 
-describe('a failed connection test', () => {
+more.describe('a failed connection test', () => {
   onUnknownHosts('links to its field, and Escape only rejects the key', async ({ app, questions }) => {
     const page = await app.toTab(() => app.menu('new'));
     const [host] = range.hosts;

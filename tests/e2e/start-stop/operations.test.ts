@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { describe, expect } from 'vitest';
 import { imageFamily } from '../../../src/shared/consul/index.js';
 import { intermediateVersions, offeredImages } from '../../../src/shared/versions/index.js';
+import { more } from '../../integration/steps.js';
 import { outer, range, rangeDocument, rootScript } from '../../integration/support.js';
 import { temporaryFolder } from '../../temporary.js';
 import { visit } from '../../visit.js';
@@ -86,7 +87,7 @@ describe('a server stopped from the app', () => {
   });
 });
 
-describe('a host with drift', () => {
+more.describe('a host with drift', () => {
   it('is reported in the top bar, which links to the plan', async ({ page, plan }) => {
     const topology = await rangeDocument();
     const script = `${topology.workdir}/consul-start.sh`;
@@ -327,7 +328,7 @@ describe('Consul’s own UI', () => {
   });
 });
 
-describe('a cluster that becomes unreachable', () => {
+more.describe('a cluster that becomes unreachable', () => {
   it('shows its last known state and the time of last contact', async ({ page, main }) => {
     await main.show('Topology');
     await main.healthy();
@@ -348,7 +349,7 @@ describe('a cluster that becomes unreachable', () => {
   });
 });
 
-describe('servers that cannot start any more', () => {
+more.describe('servers that cannot start any more', () => {
   it('are re-created only after the cluster name is typed', async ({ page, main, plan }) => {
     const topology = await rangeDocument();
     const broken =

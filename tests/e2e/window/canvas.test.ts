@@ -36,7 +36,7 @@ describe('the palette', () => {
     expect(draft.datacenters[0]?.nodes[3]?.role).toBe('client');
   });
 
-  it('adds a client by keyboard', async ({ app, file, page, canvas }) => {
+  it.runIf(more.MORE)('adds a client by keyboard', async ({ app, file, page, canvas }) => {
     await page.getByTestId('palette-server').focus();
     await page.keyboard.press('Enter');
     await canvas.node('node4').waitFor();
@@ -186,13 +186,16 @@ describe('cards', () => {
     expect(await canvas.inSight(['node2'])).toEqual(['node2']);
   });
 
-  it('pass the bootstrap flag to another card when it is dragged', async ({ app, file, page, canvas }) => {
-    await canvas.stands(page.getByTestId('flag-node1'));
-    await page.getByTestId('flag-node1').dragTo(canvas.node('node2'), { force: true, steps: 8 });
-    await page.getByTestId('flag-node2').waitFor();
-    const draft = await saved(app, file);
-    expect(draft.datacenters[0]?.nodes.map((node) => node.bootstrap)).toEqual([false, true, false]);
-  });
+  it.runIf(more.MORE)(
+    'pass the bootstrap flag to another card when it is dragged',
+    async ({ app, file, page, canvas }) => {
+      await canvas.stands(page.getByTestId('flag-node1'));
+      await page.getByTestId('flag-node1').dragTo(canvas.node('node2'), { force: true, steps: 8 });
+      await page.getByTestId('flag-node2').waitFor();
+      const draft = await saved(app, file);
+      expect(draft.datacenters[0]?.nodes.map((node) => node.bootstrap)).toEqual([false, true, false]);
+    },
+  );
 
   it('are copied, deleted, found and named by keyboard', async ({ app, file, page, canvas }) => {
     await canvas.node('node2').click();

@@ -75,7 +75,7 @@ describe('a sole server in a container', { timeout: 600_000, retry: 0 }, () => {
     await removeAgents([server]);
   });
 
-  it('is validated with the program in its container, whatever its size', async () => {
+  more.it('is validated with the program in its container, whatever its size', async () => {
     expect(await server.run('docker diff consul01')).toContain('C /bin/consul');
     await story.run(0, 'restart', 'node1', '--dry-run');
     const inBin = (script: string) => server.run(`docker exec -w /bin consul01 sh -ec '${script}'`);
@@ -177,33 +177,37 @@ describe('a sole server in a container', { timeout: 600_000, retry: 0 }, () => {
   });
 });
 
-it('goes back if a check fails in the container, and leaves the next agent untouched', {
-  timeout: 600_000,
-}, async (test) => {
-  await removeAgents([server, client]);
-  test.onTestFinished(() => removeAgents([server, client]));
-  await startByHand([server], CONSUL, `-hcl 'performance { raft_multiplier = 1 }'`);
-  // Only the old container knows the name that the check uses.
-  await client.run(`docker run -d --restart always -h node2 --net=host --name consul --entrypoint sh ${CONSUL} \\
+more.it(
+  'goes back if a check fails in the container, and leaves the next agent untouched',
+  {
+    timeout: 600_000,
+  },
+  async (test) => {
+    await removeAgents([server, client]);
+    test.onTestFinished(() => removeAgents([server, client]));
+    await startByHand([server], CONSUL, `-hcl 'performance { raft_multiplier = 1 }'`);
+    // Only the old container knows the name that the check uses.
+    await client.run(`docker run -d --restart always -h node2 --net=host --name consul --entrypoint sh ${CONSUL} \\
     -c 'echo 127.0.0.1 db.test >>/etc/hosts; exec consul agent -data-dir /consul/data -bind ${client.address} -retry-join ${server.address}'`);
-  const two = new AdoptionStory(test.signal, [server], [client]);
-  await two.begin();
-  const agent = two.application.on(client);
-  await agent.put('agent/check/register', {
-    Name: 'database',
-    TCP: 'db.test:8500',
-    Interval: '1s',
-    Timeout: '1s',
-  });
-  const passes = async (): Promise<boolean> =>
-    (await agent.get<{ database: { Status: string } }>('agent/checks')).database.Status === 'passing';
-  await until('the check passes', START_MS, passes);
-  const untouched = (): Promise<string> =>
-    server.run(`docker inspect -f '{{.Id}} {{.State.StartedAt}}' $(docker ps -aq)`);
-  const before = await untouched();
+    const two = new AdoptionStory(test.signal, [server], [client]);
+    await two.begin();
+    const agent = two.application.on(client);
+    await agent.put('agent/check/register', {
+      Name: 'database',
+      TCP: 'db.test:8500',
+      Interval: '1s',
+      Timeout: '1s',
+    });
+    const passes = async (): Promise<boolean> =>
+      (await agent.get<{ database: { Status: string } }>('agent/checks')).database.Status === 'passing';
+    await until('the check passes', START_MS, passes);
+    const untouched = (): Promise<string> =>
+      server.run(`docker inspect -f '{{.Id}} {{.State.StartedAt}}' $(docker ps -aq)`);
+    const before = await untouched();
 
-  const output = await two.fail('adopt', '--no-snapshot');
-  expect(output).toMatch(/node2 was not adopted, and the old agent is running again.*database.*dial tcp/);
-  expect(output).toContain('--continue-past');
-  expect([await passes(), await untouched()]).toEqual([true, before]);
-});
+    const output = await two.fail('adopt', '--no-snapshot');
+    expect(output).toMatch(/node2 was not adopted, and the old agent is running again.*database.*dial tcp/);
+    expect(output).toContain('--continue-past');
+    expect([await passes(), await untouched()]).toEqual([true, before]);
+  },
+);

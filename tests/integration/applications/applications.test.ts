@@ -23,7 +23,7 @@ import {
   until,
 } from '../support.js';
 
-withFirewalld();
+if (more.MORE) withFirewalld();
 
 const [SERVER, CLIENT] = ['docker01', 'docker02'];
 const ENV = '/opt/consul/applications/shop.env';

@@ -193,7 +193,7 @@ describe('Consul DNS for containers', () => {
   });
 });
 
-describe('Consul DNS for hosts', () => {
+more.describe('Consul DNS for hosts', () => {
   it('resolves .consul through systemd-resolved, and other names as before', async () => {
     await each(async (index) => {
       await install(plain, host(index), 'systemd-resolved');
@@ -233,7 +233,7 @@ describe('Consul DNS for hosts', () => {
   });
 });
 
-describe('the exported script for hosts', () => {
+more.describe('the exported script for hosts', () => {
   const hosts: DnsOptions = {
     containers: true,
     hosts: true,

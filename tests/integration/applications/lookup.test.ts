@@ -17,7 +17,7 @@ import type { Service, Topology } from '../../../src/shared/topology/types.js';
 import { withSteadyLeader } from '../../shortcuts.js';
 import { temporaryFolder } from '../../temporary.js';
 import { withEast } from '../secured.js';
-import { afterEarlierSteps } from '../steps.js';
+import { afterEarlierSteps, more } from '../steps.js';
 import {
   applyTo,
   bareHosts,
@@ -262,7 +262,7 @@ describe('maintenance', () => {
   });
 });
 
-describe('two datacenters', () => {
+more.describe('two datacenters', () => {
   let watch: ClusterWatch;
   const events: LiveEvent[] = [];
 

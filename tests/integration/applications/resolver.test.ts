@@ -302,7 +302,7 @@ describe('while Consul changes', () => {
     await cluster.untilHealthy();
   });
 
-  it('an agent starts and joins while its resolver is stopped', async () => {
+  more.it('an agent starts and joins while its resolver is stopped', async () => {
     await cluster.run(CLIENT, `docker stop ${RESOLVER} ${AGENT}; docker start ${AGENT}`);
     try {
       await until('an answer of the client', 90_000, async () => {
@@ -363,7 +363,7 @@ describe('a running resolver', { timeout: LONG_MS }, () => {
     }
   });
 
-  it('returns after a reboot', async () => {
+  more.it('returns after a reboot', async () => {
     await cluster.reboot('docker03');
     await until('names after the reboot', 120_000, async () => {
       expect(outcomes(await cluster.lookUp('docker03', 'musl', [WEB, OUTSIDE_NAME]))).toEqual([

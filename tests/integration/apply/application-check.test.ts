@@ -155,7 +155,7 @@ more.it('forgets an interrupted change once the next one has repaired it', async
   expect([await passing('web'), await keptOn('docker02')]).toEqual([2, '']);
 });
 
-it('names the regression of an interrupted run, and leaves the next agent alone', async () => {
+more.it('names the regression of an interrupted run, and leaves the next agent alone', async () => {
   await interruptWhileBroken();
   await put('agent/service/deregister/nightly', '');
 
@@ -167,7 +167,7 @@ it('names the regression of an interrupted run, and leaves the next agent alone'
   expect({ code, passing: await passing('web') }).toEqual({ code: 1, passing: 1 });
 });
 
-it('continues past a regression that the user names', async () => {
+more.it('continues past a regression that the user names', async () => {
   const { code, output } = await apply(documentWith(BLOCKED), '--continue-past', 'service:web');
 
   expect(output).toMatch(/Accepted on node\d.*node\d: the check service:web is critical/);

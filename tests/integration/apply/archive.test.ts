@@ -11,6 +11,7 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 import { withSteadyLeader } from '../../shortcuts.js';
 import { temporaryFolder } from '../../temporary.js';
 import { saveImage } from '../own-engine.js';
+import { more } from '../steps.js';
 import {
   type Applied,
   applyTo,
@@ -157,7 +158,7 @@ describe('an image archive', () => {
     expect(await containers('docker01')).toBe('consul01');
   });
 
-  it('stops loading promptly when cancelled', async () => {
+  more.it('stops loading promptly when cancelled', async () => {
     const controller = new AbortController();
     let cancelledAt = 0;
     const { summary } = await applyTo(topology, {
@@ -178,7 +179,7 @@ describe('an image archive', () => {
     expect(await containers(HOST)).toBe('');
   });
 
-  it('resumes after a lost connection, and leaves no partial file', async () => {
+  more.it('resumes after a lost connection, and leaves no partial file', async () => {
     const { size } = await stat(archive);
     // On its own connection, because it cuts the shared one.
     const cut = rootScript(alone(), HOST, cutUpload(Math.floor(size * 0.2)));
@@ -191,7 +192,7 @@ describe('an image archive', () => {
     await rootScript(topology, HOST, `docker rmi -f ${range.images.join(' ')}`);
   });
 
-  it('left by an aborted run is reused by the next run or removed by destroy', async () => {
+  more.it('left by an aborted run is reused by the next run or removed by destroy', async () => {
     const { size } = await stat(archive);
     const part = (await readFile(archive)).subarray(0, Math.floor(size * 0.7));
     await leaveUpload(part);

@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { withFirewalld } from '../../shortcuts.js';
-import { afterEarlierSteps } from '../steps.js';
+import { afterEarlierSteps, more } from '../steps.js';
 import {
   applyTo,
   bareHosts,
@@ -70,20 +70,23 @@ describe('one server with two clients', () => {
     expect(performance.now() - began).toBeLessThan(60_000);
   });
 
-  it('is changed although one client’s host is unreachable; that client is reported and updated later', async () => {
-    const away: Topology = {
-      ...changed(),
-      hosts: first.hosts.map((host) =>
-        host.name === 'docker03' ? { ...host, ssh: { ...host.ssh, port: 1 } } : host,
-      ),
-    };
-    const { summary } = await applyTo(away);
-    expect(summary.failed).toEqual([]);
-    expect(summary.result).toBe('partial');
-    expect(summary.hosts['docker03']).toContain('unreachable');
-    const rest = await applyTo(changed());
-    expect(rest.plan.steps.filter(({ action }) => action.kind === 'container-replace')).toHaveLength(1);
-    expect(rest.summary.result).toBe('done');
-    expect(await changesLeft(changed())).toBe(0);
-  });
+  more.it(
+    'is changed although one client’s host is unreachable; that client is reported and updated later',
+    async () => {
+      const away: Topology = {
+        ...changed(),
+        hosts: first.hosts.map((host) =>
+          host.name === 'docker03' ? { ...host, ssh: { ...host.ssh, port: 1 } } : host,
+        ),
+      };
+      const { summary } = await applyTo(away);
+      expect(summary.failed).toEqual([]);
+      expect(summary.result).toBe('partial');
+      expect(summary.hosts['docker03']).toContain('unreachable');
+      const rest = await applyTo(changed());
+      expect(rest.plan.steps.filter(({ action }) => action.kind === 'container-replace')).toHaveLength(1);
+      expect(rest.summary.result).toBe('done');
+      expect(await changesLeft(changed())).toBe(0);
+    },
+  );
 });

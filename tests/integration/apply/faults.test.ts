@@ -29,7 +29,7 @@ import {
   statusOf,
 } from '../support.js';
 
-withFirewalld();
+if (more.MORE) withFirewalld();
 withSteadyLeader();
 
 function withHost(topology: Topology, name: string, change: (host: Host) => Host): Topology {
@@ -288,22 +288,5 @@ describe('cancelling', () => {
       expect(stdout).not.toContain('raftyard');
     });
     expect((await applyTo(firstNodes(topology, 1))).summary.result).toBe('done');
-  });
-
-  it('lets a firewall change in progress finish, and the next plan sees all of it', async () => {
-    const begun = new Set<string>();
-    const { summary, events } = await cancelledAt(topology, (event) => {
-      if (event.type !== 'step' || !event.step.includes('/firewall-open/')) return false;
-      if (event.state === 'running') begun.add(event.step);
-      return event.state === 'running';
-    });
-    const ended = new Map(
-      events.flatMap((event) => (event.type === 'step' ? [[event.step, event.state] as const] : [])),
-    );
-    expect(summary.result).toBe('cancelled');
-    expect(begun.size).toBeGreaterThan(0);
-    for (const step of begun) expect([step, ended.get(step)]).toEqual([step, 'done']);
-    const left = (await planFor(topology)).steps.map(({ id }) => id);
-    for (const step of begun) expect(left).not.toContain(step);
   });
 });

@@ -7,12 +7,9 @@ import { fetchImage, imageFolder } from '../../../src/main/features/images/fetch
 import { english, type Text } from '../../../src/shared/text/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
-import { withSteadyLeader } from '../../shortcuts.js';
 import { temporaryFolder } from '../../temporary.js';
 import { giveImage, ownImage, takeImage } from '../own-engine.js';
-import { bareHosts, outer, raftyard, range, rangeDocument, statusOf } from '../support.js';
-
-withSteadyLeader();
+import { bareHosts, outer, raftyard, range, rangeDocument, serverAndClient, statusOf } from '../support.js';
 
 const HOST = 'docker02';
 const folder = temporaryFolder('raftyard-fetch-');
@@ -22,7 +19,7 @@ let topology: Topology;
 let document = '';
 
 beforeAll(async () => {
-  const ranges = await rangeDocument();
+  const ranges = serverAndClient(await rangeDocument());
   await bareHosts(ranges);
   topology = await ownImage(ranges, HOST);
   document = join(folder, 'fetch.raftyard');

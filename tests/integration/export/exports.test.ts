@@ -116,10 +116,7 @@ describe('config', () => {
     'creates agents with the same settings as apply: %s',
     async (bootstrap) => {
       const topology = await using(
-        firstNodes(
-          await document({ bootstrap, data: 'anonymous', firewall: 'disable', agentOptions: OPTIONS }),
-          2,
-        ),
+        firstNodes(await document({ bootstrap, data: 'anonymous', agentOptions: OPTIONS }), 2),
       );
       const { summary } = await applyTo(topology);
       expect(summary.failed).toEqual([]);

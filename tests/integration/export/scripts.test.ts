@@ -3,21 +3,22 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { exportTopology } from '../../../src/shared/export/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { withSteadyLeader } from '../../shortcuts.js';
 import { containerOf } from '../inspect.js';
 import { more } from '../steps.js';
 import {
   applyTo,
   bareHosts,
   CONSUL,
+  firstNodes,
   onHost,
-  RESTART_DOCKER,
   rangeDocument,
   rootScript,
   statusOf,
   until,
 } from '../support.js';
 
-const OPEN_PORTS = `systemctl disable --now firewalld >/dev/null 2>&1; ${RESTART_DOCKER}; firewall-cmd --state 2>&1 || true`;
+withSteadyLeader();
 
 for (const style of ['robust', 'classic'] as const) {
   // exports-forms runs the robust scripts with all that can be in them.
@@ -26,7 +27,7 @@ for (const style of ['robust', 'classic'] as const) {
 
     beforeAll(async () => {
       const image = CONSUL;
-      topology = await rangeDocument({ bootstrap: style, image });
+      topology = firstNodes(await rangeDocument({ bootstrap: style, image }), 2);
       await bareHosts(topology);
     });
     afterAll(async () => {
@@ -34,7 +35,6 @@ for (const style of ['robust', 'classic'] as const) {
     });
 
     it('make the same containers and the same cluster as apply', async () => {
-      await Promise.all(topology.hosts.map((host) => rootScript(topology, host.name, OPEN_PORTS)));
       const files = exportTopology(topology, 'scripts', { style });
       for (const host of topology.hosts) {
         const script = files.find((file) => file.path === `${host.name}/consul-start.sh`);

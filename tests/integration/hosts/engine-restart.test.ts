@@ -8,6 +8,7 @@ import {
   bareHosts,
   CONSUL,
   destroyAll,
+  firstNodes,
   onHost,
   planFor,
   rangeDocument,
@@ -42,7 +43,7 @@ const start = (...commands: string[]) =>
 const UNLESS_BROKEN = { first: 'if [ -e /log/broken ]; then sleep 1; exit 1; fi' };
 
 beforeAll(async () => {
-  topology = await rangeDocument();
+  topology = firstNodes(await rangeDocument(), 1);
   await bareHosts(topology);
 });
 afterAll(() => sh(`${REMOVE_CONTAINERS}; rm -rf ${LOG}`));

@@ -94,7 +94,7 @@ describe('a key with a passphrase', () => {
     ['rsa', ['-t', 'rsa', '-b', '3072']],
     ['rsa-pem', ['-t', 'rsa', '-b', '3072', '-m', 'PEM']],
   ])('%s authenticates', async (name, options) => {
-    const identity = await newKey(name, ...options, '-N', PASSPHRASE);
+    const identity = await newKey(name, ...options, '-a', '1', '-N', PASSPHRASE);
     await authorize(identity);
     const asked: string[] = [];
     const answer = ({ kind }: SecretQuestion): string => {

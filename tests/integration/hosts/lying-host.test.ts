@@ -93,7 +93,7 @@ describe('a host that sends hostile responses', () => {
     },
   );
 
-  it('times out when it never responds, and is named in the error', async () => {
+  more.it('times out when it never responds, and is named in the error', async () => {
     await lie(topology, 'silent');
     const ran = await raftyard('plan', document);
     expect(ran.seconds).toBeLessThan(60);

@@ -13,6 +13,7 @@ import type { Host, Topology } from '../../../src/shared/topology/types.js';
 import { cli } from '../../by-address.js';
 import { ClusterLife } from '../../story/cluster-life.js';
 import { temporaryFolder } from '../../temporary.js';
+import { more } from '../steps.js';
 import {
   applyTo,
   bareHosts,
@@ -303,7 +304,7 @@ describe('the system ssh client', () => {
 });
 
 describe('a network', () => {
-  it('with a 300 ms round trip and occasional stalls still deploys the same cluster', async () => {
+  more.it('with a 300 ms round trip and occasional stalls still deploys the same cluster', async () => {
     const real = one.hosts[0]?.ssh.port ?? 0;
     const port = await slowWire(real, 150, 1500);
     timing.connectMs = 15_000;

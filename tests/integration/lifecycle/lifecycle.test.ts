@@ -1,7 +1,8 @@
-/** One fixed sequence of `npm run lifecycle`: the operations that can lose data and a rolling restart, judged by applications. */
+/** One fixed sequence of `npm run lifecycle`: the operations that can lose data, judged by applications. */
 import { afterAll, it } from 'vitest';
 import { rangeDown, rangeUp } from '../../../src/main/range/index.js';
 import { ClusterLifecycle } from '../../lifecycle/life.js';
+import { traffic } from '../../lifecycle/repeat.js';
 import { HOSTS } from '../../lifecycle/shape.js';
 import { readSequence } from '../../lifecycle/steps.js';
 import { withFirewalld } from '../../shortcuts.js';
@@ -14,8 +15,8 @@ withFirewalld();
 
 /** Gives new names in the migration, another computer for the restore, and lost servers that return after their replacement. */
 const SEED = 9;
-/** In CI, the tests of the resolver and of `apply` already judge a rolling change by its lookups, locks and writes. */
-const SEQUENCE = `migrate,restore-wiped,recover,replace-host,${more.MORE ? 'reconfigure,' : ''}restart-all`;
+/** In CI, the tests of the resolver, `apply` and `restart` already judge a rolling change by its lookups, locks and writes. */
+const SEQUENCE = `migrate,restore-wiped,recover,replace-host${more.MORE ? ',reconfigure,restart-all' : ''}`;
 
 const name = `${range.name}-life`;
 afterAll(() => rangeDown(name));
@@ -25,6 +26,8 @@ it(`serves an application after each operation (npm run lifecycle -- --seed ${SE
   timeout: 2_400_000,
 }, async ({ onTestFinished }) => {
   const steps = readSequence(SEQUENCE);
+  const { everyMs } = traffic;
+  if (!more.MORE) traffic.everyMs = 500;
   const commands = new AbortController();
   const life = new ClusterLifecycle({
     range: await rangeUp({ name, hosts: HOSTS, consul: givenConsul(), pull: false, ...givenSuite() }),
@@ -34,6 +37,7 @@ it(`serves an application after each operation (npm run lifecycle -- --seed ${SE
     signal: commands.signal,
   });
   onTestFinished(async () => {
+    traffic.everyMs = everyMs;
     commands.abort();
     await life.close();
   });

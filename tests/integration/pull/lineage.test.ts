@@ -6,13 +6,10 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { LocalRecords } from '../../../src/main/engine/lineage/local-records.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
-import { withFirewalld } from '../../shortcuts.js';
 import { Computer } from '../computer.js';
 import { ALL } from '../secured.js';
 import { afterEarlierSteps, more } from '../steps.js';
 import { bareHosts, rangeDocument, rootScript } from '../support.js';
-
-withFirewalld();
 
 const SHOP = 'applications:\n  - { name: shop, hosts: [docker01], keys: { write: [shop/] } }\n';
 const BILLING = '  - { name: billing, hosts: [docker01], keys: { write: [billing/] } }\n';

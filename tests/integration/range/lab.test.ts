@@ -1,4 +1,4 @@
-/** Verifies every lab experiment on real hosts. CI runs one of them, in the window. */
+/** Verifies every lab experiment on real hosts. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { aroundAll, expect, it } from 'vitest';

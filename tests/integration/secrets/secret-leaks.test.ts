@@ -164,7 +164,19 @@ beforeAll(async () => {
   asRoot = firstNodes(three, 2);
   createQuickVault(join(written, 'raftyard', 'vault.json'), PLANTED.vault);
   const identity = join(kept, 'id_planted');
-  execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', PLANTED.key, '-C', 'planted', '-f', identity]);
+  execFileSync('ssh-keygen', [
+    '-q',
+    '-t',
+    'ed25519',
+    '-a',
+    '1',
+    '-N',
+    PLANTED.key,
+    '-C',
+    'planted',
+    '-f',
+    identity,
+  ]);
   const authorized = readFileSync(`${identity}.pub`, 'utf8').trim();
   topology = {
     ...asRoot,

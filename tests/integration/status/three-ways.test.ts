@@ -12,6 +12,7 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 import { failEachRead } from '../read-failures.js';
 import { ALL, secretsFor } from '../secured.js';
+import { more } from '../steps.js';
 import {
   applyTo,
   bareHosts,
@@ -211,7 +212,7 @@ describe('a secured server and client', LONG, () => {
     await expect.poll(() => watch.current()?.problems, { timeout: 90_000 }).toEqual(all[0]?.live.problems);
   });
 
-  it('have a client at its connection limit', async () => {
+  more.it('have a client at its connection limit', async () => {
     const hold = `import socket, time; held = [socket.create_connection(("127.0.0.1", 8500)) for _ in range(200)]
 while True:
   time.sleep(0.2)
@@ -246,7 +247,7 @@ while True:
   });
 });
 
-describe('three secured servers', LONG, () => {
+more.describe('three secured servers', LONG, () => {
   beforeAll(
     async () => await deploy(await rangeDocument({ image: CONSUL, ...ALL, ...SHORT_TIMERS }), 'docker01'),
     LONG.timeout,
