@@ -259,28 +259,34 @@ describe('the command line', () => {
     await Promise.all([on('docker02', 'docker rm -f ports'), on('docker01', 'docker rm -f closed')]);
   }, 120_000);
 
-  it('redeploys host by host with the guide’s script, and loses no request', async () => {
-    const project = join(computer.folder, 'cart');
-    const compose = (...argv: string[]) =>
-      Promise.all(Object.values(hosts).map((host) => engines.compose(host, project, ...argv)));
-    mkdirSync(project);
-    writeFileSync(join(project, 'docker-compose.yml'), cart('old'));
-    await compose('up', '-d');
-    expect((await lookup('cart', '--min-healthy', '2')).code).toBe(0);
-    writeFileSync(join(project, 'docker-compose.yml'), cart('new'));
-    const outcomes = await underRequests(three, 'cart.service.consul', 8087, () =>
-      redeploy(computer, engines, 'cart', hosts),
-    );
-    expect(new Set(outcomes)).toEqual(new Set(['old', 'new']));
-    expect(outcomes.length).toBeGreaterThan(50);
-    expect(outcomes.at(-1)).toBe('new');
-    expect(await curl('docker01', secrets.value(MANAGEMENT_TOKEN), '/v1/acl/tokens')).not.toContain(
-      'maintenance of',
-    );
-    await Promise.all(
-      Object.values(hosts).map((host) => on(host, 'docker rm -f $(docker ps -q -f label=SERVICE_NAME=cart)')),
-    );
-  }, 300_000);
+  more.it(
+    'redeploys host by host with the guide’s script, and loses no request',
+    async () => {
+      const project = join(computer.folder, 'cart');
+      const compose = (...argv: string[]) =>
+        Promise.all(Object.values(hosts).map((host) => engines.compose(host, project, ...argv)));
+      mkdirSync(project);
+      writeFileSync(join(project, 'docker-compose.yml'), cart('old'));
+      await compose('up', '-d');
+      expect((await lookup('cart', '--min-healthy', '2')).code).toBe(0);
+      writeFileSync(join(project, 'docker-compose.yml'), cart('new'));
+      const outcomes = await underRequests(three, 'cart.service.consul', 8087, () =>
+        redeploy(computer, engines, 'cart', hosts),
+      );
+      expect(new Set(outcomes)).toEqual(new Set(['old', 'new']));
+      expect(outcomes.length).toBeGreaterThan(50);
+      expect(outcomes.at(-1)).toBe('new');
+      expect(await curl('docker01', secrets.value(MANAGEMENT_TOKEN), '/v1/acl/tokens')).not.toContain(
+        'maintenance of',
+      );
+      await Promise.all(
+        Object.values(hosts).map((host) =>
+          on(host, 'docker rm -f $(docker ps -q -f label=SERVICE_NAME=cart)'),
+        ),
+      );
+    },
+    300_000,
+  );
 });
 
 describe('a registrar', () => {

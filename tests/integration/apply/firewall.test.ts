@@ -10,10 +10,12 @@ import { renderMessages } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { withFirewalld, withSteadyLeader } from '../../shortcuts.js';
 import { readFirewall } from '../read-firewall.js';
+import { more } from '../steps.js';
 import {
   applyTo,
   bareHosts,
   CONSUL,
+  cancelledAt,
   changesLeft,
   destroyAll,
   firstNodes,
@@ -189,7 +191,7 @@ command -v busctl && exit 9
     return facts;
   }
 
-  it('reads the same state as firewall-cmd', async () => {
+  more.it('reads the same state as firewall-cmd', async () => {
     await on(async (connection) => {
       await rootScript(
         topology,
@@ -291,7 +293,7 @@ describe('firewall: disable, as the tutorial does', () => {
   });
 });
 
-describe('firewall: leave', () => {
+more.describe('firewall: leave', () => {
   it('touches nothing, and names the blocked directions', async () => {
     const before = await rootScript(topology, 'docker01', 'firewall-cmd --zone=public --list-all');
     const { summary } = await applyTo({ ...firstNodes(topology, 2), firewall: 'leave' });
@@ -300,5 +302,24 @@ describe('firewall: leave', () => {
     expect(blocked.map((failure) => failure.error.message).join()).toMatch(/docker01 → docker02.*8301\/udp/);
     expect(await rootScript(topology, 'docker01', 'firewall-cmd --zone=public --list-all')).toBe(before);
     await destroyAll(firstNodes(topology, 2));
+  });
+});
+
+describe('cancelling', () => {
+  it('lets a firewall change in progress finish, and the next plan sees all of it', async () => {
+    const begun = new Set<string>();
+    const { summary, events } = await cancelledAt(topology, (event) => {
+      if (event.type !== 'step' || !event.step.includes('/firewall-open/')) return false;
+      if (event.state === 'running') begun.add(event.step);
+      return event.state === 'running';
+    });
+    const ended = new Map(
+      events.flatMap((event) => (event.type === 'step' ? [[event.step, event.state] as const] : [])),
+    );
+    expect(summary.result).toBe('cancelled');
+    expect(begun.size).toBeGreaterThan(0);
+    for (const step of begun) expect([step, ended.get(step)]).toEqual([step, 'done']);
+    const left = (await planFor(topology)).steps.map(({ id }) => id);
+    for (const step of begun) expect(left).not.toContain(step);
   });
 });

@@ -20,6 +20,7 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 import { withFirewalld } from '../../shortcuts.js';
 import { putKey } from '../keys.js';
 import { readFirewall } from '../read-firewall.js';
+import { more } from '../steps.js';
 import {
   bareHosts,
   newContext,
@@ -232,7 +233,7 @@ describe('firewalld', () => {
   const on = <T>(use: (connection: HostConnection) => Promise<T>): Promise<T> =>
     onHost(topology, host(), use);
 
-  it('adds and removes runtime and permanent rules idempotently', async () => {
+  more.it('adds and removes runtime and permanent rules idempotently', async () => {
     await on(async (connection) => {
       const { zone = '' } = await readFirewall(connection);
       const wanted = firewallRules(
@@ -272,7 +273,7 @@ describe('firewalld', () => {
     await rootScript(topology, host(), `systemctl start firewalld; ${RESTART_DOCKER}`);
   });
 
-  it('stops and starts with Docker’s chains restored and no container restarted', async () => {
+  more.it('stops and starts with Docker’s chains restored and no container restarted', async () => {
     const rules = "iptables-save | grep DOCKER | grep '^-A' | sort";
     await rootScript(
       topology,
