@@ -51,10 +51,14 @@ export const onEach = (
 /** Returns the facts of hosts on which a document was applied, with at most gossip encryption. */
 export function deployedWith(
   topology: Topology,
-  more: Partial<ReachableFacts> = {},
+  atFirst: Partial<ReachableFacts> = {},
 ): Record<string, ReachableFacts> {
-  const bare = onEach(bareFacts(topology), (found) => ({ ...found, ...ABILITIES, ...more }));
-  const plan = planApply(topology, bare, { secrets: KNOWN });
+  const bare = onEach(bareFacts(topology), (found) => ({ ...found, ...ABILITIES }));
+  const plan = planApply(
+    topology,
+    onEach(bare, (found) => ({ ...found, ...atFirst })),
+    { secrets: KNOWN },
+  );
   const nodes = desiredOn(topology, bare);
   const peers = desiredNodes(topology).flatMap(({ role, advertise }) =>
     role === 'server' ? `${advertise}:8300` : [],

@@ -151,7 +151,10 @@ describe.each(leavesOf(SETTINGS))('a change of %s', (key, { onChange }) => {
         };
         const before = documentWith({ ...written, [key]: from });
         const after = documentWith({ ...written, [key]: to });
-        const facts = deployedWith(before, key === 'dns.restartDocker' ? { workloads: ['db'] } : {});
+        const facts = deployedWith(
+          before,
+          key === 'dns.restartDocker' && from === false ? { workloads: ['db'] } : {},
+        );
         const plan = planOf(after, inspectedFor(after, before, facts));
         const found = plan.issues.filter(({ severity }) => severity !== 'note').map(({ code }) => code);
         expect(found).not.toContain('data-loss');
