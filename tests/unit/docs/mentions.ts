@@ -95,6 +95,7 @@ const OTHER_OPTIONS = Object.values({
   'generated scripts': '--check --undo',
   docker: '--container-label --dns --dns-search --net --remove-orphans --rm --stop-timeout --ulimit --userns',
   npm: '--ignore-scripts',
+  'redis-server': '--requirepass',
 }).flatMap((options) => options.split(' '));
 /** These pages also describe the options of the project's scripts. */
 const FOR_DEVELOPERS = /^(docs\/(development\/|benchmarks|compatibility)|CONTRIBUTING)/;
