@@ -29,10 +29,10 @@ export async function onNewNetwork(topology: Topology, host: string, command: st
 }
 
 /**
- * Returns whether a practice host reaches port 8500 of another one's bridge through a route. Its own bridge has the same address, so it
+ * Returns whether a practice host reaches a TCP port of another one's bridge through a route. Its own bridge has the same address, so it
  * gives that up meanwhile.
  */
-export async function routed(topology: Topology, from: string, to: string): Promise<string> {
+export async function routed(topology: Topology, from: string, to: string, port = 8500): Promise<string> {
   const bridge = await bridgeOf(topology, to);
   const via = topology.hosts.find(({ name }) => name === to)?.advertise;
   return await rootScript(
@@ -42,7 +42,7 @@ export async function routed(topology: Topology, from: string, to: string): Prom
      ip addr del "$own" dev docker0
      trap 'ip route del ${bridge}/32; ip addr add "$own" brd + dev docker0' EXIT
      ip route add ${bridge}/32 via ${via} || exit 1
-     timeout 1 bash -c 'exec 3<>/dev/tcp/${bridge}/8500' 2>/dev/null && echo open || echo closed`,
+     timeout 1 bash -c 'exec 3<>/dev/tcp/${bridge}/${port}' 2>/dev/null && echo open || echo closed`,
   );
 }
 

@@ -56,6 +56,7 @@ export function firewallSection(node: DesiredNode): string[] {
       return [
         '## Firewall (防火墙)',
         'The document disables the firewall, as the tutorial does. This exposes every port on the host; it is safer to open only the ports below.',
+        'Stopping firewalld can remove Docker’s rules, which cuts running containers off from other machines until Docker restarts. 停止 firewalld 可能清空 Docker 的规则，使运行中的容器在 Docker 重启前无法与其他机器通信。',
         '关闭防火墙（所有端口都会暴露，更安全的做法是只开放下表中的端口）：',
         DISABLE,
         ...ports,

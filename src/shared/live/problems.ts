@@ -50,6 +50,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'clock-apart': 'warning',
   'disk-filling': 'warning',
   'port-open': 'warning',
+  'containers-blocked': 'warning',
   'env-file-outdated': 'warning',
   'keyring-differs': 'warning',
   'old-file-changed': 'warning',

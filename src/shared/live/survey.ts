@@ -165,6 +165,10 @@ const host = z.object({
   renewed: reading(renewed).optional(),
   oldFiles: reading(list(oldFile, 1000)).optional(),
   keyring: reading(keyring).optional(),
+  /** What the firewall keeps from the host's containers. The service without a name is the resolver. */
+  blocked: reading(
+    list(z.object({ service: name, address: name, port: number, firewall: name, command: line }), 10_000),
+  ).exactOptional(),
   containerDns: reading(containerDns).exactOptional(),
   /** Running servers of this cluster that the document does not have here. `member`: the server is in the gossip pool, as during a migration. */
   formerServers: reading(

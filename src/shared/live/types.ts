@@ -189,6 +189,7 @@ export type LiveProblemCode =
   | 'dns-musl'
   | 'dns-short-names'
   | 'resolver-unreachable'
+  | 'containers-blocked'
   | 'resolver-down'
   | 'resolver-silent'
   | 'unchecked';

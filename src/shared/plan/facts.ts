@@ -5,6 +5,7 @@ import type { Unreported } from '../consul/unreported.js';
 import type { LogState } from '../desired/agent-config/log.js';
 import type { RegisteredService, Stage } from '../desired/types.js';
 import type { ErrorEnvelope } from '../errors.js';
+import type { BlockedService } from '../probes/own-host.js';
 import type { Gap } from '../reading.js';
 import type { OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
@@ -234,8 +235,12 @@ export interface ReachableFacts extends ObstacleFacts {
   readonly sourceTowards: Readonly<Record<string, string>>;
   readonly listeners: readonly ListenerFacts[];
   readonly firewall: FirewallFacts;
+  /** Docker would not notice the start of the firewalld that Raftyard has stopped, or that is unknown. */
+  readonly ignoresFirewalld?: true;
   /** Docker's bridges that have a name of their own; read only for a resolver behind a firewall. */
   readonly namedBridges?: readonly string[];
+  /** The services that the firewall keeps from this host's containers; absent if that was not tested. */
+  readonly blockedServices?: readonly BlockedService[];
   readonly diskFreeBytes: number;
   readonly workdir: {
     readonly exists: boolean;

@@ -23,6 +23,7 @@ export interface PlanContent extends Omit<Plan, 'id' | 'issues' | 'steps'> {
 const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   ...EFFECT_CODES,
   ...REGISTRATION_CODES,
+  'containers-blocked',
   'host-unreachable',
   'image-unavailable',
   'work-unfinished',
@@ -31,6 +32,7 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'dns-cut-off',
   'dns-names-end',
   'dns-port-wanted',
+  'firewall-needs-restart',
   'keyring-queued',
   'api-reload-gap',
   'listen-loopback',

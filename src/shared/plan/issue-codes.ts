@@ -91,6 +91,8 @@ export type IssueCode =
   | 'firewall-changed'
   | 'firewall-disable'
   | 'firewall-left'
+  | 'firewall-needs-restart'
+  | 'containers-blocked'
   | 'firewall-networks'
   | 'floating-tag'
   | 'foreign-container'

@@ -58,7 +58,7 @@ export type StepAction =
       readonly bus?: true;
       readonly rules: readonly string[];
     }
-  | { readonly kind: 'docker-chains'; readonly containers: readonly string[] }
+  | { readonly kind: 'docker-chains'; readonly containers: readonly string[]; readonly withoutRestart?: true }
   /** Starts the containers that an interrupted restart of Docker left stopped. */
   | { readonly kind: 'engine-resume' }
   | {

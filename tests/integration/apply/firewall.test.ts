@@ -1,6 +1,11 @@
 /** What is open from outside the hosts, before, during and after; and Docker's own chains. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { closeFirewall, openFirewall } from '../../../src/main/host/firewall/index.js';
+import {
+  closeFirewall,
+  disableFirewall,
+  openFirewall,
+  restoreRemainingChains,
+} from '../../../src/main/host/firewall/index.js';
 import { FIREWALL_SCRIPT, parseFirewall } from '../../../src/main/host/firewall/read.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import type { FirewallFacts } from '../../../src/shared/plan/facts.js';
@@ -21,6 +26,7 @@ import {
   firstNodes,
   onHost,
   planFor,
+  RESTART_DOCKER,
   rangeDocument,
   rootScript,
   statusOf,
@@ -291,6 +297,61 @@ describe('firewall: disable, as the tutorial does', () => {
     expect(await rootScript(topology, 'docker01', 'iptables -t nat -S DOCKER')).toContain('8088');
     expect(await rootScript(topology, 'docker01', "docker ps --format '{{.Names}}'")).toBe('web');
   });
+
+  more.it('never restarts a busy Docker, and defers what would need that', { timeout: 600_000 }, async () => {
+    const run = (script: string) => rootScript(topology, 'docker01', script);
+    const released: Topology = { ...firstNodes(topology, 1), firewall: 'disable' };
+    const sparing = { ...released, defaults: 2 };
+    const job = `docker run -d --rm --stop-signal SIGKILL --name job --entrypoint sleep ${CONSUL} 900`;
+    const engine = () => run('cat /var/run/docker.pid');
+    await runWeb('docker01');
+    const first = await engine();
+    expect((await applyTo(sparing)).summary.failed).toEqual([]);
+    expect([await engine(), await hello('docker01')]).toEqual([first, 'hello']);
+    const codes = async () =>
+      (await planFor({ ...sparing, firewall: 'open' })).issues.map(({ code }) => code);
+    expect(await codes()).not.toContain('firewall-needs-restart');
+
+    // As after a reboot, Docker now runs without knowing of firewalld.
+    await run(RESTART_DOCKER);
+    await run(job);
+    const second = await engine();
+    expect(await codes()).toContain('firewall-needs-restart');
+    expect(await destroyAll(sparing)).toMatchObject({
+      result: 'done',
+      notes: expect.arrayContaining([expect.stringContaining('firewalld stays off')]),
+    });
+    expect(await firewalld('docker01')).toBe('not running\ndisabled');
+
+    // Chains that are gone beforehand cannot be saved.
+    await run('iptables -t nat -F');
+    expect(await destroyAll(released)).toMatchObject({
+      result: 'done',
+      notes: expect.arrayContaining([expect.stringMatching(/--rm.*job.*systemctl restart docker/)]),
+    });
+    expect([await engine(), await firewalld('docker01')]).toEqual([second, 'running\nenabled']);
+    await run(`docker kill job && { ${RESTART_DOCKER}; }`);
+  });
+
+  more.it(
+    'restores the chains of the remaining containers if one has stopped during the change',
+    async () => {
+      await runWeb('docker01');
+      await rootScript(
+        topology,
+        'docker01',
+        `docker run -d --name brief -p 8089:80 --entrypoint sleep ${CONSUL} 900`,
+      );
+      await onHost(topology, 'docker01', async (connection) => {
+        await disableFirewall(connection, 'firewalld');
+        await rootScript(topology, 'docker01', 'docker rm -f brief');
+        await restoreRemainingChains(connection);
+      });
+      const rules = await rootScript(topology, 'docker01', 'iptables -t nat -S');
+      expect(rules).toMatch(/MASQUERADE.*8088/s);
+      expect(rules).not.toContain('8089');
+    },
+  );
 });
 
 more.describe('firewall: leave', () => {

@@ -1,9 +1,12 @@
 /** Hosts without firewalld: iptables and nftables as their owners wrote them, and ufw; each from Debian's own package. */
 
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { lookUpFrom } from '../../../src/main/features/lookup/path/trace.js';
+import { preparePracticeHosts } from '../../../src/main/range/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { withFirewalld } from '../../shortcuts.js';
+import { routed } from '../container-api.js';
 import { install } from '../packages.js';
 import { afterEarlierSteps, more } from '../steps.js';
 import {
@@ -13,11 +16,13 @@ import {
   changesLeft,
   destroyAll,
   keepVoters,
+  operationsOn,
   planFor,
   RESTART_DOCKER,
   rangeDocument,
   reboot,
   rootScript,
+  STEADY_LEADER,
   statusOf,
   until,
 } from '../support.js';
@@ -228,4 +233,82 @@ more.it('networks of both families replace the rules for each host, and are remo
   }
   await destroyAll(wide);
   for (const text of await rules()) expect(text).not.toContain('raftyard');
+});
+
+more.describe('a resolver behind iptables, nftables and ufw', { timeout: 600_000 }, () => {
+  const BRIDGE = '172.17.0.1';
+  const onAll = <T>(use: (index: number) => Promise<T>): Promise<T[]> => Promise.all([0, 1, 2].map(use));
+  const run = (name: string, options: string): string =>
+    `docker run -d --stop-signal SIGKILL --name ${name} --dns ${BRIDGE} ${options} --entrypoint httpd ${CONSUL} -f -p 80 -h /etc`;
+  const onNetwork = (name: string, options = ''): string =>
+    `docker network create ${options} ${name} && ${run(name, `--net ${name}`)}`;
+  const onBridge = (name: string): string => onNetwork(name, `-o com.docker.network.bridge.name=${name}0`);
+  const blocked = async (): Promise<string[]> =>
+    (await statusOf(document)).problems.filter((one) => / keeps |own host/.test(one));
+  let document: Topology;
+
+  beforeEach(afterEarlierSteps);
+  afterAll(() => onAll((index) => at(index, 'docker rm -f shop named later late; docker network prune -f')));
+
+  it('answers on named bridges and later networks, but not to other hosts', async () => {
+    const services = [{ id: 'shop', name: 'shop', port: 8089, tags: [], meta: {}, checks: [] }];
+    document = {
+      ...topology,
+      ...STEADY_LEADER,
+      dns: {
+        containers: false,
+        hosts: false,
+        resolver: true,
+        upstream: [topology.hosts[0]?.advertise ?? ''],
+        search: [],
+      },
+      datacenters: topology.datacenters.map((one) => ({
+        ...one,
+        nodes: one.nodes.map((node) => ({ ...node, services })),
+      })),
+    };
+    await onAll((index) => at(index, `${run('shop', '-p 8089:80')} && ${onBridge('named')}`));
+    await preparePracticeHosts(document);
+    expect((await applyTo(document)).summary).toMatchObject({ result: 'done', failed: [] });
+    await onAll(async (index) => {
+      await at(index, onNetwork('later', '--subnet 10.213.0.0/24'));
+      for (const name of ['shop', 'named', 'later'])
+        expect(
+          await at(index, `docker exec ${name} busybox nslookup shop.service.consul. 2>&1 || true`),
+        ).toContain(topology.hosts[index]?.advertise);
+    });
+    for (const index of [0, 1, 2])
+      expect(await routed(topology, host((index + 1) % 3), host(index), 53)).toBe('closed');
+    expect(await changesLeft(document)).toBe(0);
+  });
+
+  it('names a service that containers on its own host cannot reach, until the printed rule is added', async () => {
+    const issues = (await planFor(document)).issues.filter(({ code }) => code === 'containers-blocked');
+    const messages = issues.map(({ message }) => english(message));
+    expect(messages).toEqual(
+      ['iptables', 'nftables', 'ufw'].map((kind) => expect.stringMatching(`^${kind} .* shop .*:8089`)),
+    );
+    expect.soft(await blocked()).toEqual(messages);
+    const from = { host: host(2), container: 'later' };
+    const { path } = await operationsOn(document).open(
+      document,
+      (access) => lookUpFrom(access, 'shop.service.consul', {}, from),
+      { signal: new AbortController().signal },
+    );
+    const hints = issues.map(({ hint = '' }) => english(hint));
+    expect.soft(path?.hops.flatMap(({ next }) => (next ? english(next) : []))).toContain(hints[2]);
+    await onAll((index) => at(index, hints[index]?.split('`')[1] ?? 'false'));
+    expect(await blocked()).toEqual([]);
+  });
+
+  it('names a bridge that got its own name later, and removes all of its rules on destroy', async () => {
+    await at(2, onBridge('late'));
+    expect.soft(await blocked()).toContain(`ufw keeps some containers on ${host(2)} from the resolver`);
+    await onAll((index) => at(index, 'docker rm -f shop named later late || true'));
+    expect((await destroyAll(document)).failed).toEqual([]);
+    for (const rules of await onAll((index) =>
+      at(index, 'iptables -S; nft list ruleset; ufw show added; true'),
+    ))
+      expect(rules).not.toContain('raftyard');
+  });
 });

@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { markedRules } from '../../../src/shared/capabilities/dns/plan/rules.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { FirewallFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
+import { admittingCommand } from '../../../src/shared/probes/own-host.js';
 import { bridgePatterns } from '../../../src/shared/shell/bridge-rules.js';
-import { after, LOOK, type Look, named, seen, stepsOfKind, waitsFor } from '../plan/dns-fixture.js';
+import { english } from '../../../src/shared/text/index.js';
+import { after, codes, LOOK, type Look, named, seen, stepsOfKind, waitsFor } from '../plan/dns-fixture.js';
+import { threeServers } from '../plan/fixture.js';
 
 const topology = named({ resolver: true });
 const isDns = (rule: string): boolean => /port[ ="]+53\b/.test(rule);
@@ -103,5 +107,66 @@ describe('the rules for a resolver', () => {
     const [node] = desiredNodes(topology);
     const [facts] = Object.values(older);
     expect(node && facts && markedRules(node, facts)).toEqual([OLD]);
+  });
+});
+
+describe('a service behind the firewall of its own host', () => {
+  const place = { address: '192.0.2.1', port: 8080 };
+  const from = { interfaces: ['br-+'], subnets: ['172.17.0.0/16'] };
+
+  it.each([
+    [[], 'ufw allow in on br-+ to 192.0.2.1 port 8080 proto tcp'],
+    [['deny 8080'], 'ufw prepend allow in on br-+ to 192.0.2.1 port 8080 proto tcp'],
+  ])('gets a rule that takes effect after %j', (runtime, command) => {
+    expect(admittingCommand({ kind: 'ufw', runtime }, from, place)).toBe(command);
+  });
+
+  it('is a warning with the first apply and while it is blocked, and never a step', () => {
+    expect(codes(planApply(topology, behind('ufw')))).toContain('containers-blocked');
+    expect(codes(planApply(topology, seen(topology)))).not.toContain('containers-blocked');
+    const facts = deployed(behind('ufw'));
+    const quiet = planApply(topology, facts);
+    expect(codes(quiet)).not.toContain('containers-blocked');
+    const blockedServices = [{ ...place, service: 'web', firewall: 'ufw', command: 'ufw allow' }];
+    const plan = planApply(
+      topology,
+      each(facts, () => ({ blockedServices })),
+    );
+    expect(plan.issues.map(({ message }) => english(message)).join()).toContain('from the service web');
+    expect(plan.id).toBe(quiet.id);
+  });
+});
+
+describe('firewalld on a busy host', () => {
+  const off = threeServers({ firewall: 'disable' });
+  const busy = seen(off, {}, { workloads: ['shop'] });
+  const stopped = each(after(off, busy, planApply(off, busy)), ({ firewall }) => ({
+    firewall: { ...firewall, active: false, enabledAtBoot: false },
+    ignoresFirewalld: true,
+  }));
+
+  it('stops without a restart of Docker', () => {
+    const [repair] = stepsOfKind(planApply(off, busy), 'docker-chains');
+    expect(repair?.action).toMatchObject({ withoutRestart: true });
+    expect(repair?.commands.join()).not.toContain('restart');
+  });
+
+  it('stays off, and on record, if its start would need one', () => {
+    expect(planApply({ ...off, firewall: 'open' }, stopped).issues).toContainEqual(
+      expect.objectContaining({ code: 'firewall-needs-restart', severity: 'blocker' }),
+    );
+    const plan = planDestroy(off, stopped);
+    expect(stepsOfKind(plan, 'firewall-enable')).toEqual([]);
+    expect(codes(plan)).toContain('engine-restart-deferred');
+    expect(stepsOfKind(plan, 'record').at(-1)?.action).toMatchObject({ state: { firewallDisabled: true } });
+    expect(
+      stepsOfKind(
+        planDestroy(
+          off,
+          each(stopped, () => ({ workloads: [] })),
+        ),
+        'firewall-enable',
+      ),
+    ).toHaveLength(3);
   });
 });

@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { hasDockerChains, missingDockerRules } from '../../../src/main/host/firewall/chains-diff.js';
+import {
+  hasDockerChains,
+  missingDockerRules,
+  withoutDeparted,
+} from '../../../src/main/host/firewall/chains-diff.js';
 import { parseFirewall } from '../../../src/main/host/firewall/read.js';
 
 const RICH = 'rule family="ipv4" source address="198.18.0.3" port port="8301" protocol="tcp" accept';
@@ -164,6 +168,14 @@ describe("Docker's chains", () => {
     expect(input).not.toContain('10.9.9.9');
     expect(input).not.toContain('eth7');
     expect(input.match(/^COMMIT$/gm)).toHaveLength(2);
+  });
+
+  it('lose only the rules of containers that have stopped since they were saved', () => {
+    const forward = (to: string) => `-A DOCKER -p tcp --dport 81 -j DNAT --to-destination ${to}:80\n`;
+    const saved = BEFORE + forward('172.17.0.2') + forward('172.17.0.20');
+    expect(withoutDeparted(saved, MARKS, { ...MARKS, addresses: ['172.17.0.0/16'] })).toBe(
+      BEFORE.replace(/-A DOCKER -d .*\n/, '') + forward('172.17.0.20'),
+    );
   });
 
   it('are left alone when nothing is missing, counters or not', () => {

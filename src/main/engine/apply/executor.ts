@@ -87,7 +87,7 @@ const HANDLERS: Omit<StepHandlers, OwnStep> = {
     await enableFirewall(connection, action.firewall, action, { signal: cutOff });
     return 'done';
   },
-  'docker-chains': (_action, context) => restoreChains(context),
+  'docker-chains': restoreChains,
   'engine-resume': (_action, context) => resumeEngine(context),
   'image-pull': pullImage,
   'image-load': loadImage,

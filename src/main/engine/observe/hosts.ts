@@ -44,6 +44,7 @@ import { containerOf, isInDocker, runningServers } from './containers.js';
 import { readHostHealth, readWorkAlone } from './host-health.js';
 import type { Source } from './observer.js';
 import { readIgnoredChanges } from './old-files.js';
+import { readBlockedServices } from './own-host.js';
 import { recordRevision } from './revision.js';
 import { aliveIn, type Round } from './round.js';
 import { readServerSets } from './server-sets.js';
@@ -251,34 +252,44 @@ async function surveyHost(
   const { topology, secrets } = observer.access;
   const savesDaily = visit !== undefined && dailyKept(topology, visit.node) !== undefined;
   const tls = host.unmanaged === undefined && topology.secure.tls ? host.runtime?.tls : undefined;
-  const [health, certificates, renewed, keyring, formerServers, withAgent, standalone = [], containerDns] =
-    await Promise.all([
-      observer.on(host.name, signal, async (connection, own) =>
-        readHostHealth(connection, topology, {
-          savesDaily,
-          dataDir: visit && (await dataDirOf(visit)),
-          signal: own,
-          asRoot: observer.access.readsAsRoot,
-          onIdentity: (identity) => marked.push({ host: host.name, ...identity }),
-        }),
-      ),
-      tls ? undefined : visit && readCertificates(visit),
-      visit &&
-        tls &&
-        observer.on(host.name, signal, (connection, own) => readRenewed(connection, visit.node, tls, own)),
-      visit && readOwnKeyring(visit),
-      readFormerServers(round, host, visit?.node),
-      visit && readWithAgent(visit),
-      visit && readStandalone(visit),
-      visit && readContainerDns(visit),
-      // Later requests then take one round trip.
-      ready !== undefined &&
-        visit?.node.role === 'server' &&
-        observer.on(host.name, signal, async (connection) => {
-          prepareAgent(connection, REQUESTS);
-          if (topology.secure.tls) prepareTokenChecks(connection, topology, await secrets(), TOKENS_AT_ONCE);
-        }),
-    ]);
+  const [
+    health,
+    certificates,
+    renewed,
+    keyring,
+    formerServers,
+    withAgent,
+    standalone = [],
+    containerDns,
+    blocked,
+  ] = await Promise.all([
+    observer.on(host.name, signal, async (connection, own) =>
+      readHostHealth(connection, topology, {
+        savesDaily,
+        dataDir: visit && (await dataDirOf(visit)),
+        signal: own,
+        asRoot: observer.access.readsAsRoot,
+        onIdentity: (identity) => marked.push({ host: host.name, ...identity }),
+      }),
+    ),
+    tls ? undefined : visit && readCertificates(visit),
+    visit &&
+      tls &&
+      observer.on(host.name, signal, (connection, own) => readRenewed(connection, visit.node, tls, own)),
+    visit && readOwnKeyring(visit),
+    readFormerServers(round, host, visit?.node),
+    visit && readWithAgent(visit),
+    visit && readStandalone(visit),
+    visit && readContainerDns(visit),
+    visit && readBlockedServices(round, visit.place),
+    // Later requests then take one round trip.
+    ready !== undefined &&
+      visit?.node.role === 'server' &&
+      observer.on(host.name, signal, async (connection) => {
+        prepareAgent(connection, REQUESTS);
+        if (topology.secure.tls) prepareTokenChecks(connection, topology, await secrets(), TOKENS_AT_ONCE);
+      }),
+  ]);
   return {
     host: host.name,
     savesDaily,
@@ -298,6 +309,7 @@ async function surveyHost(
     ...withAgent,
     ...(standalone.length > 0 && { standalone }),
     ...(containerDns && { containerDns }),
+    ...(blocked && { blocked }),
   };
 }
 

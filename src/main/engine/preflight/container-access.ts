@@ -1,16 +1,36 @@
-/** Reads how the containers of a host with a resolver get through its firewall. */
-import type { ReachableFacts } from '../../../shared/plan/facts.js';
-import type { InspectedHost } from '../../capabilities/contract.js';
+/** Reads how the containers of a host get through its firewall. */
 
-export async function containerAccessFacts({
+import type { ReachableFacts } from '../../../shared/plan/facts.js';
+import { visibleIn } from '../../../shared/reading.js';
+import type { InspectedHost } from '../../capabilities/contract.js';
+import { attempt } from '../../consul/reading.js';
+import { followsFirewalld } from '../../host/firewall/index.js';
+import { namedBridges, readBlocked } from '../../probes/own-host.js';
+import { scriptRunner } from '../../probes/unprompted.js';
+
+async function resolverFacts({
+  connection,
   engine,
   node,
   facts,
-}: InspectedHost): Promise<Pick<ReachableFacts, 'namedBridges'>> {
+}: InspectedHost): Promise<Pick<ReachableFacts, 'namedBridges' | 'blockedServices'>> {
   const mayFilter = facts.firewall.active || facts.workdir.state?.firewallDisabled === true;
   if (engine === undefined || node?.dns?.resolver === undefined || !mayFilter) return {};
-  const networks = await engine.docker.listNetworks({ filters: { driver: ['bridge'] } });
-  const names = networks.flatMap(({ Options }) => Options?.['com.docker.network.bridge.name'] ?? []);
-  // Other characters have a meaning in rules.
-  return { namedBridges: names.filter((name) => /^\w[\w.-]*$/.test(name)).sort() };
+  const known = [...(facts.agent?.services ?? []), ...(node.services?.registered ?? [])];
+  const services = [...new Map(known.map((one) => [one.id, one])).values()];
+  const containers = services.length === 0 ? [] : await engine.containers();
+  const [networks, read] = await Promise.all([
+    engine.networks(),
+    attempt(readBlocked(connection, scriptRunner(connection, true), { ...facts, containers, services })),
+  ]);
+  const blockedServices = read.state === 'complete' && visibleIn(read.value);
+  return { namedBridges: namedBridges(networks), ...(blockedServices && { blockedServices }) };
+}
+
+export async function containerAccessFacts(inspection: InspectedHost): Promise<Partial<ReachableFacts>> {
+  const { connection, engine, facts, options } = inspection;
+  const { kind, active } = facts.firewall;
+  const isStopped = kind === 'firewalld' && !active && facts.workdir.state?.firewallDisabled === true;
+  const ignores = isStopped && engine !== undefined && !(await followsFirewalld(connection, options));
+  return { ...(await resolverFacts(inspection)), ...(ignores && { ignoresFirewalld: true }) };
 }

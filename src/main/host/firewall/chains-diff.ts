@@ -1,4 +1,5 @@
 /** Computes which of Docker's own iptables rules are missing, from two `iptables-save` outputs. Pure. */
+import { withoutHostPrefix } from '../../../shared/values/index.js';
 
 interface Table {
   /** Policy, by chain name. */
@@ -91,6 +92,23 @@ export function missingDockerRules(before: string, now: string, marks: DockerMar
     if (lines.length > 0) parts.push(`*${name}`, ...lines, 'COMMIT');
   }
   return parts.length === 0 ? '' : `${parts.join('\n')}\n`;
+}
+
+/** Returns saved rules without those of Docker that name a bridge or an address that is gone. */
+export function withoutDeparted(saved: string, before: DockerMarks, now: DockerMarks): string {
+  const names = ({ bridges, addresses }: DockerMarks): string[] => [
+    ...bridges,
+    ...addresses.map(withoutHostPrefix),
+  ];
+  const remaining = new Set(names(now));
+  const gone = new Set(names(before).filter((name) => !remaining.has(name)));
+  // The target of a published port is `ADDRESS:PORT` or `[ADDRESS]:PORT`.
+  const isGone = (word: string): boolean =>
+    gone.has(withoutHostPrefix(word)) || gone.has(word.replace(/^\[|\]?:\d+$/g, ''));
+  return saved
+    .split('\n')
+    .filter((line) => chainOf(line) === 'DOCKER-USER' || !line.split(' ').some(isGone))
+    .join('\n');
 }
 
 /** Returns whether the chains that every Docker Engine with iptables creates exist and are used. */

@@ -14,9 +14,10 @@ import { withRestartWarning } from '../../../shared/text/docker-restart.js';
 import { joinReasons, msg } from '../../../shared/text/index.js';
 import { jsonAs } from '../../lib/json.js';
 import { pollUntil } from '../../lib/wait.js';
+import { orNull } from '../docker/errors.js';
 import { type RestartOptions, restartEngine } from '../docker/restart.js';
 import type { HostConnection } from '../types.js';
-import { type DockerMarks, hasDockerChains, missingDockerRules } from './chains-diff.js';
+import { hasDockerChains, missingDockerRules, withoutDeparted } from './chains-diff.js';
 
 /** On a tmpfs: deleted by a reboot, after which Docker recreates its rules. */
 const SNAPSHOT = '/run/raftyard-docker-chains.json';
@@ -62,26 +63,40 @@ async function savedRules(
 }
 
 /** Returns Docker's bridges and addresses, and a signature that changes if a bridged container is added, removed or restarted. */
-async function marks(connection: HostConnection): Promise<DockerMarks & { signature: string }> {
+async function marks(connection: HostConnection) {
   const docker = await connection.docker();
   const [containers, networks] = await Promise.all([docker.listContainers(), docker.listNetworks()]);
   const bridged = containers.filter((entry) => entry.HostConfig.NetworkMode !== 'host');
-  const started = await Promise.all(
-    bridged.map(async ({ Id }) => `${Id} ${(await docker.getContainer(Id).inspect()).State.StartedAt}`),
+  const holders = await Promise.all(
+    bridged.map(async ({ Id, NetworkSettings }) => ({
+      mark: `${Id} ${(await orNull(docker.getContainer(Id).inspect()))?.State.StartedAt}`,
+      addresses: Object.values(NetworkSettings.Networks).flatMap(({ IPAddress, GlobalIPv6Address }) => [
+        ...(IPAddress ? [`${IPAddress}/32`] : []),
+        ...(GlobalIPv6Address ? [`${GlobalIPv6Address}/128`] : []),
+      ]),
+    })),
   );
   const local = networks.filter((network) => network.Driver === 'bridge');
-  const endpoints = bridged.flatMap((entry) => Object.values(entry.NetworkSettings.Networks));
   return {
-    signature: [...started, ...local.map((network) => network.Id)].sort().join('\n'),
+    holders,
+    signature: [...holders.map(({ mark }) => mark), ...local.map((network) => network.Id)].sort().join('\n'),
     bridges: local.map(
       (network) => network.Options?.['com.docker.network.bridge.name'] ?? `br-${network.Id.slice(0, 12)}`,
     ),
     addresses: [
       ...local.flatMap((network) => (network.IPAM?.Config ?? []).map((config) => config.Subnet ?? '')),
-      ...endpoints.map(({ IPAddress }) => (IPAddress ? `${IPAddress}/32` : '')),
-      ...endpoints.map(({ GlobalIPv6Address }) => (GlobalIPv6Address ? `${GlobalIPv6Address}/128` : '')),
+      ...holders.flatMap(({ addresses }) => addresses),
     ].filter((address) => address !== ''),
   };
+}
+
+/** Returns whether dockerd is known to listen for the start of firewalld, which it does only if firewalld ran when it started. */
+export async function followsFirewalld(connection: HostConnection, options: Abortable): Promise<boolean> {
+  const { stdout } = await connection.exec(['busctl', '--no-legend', '--no-pager', 'list'], {
+    root: 'if-possible',
+    ...options,
+  });
+  return /\sdockerd\s/.test(stdout);
 }
 
 /** Saves Docker's rules on the host, unless they are already broken. */
@@ -102,12 +117,15 @@ export async function saveDockerChains(connection: HostConnection, options: Abor
   await connection.writeFile(SNAPSHOT, JSON.stringify(snapshot), 0o600, options);
 }
 
+async function recentSnapshot(connection: HostConnection): Promise<Snapshot | null> {
+  const saved = jsonAs(snapshotSchema, await connection.readFile(SNAPSHOT));
+  return saved === undefined || Math.abs(Date.now() - saved.takenAt) > MAX_AGE_MS ? null : saved;
+}
+
 /** Returns the saved rules if they still match the running containers, else null. */
 async function usableSnapshot(connection: HostConnection): Promise<Snapshot | null> {
-  const saved = jsonAs(snapshotSchema, await connection.readFile(SNAPSHOT));
-  if (saved === undefined || Math.abs(Date.now() - saved.takenAt) > MAX_AGE_MS) return null;
-  const { signature } = await marks(connection);
-  return signature === saved.signature ? saved : null;
+  const saved = await recentSnapshot(connection);
+  return saved !== null && (await marks(connection)).signature === saved.signature ? saved : null;
 }
 
 /** Returns the rules to restore, by IP version; null without usable saved rules. */
@@ -175,6 +193,34 @@ async function restore(connection: HostConnection, command: string, input: strin
       hint: RESTART_BY_HAND,
     },
   );
+}
+
+/**
+ * Restores the saved rules of the containers and networks that still exist, where others have started or stopped since and Docker must not
+ * be restarted. It does nothing without recently saved rules.
+ */
+export async function restoreRemainingChains(connection: HostConnection): Promise<void> {
+  const saved = await recentSnapshot(connection);
+  if (saved === null) return;
+  const now = await marks(connection);
+  // A container that has just started may have the address of one that has stopped.
+  const taken = now.holders.flatMap(({ mark, addresses }) =>
+    saved.signature.includes(mark) ? [] : addresses,
+  );
+  const remaining = { ...now, addresses: now.addresses.filter((address) => !taken.includes(address)) };
+  for (const [family, command] of [
+    ['4', 'iptables-restore'],
+    ['6', 'ip6tables-restore'],
+  ] as const) {
+    const before = withoutDeparted(saved[`v${family}`], saved, remaining);
+    await restore(
+      connection,
+      command,
+      missingDockerRules(before, (await savedRules(connection, family, {})) ?? '', saved),
+      {},
+    );
+  }
+  await forget(connection, {});
 }
 
 /**

@@ -18,7 +18,13 @@ import type { ExecResult, HostConnection } from '../types.js';
 import { awaitDockerChains, forgetUnlessBroken, saveDockerChains } from './docker-chains.js';
 import { closePacketFilter, openPacketFilter } from './packet-filter.js';
 
-export { dockerChainsBroken, RESTART_BY_HAND, repairDockerChains } from './docker-chains.js';
+export {
+  dockerChainsBroken,
+  followsFirewalld,
+  RESTART_BY_HAND,
+  repairDockerChains,
+  restoreRemainingChains,
+} from './docker-chains.js';
 export { parseFirewall } from './read.js';
 
 /** Where and how to apply rules, as specified by the plan. */

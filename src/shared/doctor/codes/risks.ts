@@ -82,6 +82,10 @@ export const CLUSTER_RISKS = {
     msg`Containers on a macvlan or ipvlan network cannot reach the resolver`,
     msg`Give them a DNS server that their network can reach.`,
   ),
+  'containers-blocked': entry(
+    msg`A firewall keeps containers from a service on their own host`,
+    msg`Allow the service’s port from Docker’s bridges.`,
+  ),
   'env-file-outdated': entry(msg`An application’s env file is outdated`, APPLY),
   'old-file-changed': entry(
     msg`Someone changed a file that the agent has not read since its adoption`,

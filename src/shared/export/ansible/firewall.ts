@@ -1,6 +1,8 @@
 /** Tasks that open ports in a host's firewall, disable it, or leave it unchanged, according to the topology. */
 
-import { RESTART_HOME, RESTART_OR_FAIL } from '../../desired/engine-restart.js';
+import { RESTART_HOME, RESTART_OR_FAIL, sparesBusyHosts } from '../../desired/engine-restart.js';
+import { busyFunction } from '../../desired/workloads.js';
+import type { Topology } from '../../topology/types.js';
 import type { ExportedFile } from '../types.js';
 import { FILES } from './inventory.js';
 import { probeTask, type Task } from './tasks.js';
@@ -66,14 +68,29 @@ function listed(rich: number, ports: number): string {
   return `{{ ${out(rich)}.splitlines() | map('trim') | list + ${out(ports)}.split() }}`;
 }
 
-export const RESTART_SCRIPT: ExportedFile = {
-  path: `${FILES}/restart-docker.sh`,
+const RESTART_PATH = `${FILES}/restart-docker.sh`;
+
+/** `check` runs before firewalld stops. If the host has become busy since then, the start of firewalld makes Docker restore its rules. */
+const REFUSE_IF_BUSY = `if [ "$1" != resume ] && is_busy; then
+  [ "$1" = check ] || systemctl enable --now firewalld.service
+  echo 'firewalld keeps running, because stopping it can need a restart of Docker, and this host has other containers. Export with firewall: open, or use raftyard apply, which needs no restart.' >&2
+  exit 1
+fi`;
+
+export const restartFile = (topology: Topology): ExportedFile => ({
+  path: RESTART_PATH,
   mode: 0o755,
-  content: `#!/bin/sh\n# Restarts Docker and its containers for the playbook. Written by Raftyard.\n${RESTART_OR_FAIL}\nrestart_or_fail "$1" ''\n`,
-};
+  content: [
+    '#!/bin/sh',
+    '# Restarts Docker and its containers for the playbook. Written by Raftyard.',
+    RESTART_OR_FAIL,
+    ...(sparesBusyHosts(topology) ? [busyFunction(topology.id), REFUSE_IF_BUSY] : []),
+    `restart_or_fail "$1" ''\n`,
+  ].join('\n'),
+});
 
 const restartScript = (mode: 'check' | 'restart' | 'resume', more: Task = {}): Task => ({
-  'ansible.builtin.script': { cmd: `${RESTART_SCRIPT.path} ${mode}`, executable: '/bin/sh', ...more },
+  'ansible.builtin.script': { cmd: `${RESTART_PATH} ${mode}`, executable: '/bin/sh', ...more },
 });
 
 export const DISABLE_FIREWALL: Task = {

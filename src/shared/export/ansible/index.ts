@@ -1,6 +1,7 @@
 /** Exports an Ansible inventory, a playbook, and the files that it copies. */
 
 import { hooks } from '../../capabilities/contract/index.js';
+import { sparesBusyHosts } from '../../desired/engine-restart.js';
 import { commandLine } from '../../shell/quote.js';
 import { capabilityFiles, EXPORT_PARTS } from '../capabilities.js';
 import { imageSection } from '../image.js';
@@ -10,7 +11,7 @@ import { checkSection, membersInContainer, nodeTable } from '../readme.js';
 import { restartNote, tokenSection } from '../secrets.js';
 import { code, page, plainText, shellBlock } from '../text.js';
 import type { ExportedFile } from '../types.js';
-import { RESTART_SCRIPT } from './firewall.js';
+import { restartFile } from './firewall.js';
 import { FILES, inventory, KNOWN_HOSTS, knownHosts } from './inventory.js';
 import { playbook, SECRET_TEMPLATE, secretTemplate } from './playbook.js';
 
@@ -97,6 +98,11 @@ function readme(input: ExportInput): string {
     `Like ${code('raftyard apply')}, the playbook checks Docker and existing containers, writes the start script and the configuration, configures the firewall, pulls the image, starts all servers at the same time, and waits until all of them are Raft peers and see a leader. A second run changes nothing.`,
     'playbook 可重复执行，第二次运行不会产生任何变更。',
     FIREWALL[topology.firewall],
+    ...(topology.firewall === 'disable' && sparesBusyHosts(topology)
+      ? [
+          'This document does not allow that restart on a host with other containers, so the playbook fails there before it stops firewalld.',
+        ]
+      : []),
     `If a container with the same name does not belong to this cluster, the playbook fails before it changes anything; pass ${code('-e raftyard_replace=true')} to remove that container. Outdated containers are replaced one host at a time, and the playbook waits for all servers to be healthy after each. A server is not replaced while another is down, unless you pass ${code('-e raftyard_replace=true')}. Unlike ${code('raftyard apply')}, the playbook does not update the leader last.`,
     ...(topology.secure.gossip
       ? [
@@ -133,7 +139,7 @@ export function ansibleFiles(input: ExportInput): ExportedFile[] {
     text('ansible.cfg', settings(input)),
     onDemand('inventory.yaml', () => inventory(input)),
     text('playbook.yaml', playbook(input.nodes)),
-    RESTART_SCRIPT,
+    restartFile(input.topology),
     ...(keys === undefined ? [] : [text(KNOWN_HOSTS, keys)]),
     ...input.nodes.flatMap((node) => {
       const directory = `${FILES}/${folder(node.host)}`;

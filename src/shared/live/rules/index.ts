@@ -16,6 +16,7 @@ import { gapProblems } from './gaps.js';
 import { HOST_RULES } from './hosts.js';
 import { MEMBER_RULES } from './members.js';
 import { OPEN_WORK_RULE } from './open-work.js';
+import { OWN_HOST_RULE } from './own-host.js';
 import { RAFT_RULES } from './raft.js';
 import { nodesByHost, type Skipped } from './rule.js';
 import { SECURITY_RULES } from './security.js';
@@ -32,6 +33,7 @@ const RULES = [
   CONTAINER_DNS_RULES,
   FEDERATION_RULES,
   HOST_RULES,
+  OWN_HOST_RULE,
   ADOPTED_RULES,
   BACKUP_RULES,
 ].flat();

@@ -23,7 +23,9 @@ export function firewall({ facts, topology, add }: Subject): void {
       'firewall',
       'warning',
       msg`${kind} is running and will not be changed`,
-      msg`Open 8300/tcp, 8301/tcp and 8301/udp between the hosts yourself.`,
+      topology.dns?.resolver === true
+        ? msg`Open 8300/tcp, 8301/tcp, 8301/udp, 8600/tcp and 8600/udp between the hosts yourself, and port 53 of Docker’s bridge to each host’s containers.`
+        : msg`Open 8300/tcp, 8301/tcp and 8301/udp between the hosts yourself.`,
     );
   } else if (isPacketFilter(kind)) {
     packetFilter(kind, facts.firewall, topology.firewall, add);

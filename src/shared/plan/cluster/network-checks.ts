@@ -27,7 +27,10 @@ function addCheck(
       node: node.node,
       title,
       before: msg`untested`,
-      after: msg`8300/tcp, 8301/tcp and 8301/udp are reachable`,
+      after:
+        node.dns?.resolver !== undefined && peers.some(isServer)
+          ? msg`8300/tcp, 8301/tcp, 8301/udp, 8600/tcp and 8600/udp are reachable`
+          : msg`8300/tcp, 8301/tcp and 8301/udp are reachable`,
       risk: 'none',
       commands: peers.map((peer) => commandLine(['nc', '-z', peer.node.advertise, '8301'])),
       needs,

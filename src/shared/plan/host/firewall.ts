@@ -13,7 +13,7 @@ import { msg, rulesIn } from '../../text/index.js';
 import type { Lane } from '../builder.js';
 import type { ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
-import { restartCommands } from './engine-restart.js';
+import { busyWith, restartCommands } from './engine-restart.js';
 import type { FirewallNeed, HostInput } from './steps.js';
 
 /** Returns a note on our rules that stay open in the mode `leave`; empty if there are none. */
@@ -87,21 +87,13 @@ export function addFirewall(lane: Lane, { facts }: Pick<HostInput, 'facts'>, nee
   }
 }
 
-/** What the repair of Docker's chains may need if they cannot be restored one by one. */
-export const RESTORE_CHAINS = {
-  note: msg`If they cannot be restored otherwise, Docker Engine is restarted with its containers. That restart is refused while a container with --rm runs.`,
-  commands: [
-    'iptables -t nat -S DOCKER   # the rest only if the chains cannot be restored',
-    ...restartCommands(),
-  ],
-};
-
 /** Adds the repair of Docker's own chains, which firewalld flushes when it stops or starts (moby #28476). */
-function addChains(lane: Lane, facts: ReachableFacts): void {
-  if (facts.firewall.kind !== 'firewalld') return;
+export function addChains(lane: Lane, facts: ReachableFacts, kind = facts.firewall.kind): void {
+  if (kind !== 'firewalld') return;
+  const isBusy = busyWith(facts).length > 0;
   const containers = (facts.docker?.publishing ?? []).map((entry) => entry.container);
   lane.add(
-    { kind: 'docker-chains', containers },
+    { kind: 'docker-chains', containers, ...(isBusy && { withoutRestart: true }) },
     {
       title: msg`Check Docker's firewall chains, and restore them if they were flushed`,
       before: msg`starting or stopping firewalld can flush Docker's chains`,
@@ -111,7 +103,15 @@ function addChains(lane: Lane, facts: ReachableFacts): void {
           : msg`published ports work again for ${containers}`,
       risk: containers.length === 0 ? 'low' : 'medium',
       needsRoot: true,
-      ...RESTORE_CHAINS,
+      note: isBusy
+        ? msg`Docker is not restarted. Containers can lose outside connections for a few seconds, until its rules are restored.`
+        : msg`If they cannot be restored otherwise, Docker Engine is restarted with its containers. That restart is refused while a container with --rm runs.`,
+      commands: isBusy
+        ? ['iptables-restore --noflush   # the rules that Docker had before']
+        : [
+            'iptables -t nat -S DOCKER   # the rest only if the chains cannot be restored',
+            ...restartCommands(),
+          ],
     },
   );
 }

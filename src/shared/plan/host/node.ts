@@ -35,6 +35,7 @@ import { addRestartResume } from './engine-restart.js';
 import { digestAt } from './files.js';
 import { addFirewall, leftOpen } from './firewall.js';
 import { firewallNeed } from './firewall-need.js';
+import { startIssue, startsFirewall } from './firewall-start.js';
 import { addImage, imageBlocker } from './image.js';
 import {
   adoptedBlocker,
@@ -93,6 +94,7 @@ function firstIssues(
     grpcBlocker(node),
     versionBlocker(node),
     securedBlocker(node),
+    startsFirewall(node, facts) ? startIssue(facts) : null,
     upgrade,
     foreign || upgrade?.severity === 'blocker' ? null : emptyLogBlocker(node, facts, existing),
     adopted ? adoptedStays(node, existing) : null,

@@ -17,7 +17,7 @@ import type { Lane, PlanBuilder } from '../builder.js';
 import { PLAN_PARTS } from '../capabilities.js';
 import { failedCheckPaths } from '../cluster/check-markers.js';
 import { addRemoval } from '../cluster/steps.js';
-import type { ContainerFacts, ReachableFacts } from '../facts.js';
+import type { ContainerFacts, HostState, ReachableFacts } from '../facts.js';
 import type { CapabilityState } from '../host/steps.js';
 import { revisionPath } from '../lineage/paths.js';
 import { restartDuePath } from '../security/restart-due.js';
@@ -25,7 +25,8 @@ import { dataVolumeOf, hasAnonymousData, runsServer } from '../server-data.js';
 import { addClosing } from './closing.js';
 import { addRestartResume } from './engine-restart.js';
 import { fileAt } from './files.js';
-import { RESTORE_CHAINS } from './firewall.js';
+import { addChains } from './firewall.js';
+import { startIssue } from './firewall-start.js';
 import { uploadPath } from './steps.js';
 
 export interface DestroyOptions {
@@ -125,9 +126,9 @@ export function removeNode(
   const { state, changeable } = facts.workdir;
   if (state?.clusterId !== node.clusterId) return;
   if (changeable === undefined) {
-    undoFirewall(node, facts, lane);
+    const firewall = undoFirewall(node, facts, lane);
     const kept = hooks(PLAN_PARTS, 'removeFromHost').map((remove) => remove(lane, facts, removal) ?? {});
-    removeFiles(node, facts, lane, combined(kept));
+    removeFiles(node, facts, lane, { ...combined(kept), ...firewall });
     return;
   }
   // That user could also have altered the host state, which determines what root restores and removes.
@@ -140,10 +141,13 @@ export function removeNode(
   });
 }
 
-function undoFirewall(node: DesiredNode, facts: ReachableFacts, lane: Lane): void {
+/** What a later run has to undo. */
+type Kept = CapabilityState & Partial<Pick<HostState, 'firewallDisabled' | 'firewallBefore'>>;
+
+function undoFirewall(node: DesiredNode, facts: ReachableFacts, lane: Lane): Kept {
   const { state } = facts.workdir;
   const { active, enabledAtBoot } = facts.firewall;
-  if (state === undefined) return;
+  if (state === undefined) return {};
   addClosing(
     lane,
     facts.firewall,
@@ -151,7 +155,7 @@ function undoFirewall(node: DesiredNode, facts: ReachableFacts, lane: Lane): voi
     (count, from) => msg`Remove ${rulesIn(count)} added by Raftyard from ${from}`,
   );
   const before = state.firewallBefore;
-  if (!state.firewallDisabled || before === undefined || !isManaged(before.kind)) return;
+  if (!state.firewallDisabled || before === undefined || !isManaged(before.kind)) return {};
   const asWeLeftIt = !active && !enabledAtBoot;
   if (!asWeLeftIt) {
     lane.builder.issue({
@@ -160,8 +164,14 @@ function undoFirewall(node: DesiredNode, facts: ReachableFacts, lane: Lane): voi
       host: node.host,
       message: msg`${before.kind} was changed after Raftyard stopped it, and is left as is`,
     });
-    return;
+    return {};
   }
+  const issue = before.active ? startIssue(facts) : null;
+  if (issue?.severity === 'blocker') {
+    lane.builder.issue({ ...issue, severity: 'warning', code: 'engine-restart-deferred' });
+    return { firewallDisabled: true, firewallBefore: before };
+  }
+  if (issue !== null) lane.builder.issue(issue);
   lane.add(
     { kind: 'firewall-enable', firewall: before.kind, start: before.active, boot: before.enabledAtBoot },
     {
@@ -175,22 +185,8 @@ function undoFirewall(node: DesiredNode, facts: ReachableFacts, lane: Lane): voi
       ),
     },
   );
-  if (before.kind !== 'firewalld') return;
-  const containers = (facts.docker?.publishing ?? []).map((entry) => entry.container);
-  lane.add(
-    { kind: 'docker-chains', containers },
-    {
-      title: msg`Check Docker's firewall chains, and restore them if they were flushed`,
-      before: msg`starting firewalld can flush Docker's chains`,
-      after:
-        containers.length === 0
-          ? msg`no container on this host publishes ports`
-          : msg`published ports work again for ${containers}`,
-      risk: containers.length === 0 ? 'low' : 'medium',
-      needsRoot: true,
-      ...RESTORE_CHAINS,
-    },
-  );
+  addChains(lane, facts, before.kind);
+  return {};
 }
 
 function firewallStateText({
@@ -210,7 +206,7 @@ function firewallStateText({
 }
 
 /** @param kept what a later run has to remove; the host state then stays, with nothing else in it */
-function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane, kept: CapabilityState): void {
+function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane, kept: Kept): void {
   const { state } = facts.workdir;
   if (state === undefined) return;
   const remove = (path: string, directory: boolean, sha256?: string): void => {

@@ -5,10 +5,15 @@ import { OWN_LABELS } from '../../../../shared/desired/own-containers.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg, nameList } from '../../../../shared/text/index.js';
 import { type RestartOptions, resumeRestart } from '../../../host/docker/restart.js';
-import { dockerChainsBroken, RESTART_BY_HAND, repairDockerChains } from '../../../host/firewall/index.js';
+import {
+  dockerChainsBroken,
+  RESTART_BY_HAND,
+  repairDockerChains,
+  restoreRemainingChains,
+} from '../../../host/firewall/index.js';
 import { readWorkloads } from '../../../probes/container/workloads.js';
 import { Engine } from '../../preflight/docker.js';
-import { type StepContext, stopIfCancelled } from '../context.js';
+import { type Action, type StepContext, stopIfCancelled } from '../context.js';
 import { isAgentHealthy, oneServerAtATime, rollingRestart } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
 import { assertRunning, inspectOrNull } from './containers.js';
@@ -72,17 +77,51 @@ export async function resumeEngine({ connection, cutOff }: StepContext): Promise
   return 'done';
 }
 
+/** Returns the error of work that was blocked; undefined if the work was done. */
+const refusalOf = (work: Promise<unknown>): Promise<RaftyardError | undefined> =>
+  work.then(
+    () => undefined,
+    (error: unknown) => {
+      if (error instanceof RaftyardError && error.code === 'blocked') return error;
+      throw error;
+    },
+  );
+
+/** Keeps the containers' network as far as that is possible without a restart. A removal goes on in any case. */
+async function deferRestart(
+  { connection, apply, run, nodes }: StepContext,
+  { text }: RaftyardError,
+): Promise<void> {
+  const host = connection.host.name;
+  await restoreRemainingChains(connection);
+  const isBroken = await dockerChainsBroken(connection);
+  const keepsNode = run.kind !== 'destroy' && [...nodes.values()].some((node) => node.host === host);
+  if (isBroken && keepsNode) throw new RaftyardError('blocked', text, { host, hint: RESTART_BY_HAND });
+  const message = isBroken
+    ? text
+    : msg`Docker’s firewall rules were restored without a restart, except those of any container or network that started during the change`;
+  apply.notes?.push(msg`${host}: ${msg`${message}. ${RESTART_BY_HAND}`}`);
+}
+
 /** Restores Docker's firewall chains after a firewall change flushed them, without restarting the engine if possible. */
-export async function restoreChains(context: StepContext): Promise<StepResult> {
+export async function restoreChains(
+  { withoutRestart }: Action<'docker-chains'>,
+  context: StepContext,
+): Promise<StepResult> {
   const { connection } = context;
   if (!(await dockerChainsBroken(connection))) return 'skipped';
-  try {
-    await repairDockerChains(connection, { allowRestart: false });
-  } catch (error) {
-    if (!(error instanceof RaftyardError) || error.code !== 'blocked') throw error;
-    await restartWithAgent(context, async (options) => void (await repairDockerChains(connection, options)));
+  let refusal = await refusalOf(repairDockerChains(connection, { allowRestart: false }));
+  if (refusal !== undefined && !withoutRestart) {
+    let restarted = false;
+    const restart: Restart = async (options) => {
+      await repairDockerChains(connection, options);
+      restarted = true;
+    };
+    refusal = await refusalOf(restartWithAgent(context, restart));
+    if (restarted && refusal !== undefined) throw refusal;
   }
-  if (await dockerChainsBroken(connection))
+  if (refusal !== undefined) await deferRestart(context, refusal);
+  else if (await dockerChainsBroken(connection))
     throw new RaftyardError('command-failed', msg`Docker's firewall chains are still missing`, {
       host: connection.host.name,
       hint: RESTART_BY_HAND,

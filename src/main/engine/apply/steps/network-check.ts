@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { encode } from 'dns-packet';
 import { GOSSIP_KEY } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { type Message, msg, suggest } from '../../../../shared/text/index.js';
@@ -8,7 +9,14 @@ import type { HostConnection } from '../../../host/types.js';
 import { inTime } from '../../../lib/wait.js';
 import { logOf } from '../../../probes/container/log.js';
 import { keysIn } from '../../../probes/data-directory/keyring.js';
-import { type Action, agentOf, isNotListening, pollInStep, type StepContext } from '../context.js';
+import {
+  type Action,
+  agentOf,
+  isNotListening,
+  pollInStep,
+  type StepContext,
+  stopIfCancelled,
+} from '../context.js';
 import type { StepResult } from '../scheduler.js';
 
 /** How long to retry: an agent may have just started. */
@@ -23,6 +31,10 @@ const START_MS = 60_000;
 const OWN_AGENT = { everyMs: 150, withinMs: 2000 };
 /** Enough for the few seconds of a test, even at the debug level. */
 const LOG_LINES = 400;
+/** The port on which servers answer the resolvers of other hosts. */
+const DNS_PORT = 8600;
+/** An agent answers this name by itself, even without a leader. */
+const DNS_QUERY = encode({ type: 'query', id: 1, questions: [{ type: 'A', name: '7f000001.addr.consul' }] });
 
 async function tcpOpen(connection: HostConnection, address: string, port: number): Promise<boolean> {
   // A relay to a filtered port would hold one of sshd's sessions for minutes.
@@ -192,13 +204,33 @@ async function hintFor(
     : msg`Open these ports between the hosts. A cloud security group is the usual cause.`;
 }
 
-/** Tests each port on each peer, and reports the blocked directions. @throws RaftyardError blocked */
-export async function checkNetwork(
-  action: Action<'network-check'>,
+/** Returns the servers' DNS ports that their own hosts reach, but this one does not. A server that is still to be updated does not listen. */
+async function silentDnsPorts(
+  { peers }: Action<'network-check'>,
   context: StepContext,
-): Promise<StepResult> {
+): Promise<readonly Probe[]> {
+  if (context.topology.dns?.resolver !== true) return [];
+  let silent: readonly Probe[] = peers
+    .filter(({ server }) => server)
+    .flatMap(({ host, address }) =>
+      (['tcp', 'udp'] as const).map((protocol) => ({ host, address, port: DNS_PORT, protocol })),
+    );
+  for (let made = 0; made < ATTEMPTS && silent.length > 0; made++) {
+    stopIfCancelled(context);
+    silent = await silentOf(context.connection, silent, DNS_QUERY);
+    if (made > 0) continue;
+    const listening = silent.map(async (probe) => {
+      const peer = await context.connectionOf(probe.host).catch(() => null);
+      return peer !== null && (await tcpOpen(peer, probe.address, DNS_PORT)) ? probe : [];
+    });
+    silent = (await Promise.all(listening)).flat();
+  }
+  return silent;
+}
+
+/** Returns the RPC and gossip ports that do not respond, and the gossip key that was used. */
+async function silentAgentPorts(action: Action<'network-check'>, context: StepContext) {
   const { connection } = context;
-  const here = connection.host.name;
   const stored = await storedKey(context);
   let key = stored ?? undefined;
   const probes = action.peers.flatMap(({ host, address, server }): Probe[] => [
@@ -207,11 +239,11 @@ export async function checkNetwork(
   ]);
   const probe = (some: readonly Probe[]) => silentOf(connection, some, sealed(ping(), key));
   let silent = await probe(probes);
-  if (silent.length === 0) return 'done';
+  if (silent.length === 0) return { silent, key };
   let ownKeys: readonly string[] | undefined;
   const useOwnKey = async (): Promise<void> => {
     if (key === undefined) return;
-    ownKeys ??= await keysOn(context, here);
+    ownKeys ??= await keysOn(context, connection.host.name);
     key = ownKeys[0] ?? key;
   };
   // Reading the keyring is slow, and needless for peers that are only still starting.
@@ -233,6 +265,17 @@ export async function checkNetwork(
     },
     (left) => left === 0 || (++made >= ATTEMPTS && performance.now() > deadline),
   );
+  return { silent, key };
+}
+
+/** Tests each port on each peer, and reports the blocked directions. @throws RaftyardError blocked */
+export async function checkNetwork(
+  action: Action<'network-check'>,
+  context: StepContext,
+): Promise<StepResult> {
+  const here = context.connection.host.name;
+  const { silent: ofAgents, key } = await silentAgentPorts(action, context);
+  const silent = [...ofAgents, ...(await silentDnsPorts(action, context))];
   const blocked = silent.map(
     ({ host, address, port, protocol }) => `${here} → ${host} (${address}) ${port}/${protocol}`,
   );

@@ -1,4 +1,5 @@
 /** Follows a name from one host or container, for `lookup --from` and the window. Changes nothing. */
+
 import { offersOf, requireOffered } from '../../../../shared/availability.js';
 import type { HostSetup, Target } from '../../../../shared/doctor/paths/evidence.js';
 import { Network } from '../../../../shared/doctor/paths/network.js';
@@ -19,6 +20,7 @@ import { readWorkloads } from '../../../probes/workloads.js';
 import { agentOfNode, readMachine } from '../../doctor/inspect/machine.js';
 import { type LookupOptions, lookUp } from '../resolve.js';
 import { readDnsAgent, readTarget } from './consul.js';
+import { withFirewallRules } from './own-host.js';
 import { beginEvidence, isSameMachine, surveyed, tryPaths } from './run.js';
 import { surveyHost } from './survey.js';
 
@@ -141,7 +143,9 @@ async function trace(
       read,
       signal,
     );
-    return tracedPath(from, walk(new Network(tried), trip));
+    const net = new Network(tried);
+    const sender = { host: from.host, container: net.origin(from)?.space };
+    return tracedPath(from, await withFirewallRules(walk(net, trip), connection, sender, tried.targets));
   });
 }
 

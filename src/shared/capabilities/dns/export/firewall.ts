@@ -1,7 +1,9 @@
 /** The firewall rules for DNS in exports. */
 
 import type { DesiredNode } from '../../../desired/types.js';
+import type { Task, Variables } from '../../../export/ansible/tasks.js';
 import { shellBlock } from '../../../export/text.js';
+import { literal } from '../../../export/yaml.js';
 import { bridgePatterns, interfaceRules } from '../../../shell/bridge-rules.js';
 import { openCommands } from '../../../shell/firewall.js';
 import { insertShown, isPacketFilter } from '../../../shell/packet-filter.js';
@@ -51,3 +53,22 @@ export function bridgeRules({ dns, firewall, clusterId }: DesiredNode): string[]
     ]),
   ];
 }
+
+export const ufwVariables = ({ dns, firewall, clusterId }: DesiredNode): Variables =>
+  dns?.resolver !== undefined && firewall.mode === 'open'
+    ? { raftyard_dns_ufw: literal(resolverCommands('ufw', clusterId, dns.bridge).join(' && ')) }
+    : {};
+
+/** It follows the tasks that open Consul's ports, which have read the state of ufw. */
+export const UFW_TASK: Task = {
+  name: 'Let containers reach the resolver through ufw',
+  'ansible.builtin.command': { argv: ['/bin/sh', '-c', '{{ raftyard_dns_ufw }}'] },
+  register: 'raftyard_dns_opened',
+  environment: { LC_ALL: 'C' },
+  changed_when: "'added' in raftyard_dns_opened.stdout or 'updated' in raftyard_dns_opened.stdout",
+  when: [
+    'raftyard_dns_ufw is defined',
+    'raftyard_dns | default(false) | bool',
+    "'Status: active' in raftyard_ufw_state.stdout | default('')",
+  ],
+};

@@ -3,6 +3,7 @@
 import type { Topology } from '../../../topology/types.js';
 import type { ExportPart } from '../../contract/export.js';
 import { dnsPlays, dnsVariables, nameSection } from './ansible.js';
+import { UFW_TASK, ufwVariables } from './firewall.js';
 import { dnsSection } from './readme.js';
 import { dnsFiles } from './script.js';
 
@@ -19,5 +20,11 @@ export const dnsExport: ExportPart = {
   files: dnsFiles,
   beforeStart: null,
   afterStart: dnsSection,
-  ansible: { readme: nameSection, variables: dnsVariables, ufwRules: null, tasks: [], plays: dnsPlays },
+  ansible: {
+    readme: nameSection,
+    variables: (node) => ({ ...dnsVariables(node), ...ufwVariables(node) }),
+    ufwRules: null,
+    tasks: [UFW_TASK],
+    plays: dnsPlays,
+  },
 };
