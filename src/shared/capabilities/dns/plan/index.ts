@@ -10,6 +10,7 @@ import { containerIssues, optInNotes } from './container-notes.js';
 import { dnsBlockers, dnsNotes } from './issues.js';
 import { closesLast, dnsChanges, dnsNeed } from './need.js';
 import { addEarlySteps, addLateSteps } from './order.js';
+import { ownHostIssues } from './own-host.js';
 import { resolverNotes } from './resolver-notes.js';
 import { addResolverRemoval } from './resolver-steps.js';
 import { restartIssue } from './restart.js';
@@ -63,6 +64,7 @@ export const dnsPlan: PlanPart = {
   beforeAgents: addEarlySteps,
   phase: (builder, draft) => {
     for (const issue of [...resolverNotes(draft), ...optInNotes(draft)]) builder.issue(issue);
+    for (const issue of ownHostIssues(draft)) builder.issue(issue);
     addLateSteps(builder, draft);
   },
   purposes: null,
