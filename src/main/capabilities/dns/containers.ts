@@ -20,7 +20,7 @@ import { attempt } from '../../consul/reading.js';
 import { nameOf } from '../../host/docker/name.js';
 import { type Sections, sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
-import { bypassesHost } from '../../probes/container/workloads.js';
+import { bypassesHost } from '../../probes/container/busy.js';
 import { parseResolver } from '../../probes/resolv-conf.js';
 import type { RunScript } from '../../probes/unprompted.js';
 import { readWorkloads } from '../../probes/workloads.js';

@@ -33,8 +33,8 @@ import { nameOf } from '../../host/docker/name.js';
 import type { Sections } from '../../host/script-sections.js';
 import { sections } from '../../host/script-sections.js';
 import { sha256 } from '../../lib/sha256.js';
+import { inspectAll, readBusyWith } from '../../probes/container/busy.js';
 import { cutOffFromHost } from '../../probes/container/isolated.js';
-import { inspectAll, readWorkloads } from '../../probes/container/workloads.js';
 import type { CapabilityFacts, InspectedHost } from '../contract.js';
 import { onDnsPort, resolverImageFacts, resolversOn, usersOf } from './resolver-facts.js';
 
@@ -307,7 +307,7 @@ export async function dnsFacts(inspection: InspectedHost): Promise<CapabilityFac
   const { engine, topology } = inspection;
   const [facts, workloads] = await Promise.all([
     readDns(inspection),
-    engine !== undefined && sparesBusyHosts(topology) ? readWorkloads(engine, topology.id) : undefined,
+    engine !== undefined && sparesBusyHosts(topology) ? readBusyWith(engine, topology.id) : undefined,
   ]);
   return { ...facts, ...defined({ workloads }) };
 }

@@ -1,7 +1,7 @@
 /** Finds the containers that cannot reach a DNS server on their own host. */
 import type Docker from 'dockerode';
 import { nameOf } from '../../host/docker/name.js';
-import { bypassesHost } from './workloads.js';
+import { bypassesHost } from './busy.js';
 
 /** Returns the network through which a container sends packets to the default bridge's address. */
 function routeOf({ NetworkSettings }: Docker.ContainerInspectInfo, internal: ReadonlySet<string>) {

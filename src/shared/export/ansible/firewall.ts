@@ -1,7 +1,7 @@
 /** Tasks that open ports in a host's firewall, disable it, or leave it unchanged, according to the topology. */
 
+import { busyFunction } from '../../desired/busy.js';
 import { RESTART_HOME, RESTART_OR_FAIL, sparesBusyHosts } from '../../desired/engine-restart.js';
-import { busyFunction } from '../../desired/workloads.js';
 import type { Topology } from '../../topology/types.js';
 import type { ExportedFile } from '../types.js';
 import { FILES } from './inventory.js';

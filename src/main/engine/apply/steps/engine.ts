@@ -11,7 +11,7 @@ import {
   repairDockerChains,
   restoreRemainingChains,
 } from '../../../host/firewall/index.js';
-import { readWorkloads } from '../../../probes/container/workloads.js';
+import { readBusyWith } from '../../../probes/container/busy.js';
 import { Engine } from '../../preflight/docker.js';
 import { type Action, type StepContext, stopIfCancelled } from '../context.js';
 import { isAgentHealthy, oneServerAtATime, rollingRestart } from '../gate.js';
@@ -26,7 +26,7 @@ const BUSY_HOSTS = 'busy hosts';
 /** @throws RaftyardError blocked if the document spares busy hosts, and this one is busy */
 async function assertIdle({ connection, topology }: StepContext): Promise<void> {
   if (!sparesBusyHosts(topology)) return;
-  const workloads = await readWorkloads(new Engine(await connection.docker()), topology.id);
+  const workloads = await readBusyWith(new Engine(await connection.docker()), topology.id);
   if (workloads.length > 0)
     throw new RaftyardError(
       'blocked',

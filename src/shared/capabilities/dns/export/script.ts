@@ -1,8 +1,8 @@
 /** DNS in exports: one script for every format, the manual equivalent of an apply's DNS steps on a host. */
 
+import { busyFunction } from '../../../desired/busy.js';
 import { RESTART_HOME, RESTART_OR_FAIL } from '../../../desired/engine-restart.js';
 import type { DesiredDns, DesiredNode } from '../../../desired/types.js';
-import { busyFunction } from '../../../desired/workloads.js';
 import type { ExportedFile } from '../../../export/types.js';
 import { quote } from '../../../shell/quote.js';
 import { ENGINE_IS_MARKED, ENGINE_MARK, MARK_ENGINE } from '../desired/engine-mark.js';

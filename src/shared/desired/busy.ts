@@ -1,4 +1,4 @@
-/** Tells in an exported script whether its host is busy. Plans ask Docker's API by the same rules, in probes/container/workloads.ts. */
+/** Tells in an exported script whether its host is busy. Plans ask Docker's API by the same rules, in probes/container/busy.ts. */
 import { quote } from '../shell/quote.js';
 import { CLUSTER_LABEL } from './labels.js';
 

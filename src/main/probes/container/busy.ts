@@ -32,7 +32,7 @@ function startsWithDocker({ State, HostConfig }: Docker.ContainerInspectInfo): b
  * Returns the names of the other containers that run or would start with Docker, followed by those of macvlan and ipvlan networks.
  * @throws Docker's errors
  */
-export async function readWorkloads(engine: Source, clusterId: string): Promise<string[]> {
+export async function readBusyWith(engine: Source, clusterId: string): Promise<string[]> {
   const [containers, networks] = await Promise.all([inspectAll(engine), engine.networks()]);
   const others = containers
     .filter((info) => info.State.Running || startsWithDocker(info))
