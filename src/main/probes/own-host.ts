@@ -108,6 +108,13 @@ interface Trial extends Filtering {
 }
 
 /**
+ * The last trial on each connection in which every port was open. A watch repeats it only after a change, or after an hour, because services
+ * such as MySQL ban a client that keeps connecting without a login.
+ */
+const passed = new WeakMap<HostConnection, { readonly trial: string; readonly at: number }>();
+const PASSED_MS = 3_600_000;
+
+/**
  * Returns the services that the host itself reaches over TCP, but some of the containers do not.
  * @throws Docker's errors, and those of the connection
  */
@@ -133,6 +140,9 @@ export async function readBlocked(
     .map(({ name, address, port }) => ({ service: name, address: address || advertise, port }))
     .filter(({ address, port }) => port > 0 && own.some((one) => one.address === address));
   const pids = await sendersAmong(docker, containers, networks);
+  const trial = JSON.stringify([firewall, places, [...pids.keys()].sort()]);
+  const last = passed.get(connection);
+  if (last?.trial === trial && Date.now() - last.at < PASSED_MS) return complete([]);
   const send = async (some: typeof places, spaces: readonly (string | undefined)[]) => {
     const waiting = some.flatMap((place) => spaces.map((space) => ({ ...place, host, space, place })));
     const tried = [];
@@ -153,6 +163,7 @@ export async function readBlocked(
   const tested = all.filter(({ result }) => result !== 'untested');
   if (tested.length === 0 && all.length > 0) return UNTESTED;
   const failed = new Set(tested.flatMap(({ place, result }) => (result === 'open' ? [] : place)));
+  if (failed.size === 0) passed.set(connection, { trial, at: Date.now() });
   const from = sourcesOf(networks, firewall);
   return complete(
     (await send([...failed], [undefined])).flatMap(({ place, result }) =>
