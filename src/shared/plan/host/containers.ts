@@ -19,5 +19,9 @@ const startsAgent = ({ command }: ContainerFacts): boolean =>
 /** Returns the running container of a host's agent. Other containers can run the same image, for example for `consul watch`. */
 export function findAgentContainer(containers: readonly ContainerFacts[]): ContainerFacts | undefined {
   const running = containers.filter((one) => one.running);
-  return running.find(({ labels }) => CLUSTER_LABEL in labels) ?? running.find(startsAgent) ?? running[0];
+  const isOurs = ({ labels }: ContainerFacts): boolean => CLUSTER_LABEL in labels;
+  // An agent of others may hide behind its own entrypoint, but not beside a stopped one of ours.
+  return (
+    running.find(isOurs) ?? running.find(startsAgent) ?? (containers.some(isOurs) ? undefined : running[0])
+  );
 }
