@@ -71,7 +71,7 @@ export function checkDns(value: unknown, draft: Draft, report: Report): void {
   checkResolver(dns, draft, report);
   checkUpstream(dns, report);
   if (!containers && !resolver && dns['hosts'] !== true) {
-    if (list(dns['upstream']).length > 0 || list(dns['search']).length > 0)
+    if (list(dns['upstream']).length > 0 || list(dns['search']).length > 0 || dns['restartDocker'] === true)
       report.warn(
         'dns-off',
         ['dns'],
