@@ -46,7 +46,7 @@ export const dnsSetting = group({
       label: msg`DNS for containers`,
       help: (on, document) =>
         on === true
-          ? msg`Docker sends its containers’ queries to port 53 of its bridge, so that they resolve names such as web.service.consul. This needs one restart of Docker Engine on each host.`
+          ? msg`Docker sends its containers’ queries to port 53 of its bridge, so that they resolve names such as web.service.consul. This needs one restart of Docker Engine.`
           : dnsHas('resolver')(document)
             ? msg`Docker’s settings stay unchanged. A container opts in to the resolver with its dns option.`
             : msg`Containers use the host’s DNS servers, which cannot resolve .consul names.`,
@@ -133,7 +133,7 @@ export const dnsSetting = group({
       always: true,
       visible: hasDns,
       label: msg`Search domains`,
-      placeholder: msg`None`,
+      placeholder: msg`no added domains`,
       help: msg`With service.consul, the name db also finds db.service.consul. A service can then receive connections meant for an intranet host or a restarting container of the same name.`,
       description:
         'DNS search domains that Docker gives to containers. With `service.consul`, a service can receive connections meant for an intranet host or a restarting container of the same name. The list is empty by default with `defaults: 2`.',

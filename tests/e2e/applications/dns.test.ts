@@ -14,7 +14,7 @@ describe('DNS for containers', () => {
       .getByText('Containers use the host’s DNS servers, which cannot resolve .consul names.')
       .waitFor();
     await containers.click({ force: true });
-    await page.getByText(/This needs one restart of Docker Engine on each host/).waitFor();
+    await page.getByText(/This needs one restart of Docker Engine/).waitFor();
     expect(await page.getByRole('switch', { name: 'Restart Docker on busy hosts' }).isChecked()).toBe(true);
     expect(await page.getByLabel('Search domains').inputValue()).toBe('service.consul');
     await page.getByLabel('DNS servers for other names').fill('192.0.2.53');
