@@ -10,7 +10,7 @@ const OPT_IN = '`dns: [172.17.0.1]` in Compose, or `--dns 172.17.0.1`';
 const start = (name: string, options: string): string =>
   `docker run -d --name ${name} ${options} --entrypoint httpd ${CONSUL} -f -h /etc`;
 
-/** @param host has the containers of `makeBusy`, which have to opt in; the document has no `dns.hosts` */
+/** @param host runs the server and the containers of `makeBusy`, which have to opt in; the document has no `dns.hosts` */
 export async function expectOptInAdvice(computer: Computer, host: string): Promise<void> {
   const { file } = computer;
   const from = (container: string) =>
@@ -21,7 +21,9 @@ export async function expectOptInAdvice(computer: Computer, host: string): Promi
       `Recreate tunnel-vpn-1 with the resolver as its only DNS server: ${OPT_IN}`,
     ),
   });
-  expect((await from('printer')).text).toContain('move the container to a bridge network');
+  const { text } = await from('printer');
+  expect(text).toContain('move the container to a bridge network');
+  expect(text).toMatch(/Instance .* is an address of its own host/);
   expect((await computer.must('status', file)).text).not.toMatch(
     /short names|search domain|macvlan|DNS for containers/,
   );
@@ -46,6 +48,7 @@ export async function expectMacvlanAdvice(computer: Computer, host: string, upst
     expect(text).toContain(`--dns ${upstream}`);
     const path = await computer.unlocked('lookup', computer.file, NAME, '--from', `${host}/camera`);
     expect(path.text).toContain('which a container on a macvlan or ipvlan network cannot reach');
+    expect(path.text).not.toMatch(/Forwarder[^✓]*firewall/);
     expect(path.text).toContain(`--dns ${upstream}`);
   } finally {
     await shell(host, 'docker rm -fv camera && docker network rm later');

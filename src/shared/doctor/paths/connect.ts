@@ -1,4 +1,5 @@
 /** Connects to an instance, and finds out why that fails. */
+
 import type { PathHop } from '../../live/lookup-path.js';
 import { withRestartWarning } from '../../text/docker-restart.js';
 import { type Message, msg } from '../../text/index.js';
@@ -27,6 +28,7 @@ import {
   problemAt,
   type Space,
 } from './network.js';
+import { whyCutOff } from './own-resolver.js';
 
 /** Returns the host of the agent at which an instance is registered. */
 export const homeOf = (net: Network, { node }: Pick<Instance, 'node'>): HostSetup | undefined =>
@@ -125,6 +127,11 @@ function failure(net: Network, from: Space, instance: Instance, to: Place, { res
     ? local?.result === 'open'
     : listenersIn(end, 'tcp').some((one) => covers(one, end));
   if (!isListening && (local?.result !== 'open' || end.space !== undefined)) return closed(end, to, instance);
+  const cutOff = whyCutOff(from, to);
+  if (cutOff !== undefined)
+    return problemAt(host, 'instance-blocked', cutOff, {
+      next: msg`Move the container to a bridge network, or run the instance on another host.`,
+    });
   if (from.host !== host && insideOf(host.bridges)(to.address))
     return problemAt(
       host,

@@ -1,6 +1,6 @@
 /** Explains why an application does not use Raftyard's resolver on its host, or cannot reach it. */
 import { cutOffAdvice, dnsOptions } from '../../live/container-dns.js';
-import { msg } from '../../text/index.js';
+import { type Message, msg } from '../../text/index.js';
 import { isLoopback } from '../../values/index.js';
 import type { ContainerSetup, Forwarder, HostSetup } from './evidence.js';
 import { containerOf, type Network, type Place, type Problem, problemAt, type Space } from './network.js';
@@ -40,10 +40,17 @@ export function notOptedIn(
       });
 }
 
+/** Returns why a container cannot reach an address, if its network keeps it from its own host. */
+export const whyCutOff = (from: Space, to: Place): Message | undefined =>
+  containerOf(from)?.isCutOff && from.host.addresses.includes(to.address)
+    ? msg`${to.address} is an address of its own host, which a container on a macvlan or ipvlan network cannot reach`
+    : undefined;
+
 /** Returns the problem of a container that asks its own host, if its network keeps it from that. */
 export function cutOff(from: Space, to: Place): Problem | undefined {
   const { host } = from;
-  if (!containerOf(from)?.isCutOff || !host.addresses.includes(to.address)) return undefined;
+  const why = whyCutOff(from, to);
+  if (why === undefined) return undefined;
   const upstreamOf = ({ routes }: Forwarder): string[] =>
     routes.flatMap(({ domain, address }) =>
       domain === '' && !isLoopback(address) && !host.addresses.includes(address) ? address : [],
@@ -54,10 +61,5 @@ export function cutOff(from: Space, to: Place): Problem | undefined {
   ]
     .map(upstreamOf)
     .filter((servers) => servers.length > 0);
-  return problemAt(
-    host,
-    'dns-blocked',
-    msg`${to.address} is an address of its own host, which a container on a macvlan or ipvlan network cannot reach`,
-    { next: cutOffAdvice(upstream) },
-  );
+  return problemAt(host, 'dns-blocked', why, { next: cutOffAdvice(upstream) });
 }
