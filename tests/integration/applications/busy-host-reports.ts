@@ -27,7 +27,7 @@ export async function expectOptInAdvice(computer: Computer, host: string): Promi
   expect((await computer.must('status', file)).text).not.toMatch(
     /short names|search domain|macvlan|DNS for containers/,
   );
-  const { findings } = JSON.parse((await computer.unlocked('doctor', file, '--json')).stdout);
+  const { findings } = JSON.parse((await computer.must('doctor', file, '--json')).stdout);
   expect(findings).not.toContainEqual(
     expect.objectContaining({ code: expect.stringMatching(/^(dns|resolver|nameserver)/) }),
   );
