@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { debianMirror } from '../../src/main/range/mirror.js';
-import { DEFAULT_SUITE, SUITES } from '../../src/main/range/suites.js';
+import { DEFAULT_SUITE, SUITES, type Suite } from '../../src/main/range/suites.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
 import { givenSuite } from './given.js';
@@ -13,15 +13,24 @@ import { onHost } from './support.js';
 
 const run = promisify(execFile);
 
+const { suite = DEFAULT_SUITE } = givenSuite();
+const { systemdOf }: Suite = SUITES[suite];
+
+/** A part of systemd must come from the same release as the hosts' systemd. */
+const withRelease = (name: string): string =>
+  systemdOf !== undefined && name.startsWith('systemd-') ? `${name}/${systemdOf}` : name;
+
 /** Options with which apt fetches from the hosts' Debian release; none if this computer has the same. */
 async function release(): Promise<readonly string[]> {
-  const { suite = DEFAULT_SUITE } = givenSuite();
   if (readFileSync('/etc/os-release', 'utf8').includes(`VERSION_CODENAME=${suite}\n`)) return [];
   const folder = temporaryFolder('raftyard-apt-');
   const [mirror = 'https://deb.debian.org/debian'] = await debianMirror();
   writeFileSync(
     join(folder, 'sources.list'),
-    `deb [check-valid-until=no] ${mirror} ${SUITES[suite].release} main\n`,
+    [SUITES[suite].release, systemdOf ?? []]
+      .flat()
+      .map((name) => `deb [check-valid-until=no] ${mirror} ${name} main\n`)
+      .join(''),
   );
   mkdirSync(join(folder, 'lists', 'partial'), { recursive: true });
   const options = [
@@ -42,7 +51,7 @@ export async function fetched(names: readonly string[]): Promise<string[]> {
   mkdirSync(folder);
   released ??= release();
   const options = ['-qq', ...(await released)];
-  const download = () => run('apt-get', [...options, 'download', ...names], { cwd: folder });
+  const download = () => run('apt-get', [...options, 'download', ...names.map(withRelease)], { cwd: folder });
   try {
     await download();
   } catch {
@@ -75,7 +84,7 @@ export async function install(topology: Topology, host: string, ...names: string
     for (const [index, file] of files.entries())
       await connection.writeFile(paths[index] ?? '', readFileSync(file), 0o600);
     const script = `export DEBIAN_FRONTEND=noninteractive; dpkg --force-depends -i "$@" 2>&1; code=$?; rm -f "$@"; exit $code`;
-    const result = await connection.script(script, paths, { root: true, timeoutMs: 60_000 });
+    const result = await connection.script(script, paths, { root: true, timeoutMs: 240_000 });
     if (result.code !== 0) throw new Error(`${host}: ${result.stdout}`);
   });
 }

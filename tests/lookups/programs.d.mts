@@ -9,7 +9,7 @@ export interface Lookup {
 }
 export const LIBRARIES: readonly Library[];
 export const IMPORT_LOOKUP_IMAGE: string;
-export function buildLookupArchive(folder: string): Promise<string>;
+export function buildLookupArchive(folder: string, libraries?: readonly Library[]): Promise<string>;
 export function lookupCommand(
   library: Library,
   names: readonly string[],

@@ -16,18 +16,20 @@ export const LIBRARIES = ['musl', 'glibc', 'go'];
 export const IMPORT_LOOKUP_IMAGE = `docker import - ${IMAGE}`;
 
 /** Compiles the programs in a folder, and returns the path of their archive. Static glibc includes its DNS client from version 2.34. */
-export async function buildLookupArchive(folder) {
+export async function buildLookupArchive(folder, libraries = LIBRARIES) {
   const compile = (compiler, name) =>
     run(compiler, ['-O2', '-static', '-s', '-o', join(folder, name), source('lookup.c')]);
-  await Promise.all([
-    compile('musl-gcc', 'musl'),
-    compile('gcc', 'glibc'),
-    run('go', ['build', '-ldflags=-s -w', '-o', join(folder, 'go'), source('lookup.go')], {
-      env: { ...process.env, CGO_ENABLED: '0' },
-    }),
-  ]);
+  const builds = {
+    musl: () => compile('musl-gcc', 'musl'),
+    glibc: () => compile('gcc', 'glibc'),
+    go: () =>
+      run('go', ['build', '-ldflags=-s -w', '-o', join(folder, 'go'), source('lookup.go')], {
+        env: { ...process.env, CGO_ENABLED: '0' },
+      }),
+  };
+  await Promise.all(libraries.map((library) => builds[library]()));
   const archive = join(folder, 'lookup.tar');
-  await run('tar', ['-cf', archive, '-C', folder, ...LIBRARIES]);
+  await run('tar', ['-cf', archive, '-C', folder, ...libraries]);
   return archive;
 }
 

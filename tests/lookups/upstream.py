@@ -1,10 +1,11 @@
-"""Usage: upstream.py ADDRESS NAME ANSWER LOG
+"""Usage: upstream.py ADDRESS LOG NAME=ANSWER...
 
-A name server that knows one IPv4 address, answers NXDOMAIN at once for every other name, and logs each name that it is asked.
+A name server that knows the IPv4 addresses of some names, answers NXDOMAIN at once for every other name, and logs each name that it is asked.
 """
 import socket, socketserver, struct, sys, threading
 
-address, known_name, known_address, log_path = sys.argv[1:]
+address, log_path, *pairs = sys.argv[1:]
+records = dict(pair.split('=') for pair in pairs)
 log = open(log_path, 'a', buffering=1)
 
 
@@ -15,11 +16,11 @@ def answer(query):
         at += query[at] + 1
     name = '.'.join(labels)
     log.write(name + '\n')
-    known = name == known_name
+    known = name in records
     has_record = known and struct.unpack('>H', query[at + 1:at + 3])[0] == 1
     header = query[:2] + struct.pack('>HHHHH', 0x8580 if known else 0x8583, 1, has_record, 0, 0)
-    record = b'\xc0\x0c' + struct.pack('>HHIH', 1, 1, 5, 4) + socket.inet_aton(known_address)
-    return header + query[12:at + 5] + (record if has_record else b'')
+    record = b'\xc0\x0c' + struct.pack('>HHIH', 1, 1, 5, 4) + socket.inet_aton(records[name]) if has_record else b''
+    return header + query[12:at + 5] + record
 
 
 class Udp(socketserver.BaseRequestHandler):

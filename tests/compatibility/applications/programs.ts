@@ -84,6 +84,14 @@ const IMAGES = {
       );
     },
   },
+  'redis:7': {
+    changes: [],
+    // The server is another name of a program in redis-tools, which has far fewer dependencies.
+    build: async (root) => {
+      await debian(root, 'redis-tools', 'busybox');
+      await run('ln', '-s', 'redis-check-rdb', join(root, 'usr/bin/redis-server'));
+    },
+  },
   'traefik:v3': {
     changes: [
       'ENTRYPOINT ["/traefik", "--global.checkNewVersion=false", "--global.sendAnonymousUsage=false"]',
