@@ -9,6 +9,7 @@ const THREE: Shape = { servers: 3, clients: 0 };
 /** The smallest cluster for each scenario. */
 export const SHAPES = {
   destroy: PAIR,
+  'destroy-busy': PAIR,
   'acl-reset': PAIR,
   'rotate-all': PAIR,
   restore: PAIR,

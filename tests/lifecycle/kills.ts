@@ -15,7 +15,7 @@ import type { Operator } from './operator.js';
 import { traffic } from './repeat.js';
 import { expectKeysReplaced, expectTokensRefused } from './revoked.js';
 import { eventually, expectSame } from './verifier.js';
-import { expectWorkloads, remainsOn, startWorkloads } from './workloads.js';
+import { expectWorkloads, remainsOn, removeWorkloads, startWorkloads } from './workloads.js';
 
 export class Kills {
   readonly operator: Operator;
@@ -40,11 +40,14 @@ export class Kills {
   static async begin(life: ClusterLifecycle, scenario: Scenario): Promise<Kills> {
     traffic.everyMs = 1000;
     // Of these commands, only destroy has steps for the firewall.
-    shortcuts.stopFirewalld = scenario !== 'destroy';
+    shortcuts.stopFirewalld = !scenario.startsWith('destroy');
+    life.operator.restartsDocker = scenario === 'destroy';
     await life.begin(SHAPES[scenario]);
     const kills = new Kills(life, scenario);
     const { operator, application } = kills;
-    await startWorkloads(operator.busy, operator.image);
+    // Containers that use the resolver would keep it there, unless Docker may restart.
+    if (scenario === 'destroy-busy') await removeWorkloads(operator.busy);
+    else await startWorkloads(operator.busy, operator.image);
     if (scenario === 'restore') kills.#snapshot = await saveSnapshot(kills, 'before-reset');
     // These commands can bring revoked tokens back, so there have to be some.
     if (/^(restore|recover)/.test(scenario)) {
@@ -63,7 +66,7 @@ export class Kills {
     this.#after = after;
     this.seen = { kinds: [], followed: [] };
     operator.log(`== ${scenario}, ${after ?? 'not killed'}`);
-    if (scenario === 'destroy') return await this.#destroy();
+    if (scenario.startsWith('destroy')) return await this.#destroy();
     await continuity.during(scenario, async () => {
       if (scenario === 'acl-reset' || scenario === 'rotate-all') await this.#replaceSecrets();
       else if (scenario === 'restore') await this.#restore();
@@ -177,6 +180,6 @@ export class Kills {
     );
     if (this.#after !== null && !isEmpty) await this.#follow('destroy');
     expectSame('what destroy left', await remainsOn(operator.busy), []);
-    await expectWorkloads(operator.busy);
+    await (this.life.observers.judge.bystanders?.keep() ?? expectWorkloads(operator.busy));
   }
 }

@@ -4,18 +4,21 @@ import { join } from 'node:path';
 import type { RangeStatus } from '../../src/main/range/index.js';
 import { imageFamily } from '../../src/shared/consul/index.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
+import { MAKE_IDLE } from '../busy-host.js';
 import { Agent } from './agent.js';
 import { Application } from './application.js';
+import { Bystanders } from './bystanders.js';
 import { Continuity } from './continuity.js';
 import { type Colleague, Disturbances } from './disturbances.js';
 import type { Position } from './generator.js';
-import { Machine } from './machine.js';
+import { HAS_ENGINE_DNS, Machine } from './machine.js';
 import { PERFORM, type Snapshot, saveSnapshot } from './operations.js';
 import { Operator } from './operator.js';
 import { SeededRandom } from './random.js';
 import { type Operation, START } from './shape.js';
 import { type Disturbance, nameOf, type Step } from './steps.js';
-import { Verifier } from './verifier.js';
+import { expectSame, Verifier } from './verifier.js';
+import { hasResolver, removeWorkloads } from './workloads.js';
 
 /** Returns the Consul that the hosts of a range run. @throws Error if the name of its image has no version */
 export function consulOf({ images }: RangeStatus): { image: string; version: string } {
@@ -64,23 +67,34 @@ export class ClusterLifecycle {
     return this.#disturbances?.current;
   }
 
-  /** Wipes the hosts, creates the cluster and starts the application. @throws Error if verification fails */
+  /** Wipes the hosts, makes the first one busy, creates the cluster and starts the application. @throws Error if verification fails */
   async begin(shape = START): Promise<void> {
     const { operator } = this;
     await Promise.all(operator.machines.map((machine) => machine.wipe()));
     const hosts = operator.machines.slice(0, shape.servers + shape.clients);
     for (const [index, machine] of hosts.entries())
       operator.add(index < shape.servers ? 'server' : 'client', machine);
+    const [first] = hosts;
+    if (first === undefined) throw new Error('the range has no hosts');
+    const bystanders = operator.restartsDocker ? undefined : new Bystanders(first, operator.image);
+    // A wipe leaves the macvlan network, which alone makes a host busy.
+    await (bystanders?.keep() ?? first.run(MAKE_IDLE));
     await operator.apply();
     // The verifier needs an application, and starting that gives the cluster time to settle.
     await Promise.all([
       operator.expect(0, 'status', operator.file),
       operator.expect(0, 'plan', operator.file, '--detailed-exitcode'),
     ]);
-    const [first] = hosts;
-    if (first === undefined) throw new Error('the range has no hosts');
+    const optingIn = await Promise.all(
+      hosts.map((machine) => machine.run(`${HAS_ENGINE_DNS} || echo ${machine.name}`)),
+    );
+    expectSame(
+      'hosts whose containers opt in',
+      optingIn.filter(Boolean),
+      bystanders === undefined ? [] : [first.name],
+    );
     const administrator = new Agent(first, await operator.secret(MANAGEMENT_TOKEN));
-    this.#judge = await Verifier.appoint(operator, await Application.start(hosts), administrator);
+    this.#judge = await Verifier.appoint(operator, await Application.start(hosts), administrator, bystanders);
     this.#continuity = new Continuity(operator, this.#judge.application);
     await this.#judge.judge();
   }
@@ -130,6 +144,7 @@ export class ClusterLifecycle {
     await continuity.during(operation, async () => {
       await disturbances.before(scene);
       await PERFORM[operation](scene);
+      await this.#vacateHosts();
       await application.writingWhile(
         () => operator.busy,
         () => disturbances.after(scene),
@@ -139,6 +154,16 @@ export class ClusterLifecycle {
       await judge.judge();
     });
     return wanted.disturbances.filter((one) => disturbances.happened.has(one));
+  }
+
+  /** Removes the user's containers from the hosts without a node, and then the resolvers that were kept for them. */
+  async #vacateHosts(): Promise<void> {
+    const { operator } = this;
+    const isKept = await hasResolver(operator.idle);
+    // The second apply must not hide what the operation has left undone.
+    if (isKept) await this.observers.judge.reports();
+    await removeWorkloads(operator.idle);
+    if (isKept) await operator.apply();
   }
 
   /** Copies the logs of all agents that can be reached into the folder. */

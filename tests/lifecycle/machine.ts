@@ -20,6 +20,8 @@ export const HAS_ENGINE_DNS = `grep -qs '"dns"' /etc/docker/daemon.json`;
 export class Machine {
   readonly name: string;
   readonly address: string;
+  /** How often the test has cut the host's power or wiped it. */
+  resets = 0;
   readonly #container: Docker.Container;
   #client: Promise<Client> | undefined;
   #isReachable = true;
@@ -103,6 +105,7 @@ export class Machine {
   /** Simulates a power cut: nothing on the host shuts down cleanly. */
   async powerOff(): Promise<void> {
     this.#isReachable = false;
+    this.resets += 1;
     await this.#container.kill();
     await this.#container.wait();
     await this.close();
@@ -120,6 +123,7 @@ export class Machine {
 
   /** Leaves the host running, and as empty as a new one. */
   async wipe(): Promise<void> {
+    this.resets += 1;
     await this.powerOn();
     await this.run(`systemctl stop 'raftyard-snapshot-*'\n${wipeScript()}`);
     await this.run(`if ${HAS_ENGINE_DNS}; then rm /etc/docker/daemon.json; ${RESTART_DOCKER}; fi`);

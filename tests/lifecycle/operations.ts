@@ -1,5 +1,6 @@
 /** Each operation with the edits and commands that the guide gives for it, and nothing more. */
 import { join } from 'node:path';
+import { OTHER_CONTAINERS } from '../busy-host.js';
 import { until } from '../until.js';
 import type { Application } from './application.js';
 import type { Continuity } from './continuity.js';
@@ -109,7 +110,7 @@ async function replaceHost(scene: Scene): Promise<void> {
   const dead = node.machine;
   scene.continuity.noteDamage([dead]);
   // This machine never starts its agent again: it is wiped, and is a new host for later operations.
-  await dead.run('docker update --restart=no $(docker ps -q)');
+  await dead.run(`docker update --restart=no $(${OTHER_CONTAINERS})`);
   await writing(scene, async () => {
     await dead.powerOff();
     await all(
@@ -227,7 +228,7 @@ async function expireCertificates(scene: Scene): Promise<void> {
   for (const server of servers) await expireCertificate(operator, server);
   const restart = ({ machine }: Node) => {
     scene.continuity.noteDamage([machine]);
-    return machine.run('docker restart --time 0 $(docker ps -q)');
+    return machine.run(`docker restart --time 0 $(${OTHER_CONTAINERS})`);
   };
   await all(servers, restart);
   if (dice.coin()) await all(operator.withRole('client'), restart);

@@ -34,6 +34,8 @@ export class Operator {
   readonly file: string;
   readonly passphraseFile: string;
   nodes: Node[] = [];
+  /** Whether the document sets `dns.restartDocker`. The cluster then has no busy host, whose `--rm` container would block it. */
+  restartsDocker = false;
   /** Everything that was logged. */
   transcript = '';
   readonly #id = randomUUID();
@@ -150,6 +152,7 @@ export class Operator {
     const keys = { ...GRANTS.keys, ...(this.#grants.length === 0 ? {} : { read: this.#grants }) };
     const document = {
       raftyard: 1,
+      defaults: 2,
       id: this.#id,
       name: CLUSTER,
       image: this.image,
@@ -162,6 +165,7 @@ export class Operator {
       dns: {
         containers: true,
         resolver: true,
+        ...(this.restartsDocker ? { restartDocker: true } : {}),
         upstream: this.machines.slice(0, 1).map(({ address }) => address),
       },
       registerContainers: true,

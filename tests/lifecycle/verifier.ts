@@ -1,8 +1,10 @@
 /** Verifies that Raftyard reports a settled cluster as soon as a command has ended, and then that the cluster works for the application. */
 import type { ClusterStatus } from '../../src/main/engine/types.js';
+import { OTHER_CONTAINERS } from '../busy-host.js';
 import { until } from '../until.js';
 import { Agent, BRIDGE_DNS } from './agent.js';
 import { type Application, ENV_FILE, SERVICE } from './application.js';
+import type { Bystanders } from './bystanders.js';
 import { HAS_ENGINE_DNS } from './machine.js';
 import type { Node, Operator } from './operator.js';
 
@@ -54,6 +56,7 @@ export class Verifier {
     readonly application: Application,
     /** Reads the Raft configuration. Raftyard does not know this token, and it has to last as well. */
     private readonly ownToken: string,
+    readonly bystanders: Bystanders | undefined,
   ) {}
 
   /** Creates the verifier's own policy and token, as an administrator would. */
@@ -61,26 +64,27 @@ export class Verifier {
     operator: Operator,
     application: Application,
     administrator: Agent,
+    bystanders: Bystanders | undefined,
   ): Promise<Verifier> {
     await administrator.put('acl/policy', { Name: 'judge', Rules: 'operator = "read"' });
     const { SecretID } = await administrator.put<{ SecretID: string }>('acl/token', {
       Description: 'The judge of the lifecycle test',
       Policies: [{ Name: 'judge' }],
     });
-    return new Verifier(operator, application, SecretID);
+    return new Verifier(operator, application, SecretID, bystanders);
   }
 
   /** @throws Error for the first failed check */
   async judge(): Promise<void> {
     this.#round += 1;
-    await this.#reports();
+    await this.reports();
     await eventually('one leader', () => this.#leader());
     await this.#noOtherAgents();
     await this.application.checkEnvFiles(this.operator.busy);
     await this.#data();
     await this.#onEachNode('the members', (agent) => this.#members(agent));
     await this.#onEachNode('the token of the agent', (agent) => this.#agentToken(agent));
-    await Promise.all([this.#service(), this.#containers()]);
+    await Promise.all([this.#service(), this.#containers(), this.bystanders?.keep()]);
   }
 
   async #onEachNode(
@@ -120,7 +124,7 @@ export class Verifier {
   async #noOtherAgents(): Promise<void> {
     for (const machine of this.operator.idle) {
       const running = await machine.run(
-        `set -e; docker rm -fv ${LABELED} >/dev/null 2>&1 || true; docker ps --format '{{.Names}}'
+        `set -e; ${OTHER_CONTAINERS}
         ls ${ENV_FILE} 2>/dev/null || true; ! ${HAS_ENGINE_DNS} || echo 'DNS settings in daemon.json'`,
       );
       if (running !== '') throw new Error(`${machine.name} has no node, but has ${running}`);
@@ -204,7 +208,8 @@ export class Verifier {
     await Promise.all(
       nodes.map(({ machine }) =>
         machine.run(`docker rm -fv ${LABELED} 2>/dev/null
-          docker run -d --init --restart always --name ${LABELED} -p 80 -l SERVICE_NAME=${LABELED} -l SERVICE_TAGS=${tag} \\
+          ${HAS_ENGINE_DNS} || opt_in='--dns ${BRIDGE_DNS.address}'
+          docker run -d --init $opt_in --restart always --name ${LABELED} -p 80 -l SERVICE_NAME=${LABELED} -l SERVICE_TAGS=${tag} \\
             --entrypoint httpd ${image} -f -h /etc`),
       ),
     );
@@ -229,7 +234,7 @@ export class Verifier {
   }
 
   /** `status` and `plan` must be right the first time. They run again only if Consul shows an election while they ran. */
-  async #reports(): Promise<void> {
+  async reports(): Promise<void> {
     const { operator } = this;
     const { computer, file } = operator;
     const pending = computer.pending;

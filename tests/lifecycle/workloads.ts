@@ -1,4 +1,5 @@
 /** The user's own containers: the verifier's labeled one, and one that Docker does not start again by itself. */
+import { BUSY_CONTAINERS } from '../busy-host.js';
 import { HAS_ENGINE_DNS, type Machine } from './machine.js';
 import { expectSame, LABELED } from './verifier.js';
 
@@ -8,6 +9,15 @@ const UNATTENDED = 'batch';
 export async function startWorkloads(machines: readonly Machine[], image: string): Promise<void> {
   const script = `docker start ${UNATTENDED} || docker run -d --init --name ${UNATTENDED} --entrypoint httpd ${image} -f -h /etc`;
   await Promise.all(machines.map((machine) => machine.run(script)));
+}
+
+export async function removeWorkloads(machines: readonly Machine[]): Promise<void> {
+  await Promise.all(machines.map((machine) => machine.run(`docker rm -fv ${LABELED} ${UNATTENDED} || true`)));
+}
+
+export async function hasResolver(machines: readonly Machine[]): Promise<boolean> {
+  const script = 'docker ps -aq -f label=raftyard.resolver';
+  return (await Promise.all(machines.map((machine) => machine.run(script)))).some((id) => id !== '');
 }
 
 /** @throws Error unless both containers run on each host */
@@ -33,7 +43,7 @@ export async function remainsOn(machines: readonly Machine[]): Promise<string[]>
   const found = machines.map(async (machine) =>
     (await machine.run(script))
       .split('\n')
-      .filter((line) => ![LABELED, UNATTENDED, ''].includes(line))
+      .filter((line) => ![LABELED, UNATTENDED, ...BUSY_CONTAINERS, ''].includes(line))
       .map((line) => `${line} on ${machine.name}`),
   );
   return (await Promise.all(found)).flat();
