@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
-import { afterAll, beforeAll, beforeEach, expect, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { afterEarlierTests, more } from '../../integration/steps.js';
 import { RunningApp } from '../app.js';
 import { findings } from '../axe.js';
@@ -35,40 +35,36 @@ afterAll(async () => {
 });
 beforeEach(afterEarlierTests);
 
-more.it(
-  'kills the leader with one button, shows the effects, and repairs the cluster',
-  async () => {
-    await page.getByTestId('welcome-lab').click();
-    await choose('kill-leader');
-    await page.getByLabel('They fail until it is back').check();
-    expect(hasHosts()).toBe(false);
-    await page.getByTestId('lab-start').click();
-    await page
-      .getByTestId('lab-picture')
-      .getByText(/^Follower/)
-      .first()
-      .waitFor(LONG);
-    await page.getByTestId('lab-trial').click();
-    await page.getByTestId('lab-why').getByText('Your answer: They fail until it is back.').waitFor(LONG);
-    await page
-      .getByTestId('lab-picture')
-      .getByText(/Failed|Stopped/)
-      .first()
-      .waitFor();
-    await page
-      .getByRole('region', { name: 'Timeline' })
-      .getByText(/leader/i)
-      .first()
-      .waitFor();
-    await page.getByRole('region', { name: 'Consul logs' }).getByText('EventMemberFailed').first().waitFor();
-    expect(await findings(page)).toEqual([]);
-    await page.getByTestId('lab-repair').click();
-    await page.getByTestId('lab-whole').waitFor(LONG);
-  },
-  600_000,
-);
+it('kills the leader with one button, shows the effects, and repairs the cluster', async () => {
+  await page.getByTestId('welcome-lab').click();
+  await choose('kill-leader');
+  await page.getByLabel('They fail until it is back').check();
+  expect(hasHosts()).toBe(false);
+  await page.getByTestId('lab-start').click();
+  await page
+    .getByTestId('lab-picture')
+    .getByText(/^Follower/)
+    .first()
+    .waitFor(LONG);
+  await page.getByTestId('lab-trial').click();
+  await page.getByTestId('lab-why').getByText('Your answer: They fail until it is back.').waitFor(LONG);
+  await page
+    .getByTestId('lab-picture')
+    .getByText(/Failed|Stopped/)
+    .first()
+    .waitFor();
+  await page
+    .getByRole('region', { name: 'Timeline' })
+    .getByText(/leader/i)
+    .first()
+    .waitFor();
+  await page.getByRole('region', { name: 'Consul logs' }).getByText('EventMemberFailed').first().waitFor();
+  expect(await findings(page)).toEqual([]);
+  await page.getByTestId('lab-repair').click();
+  await page.getByTestId('lab-whole').waitFor(LONG);
+}, 600_000);
 
-more.it('has a shell on each host, and a new one after exit', async () => {
+it('has a shell on each host, and a new one after exit', async () => {
   await page.getByRole('tab', { name: 'docker02' }).click();
   const terminal = page.getByTestId('terminal-docker02');
   await terminal.click();
@@ -110,7 +106,7 @@ more.it(
   400_000,
 );
 
-more.it('removes its hosts when the user leaves the lab', async () => {
+it('removes its hosts when the user leaves the lab', async () => {
   expect(hasHosts()).toBe(true);
   await leave();
   expect(hasHosts()).toBe(false);
