@@ -28,6 +28,7 @@ import { Computer, type Output } from '../computer.js';
 import { afterEarlierTests } from '../steps.js';
 import { bareHosts, CONSUL, range, rangeDocument, serverAndClient, until } from '../support.js';
 import { setUpLikeUbuntu, UNDO_UBUNTU, VPN_RECORDS } from '../ubuntu-server.js';
+import { expectMacvlanAdvice, expectOptInAdvice } from './busy-host-reports.js';
 
 const [BUSY, IDLE, NEIGHBOR] = ['docker01', 'docker02', 'docker03'];
 const addressOf = (host: string): string => range.hosts.find(({ name }) => name === host)?.address ?? '';
@@ -222,8 +223,11 @@ describe('apply', () => {
       `${BUSY}/staging-app-1`,
     );
     expect(text).toContain(OPT_IN);
-    expect((await run('doctor')).text).not.toContain('staging-app-1');
+    await expectOptInAdvice(computer, BUSY);
   });
+
+  it('names a later macvlan container where the resolver is Docker’s default', () =>
+    expectMacvlanAdvice(computer, IDLE, addressOf(NEIGHBOR)));
 
   it('leaves nothing to plan, also when the busy host has become idle', async () => {
     await run('plan', '--detailed-exitcode');

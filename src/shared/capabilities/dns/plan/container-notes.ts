@@ -48,7 +48,12 @@ export function containerIssues(
   const { host } = node;
   const { surroundings: { cutOff = [], onDnsPort = [] } = {}, resolvers, running } = facts.dns;
   const issues = endingNames(node, facts, need);
-  if (node.dns.resolver !== undefined && need.engine !== undefined && cutOff.length > 0) {
+  if (
+    node.dns.resolver !== undefined &&
+    need.engine !== undefined &&
+    need.engine.now.dns.join() !== need.engine.dns.join() &&
+    cutOff.length > 0
+  ) {
     const [server = 'ADDRESS'] = [...upstreamOf(node.dns, facts), ...resolvers].filter(
       (one) => !isLoopback(one),
     );
