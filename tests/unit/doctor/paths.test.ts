@@ -190,6 +190,16 @@ describe('a container that has not opted in', () => {
     ]);
   });
 
+  it('gets the same advice if the name server that it inherits does not answer', () => {
+    const { net, trips } = withResolver('other-dns', { ownDns: [] });
+    const probes = net.evidence.probes.map(({ probe }) => ({
+      probe,
+      outcome: { result: 'refused' } as const,
+    }));
+    const hops = trips.flatMap((trip) => walk(new Network({ ...net.evidence, probes }), trip));
+    expect(hops.map(({ next }) => english(next ?? '')).join()).toContain('--dns 172.17.0.1');
+  });
+
   it('is a fault if the document gives every container the resolver', () => {
     expect(withResolver('other-dns', {}, true).said).toEqual([expect.stringMatching(/^fault: /)]);
   });

@@ -100,7 +100,9 @@ export function nobodyListens(
   const forwarders = host.forwarders.filter(
     (one) => isForConsul(net, host, one) && one.program !== sender?.name,
   );
-  const beside = forwarders.find(({ listens }) => listens.some(({ port }) => port === to.port));
+  const beside = forwarders.find(
+    ({ listens, isOwn }) => !isOwn && listens.some(({ port }) => port === to.port),
+  );
   if (beside !== undefined && server.space === undefined)
     return problemAt(
       host,

@@ -35,7 +35,7 @@ import {
   type Server,
   type Space,
 } from './network.js';
-import { cutOff, notOptedIn } from './own-resolver.js';
+import { cutOff, notOptedIn, optInAddress } from './own-resolver.js';
 
 /** Resolvers ignore any further name servers. */
 const MAX_SERVERS = 3;
@@ -285,6 +285,11 @@ function judge(
     (verdict === 'outside' && (good ? !isInCluster(net, to.address) : seemsForeign(net, app, to.address)));
   const denies = (leg: Leg): boolean => isStranger(leg) && (leg.verdict === 'outside' || isFinal(leg));
   if (good === undefined) {
+    // Whatever is wrong with its other name servers, they are not meant to know Consul's names.
+    const optIn = app.container?.ownDns.length === 0 && optInAddress(net, host);
+    const leadsToResolver = host.forwarders.some((one) => !one.isOwn && isForConsul(net, host, one));
+    if (optIn && !leadsToResolver && legs.every(({ to }) => to.address !== optIn))
+      return { leg: undefined, problem: notOptedIn(net, app, name) };
     const meant = legs.find(({ verdict }) => verdict === 'broken') ?? legs.find((leg) => !isStranger(leg));
     if (meant !== undefined) return { leg: meant };
     const [first] = legs;
