@@ -106,6 +106,18 @@ describe('certificates in a plan', () => {
     expect(reported.map(({ what }) => english(what))).toContain(`node1: its certificate expired at ${ENDS}`);
   });
 
+  it('restart a client only once its file has the token of a reset', () => {
+    const facts = cluster((host, server) => {
+      const outdated = withFiles(host, '/secret.json', 'old');
+      return server ? outdated : withFiles(expired(outdated, false), '/ca.pem', 'old');
+    });
+    const { steps } = plan(facts, { ...secrets, asked: 'reset-acl' });
+    const order = steps.flatMap(({ host, action }) =>
+      host === 'docker04' ? (action.kind === 'secret-file' ? action.path : action.kind) : [],
+    );
+    expect(order.join(' ')).toMatch(/ca\.pem \S+secret\.json container-restart agent-token/);
+  });
+
   it('are renewed even if the re-creation of their agents has to wait for a leader', () => {
     const facts = cluster((host, server) => withFiles(expired(host, server), '/agent.pem', 'old'));
     const made = planApply({ ...topology, agentOptions: ['-log-level=debug'] }, facts, { secrets });

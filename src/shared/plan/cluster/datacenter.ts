@@ -92,6 +92,7 @@ export interface PlannedServers {
  * Adds the starts and recreations of a datacenter's servers, and the check of their quorum.
  * @param together its clients start with them, as in a new datacenter
  * @param turn steps of the previous datacenters: running agents are stopped only after them
+ * @param tokenless agents that get their tokens later; a client among them restarts only then
  */
 export function addServers(
   builder: PlanBuilder,
@@ -100,7 +101,13 @@ export function addServers(
     together,
     turn,
     atOnce,
-  }: { readonly together: boolean; readonly turn: readonly string[]; readonly atOnce: AtOnce },
+    tokenless,
+  }: {
+    readonly tokenless: readonly NodeWork[];
+    readonly together: boolean;
+    readonly turn: readonly string[];
+    readonly atOnce: AtOnce;
+  },
 ): PlannedServers {
   if (works.length === 0) return { proven: [], begins: false, changed: false };
   const servers = works.filter(isServer);
@@ -122,7 +129,11 @@ export function addServers(
   else if (!large && started.size > 0)
     addJoin(builder, begun, leadership === 'new' ? ids : [...started.values()]);
   const quorum = addQuorum(builder, [...servers, ...away], [...own, ...replaced]);
-  addClientRestarts(builder, works, [quorum]);
+  addClientRestarts(
+    builder,
+    works.filter((work) => work.certificates?.restart && !tokenless.includes(work)),
+    [quorum],
+  );
   const waited = clients.filter((work) => started.has(work) || work.need === 'replace');
   addMembers(builder, works, waited, [quorum, ...ids]);
   if (ids.length > 0) addNetworkChecks(builder, begun, ids, checks);

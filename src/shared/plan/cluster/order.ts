@@ -79,7 +79,7 @@ function oneAfterTheOther(
   let begins = false;
   for (const [index, datacenter] of datacenters.entries()) {
     const together = datacenter.leadership === 'new';
-    const servers = addServers(builder, datacenter, { together, turn, atOnce });
+    const servers = addServers(builder, datacenter, { together, turn, atOnce, tokenless });
     begins ||= servers.begins;
     proven.push(...servers.proven);
     turn = [...turn, ...servers.proven];
@@ -104,7 +104,12 @@ function allServersFirst(
   const { datacenters, saved, atOnce, makeTokens } = order;
   const proven: string[] = [];
   const planned = datacenters.map((datacenter) => {
-    const servers = addServers(builder, datacenter, { together: false, turn: [...saved, ...proven], atOnce });
+    const servers = addServers(builder, datacenter, {
+      together: false,
+      turn: [...saved, ...proven],
+      atOnce,
+      tokenless,
+    });
     proven.push(...servers.proven);
     return { datacenter, servers };
   });

@@ -15,6 +15,7 @@ import type { TokenFacts } from '../facts.js';
 import { fileAt } from '../host/files.js';
 import type { NodeWork } from '../host/work.js';
 import type { StepAction } from '../types.js';
+import { addClientRestarts } from './certificates.js';
 import { isHandedOver } from './exposure.js';
 import { addSecretFile, type PlanSecrets } from './secrets.js';
 import { tokensUnread } from './seen.js';
@@ -215,18 +216,24 @@ export const needsMoreRights = (works: readonly NodeWork[]): boolean =>
 
 /**
  * Adds the steps that give each of these agents its token: immediately, and in its file for the next start. Plans compare the file, so it is
- * written last.
+ * written last, except for a client that has to restart: without a valid token, it would get no certificate and not start.
  */
 export function addAgentTokens(
   builder: PlanBuilder,
   works: readonly NodeWork[],
   needs: readonly string[],
 ): readonly string[] {
-  return works.flatMap(({ node }) => {
+  return works.flatMap((work) => {
+    const { node } = work;
     const { secret } = node;
     if (secret === undefined) return [];
     const lane = builder.lane(node);
     const template = templateOf(secret);
+    const after = msg`contains the agent’s token for its next start`;
+    const addFile = (): string =>
+      addSecretFile(lane, secret, { path: secret.path, template }, { after, needs });
+    const written = work.certificates?.restart === undefined ? undefined : addFile();
+    addClientRestarts(builder, [work], needs);
     const given = lane.add(
       { kind: 'agent-token', replication: template.includes('"replication"') },
       {
@@ -239,7 +246,6 @@ export function addAgentTokens(
         needs,
       },
     );
-    const after = msg`contains the agent’s token for its next start`;
-    return [given, addSecretFile(lane, secret, { path: secret.path, template }, { after, needs })];
+    return [given, written ?? addFile()];
   });
 }
