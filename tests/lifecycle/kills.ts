@@ -2,6 +2,7 @@
  * Kills a command after one kind of step, and treats its computer as lost. A second computer, which has the secrets from before the command,
  * then follows only Raftyard's advice.
  */
+
 import type { SecretValues } from '../../src/shared/desired/index.js';
 import { shortcuts } from '../shortcuts.js';
 import { followAdvice, wordsOf } from './advice.js';
@@ -13,6 +14,7 @@ import type { Machine } from './machine.js';
 import { bringBack, loseQuorum, type Snapshot, saveSnapshot, writing } from './operations.js';
 import type { Operator } from './operator.js';
 import { traffic } from './repeat.js';
+import { startWebService } from './resolver.js';
 import { expectKeysReplaced, expectTokensRefused } from './revoked.js';
 import { eventually, expectSame } from './verifier.js';
 import { expectWorkloads, remainsOn, removeWorkloads, startWorkloads } from './workloads.js';
@@ -133,6 +135,7 @@ export class Kills {
 
   async #bringBack(machines: readonly Machine[]): Promise<void> {
     await bringBack(this, machines);
+    await Promise.all(machines.map(startWebService));
     await startWorkloads(machines, this.operator.image);
   }
 

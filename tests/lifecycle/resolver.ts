@@ -9,6 +9,9 @@ const NAME = `${RESOLVED}.service.consul`;
 const START = `systemctl is-active -q ${RESOLVED} || systemd-run -q --collect --unit ${RESOLVED} -p StandardError=null \\
   -p RuntimeDirectory=${RESOLVED} python3 -m http.server --bind 127.0.0.1 --directory /run/${RESOLVED} ${PORT}`;
 
+/** Starts the web service, which does not survive a reboot, although its registration does. */
+export const startWebService = (machine: Machine): Promise<string> => machine.run(START);
+
 export class Resolver {
   /** How many answers had an address. */
   answered = 0;
@@ -19,7 +22,7 @@ export class Resolver {
 
   /** Runs and registers an instance on this host. */
   async add(machine: Machine): Promise<void> {
-    await machine.run(START);
+    await startWebService(machine);
     await this.application.on(machine).put('agent/service/register', {
       Name: RESOLVED,
       Port: PORT,
