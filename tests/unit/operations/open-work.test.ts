@@ -3,8 +3,7 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { RecordUse } from '../../../src/main/engine/runner/open-work.js';
-import type { RunSite } from '../../../src/main/engine/runner/operation.js';
+import type { RecordUse, RunSite } from '../../../src/main/engine/runner/operation.js';
 import { type RunnerSession, runOperation } from '../../../src/main/engine/runner/run.js';
 import { readWork } from '../../../src/main/engine/state/work-files.js';
 import { suggestedBy } from '../../../src/shared/live/index.js';

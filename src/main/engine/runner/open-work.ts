@@ -19,15 +19,7 @@ import { amendState, readRuns } from '../state/state-file.js';
 import { closeWork, type StoredWork, writeWork } from '../state/work-files.js';
 import type { HostLock } from './host-lock.js';
 import type { HostLocks } from './locks.js';
-
-/** How a run has ended: it has done its work, it has failed before any change, or it has left the work half done. */
-export type WorkEnd = 'finished' | 'unchanged' | 'unfinished';
-
-/**
- * `only-closes`: the run has no record of its own, and fails unless it closes those of others. `erased`: its success leaves no closed record,
- * even for a moment, because no later run would delete it.
- */
-export type RecordUse = 'only-closes' | 'erased';
+import type { RecordUse, WorkEnd } from './operation.js';
 
 interface Failure {
   readonly text: Message;

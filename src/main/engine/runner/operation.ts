@@ -10,7 +10,15 @@ import type { HostConnector } from '../../host/types.js';
 import type { SecretAccess } from '../secrets/access.js';
 import type { HostsOf } from '../secrets/registry-login.js';
 import type { KeptSecrets, RunHistory, Site } from '../types.js';
-import type { RecordUse, WorkEnd } from './open-work.js';
+
+/** How a run has ended: it has done its work, it has failed before any change, or it has left the work half done. */
+export type WorkEnd = 'finished' | 'unchanged' | 'unfinished';
+
+/**
+ * `only-closes`: the run has no record of its own, and fails unless it closes those of others. `erased`: its success leaves no closed record,
+ * even for a moment, because no later run would delete it.
+ */
+export type RecordUse = 'only-closes' | 'erased';
 
 /** The hosts that no other run may change while an operation runs. */
 export interface Locks {

@@ -95,7 +95,9 @@ export function addEngineWrite(lane: Lane, { engine, engineUndo, undoDeferred }:
     lane.add(
       { kind: 'engine-dns-write', change: undoAction(node, engineUndo) },
       {
-        title: msg`Restore Docker’s DNS settings on ${node.host}, without restarting it`,
+        title: undoDeferred
+          ? msg`Restore Docker’s DNS settings on ${node.host}, without restarting it`
+          : msg`Remove the record of Docker’s DNS settings on ${node.host}`,
         before: undoDeferred ? listed(engineUndo) : msg`only Raftyard’s record of its settings is left`,
         after: msg`the original settings, with later changes by others`,
         ...(undoDeferred && { note }),

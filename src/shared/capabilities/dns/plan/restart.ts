@@ -91,12 +91,15 @@ function sideEffects({ dns }: ReachableFacts): Message[] {
 
 /** Returns the warning for DNS settings that stay until Docker can be restarted. */
 export function deferralIssues(
-  { clusterId }: DesiredNode,
+  node: DesiredNode,
   facts: ReachableFacts,
   command: RemovalOptions['command'] = 'apply',
 ): PlanIssue[] {
   const busy = nameList(busyWith(facts));
   const hasResolver = (facts.dns?.resolver?.containers.length ?? 0) > 0;
+  const optedIn = (facts.dns?.resolver?.users ?? []).flatMap(({ name, by }) => (by === 'option' ? name : []));
+  const later = msg`After the host’s next reboot, or when it is idle, finish the removal${suggest(command)}.`;
+  const needsRecreating = optedIn.length > 0 && (command !== 'apply' || node.dns?.resolver === undefined);
   if (busyWith(facts).length > 0)
     return [
       {
@@ -104,9 +107,11 @@ export function deferralIssues(
         code: hasResolver ? 'resolver-kept' : 'engine-restart-deferred',
         host: facts.host,
         message: hasResolver
-          ? msg`The resolver ${resolverName(clusterId)} is kept, because Docker gives its address to containers until Docker restarts, and the host is busy with ${busy}`
+          ? msg`The resolver ${resolverName(node.clusterId)} is kept, because Docker gives its address to containers until Docker restarts, and the host is busy with ${busy}`
           : msg`Docker gives Consul’s address to containers until Docker restarts, and the host is busy with ${busy}`,
-        hint: msg`After the host’s next reboot, or when it is idle, finish the removal${suggest(command)}.`,
+        hint: needsRecreating
+          ? msg`Recreate these containers without dns: or --dns: ${nameList(optedIn)}. ${later}`
+          : later,
       },
     ];
   const obstacle = restartObstacle(facts);

@@ -1,7 +1,7 @@
 /** Finds Compose projects, such as staging and production, whose containers have become one service. Pure. */
+import { cleanField } from '../../../clean.js';
 import { groupBy } from '../../../group-by.js';
 import { firstOf, msg } from '../../../text/index.js';
-import { show } from '../../../topology/text.js';
 import type { HostContainers, ListedContainer } from './containers.js';
 
 /** The catalog ignores case. */
@@ -28,7 +28,7 @@ export function withProjectRemarks(hosts: readonly HostContainers[]): HostContai
       return container.project === undefined || sharing.length < 2
         ? []
         : msg`The Compose projects ${firstOf(
-            sharing.map((one) => show(one)),
+            sharing.map((one) => cleanField(one, 60)),
             5,
           )} share the service name ${name}, so a request can reach any of them.`;
     });
