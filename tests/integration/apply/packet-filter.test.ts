@@ -244,7 +244,9 @@ more.describe('a resolver behind iptables, nftables and ufw', { timeout: 600_000
     `docker network create ${options} ${name} && ${run(name, `--net ${name}`)}`;
   const onBridge = (name: string): string => onNetwork(name, `-o com.docker.network.bridge.name=${name}0`);
   const blocked = async (): Promise<string[]> =>
-    (await statusOf(document)).problems.filter((one) => / keeps |own host/.test(one));
+    (await statusOf(document)).warnings.flatMap(({ code, message }) =>
+      code === 'containers-blocked' ? message : [],
+    );
   let document: Topology;
 
   beforeEach(afterEarlierSteps);
