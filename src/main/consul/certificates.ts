@@ -21,6 +21,8 @@ export interface KeyPair {
 /** A certificate to issue, with its lifetime. */
 export interface CertificateOrder extends CertificateSpec {
   readonly lifetimeMs: number;
+  /** Whether it is renewed after half its life, rather than shortly before it expires. */
+  readonly renewsEarly?: boolean;
 }
 
 /** Reason to renew a certificate: its key, issuer, expiry, lifetime or names, or the certificate cannot be parsed. */
@@ -60,8 +62,10 @@ export function renewalReason(
     if (!certificate.checkIssued(issuer) || !certificate.verify(issuer.publicKey)) return 'issuer';
     // No certificate outlives its CA, so a new one would not last longer than one that ends with it.
     const extendable = Date.parse(certificate.validTo) < Date.parse(issuer.validTo);
-    if (extendable && isDue(certificate, now)) return 'expiry';
-    const excess = lifetimeMs(validityOf(certificate)) - spec.lifetimeMs;
+    const validity = validityOf(certificate);
+    const isPastHalf = validity.validTo - now < lifetimeMs(validity) / 2;
+    if (extendable && (spec.renewsEarly ? isPastHalf : isDue(certificate, now))) return 'expiry';
+    const excess = lifetimeMs(validity) - spec.lifetimeMs;
     // A certificate that was issued in the first hour of its CA may be backdated less.
     if (excess > ROUNDING_MS || (extendable && excess < -BACKDATED_MS - ROUNDING_MS)) return 'lifetime';
     const lacks =

@@ -1,4 +1,4 @@
-/** When a certificate expires soon. An apply renews it from then on, and status and doctor warn about it. */
+/** When a certificate expires soon. An apply renews it from then on at the latest, and status and doctor warn about it. */
 
 /** The longest time before its expiry at which a certificate is renewed. */
 export const RENEW_MS = 30 * 86_400_000;

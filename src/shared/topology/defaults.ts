@@ -14,7 +14,7 @@ import { refuse } from './text-shape.js';
 export const NEW_DEFAULTS = 2;
 const SETS = [1, NEW_DEFAULTS] as const;
 
-type DefaultValue = boolean | readonly string[];
+type DefaultValue = boolean | number | readonly string[];
 
 type Row = Readonly<Record<(typeof SETS)[number], DefaultValue>> & {
   readonly path: readonly [key: string] | readonly [section: string, key: string];
@@ -27,6 +27,10 @@ const TABLE: readonly Row[] = [
   { path: ['dns', 'shortNames'], 1: true, 2: false },
   { path: ['dns', 'search'], 1: DEFAULT_SEARCH, 2: [] },
   { path: ['registerContainers', 'variables'], 1: true, 2: false },
+  { path: ['registerContainers', 'fastChecks'], 1: false, 2: true },
+  { path: ['longCertificates'], 1: false, 2: true },
+  { path: ['dailySnapshots'], 1: 0, 2: 7 },
+  { path: ['snapshotToken'], 1: false, 2: true },
   { path: ['hostVariables'], 1: false, 2: true },
   { path: ['confirmUnverified'], 1: false, 2: true },
   { path: ['checkSecrets'], 1: false, 2: true },

@@ -39,7 +39,8 @@ export const withDiscovery = (text: string): string =>
     };
     // Keys cannot be added to `false`, or to a key without a value.
     for (const key of Object.keys(DISCOVERY)) if (!document.get([key])) document.delete([key]);
-    if (!document.get(['registerContainers'])) setAsNew('registerContainers', 'variables');
+    if (!document.get(['registerContainers']))
+      for (const key of ['variables', 'fastChecks']) setAsNew('registerContainers', key);
     if (!document.get(['registerContainers']))
       document.set(['registerContainers'], DISCOVERY.registerContainers);
     if (document.get(['dns', 'resolver']) === true) return;

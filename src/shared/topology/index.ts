@@ -32,7 +32,7 @@ export { serialiseTopology } from './serialise.js';
 export * from './service-edits.js';
 export * from './services-draft.js';
 export { ALL_CHECK_KINDS, type AnyCheckKind, kindOf } from './services-shape.js';
-export { DEFAULT_CERTIFICATE_LIFETIME, SETTINGS } from './settings.js';
+export { SETTINGS } from './settings.js';
 export * from './templates.js';
 export { suggest } from './text.js';
 export * from './types.js';

@@ -14,6 +14,8 @@ export interface RegisterContainers {
   readonly image?: string;
   /** Whether environment variables count like labels; absent: they do. */
   readonly variables?: boolean;
+  /** Whether HTTP and gRPC checks default to an interval and a timeout of 5 seconds; absent: they do not. */
+  readonly fastChecks?: boolean;
 }
 
 /** Accepts the names that a label can give. They are safe inside an ACL rule. */
@@ -45,6 +47,12 @@ export const registrarOptions = z.strictObject({
     .describe(
       'Read `SERVICE_*` environment variables as well as labels, as Registrator does. A container that uses `SERVICE_NAME` for another purpose is then registered too. This is off by default with `defaults: 2`, and on without it.',
     ),
+  fastChecks: z
+    .boolean()
+    .optional()
+    .describe(
+      'Give HTTP and gRPC checks an interval and a timeout of 5 seconds instead of 10, unless labels set them. A hung container then leaves DNS in about 10 seconds. This is on by default with `defaults: 2`.',
+    ),
 });
 
 /** Not a union, which would hide validation errors inside the mapping. */
@@ -63,8 +71,8 @@ export const registerContainersSetting = custom({
   schema: registerContainers.meta({ type: ['boolean', 'object'] }),
   read(written): RegisterContainers | undefined {
     if (written === undefined) return undefined;
-    const { services, image, variables } = written;
-    return defined({ services, image, variables });
+    const { services, image, variables, fastChecks } = written;
+    return defined({ services, image, variables, fastChecks });
   },
   write: (settings) => (Object.keys(settings).length === 0 ? true : settings),
   section: 'containers',

@@ -191,8 +191,8 @@ export function flag<Always extends boolean = false>(
   };
 }
 
-/** Declares a switch whose default is in the table of defaults.ts. */
-export function toggle(declaration: Declaration): Setting<boolean | undefined> {
+/** Declares a switch that is on by default, or whose default is in the table of defaults.ts. */
+export function toggle(declaration: Declaration & Presence<true, false>): Setting<boolean | undefined> {
   return simple(z.boolean(), { ...declaration, control: 'switch' });
 }
 

@@ -91,6 +91,13 @@ export const dnsSetting = group({
       description:
         "Let the resolver answer `db` as `db.service.consul`. While a Compose project's own `db` restarts, its application can then connect to another project's database and keep writing there. Short intranet names can stop working. This is off by default with `defaults: 2`, and on without it.",
     }),
+    watchdog: toggle({
+      onChange: 'none',
+      default: true,
+      visible: dnsHas('resolver'),
+      label: msg`Keep the resolver working`,
+      help: msg`A systemd unit on each host brings back a stopped, hung or removed resolver, and follows changes of the host’s DNS servers.`,
+    }),
     image: string({
       onChange: 'none',
       rule: imageReference,

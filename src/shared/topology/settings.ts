@@ -9,7 +9,7 @@ import { HOSTS_AT_ONCE, LABELS } from '../values/index.js';
 import { firstWith } from '../versions/index.js';
 import { configSetting, DEFAULT_LOG_LIMIT, logLimit } from './agent-config/keys.js';
 import { application, applicationsFrom, writeApplication } from './applications.js';
-import { defaultsSetting } from './defaults.js';
+import { defaultsSetting, withDefaults } from './defaults.js';
 import * as rule from './fields.js';
 import { installDockerSetting } from './install-docker.js';
 import { keptSecuritySetting } from './kept-security.js';
@@ -34,14 +34,11 @@ import { autopilotSetting, dnsSetting } from './settings-groups.js';
 import { networksSetting } from './settings-networks.js';
 import { text } from './text-shape.js';
 
-/** One year, like `consul tls cert create`. https://developer.hashicorp.com/consul/commands/tls/cert */
-export const DEFAULT_CERTIFICATE_LIFETIME = '8760h';
-
 const hasAcl = (document: Fields): boolean => writtenAt(document, ['secure', 'acl']) === true;
 
 /** Returns whether hosts can save daily snapshots: with ACLs they need a token. */
 export const allowsSnapshots = (document: Fields): boolean =>
-  !hasAcl(document) || document['snapshotToken'] === true;
+  !hasAcl(document) || withDefaults(document)['snapshotToken'] === true;
 
 const clientsAtOnce: Setting<number | string | undefined> = {
   ...string({
@@ -60,6 +57,23 @@ const clientsAtOnce: Setting<number | string | undefined> = {
   // The inspector writes numbers as text.
   read: (written) =>
     written === undefined ? undefined : String(written).endsWith('%') ? String(written) : Number(written),
+};
+
+const dailySnapshots: Setting<number | undefined> = {
+  ...integer({
+    onChange: 'none',
+    min: 0,
+    max: 366,
+    section: 'data',
+    label: msg`Daily snapshots to keep on each server`,
+    help: (_, document) =>
+      allowsSnapshots(document)
+        ? msg`A systemd timer on each server’s host saves Consul’s state once a day. Set to 0 to disable.`
+        : msg`With ACLs, no snapshots are saved until you allow a token on the servers’ hosts.`,
+    description:
+      "Save a snapshot every day on each server's host, and keep this many. Snapshots contain all tokens, which give full access to the cluster. The default is 7 with `defaults: 2`, and 0, which saves none, without it. With ACLs, this needs `snapshotToken`.",
+  }),
+  read: (written) => (written ? Number(written) : undefined),
 };
 
 export const SETTINGS = {
@@ -201,14 +215,27 @@ export const SETTINGS = {
     min: '1m',
     // The lifetime of a CA that Raftyard creates.
     max: '87600h',
-    default: DEFAULT_CERTIFICATE_LIFETIME,
+    placeholder: msg`Default`,
     mono: true,
     section: 'security',
     visible: (document) =>
       writtenAt(document, ['secure', 'tls']) === true || 'certificateLifetime' in document,
     label: msg`Certificate lifetime`,
-    help: msg`How long the servers’ certificates are valid, such as 2160h for 90 days. An apply renews them in the last third of that time, at most 30 days before they expire. Nothing is restarted.`,
-    description: 'How long the certificates that Raftyard issues are valid.',
+    help: msg`How long the servers’ certificates are valid, such as 2160h for 90 days. An apply renews them without a restart.`,
+    description:
+      'How long the certificates that Raftyard issues are valid. `longCertificates` determines the default.',
+  }),
+  longCertificates: toggle({
+    onChange: 'none',
+    section: 'security',
+    visible: (document) => writtenAt(document, ['secure', 'tls']) === true,
+    label: msg`Long-lived certificates`,
+    help: (on) =>
+      on === true
+        ? msg`By default, certificates last as long as the CA, or 820 days with an exposed API. An apply renews a shorter one after half its life.`
+        : msg`By default, certificates last one year. An apply renews them in the last third of their life, at most 30 days before they expire.`,
+    description:
+      'Without `certificateLifetime`, let certificates last as long as the CA, or 820 days with `api: exposed`, instead of one year. An apply renews a shorter certificate after half its life, and `status` warns a year before the CA expires. This is on by default with `defaults: 2`.',
   }),
   dns: dnsSetting,
   workdir: string({
@@ -318,19 +345,7 @@ export const SETTINGS = {
     description: `How many hosts Raftyard checks or changes at the same time. Defaults to ${HOSTS_AT_ONCE}.`,
   }),
   autopilot: autopilotSetting,
-  dailySnapshots: integer({
-    onChange: 'none',
-    min: 1,
-    max: 366,
-    section: 'data',
-    label: msg`Daily snapshots to keep on each server`,
-    help: (_, document) =>
-      allowsSnapshots(document)
-        ? msg`A systemd timer on each server’s host saves Consul’s state once a day. Set to 0 to disable.`
-        : msg`With ACLs, no snapshots are saved until you allow a token on the servers’ hosts.`,
-    description:
-      "Save a snapshot every day on each server's host, and keep this many. If the cluster has ACLs, you must also set `snapshotToken`.",
-  }),
+  dailySnapshots,
   snapshotDays: integer({
     onChange: 'none',
     min: 1,
@@ -340,15 +355,18 @@ export const SETTINGS = {
     help: msg`The latest snapshot is always kept. Set to 0 to limit by count only.`,
     description: 'Number of days after which a daily snapshot is deleted. The latest one is always kept.',
   }),
-  snapshotToken: flag({
-    onChange: 'none',
-    section: 'data',
-    visible: (document) => hasAcl(document) || document['snapshotToken'] === true,
-    label: msg`Allow a token for snapshots`,
-    help: msg`Stored on each server’s host, readable only by root. Anyone who has it can create a token with full permissions.`,
-    description:
-      "Store a token with `acl:write` on each server's host. Daily snapshots need it if the cluster has ACLs.",
-  }),
+  snapshotToken: {
+    ...flag({
+      onChange: 'none',
+      section: 'data',
+      visible: (document) => hasAcl(document) || document['snapshotToken'] === true,
+      label: msg`Allow a token for snapshots`,
+      help: msg`Stored on each server’s host, readable only by root. Anyone who has it can create a token with full permissions.`,
+      description:
+        "Store a token with `acl:write` on each server's host. Daily snapshots need it if the cluster has ACLs. This is on by default with `defaults: 2`.",
+    }),
+    default: undefined,
+  },
   registerContainers: registerContainersSetting,
   applications: custom({
     onChange: 'none',

@@ -29,9 +29,6 @@ export interface TemplateChoice {
   readonly discovery?: boolean;
 }
 
-/** A week of daily snapshots on each server's host. */
-const DAILY_SNAPSHOTS = 7;
-
 /**
  * Returns the text of a new document. With `empty`, the hosts get no nodes. A template does not expose the API to the network or disable the
  * firewall: these must be deliberate choices.
@@ -55,8 +52,6 @@ export function fromTemplate(template: TemplateName, choice: TemplateChoice): st
     {
       ...made,
       ...(template === 'empty' && { datacenters: [{ name: 'dc1', nodes: [] }] }),
-      // With ACLs, the hosts have no token for snapshots.
-      ...(!secure && { dailySnapshots: DAILY_SNAPSHOTS }),
     },
     { ssh: choice.ssh ?? {} },
   );

@@ -24,7 +24,7 @@ describe('certificateLifetime', () => {
   it('is one year if absent, and is then no part of the topology', () => {
     expect(read(TLS).topology).toMatchObject({ name: 'shop' });
     expect(read(TLS).topology).not.toHaveProperty('certificateLifetime');
-    expect(certificateLifetimeMs({})).toBe(365 * 86_400_000);
+    expect(certificateLifetimeMs({ api: 'loopback' })).toBe(365 * 86_400_000);
   });
 
   it('is read and written', () => {

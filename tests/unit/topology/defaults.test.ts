@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { discardChange } from '../../../src/renderer/lib/discard-change.js';
+import { savesDaily } from '../../../src/shared/desired/index.js';
 import { mergeDocuments } from '../../../src/shared/features/pull/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import { withDiscovery } from '../../../src/shared/topology/discovery.js';
@@ -25,6 +26,8 @@ const KEYS = [
   ['dns.shortNames', true, false],
   ['dns.search', ['service.consul'], []],
   ['registerContainers.variables', true, false],
+  ['registerContainers.fastChecks', false, true],
+  ['longCertificates', false, true],
   ['hostVariables', false, true],
   ['confirmUnverified', false, true],
   ['checkSecrets', false, true],
@@ -75,6 +78,17 @@ it('adds nothing to a document without the key, or with set 1', () => {
   expect(topologyOf(`${OLD}defaults: 1\n`)).toStrictEqual(topology);
 });
 
+it.each(['dailySnapshots: 0', 'snapshotToken: false'])(
+  'saves daily snapshots unless the document has %s',
+  (line) => {
+    expect([OLD, NEW].map((text) => savesDaily(topologyOf(text)))).toEqual([false, true]);
+    const theirs = serialiseTopology(topologyOf(`${NEW}${line}\n`));
+    expect(savesDaily(topologyOf(theirs))).toBe(false);
+    for (const ours of [OLD, NEW])
+      expect(topologyOf(mergeDocuments({ base: ours, ours, theirs }).text)).toEqual(topologyOf(theirs));
+  },
+);
+
 it('turns no section on', () => {
   const { dns, registerContainers } = topologyOf(`${PLAIN}registerContainers: false\ndns: {}\n`);
   expect([dns, registerContainers]).toEqual([undefined, undefined]);
@@ -98,7 +112,9 @@ it('shows new defaults as changes of the affected settings, each of which can be
   const applied = topologyOf(OLD);
   const changes = pendingChanges(applied, topologyOf(NEW));
   expect(changes).toMatchObject(
-    ['dns', 'registerContainers', 'checkSecrets'].map((key) => ({ target: { key } })),
+    ['longCertificates', 'dns', 'dailySnapshots', 'snapshotToken', 'registerContainers', 'checkSecrets'].map(
+      (key) => ({ target: { key } }),
+    ),
   );
   const text = changes.reduce((edited, change) => discardChange(edited, applied, change), NEW);
   expect(pendingChanges(applied, topologyOf(text))).toEqual([]);

@@ -50,11 +50,12 @@ const agentsOf = (topology: Topology): readonly TlsAgent[] =>
 /** Returns the certificates that the document needs; none without TLS. */
 export function certificatesFor(topology: Topology): readonly Needed[] {
   const lifetimeMs = certificateLifetimeMs(topology);
+  const renewsEarly = topology.longCertificates === true;
   return agentsOf(topology).flatMap((agent) => {
     const spec = certificateOf(agent);
     return spec === undefined
       ? []
-      : { ...spec, lifetimeMs, agent, supplied: suppliedCertificate(agent.role, agent.node) };
+      : { ...spec, lifetimeMs, renewsEarly, agent, supplied: suppliedCertificate(agent.role, agent.node) };
   });
 }
 

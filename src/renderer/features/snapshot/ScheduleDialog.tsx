@@ -2,6 +2,7 @@ import { Button, Checkbox, NumberInput, Stack, Switch } from '@mantine/core';
 import { useState } from 'react';
 import { savesDaily } from '../../../shared/desired/index.js';
 import { msg } from '../../../shared/text/index.js';
+import { defaultAt } from '../../../shared/topology/defaults.js';
 import { SETTINGS, setField, type Topology } from '../../../shared/topology/index.js';
 import { showPlan } from '../../commands/commands.js';
 import { attempt } from '../../commands/notify.js';
@@ -13,7 +14,7 @@ const WEEK = 7;
 
 function range(key: 'dailySnapshots' | 'snapshotDays') {
   const { field } = SETTINGS[key];
-  const bounds = field?.control === 'number' ? { min: field.min, max: field.max } : {};
+  const bounds = field?.control === 'number' ? { min: 1, max: field.max } : {};
   return { ...bounds, clampBehavior: 'strict', hideControls: true } as const;
 }
 
@@ -28,14 +29,18 @@ export function ScheduleDialog({ topology, onClose }: { readonly topology: Topol
   const ready = on ? Number(keep) >= 1 && (token || !acl) : savesDaily(topology);
   const submit = (): void => {
     const values = {
-      dailySnapshots: on ? Number(keep) : undefined,
+      dailySnapshots: on ? Number(keep) : 0,
       snapshotDays: (on && Number(days)) || undefined,
-      snapshotToken: (on && token) || undefined,
+      snapshotToken: on ? token : undefined,
     };
     useDocument
       .getState()
       .edit((text) =>
-        Object.entries(values).reduce((next, [key, value]) => setField(next, [key], value), text),
+        Object.entries(values).reduce(
+          (next, [key, value]) =>
+            setField(next, [key], value === defaultAt(topology, [key]) ? undefined : value),
+          text,
+        ),
       );
     onClose();
     showPlan();

@@ -1,6 +1,6 @@
 /** Plan issues about the expiry of the CA and of certificates that remain on hosts. */
 import { type Message, msg, suggest } from '../../text/index.js';
-import { DEFAULT_CERTIFICATE_LIFETIME } from '../../topology/index.js';
+import { certificateLifetimeOf } from '../../topology/certificate-lifetime.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
 
@@ -20,13 +20,16 @@ export interface CertificateDates {
 
 /** Returns how long the certificate on a node's host stays valid. Consul issues those of clients, by default for 72 hours. */
 export function certificateValidity(
-  { certificateLifetime = DEFAULT_CERTIFICATE_LIFETIME }: Topology,
+  topology: Topology,
   node: string,
   secrets: { readonly certificates?: CertificateDates } | undefined,
 ): Message {
   const dates = secrets?.certificates;
+  const lifetime = certificateLifetimeOf(topology);
   if (dates === undefined)
-    return msg`the certificate of ${node} stays valid for up to ${certificateLifetime} after it was issued`;
+    return lifetime === undefined
+      ? msg`the certificate of ${node} can stay valid for as long as the CA`
+      : msg`the certificate of ${node} stays valid for up to ${lifetime} after it was issued`;
   const ends = dates.nodes.get(node);
   return ends === undefined
     ? msg`the certificate of ${node} stays valid for up to 72 hours after its last renewal`

@@ -1,5 +1,6 @@
 import { type ReactNode, useState } from 'react';
 import { msg, plural, type Text } from '../../../../shared/text/index.js';
+import { withDefaults } from '../../../../shared/topology/defaults.js';
 import { SETTINGS, writtenAt } from '../../../../shared/topology/index.js';
 import { type Fields, fields } from '../../../../shared/topology/lenient.js';
 import { allowsSnapshots } from '../../../../shared/topology/settings.js';
@@ -54,7 +55,7 @@ function sectionsOf(document: Fields): Record<SectionName, SectionContent> {
   };
   const customized = SECTIONS.config.some((key) => key !== 'logLimit' && isChanged(document, [key]));
   const logs = isChanged(document, ['logLimit']) ? msg`Log size limit` : msg`Default`;
-  const daily = allowsSnapshots(document) ? Number(asText(document['dailySnapshots'])) : 0;
+  const daily = allowsSnapshots(document) ? Number(asText(withDefaults(document)['dailySnapshots'])) : 0;
   const snapshots = plural(daily, msg`1 daily snapshot`, msg`${daily} daily snapshots`);
   return {
     image: {

@@ -4,6 +4,7 @@ import { REGISTRAR_IMAGE } from '../../../../shared/capabilities/registrar/desir
 import { type Message, msg } from '../../../../shared/text/index.js';
 import { defaultAt } from '../../../../shared/topology/defaults.js';
 import { type DocumentValue, setField, writtenAt } from '../../../../shared/topology/index.js';
+import type { RegisterContainers } from '../../../../shared/topology/register-containers.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { rename, write } from './edit.js';
@@ -25,9 +26,9 @@ export function RegistrarFields() {
   const written = useWritten([KEY]);
   const acl = useWritten(['secure', 'acl']) === true;
   const on = isOn(written);
-  const byDefault = useDocument((state) => defaultAt(state.shown.value, [KEY, 'variables']));
+  const document = useDocument((state) => state.shown.value);
   // `true` is the form without options.
-  const setOption = (option: 'services' | 'image' | 'variables', value: DocumentValue | undefined): void => {
+  const setOption = (option: keyof RegisterContainers, value: DocumentValue | undefined): void => {
     const others =
       typeof written === 'object' ? Object.keys(written ?? {}).filter((key) => key !== option) : [];
     rename([KEY, option], (text) =>
@@ -35,6 +36,14 @@ export function RegistrarFields() {
         ? setField(text, [KEY, option], value)
         : setField(text, [KEY], value === undefined ? true : { [option]: value }),
     );
+  };
+  const switchOf = (option: 'variables' | 'fastChecks') => {
+    const byDefault = defaultAt(document, [KEY, option]);
+    return {
+      path: [KEY, option],
+      checked: (writtenAt(written, [option]) ?? byDefault) === true,
+      onSwitch: (next: boolean) => setOption(option, next === byDefault ? undefined : next),
+    };
   };
   return (
     <>
@@ -60,11 +69,14 @@ export function RegistrarFields() {
             store={(names) => setOption('services', names)}
           />
           <SwitchField
-            path={[KEY, 'variables']}
+            {...switchOf('variables')}
             label={msg`Also read environment variables`}
             help={msg`SERVICE_* variables count like labels, as with Registrator. A container that uses SERVICE_NAME for another purpose is then registered too.`}
-            checked={(writtenAt(written, ['variables']) ?? byDefault) === true}
-            onSwitch={(next) => setOption('variables', next === byDefault ? undefined : next)}
+          />
+          <SwitchField
+            {...switchOf('fastChecks')}
+            label={msg`Detect hung containers sooner`}
+            help={msg`HTTP and gRPC checks get an interval and a timeout of 5 seconds instead of 10, unless labels set them.`}
           />
           <TextField
             path={[KEY, 'image']}

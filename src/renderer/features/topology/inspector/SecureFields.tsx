@@ -104,6 +104,7 @@ export function SecureFields({ style }: { readonly style: 'robust' | 'classic' }
           </div>
         </Collapse>
       </div>
+      <SettingField path={['longCertificates']} />
       <SettingField path={['certificateLifetime']} />
       {count > 0 && <KeyActions on={on} />}
     </>

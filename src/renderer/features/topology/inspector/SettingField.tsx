@@ -115,7 +115,7 @@ export function SettingField({ path, notes = [] }: SettingFieldProps) {
 }
 
 /** Settings whose fields are placed by another component. */
-const PLACED = ['certificateLifetime', 'logLimit', 'autopilot'];
+const PLACED = ['longCertificates', 'certificateLifetime', 'logLimit', 'autopilot'];
 
 /** Renders the declared fields of a section. */
 export function SettingFields({ section }: { readonly section: SectionName }) {

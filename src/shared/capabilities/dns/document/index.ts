@@ -35,7 +35,9 @@ function* agentOptions(value: unknown): Generator<[readonly (string | number)[],
 /** Checks the keys of the resolver. */
 function checkResolver(dns: Fields, { image, bootstrap }: Draft, report: Report): void {
   if (dns['resolver'] !== true) {
-    for (const key of ['localUpstream', 'shortNames', 'image'].filter((one) => dns[one] !== undefined))
+    for (const key of ['localUpstream', 'shortNames', 'watchdog', 'image'].filter(
+      (one) => dns[one] !== undefined,
+    ))
       report.warn('dns-off', ['dns', key], msg`dns.${key} has no effect without dns.resolver`);
     return;
   }
