@@ -4,10 +4,11 @@ export interface Lookup {
   readonly at: number;
   readonly ms: number;
   readonly name: string;
-  readonly outcome: 'found' | 'not-found' | 'try-again' | 'error';
+  readonly outcome: 'found' | 'not-found' | 'try-again' | 'error' | 'no-response' | 'pending';
   readonly answers: readonly string[];
 }
 export const LIBRARIES: readonly Library[];
+export const LOOKUP_IMAGE: string;
 export const IMPORT_LOOKUP_IMAGE: string;
 export function buildLookupArchive(folder: string, libraries?: readonly Library[]): Promise<string>;
 export function lookupCommand(

@@ -7,18 +7,18 @@ import { promisify } from 'node:util';
 const run = promisify(execFile);
 const source = (name) => fileURLToPath(new URL(name, import.meta.url));
 
-const IMAGE = 'raftyard-test/lookup';
+export const LOOKUP_IMAGE = 'raftyard-test/lookup';
 
 /** The image has one program for each resolver library, under these names. */
 export const LIBRARIES = ['musl', 'glibc', 'go'];
 
 /** Reads the archive of `buildLookupArchive` from standard input. */
-export const IMPORT_LOOKUP_IMAGE = `docker import - ${IMAGE}`;
+export const IMPORT_LOOKUP_IMAGE = `docker import - ${LOOKUP_IMAGE}`;
 
 /** Compiles the programs in a folder, and returns the path of their archive. Static glibc includes its DNS client from version 2.34. */
 export async function buildLookupArchive(folder, libraries = LIBRARIES) {
   const compile = (compiler, name) =>
-    run(compiler, ['-O2', '-static', '-s', '-o', join(folder, name), source('lookup.c')]);
+    run(compiler, ['-O2', '-static', '-pthread', '-s', '-o', join(folder, name), source('lookup.c')]);
   const builds = {
     musl: () => compile('musl-gcc', 'musl'),
     glibc: () => compile('gcc', 'glibc'),
@@ -35,13 +35,13 @@ export async function buildLookupArchive(folder, libraries = LIBRARIES) {
 
 /** Returns a command that looks up each name `rounds` times in a new container. `options` are those of `docker run`. */
 export const lookupCommand = (library, names, { rounds = 1, options = '' } = {}) =>
-  `docker run --rm --log-driver none ${options} ${IMAGE} /${library} ${rounds} 0 ${names.join(' ')}`;
+  `docker run --rm --log-driver none ${options} ${LOOKUP_IMAGE} /${library} ${rounds} 0 ${names.join(' ')}`;
 
 /** Returns the commands for a container that looks up the names every 100 ms, for 20 minutes after each of its starts. */
 export function watcher(library, names) {
   const name = `lookup-${library}`;
   return {
-    start: `docker run -d --name ${name} --restart always --stop-signal SIGKILL ${IMAGE} /${library} 12000 100 ${names.join(' ')}`,
+    start: `docker run -d --name ${name} --restart always --stop-signal SIGKILL ${LOOKUP_IMAGE} /${library} 12000 100 ${names.join(' ')}`,
     read: `docker logs ${name}`,
     remove: `docker rm -f ${name}`,
   };

@@ -1,12 +1,15 @@
 """Usage: upstream.py ADDRESS LOG NAME=ANSWER...
 
 A name server that knows the IPv4 addresses of some names, answers NXDOMAIN at once for every other name, and logs each name that it is asked.
+SIGUSR1 makes it answer every query with SERVFAIL, until the next SIGUSR1.
 """
-import socket, socketserver, struct, sys, threading
+import signal, socket, socketserver, struct, sys, threading
 
 address, log_path, *pairs = sys.argv[1:]
 records = dict(pair.split('=') for pair in pairs)
 log = open(log_path, 'a', buffering=1)
+failing = threading.Event()
+signal.signal(signal.SIGUSR1, lambda *_: failing.clear() if failing.is_set() else failing.set())
 
 
 def answer(query):
@@ -16,9 +19,10 @@ def answer(query):
         at += query[at] + 1
     name = '.'.join(labels)
     log.write(name + '\n')
-    known = name in records
+    known = name in records and not failing.is_set()
+    code = 0 if known else 2 if failing.is_set() else 3
     has_record = known and struct.unpack('>H', query[at + 1:at + 3])[0] == 1
-    header = query[:2] + struct.pack('>HHHHH', 0x8580 if known else 0x8583, 1, has_record, 0, 0)
+    header = query[:2] + struct.pack('>HHHHH', 0x8580 | code, 1, has_record, 0, 0)
     record = b'\xc0\x0c' + struct.pack('>HHIH', 1, 1, 5, 4) + socket.inet_aton(records[name]) if has_record else b''
     return header + query[12:at + 5] + record
 
