@@ -61,13 +61,13 @@ type HostLookup = Lookup & { readonly host: Host };
 export const onEach = <T>(use: (host: Host) => Promise<T>): Promise<T[]> => Promise.all(HOSTS.map(use));
 
 export class ResolverCluster {
-  readonly #range: RangeStatus;
+  readonly range: RangeStatus;
   readonly #store = memoryStore();
   /** The document as it was last applied. */
   topology: Topology;
 
   private constructor(own: RangeStatus) {
-    this.#range = own;
+    this.range = own;
     const { topology } = readTopology(rangeTopology(NAME, { clients: 1 }));
     if (topology === undefined) throw new Error('the range has no valid topology');
     this.topology = { ...topology, ...ALL, ...SHORT_TIMERS, ...STEADY_LEADER, registerContainers: {} };
@@ -93,7 +93,7 @@ export class ResolverCluster {
   }
 
   #host(host: string) {
-    const found = this.#range.hosts.find(({ name }) => name === host);
+    const found = this.range.hosts.find(({ name }) => name === host);
     if (found === undefined) throw new Error(`no range host ${host}`);
     return found;
   }
