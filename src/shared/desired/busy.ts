@@ -1,14 +1,12 @@
 /** Tells in an exported script whether its host is busy. Plans ask Docker's API by the same rules, in probes/container/busy.ts. */
 import { quote } from '../shell/quote.js';
-import { CLUSTER_LABEL } from './labels.js';
-
-const LABELS = [CLUSTER_LABEL, 'raftyard.resolver', 'raftyard.registrar'];
+import { OWN_LABELS } from './own-containers.js';
 
 const FIELDS = [
   '{{.Name}}',
   '{{.State.Running}}',
   '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}} {{.State.ExitCode}} {{if .State.Error}}error{{end}}',
-  LABELS.map((label) => `{{index .Config.Labels "${label}"}}`).join(' '),
+  OWN_LABELS.map((label) => `{{index .Config.Labels "${label}"}}`).join(' '),
 ];
 
 const SELECT =
