@@ -3,12 +3,14 @@
  * exported scripts of a plain cluster, import and adopt.
  */
 
+import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { forgetHost } from '../../src/main/store/known-hosts.js';
 import { raftyardHome } from '../../src/main/store/paths.js';
 import { containerExample } from '../../src/shared/capabilities/registrar/labels/example.js';
+import { secretDirectory, tlsPaths } from '../../src/shared/desired/index.js';
 import { afterEarlierSteps } from '../integration/steps.js';
 import { bareHosts, CONSUL, range, rangeDocument, rootScript } from '../integration/support.js';
 import { ClusterLife, run } from './cluster-life.js';
@@ -72,6 +74,14 @@ describe('the lifecycle of a cluster on hosts', () => {
     expect(found).toContain('Permission denied');
     expect(found).toContain('port="8301"');
     expect(found).not.toContain('8500');
+  });
+
+  it('has a first snapshot, and certificates that end with their CA', async () => {
+    expect(await life.everywhere('ls /opt/consul/snapshots/*.snap | wc -l')).toEqual(['1', '1', '1']);
+    const { ca, certificate } = tlsPaths(secretDirectory('/opt/consul'));
+    const endOf = async (path: string) =>
+      new X509Certificate(await rootScript(life.plain, 'docker01', `cat ${path}`)).validTo;
+    expect(await endOf(certificate)).toBe(await endOf(ca));
   });
 
   it('reaches containers on other hosts by name, but not one that fails its check', async () => {

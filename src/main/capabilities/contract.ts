@@ -7,6 +7,7 @@ import type { ContainerDns } from '../../shared/live/survey.js';
 import type { LiveProblem } from '../../shared/live/types.js';
 import type { AclFacts, TokenFacts } from '../../shared/plan/acl-facts.js';
 import type { Facts, ReachableFacts } from '../../shared/plan/facts.js';
+import type { Step } from '../../shared/plan/types.js';
 import type { Reading } from '../../shared/reading.js';
 import type { Topology } from '../../shared/topology/types.js';
 import type { AclTokenAnswer } from '../consul/acl.js';
@@ -111,6 +112,7 @@ export interface MainPart {
         connectionOf: ConnectionOf,
         secrets: ClusterSecrets | undefined,
         lineage: string | undefined,
+        done: readonly Step[],
       ) => Promise<void>)
     | null;
   /** Run by status and the live view for each node whose agent is alive, or for every node if it is standalone. */

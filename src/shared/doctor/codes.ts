@@ -41,6 +41,7 @@ export const NOTE_CODES = {
   ...SERVICE_NOTES,
   ...LOAD_NOTES,
   ...HISTORY_NOTES,
+  'no-backups': entry(msg`The cluster has no backups`, msg`Save a snapshot.`),
   'member-left': entry(
     msg`An agent has left the cluster on purpose`,
     msg`If it should be a member, start it. Otherwise leave its host out of the diagnosis.`,

@@ -57,6 +57,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'adoption-unfinished': 'warning',
   'certificate-not-loaded': 'warning',
   'snapshot-old': 'warning',
+  'no-backups': 'note',
   'services-truncated': 'warning',
   'dns-musl': 'note',
   'dns-short-names': 'note',

@@ -143,6 +143,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'autopilot-unhealthy': () => [{ kind: 'page', page: 'metrics' }],
   'version-unsupported': () => [{ kind: 'hint', action: 'upgrade' }],
   'snapshot-old': () => [{ kind: 'back-up' }],
+  'no-backups': () => [{ kind: 'back-up' }],
   'services-truncated': () => [{ kind: 'page', page: 'consul-ui' }],
   'node-maintenance': endMaintenance,
   'service-maintenance': endMaintenance,

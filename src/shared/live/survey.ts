@@ -104,6 +104,8 @@ const health = z.object({
   snapshot: z.object({ at: date, failed: flag }).exactOptional(),
   /** When this host's state file was last changed, if it records the timer. */
   timerSince: date.exactOptional(),
+  /** The document asks for a timer, but the host's state records none. */
+  lacksTimer: flag.exactOptional(),
   /** TCP ports that should listen only on loopback but do not. */
   open: list(number, 1000),
   /** The host has the record of an adoption. */

@@ -175,6 +175,7 @@ export type LiveProblemCode =
   | 'run-unfinished'
   | 'certificate-not-loaded'
   | 'snapshot-old'
+  | 'no-backups'
   | 'node-id-differs'
   | 'node-differs'
   | 'token-rejected'

@@ -27,6 +27,8 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'host-unreachable',
   'image-unavailable',
   'work-unfinished',
+  // Releases gave this another severity.
+  'no-snapshot-timer',
   // Saved plans of releases lack these.
   'application-services-stay',
   'dns-cut-off',

@@ -110,17 +110,18 @@ describe('a cluster without ACLs', () => {
     const { unit, folder } = snapshotPaths(topology.id, topology.workdir);
     expect(await changesLeft(topology)).toBe(0);
     expect(await onFirst(`systemctl list-timers --all ${unit}.timer`)).toContain('1 timers listed');
-    await onFirst(`systemctl start ${unit}.service`);
     const { snapshots, unread } = await inStore(() => findSnapshots(topology, sharedContext(topology)));
-    const [daily, ...more] = snapshots.filter(({ host }) => host !== undefined);
-    expect({ unread, more }).toEqual({ unread: [], more: [] });
+    // The apply has saved the first one on each host.
+    expect(snapshots.flatMap(({ host = [] }) => host).sort()).toEqual(['docker01', ...others]);
+    expect(unread).toEqual([]);
+    const daily = snapshots.find(({ host }) => host === 'docker01');
     expect(daily).toMatchObject({ host: 'docker01', index: expect.any(Number) });
     const copy = join(temporaryFolder('raftyard-daily-'), 'daily.snap');
     expect(
       await downloadSnapshot(topology, daily?.name ?? '', { out: copy }, sharedContext(topology)),
     ).toMatchObject({
       index: daily?.index,
-      records: { KVS: expect.any(Number) },
+      records: { Register: expect.any(Number) },
     });
     expect(recordOf(copy)).toMatchObject({ consul: consulVersion(), document: serialiseTopology(topology) });
     expect(recordOf(copy)?.nodes).toHaveLength(3);
@@ -162,11 +163,9 @@ describe('daily snapshots of a cluster with ACLs', () => {
 
   it('are saved with a token that only root can read, and that no other program on the port gets', async () => {
     token = await applied(agreed);
-    const { unit, folder, script, token: file } = snapshotPaths(agreed.id, agreed.workdir);
+    const { folder, script, token: file } = snapshotPaths(agreed.id, agreed.workdir);
     expect(await onFirst(`stat -c %a ${file} $(dirname ${file})`)).toBe('600\n700');
-    expect(await onFirst(`systemctl start ${unit}.service && tar tzf ${folder}/*.snap`)).toContain(
-      'state.bin',
-    );
+    expect(await onFirst(`tar tzf ${folder}/*.snap`)).toContain('state.bin');
     // To another container, the agent is such a program.
     const other = `docker run -d --name other --net host --entrypoint sleep ${agreed.image} 60
       sed s/^container=.*/container=other/ ${script} | sh 2>&1; docker rm -fv other`;

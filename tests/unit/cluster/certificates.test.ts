@@ -126,20 +126,32 @@ describe('a certificate', () => {
     expect(renewalReason(made, spec, ca.certificate, ends - window + 1000)).toBe('expiry');
   });
 
+  it('can be renewed after half its life instead', async () => {
+    const ca = await makeCa('shop');
+    const spec = { ...WISH, renewsEarly: true };
+    const made = await makeCertificate(spec, ca);
+    expect(
+      [182, 183].map((days) => renewalReason(made, spec, ca.certificate, Date.now() + days * DAY)),
+    ).toEqual([null, 'expiry']);
+  });
+
   it('is replaced when the lifetime changes', async () => {
     const ca = await makeCa('shop');
     const made = await makeCertificate(WISH, ca);
-    for (const lifetimeMs of [60_000, 364 * DAY, 366 * DAY])
+    for (const lifetimeMs of [60_000, 364 * DAY, 366 * DAY, Number.POSITIVE_INFINITY])
       expect(renewalReason(made, { ...WISH, lifetimeMs }, ca.certificate, Date.now())).toBe('lifetime');
   });
 
-  it('that expires with its CA is not renewed repeatedly', async () => {
-    const ca = await makeCa('shop');
-    const spec = { ...WISH, lifetimeMs: 3651 * DAY };
-    const made = await makeCertificate(spec, ca);
-    expect(expiryOf(made.certificate)).toBe(expiryOf(ca.certificate));
-    expect(renewalReason(made, spec, ca.certificate, Date.now() + 3640 * DAY)).toBeNull();
-  });
+  it.each([{ lifetimeMs: 3651 * DAY }, { lifetimeMs: Number.POSITIVE_INFINITY, renewsEarly: true }])(
+    'that expires with its CA is not renewed repeatedly: %o',
+    async (order) => {
+      const ca = await makeCa('shop');
+      const spec = { ...WISH, ...order };
+      const made = await makeCertificate(spec, ca);
+      expect(expiryOf(made.certificate)).toBe(expiryOf(ca.certificate));
+      expect(renewalReason(made, spec, ca.certificate, Date.now() + 3640 * DAY)).toBeNull();
+    },
+  );
 });
 
 describe('a user-supplied CA', () => {

@@ -156,9 +156,14 @@ describe('a host', () => {
       expect(aboutAge(timers, [latest(49)])).toHaveLength(1);
     }
     expect(findings([null], [latest(49)])).toEqual([expect.stringMatching(/^note .*backups.*no login/)]);
-    expect(findings([])).toEqual(['note backups: this computer has saved none of dc1']);
     expect(aboutAge([hostHealth, { ...hostHealth, snapshot: { at: latest(1), failed: false } }])).toEqual([]);
     const unsaved = await read(undefined, {}, false);
+    const noBackups = [expect.stringMatching(/^note dc1 has no backups/)];
+    const withoutTimer = { ...unsaved, lacksTimer: true };
+    expect(findings([])).toEqual(noBackups);
+    expect(aboutAge([withoutTimer])).toEqual(noBackups);
+    for (const unknown of [null, unsaved])
+      expect(findings([withoutTimer, unknown]).join()).not.toContain('no backups');
     const never = (hours: number) => ({ ...unsaved, timerSince: latest(hours) });
     expect(aboutAge([never(49)])).toEqual(['warning no snapshot of dc1 has been saved']);
     expect(aboutAge([never(47)])).toEqual([]);
@@ -169,3 +174,18 @@ describe('a host', () => {
     expect(other.gone).toEqual([]);
   });
 });
+
+it.each([
+  [true, 366, 0],
+  [true, 364, 1],
+  [false, 31, 0],
+  [false, 29, 1],
+])(
+  'with long certificates %s, a CA that ends in %i days causes %i warnings',
+  (longCertificates, days, count) => {
+    const certificates = complete({ ca: new Date(Date.now() + days * 86_400_000).toISOString() });
+    const hosts = ['node1', 'node2'].map((node) => hostSurvey(node, { certificates }));
+    const { problems } = liveStateOf({ ...withSurvey(healthy(), { hosts }), longCertificates });
+    expect(problems.filter(({ code }) => code === 'certificate-ends')).toHaveLength(count);
+  },
+);

@@ -27,6 +27,16 @@ describe('certificateLifetime', () => {
     expect(certificateLifetimeMs({ api: 'loopback' })).toBe(365 * 86_400_000);
   });
 
+  it.each([
+    ['api: loopback', Number.POSITIVE_INFINITY],
+    ['api: exposed', 820],
+    ['certificateLifetime: 2160h', 90],
+    ['longCertificates: false', 365],
+  ])('with defaults: 2 and %s is %d days', (line, days) => {
+    const topology = read(`${TLS}defaults: 2\n${line}`).topology ?? expect.unreachable();
+    expect(certificateLifetimeMs(topology)).toBe(days * 86_400_000);
+  });
+
   it('is read and written', () => {
     const { topology } = read(`${TLS}certificateLifetime: 2160h`);
     if (topology === undefined) throw new Error('not valid');

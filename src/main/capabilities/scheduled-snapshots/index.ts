@@ -4,7 +4,7 @@ import { timerFiles } from '../../../shared/capabilities/scheduled-snapshots/des
 import { fileAt } from '../../../shared/plan/host/files.js';
 import type { MainPart } from '../contract.js';
 import { describeSnapshots } from './companion-files.js';
-import { setSnapshotTimer } from './steps.js';
+import { saveFirstSnapshots, setSnapshotTimer } from './steps.js';
 
 export const scheduledSnapshotsMain = {
   inspectedFiles: timerFiles,
@@ -20,7 +20,10 @@ export const scheduledSnapshotsMain = {
     'snapshot-timer': setSnapshotTimer,
   },
   aroundRestart: null,
-  afterApply: describeSnapshots,
+  async afterApply(topology, skipped, connectionOf, secrets, lineage, done) {
+    await describeSnapshots(topology, skipped, connectionOf, secrets, lineage);
+    await saveFirstSnapshots(topology, done, connectionOf);
+  },
   health: null,
   afterLookup: null,
   afterRestore: null,

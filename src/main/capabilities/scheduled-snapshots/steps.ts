@@ -1,9 +1,12 @@
-/** The step that starts or removes a host's snapshot timer. */
+/** Starts or removes a host's snapshot timer. */
 
-import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS } from '../../../shared/desired/snapshot-folder.js';
+import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS, snapshotPaths } from '../../../shared/desired/snapshot-folder.js';
+import type { Step } from '../../../shared/plan/types.js';
+import type { Topology } from '../../../shared/topology/types.js';
 import type { Action, StepContext } from '../../engine/apply/context.js';
 import type { StepResult } from '../../engine/apply/scheduler.js';
 import { runAsRoot } from '../../engine/apply/steps/files.js';
+import type { ConnectionOf } from '../../host/with-host.js';
 
 /** Removes the timer's snapshots and their companion files; the directory stays if it has other files. */
 const REMOVE_ARCHIVES = `cd -- "$1" 2>/dev/null || exit 0
@@ -33,4 +36,24 @@ export async function setSnapshotTimer(
   const revoked = await connection.exec(['sh', '-c', revoke], { root: true });
   context.output(revoked.stderr);
   return revoked.code === 0 ? 'done' : 'skipped';
+}
+
+/** After the timeout, the unit keeps trying, and `status` reports it if it fails. */
+const SAVE_FIRST = `for one in "$1"/${DAILY_SNAPSHOTS}; do [ ! -f "$one" ] || exit 0; done
+timeout 10 systemctl start "$2.service"`;
+
+/** Runs the timers that an apply has started, on hosts that have no snapshot yet. Only at its end does Consul have all tokens and services. */
+export async function saveFirstSnapshots(
+  { id, workdir }: Topology,
+  done: readonly Step[],
+  connectionOf: ConnectionOf,
+): Promise<void> {
+  const { folder, unit } = snapshotPaths(id, workdir);
+  await Promise.allSettled(
+    done
+      .filter(({ action }) => action.kind === 'snapshot-timer' && action.on)
+      .map(async ({ host }) =>
+        runAsRoot(await connectionOf(host), ['sh', '-c', SAVE_FIRST, 'sh', folder, unit]),
+      ),
+  );
 }

@@ -85,6 +85,7 @@ export async function storeRun(
   await recorder?.end(new Set([...left, ...failed]), failed.length === 0 && !aborted);
   const cleared = plan.kind === 'destroy' ? hostsWithoutState(topology, outcomes) : undefined;
   const queue = new PQueue({ concurrency: hostsAtOnce(topology) });
+  const done = outcomes.flatMap(({ step, state }) => (state === 'done' ? step : []));
   await Promise.allSettled([
     ...[...new Set([...reached, ...recording])].map((host) => {
       if (cleared?.has(host) === true) return undefined;
@@ -100,7 +101,10 @@ export async function storeRun(
     (plan.steps.length > 0 || lineage !== undefined) &&
     !onlyPrepares(plan)
       ? hooks(MAIN_PARTS, 'afterApply').map((afterApply) =>
-          inTime(BESIDE_MS, afterApply(topology, left, connectionOf, secrets, lineage?.baseline.lineage.id)),
+          inTime(
+            BESIDE_MS,
+            afterApply(topology, left, connectionOf, secrets, lineage?.baseline.lineage.id, done),
+          ),
         )
       : []),
   ]);

@@ -141,7 +141,9 @@ export async function readHostHealth(
     disks: disksOf(all, isInDocker(own), dataDir),
     vitals: { clockOffsetMs: offset, latencyMs: received - sent, diskFreeBytes: dockerFreeBytes(all) },
     gone: state?.clusterId === id ? (state.gone ?? []) : [],
-    ...(saves && state?.clusterId === id && state.snapshots === true ? { timerSince: state.updated } : {}),
+    ...(saves &&
+      state?.clusterId === id &&
+      (state.snapshots === true ? { timerSince: state.updated } : { lacksTimer: true })),
     ...(!saves || !(saved > 0)
       ? {}
       : {

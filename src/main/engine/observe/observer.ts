@@ -69,6 +69,7 @@ function unreadEvidence({ topology, routes, hosts, address, token }: ClusterAcce
     offers: offersOf(topology),
     startedAt: Date.now(),
     token,
+    ...(topology.longCertificates === true && { longCertificates: true }),
     managesDns: topology.secure.acl && topology.keptSecurity?.anonymousAccess !== true,
     ...(topology.dns !== undefined && { needsDns: true }),
     ...(topology.dns?.containers === true && topology.dns.resolver !== true && { lacksResolver: true }),

@@ -26,7 +26,7 @@ const withBackups = (cluster: Cluster) =>
     ),
   }));
 
-/** Backups may be made elsewhere. */
+/** A cluster that Raftyard does not manage may have backups of its own. */
 const noneHere = (datacenter: string, automatic: readonly unknown[] = []) =>
   unavailable(
     {
@@ -37,6 +37,14 @@ const noneHere = (datacenter: string, automatic: readonly unknown[] = []) =>
           : msg`this computer has no backup of ${datacenter}; snapshots that were saved automatically before a change do not count`,
     },
     0,
+  );
+
+/** Returns whether it is proven that no host has a timer or a snapshot, and that this computer has no backup. */
+const hasNoBackups = ({ hosts, snapshots }: ReturnType<typeof withBackups>[number]): boolean =>
+  snapshots.state === 'complete' &&
+  !snapshots.value.some(({ backup }) => backup) &&
+  hosts.every(
+    ({ health }) => health.state === 'complete' && health.value.lacksTimer && !health.value.snapshot,
   );
 
 export const BACKUP_RULES = [
@@ -57,7 +65,7 @@ export const BACKUP_RULES = [
   }),
   rule({
     subject: msg`backups`,
-    codes: ['snapshot-old'],
+    codes: ['snapshot-old', 'no-backups'],
     over: withBackups,
     needs: ({ hosts, snapshots, place }, { evidence }) => {
       if (evidence.hasNoDocument && hosts.length === 0) return undefined;
@@ -67,7 +75,7 @@ export const BACKUP_RULES = [
         snapshots,
         source:
           timer?.health ??
-          (visibleIn(snapshots)?.some(({ backup }) => backup)
+          (evidence.offers.agents || visibleIn(snapshots)?.some(({ backup }) => backup)
             ? snapshots
             : noneHere(place.datacenter, visibleIn(snapshots))),
       };
@@ -75,6 +83,17 @@ export const BACKUP_RULES = [
     acceptsPartial: true,
     check: (_, scope) => {
       const { hosts, snapshots, place } = scope;
+      if (hasNoBackups(scope))
+        return [
+          problem(
+            'no-backups',
+            place,
+            msg`${place.datacenter} has no backups: its hosts save no daily snapshots, and you have saved none on this computer`,
+            hosts.length === 0
+              ? msg`Set dailySnapshots: 7 in the document, with ACLs also snapshotToken: true, and apply it. Snapshots that were saved automatically before a change do not count.`
+              : msg`Apply the document to install the timers. If the hosts have no systemd, save snapshots from this computer.`,
+          ),
+        ];
       const timers = hosts.flatMap(({ health }) => visibleIn(health) ?? []);
       const last = lastSaved(scope);
       // If the last run failed, which is reported separately, earlier snapshots may exist.

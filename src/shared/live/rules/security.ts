@@ -3,17 +3,33 @@
 import { MANAGEMENT_TOKEN } from '../../desired/acl.js';
 import { groupBy } from '../../group-by.js';
 import { hasOnlyKey } from '../../plan/security/keyring-types.js';
-import { partial, unavailable } from '../../reading.js';
+import { RENEW_MS } from '../../probes/certificate.js';
+import { partial, unavailable, visibleIn } from '../../reading.js';
 import { firstOf, type Message, msg, suggest } from '../../text/index.js';
 import { reaches } from '../../values/index.js';
 import { AGENT_DOWN, failureOf } from '../evidence.js';
 import { OTHER_CLUSTER_HINT, otherClusterText, unknownClusterText } from '../identity.js';
 import { problem } from '../problems.js';
 import { lacks } from '../sight.js';
-import { eachDatacenter, eachHost, rule, wholeCluster } from './rule.js';
+import { type Cluster, eachDatacenter, eachHost, rule, wholeCluster } from './rule.js';
 
 /** Consul marks filtered lists from this version on, and only for requests with a token. */
 const MARKS_FILTERED = '1.11.0';
+
+const YEAR_MS = 365 * 86_400_000;
+
+/** Returns when the CA on a managed cluster's hosts expires, if it is time to replace it. */
+function endingCa(cluster: Cluster): string | undefined {
+  const { offers, longCertificates } = cluster.evidence;
+  if (!offers.agents) return undefined;
+  return eachHost(cluster)
+    .flatMap(({ certificates }) => {
+      const ends = (certificates && visibleIn(certificates)?.ca) ?? '';
+      const left = Date.parse(ends) - (certificates?.at ?? 0);
+      return left > 0 && left < (longCertificates ? YEAR_MS : RENEW_MS) ? ends : [];
+    })
+    .sort()[0];
+}
 
 export const SECURITY_RULES = [
   rule({
@@ -112,10 +128,31 @@ export const SECURITY_RULES = [
       const { evidence } = cluster;
       if (eachHost(cluster).some(({ ofNode, renewed }) => renewed && ofNode.node === place.node)) return [];
       const { endsSoon, expired, certificateEnds = '' } = security ?? {};
+      // No apply can extend a certificate that ends with its CA.
+      if (endingCa(cluster) === certificateEnds) return [];
       const message = evidence.offers.agents
         ? msg`the certificate of ${place.node} expires at ${certificateEnds}; the next apply renews it`
         : msg`the certificate of ${place.node} expires at ${certificateEnds}`;
       return [endsSoon && !expired && problem('certificate-ends', place, message)];
+    },
+  }),
+  rule({
+    subject: msg`certificates`,
+    codes: ['certificate-ends'],
+    over: wholeCluster,
+    // The next rule reports the hosts that could not be read.
+    needs: () => ({}),
+    check: (_, { place }, cluster) => {
+      const ends = endingCa(cluster);
+      return [
+        ends !== undefined &&
+          problem(
+            'certificate-ends',
+            place,
+            msg`the CA of this cluster expires at ${ends}, along with all its certificates`,
+            msg`Replace the CA${suggest('rotate-ca')}. If it is your own, import a new one instead${suggest('import-ca')}.`,
+          ),
+      ];
     },
   }),
   rule({

@@ -68,19 +68,21 @@ export const foreignTimerFiles = (input: OnHost): readonly string[] => {
   return need.files.map(({ path }) => path).filter((path) => digestAt(input.facts, path) !== undefined);
 };
 
-/** Returns the warning for a host that cannot save snapshots by itself. */
+/** Returns the issue of a host that cannot save snapshots by itself. */
 export function timerIssue({ host, snapshots }: DesiredNode, facts: ReachableFacts): PlanIssue | null {
   if (snapshots === undefined) return null;
-  const warning = { severity: 'warning', code: 'no-snapshot-timer', host } as const;
+  const issue = { code: 'no-snapshot-timer', host } as const;
   if (!facts.systemd)
     return {
-      ...warning,
+      ...issue,
+      severity: 'note',
       message: msg`${host} has no systemd, so it cannot save daily snapshots`,
       hint: msg`Save them from another computer, for example with cron: raftyard snapshot save FILE.`,
     };
   if (facts.docker?.noProgram !== true) return null;
   return {
-    ...warning,
+    ...issue,
+    severity: 'warning',
     message: msg`${host} has no \`docker\` CLI, so its daily snapshots will fail`,
     hint: msg`Install it: on Debian 13 and later, \`apt-get install docker-cli\`.`,
   };
@@ -130,7 +132,7 @@ export function addTimers(
     builder.issue({
       severity: 'confirm',
       code: 'snapshot-token',
-      message: msg`For daily snapshots, a token with acl:write is stored on ${first}. Only root can read it; anyone who has it can create a token with full permissions`,
+      message: msg`For daily snapshots, a token with acl:write is stored on ${first}. This token and each snapshot give full access to the cluster; only root can read them`,
     });
 }
 
@@ -212,6 +214,7 @@ function addTimer(lane: Lane, facts: ReachableFacts, need: TimerNeed, needs: rea
         'systemctl daemon-reload',
         `systemctl enable ${unit}.timer`,
         `systemctl restart ${unit}.timer`,
+        `systemctl start ${unit}.service   # at the end, if the host has no snapshot yet`,
       ],
       undo: msg`destroy removes the timer and the snapshots`,
       needs,
