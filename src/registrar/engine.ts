@@ -5,7 +5,7 @@ import type { InspectedContainer } from '../shared/capabilities/registrar/labels
 import { HttpError, send } from './http.js';
 
 const TIMEOUT_MS = 10_000;
-const ACTIONS = ['start', 'kill', 'die', 'destroy', 'pause', 'unpause', 'rename', 'health_status'];
+const ACTIONS = ['start', 'kill', 'die', 'stop', 'destroy', 'pause', 'unpause', 'rename', 'health_status'];
 
 export interface ListedContainer {
   readonly Id: string;
@@ -19,9 +19,13 @@ export interface ListedContainer {
 /** Docker 29 no longer has the fields `id` and `status`. */
 export interface ContainerEvent {
   readonly Action: string;
-  readonly Actor: { readonly ID: string; readonly Attributes?: { readonly signal?: string } };
+  readonly Actor: {
+    readonly ID: string;
+    readonly Attributes?: { readonly signal?: string; readonly exitCode?: string };
+  };
   /** Seconds since 1970. */
   readonly time: number;
+  readonly timeNano?: number;
 }
 
 export interface EventStream {

@@ -1,6 +1,8 @@
-/** The registrar's two files: the settings that it reads, and the status that it writes. */
+/** The registrar's files: the settings that it reads, the status that it writes, and the exits that it keeps for its next run. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { dirname, join } from 'node:path';
+import { type ContainerExits, exitsIn } from '../shared/capabilities/registrar/labels/exits.js';
 import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
 import type { RegistrarStatus } from '../shared/capabilities/registrar/labels/status.js';
 
@@ -13,6 +15,7 @@ const RULES: Readonly<Record<keyof RegistrarSettings, (value: unknown) => boolea
   address: (value) => isText(value) && isIP(value) !== 0,
   allowedNames: (value) => value === undefined || (Array.isArray(value) && value.every(isText)),
   labelsOnly: (value) => value === undefined || value === true,
+  fastChecks: (value) => value === undefined || value === true,
   dockerSocket: isText,
   statusFile: isText,
 };
@@ -40,8 +43,21 @@ export function settingsReader(path: string): () => RegistrarSettings {
   };
 }
 
-/** Replaces the status file, so that a reader never sees half of it. */
-export function writeStatus(path: string, status: RegistrarStatus): void {
-  writeFileSync(`${path}.new`, `${JSON.stringify(status)}\n`);
+/** Replaces a file, so that a reader never sees half of it. */
+export function writeState(path: string, state: RegistrarStatus | ContainerExits): void {
+  writeFileSync(`${path}.new`, `${JSON.stringify(state)}\n`);
   renameSync(`${path}.new`, path);
+}
+
+/** The exits have a file of their own, because an update of the registrar deletes the status file. */
+export const exitsFile = ({ statusFile }: RegistrarSettings): string =>
+  join(dirname(statusFile), 'exits.json');
+
+/** Returns the exits that earlier runs saw. If the file is missing or damaged, their causes are unknown. */
+export function readExits(path: string): ContainerExits {
+  try {
+    return exitsIn(JSON.parse(readFileSync(path, 'utf8')));
+  } catch {
+    return {};
+  }
 }

@@ -7,8 +7,10 @@ import {
 } from '../shared/capabilities/registrar/labels/status.js';
 import { ConsulAgent } from './agent.js';
 import { Alarm } from './alarm.js';
+import { Drain } from './drain.js';
 import { Engine } from './engine.js';
-import { settingsReader, writeStatus } from './files.js';
+import { Exits } from './exits.js';
+import { exitsFile, readExits, settingsReader, writeState } from './files.js';
 import { HttpError, messageOf } from './http.js';
 import { Reconciler } from './reconciler.js';
 import { Watcher } from './watcher.js';
@@ -20,12 +22,17 @@ const RETRY_MS = 2000;
 /** The watcher starts a pass after each listing; this is the fallback. */
 const IDLE_MS = PASS_INTERVAL_MS + 2000;
 
+type Outcome = Pick<RegistrarStatus, 'drained'> & { readonly failure?: RegistrarFailure | undefined };
+
 export class Registrar {
   readonly #alarm = new Alarm();
   readonly #readSettings: () => RegistrarSettings;
   readonly #reconciler: Reconciler;
   readonly #watcher: Watcher;
   readonly #agent: ConsulAgent;
+  readonly #exits: Exits;
+  #savedExits: Exits['all'];
+  #drain: Drain | undefined;
   #settings: RegistrarSettings;
   #status: Omit<RegistrarStatus, 'writtenAt' | 'failure'> = {
     startedAt: Date.now(),
@@ -43,10 +50,16 @@ export class Registrar {
     this.#readSettings = settingsReader(settingsFile);
     this.#settings = this.#readSettings();
     this.#reconciler = new Reconciler(log);
-    this.#watcher = new Watcher(new Engine(this.#settings.dockerSocket), (isUrgent) => {
-      if (isUrgent) this.#reconciler.interrupt();
-      this.wake();
-    });
+    this.#savedExits = readExits(exitsFile(this.#settings));
+    this.#exits = new Exits(this.#savedExits);
+    this.#watcher = new Watcher(
+      new Engine(this.#settings.dockerSocket),
+      (isUrgent) => {
+        if (isUrgent) this.#reconciler.interrupt();
+        this.wake();
+      },
+      (event) => this.#exits.onEvent(event, this.#drain?.isActive === true),
+    );
     this.#agent = new ConsulAgent(() => {
       this.#reconciler.reset();
       // Not at once: an agent that closes every connection would keep the loop spinning.
@@ -57,6 +70,19 @@ export class Registrar {
   /** Starts a pass now. */
   wake(): void {
     this.#alarm.ring();
+  }
+
+  /** Takes the services out of DNS, because the host or Docker is about to stop. */
+  drain(): void {
+    this.log('deregistering the services for a shutdown');
+    this.#drain = new Drain();
+    const now = Date.now();
+    const { running = [], stopping = [] } = this.#watcher.containers?.view(now) ?? {};
+    for (const { Id } of [...running, ...stopping]) this.#exits.requested(Id, now);
+    // The agent may hold the next pass until the shutdown goes on.
+    this.#report({});
+    this.#reconciler.interrupt();
+    this.wake();
   }
 
   /** Ends {@link run}. The services stay registered: their containers are still running. */
@@ -77,14 +103,14 @@ export class Registrar {
 
   async #loop(): Promise<void> {
     while (!this.#isStopped) {
-      const { failure, nextInMs = IDLE_MS } = await this.#pass();
-      this.#report(failure);
+      const { nextInMs = IDLE_MS, ...outcome } = await this.#pass();
+      this.#report(outcome);
       await this.#alarm.sleep(nextInMs);
     }
     this.#agent.close();
   }
 
-  async #pass(): Promise<{ failure?: RegistrarFailure | undefined; nextInMs?: number | undefined }> {
+  async #pass(): Promise<Outcome & { nextInMs?: number | undefined }> {
     // With a broken file, the registrar goes on with the last valid settings.
     let failure: RegistrarFailure | undefined;
     try {
@@ -94,10 +120,14 @@ export class Registrar {
     } catch (error) {
       failure = { code: 'settings-invalid', detail: messageOf(error) };
     }
-    const { containers, error: detail } = this.#watcher;
-    if (containers === undefined)
-      return { failure: detail === undefined ? failure : { code: 'engine-unreachable', detail } };
     try {
+      if (this.#drain?.isActive) {
+        const drained = await this.#drain.pass(this.#agent.with(this.#settings));
+        return { failure, drained, nextInMs: drained === undefined ? RECONNECT_MS : RETRY_MS };
+      }
+      const { containers, error: detail } = this.#watcher;
+      if (containers === undefined)
+        return { failure: detail === undefined ? failure : { code: 'engine-unreachable', detail } };
       const began = Date.now();
       const { isComplete, nextInMs, ...found } = await this.#reconciler.pass(
         this.#settings,
@@ -116,11 +146,16 @@ export class Registrar {
     }
   }
 
-  #report(failure: RegistrarFailure | undefined): void {
+  #report({ failure, drained }: Outcome): void {
     let complaint = failure === undefined ? '' : `${failure.code}: ${failure.detail}`;
     try {
-      writeStatus(this.#settings.statusFile, {
+      const exits = this.#exits.all;
+      if (exits !== this.#savedExits) writeState(exitsFile(this.#settings), exits);
+      this.#savedExits = exits;
+      writeState(this.#settings.statusFile, {
         ...this.#status,
+        exits,
+        drained,
         writtenAt: Date.now(),
         ...(failure === undefined ? {} : { failure }),
       });

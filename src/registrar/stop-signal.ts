@@ -44,3 +44,7 @@ export function isStopping(
 /** Returns the signal of an event; a container that died counts as killed until the engine confirms its state. */
 export const signalOf = (action: string, attribute: string | undefined): number =>
   action === 'kill' ? Number(attribute) : SIGKILL;
+
+/** Returns whether a signal can be meant to stop a container. The others ask for a reload, and an exit after one is a crash. */
+export const mayStop = (signal: number): boolean =>
+  !['HUP', 'USR1', 'USR2'].map(signalNumber).includes(signal);

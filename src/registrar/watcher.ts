@@ -2,7 +2,7 @@
 import { PASS_INTERVAL_MS } from '../shared/capabilities/registrar/labels/status.js';
 import { Alarm } from './alarm.js';
 import { Containers } from './containers.js';
-import type { Engine } from './engine.js';
+import type { ContainerEvent, Engine } from './engine.js';
 import { messageOf } from './http.js';
 
 const RETRY_MS = 500;
@@ -24,6 +24,7 @@ export class Watcher {
   constructor(
     private readonly engine: Engine,
     private readonly onChange: (isUrgent: boolean) => void,
+    private readonly onEvent: (event: ContainerEvent) => void,
   ) {}
 
   /**
@@ -52,7 +53,10 @@ export class Watcher {
   async #watch(): Promise<void> {
     const containers = new Containers(this.engine, this.onChange);
     const since = Math.floor(Date.now() / 1000) - REPLAY_SECONDS;
-    const stream = await this.engine.events(since, (event) => containers.onEvent(event));
+    const stream = await this.engine.events(since, (event) => {
+      this.onEvent(event);
+      containers.onEvent(event);
+    });
     let ended: Error | undefined;
     void stream.ended.then((cause) => {
       ended = cause;

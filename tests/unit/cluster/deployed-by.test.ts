@@ -7,6 +7,7 @@ import type { Facts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { withFormerImage } from '../plan/recorded.js';
 
 const FOLDER = join(import.meta.dirname, '../../fixtures/deployed-by');
 
@@ -28,7 +29,7 @@ function recorded(version: string, form: string): Recorded {
   };
   const { topology, findings } = readTopology(document);
   if (topology === undefined) throw new Error(JSON.stringify(findings));
-  return { topology, ...rest };
+  return { topology, ...rest, facts: withFormerImage(rest.facts) };
 }
 
 const VERSIONS = readdirSync(FOLDER, { withFileTypes: true }).flatMap((entry) =>

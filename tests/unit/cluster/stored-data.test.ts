@@ -12,8 +12,10 @@ import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { changeCount, isStillValid, planApply } from '../../../src/shared/plan/index.js';
+import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import { temporaryFolder } from '../../temporary.js';
 import { raftyard } from '../cli/fake-io.js';
+import { changed } from '../features/registrar/fixture.js';
 import { FIXTURES, recordedCluster } from '../plan/recorded.js';
 import {
   digestsIn,
@@ -105,6 +107,18 @@ describe(`the registrar of ${RELEASE}`, () => {
     const plan = planWith(newer);
     expect(plan.steps.filter(({ action }) => action.kind === 'registrar-run')).toHaveLength(4);
     expect(changeCount(plan)).toBe(4);
+  });
+
+  it('gets the current image and its unit without any other change or a confirmation', () => {
+    const plan = planWith(
+      changed(facts, ({ registrar: { image: _image, formerImage: _former, ...rest } = {} }) => ({
+        registrar: { ...rest, needsUnit: true },
+      })),
+    );
+    expect(plan.steps.filter(changesHost).map(({ action }) => action.kind)).toEqual(
+      [1, 2, 3, 4].flatMap(() => ['image-pull', 'file', 'file', 'registrar-run']),
+    );
+    expect(plan.issues.filter(({ severity }) => severity === 'confirm')).toEqual([]);
   });
 });
 

@@ -1,12 +1,14 @@
 /** The recorded clusters of tests/fixtures/deployed-by, as inputs of the planner. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { FORMER_REGISTRAR_IMAGE } from '../../../src/shared/capabilities/registrar/desired/image.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import type { PlanOptions } from '../../../src/shared/plan/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { SITUATIONS } from '../../fixtures/saved-plans/situations.js';
+import { changed } from '../features/registrar/fixture.js';
 
 export const FIXTURES = join(import.meta.dirname, '../../fixtures');
 
@@ -15,6 +17,14 @@ export interface RecordedCluster {
   readonly facts: Facts;
   readonly options: PlanOptions;
 }
+
+/** The recorded facts describe the registrar's former image. Preflight now reads these only on a host that cannot get the current one. */
+export const withFormerImage = (facts: Facts): Facts =>
+  changed(facts, ({ registrar }) =>
+    registrar?.container?.image === FORMER_REGISTRAR_IMAGE
+      ? { registrar: { ...registrar, formerImage: 'offline' } }
+      : {},
+  );
 
 /** Returns a cluster that an earlier version deployed. */
 export function recordedCluster(
@@ -33,5 +43,5 @@ export function recordedCluster(
   const { topology, findings } = readTopology(document);
   if (topology === undefined) throw new Error(JSON.stringify(findings));
   const digest = (template: string) => recorded.digests[sha256Hex(template)] ?? undefined;
-  return { topology, facts, options: { secrets: { rotate: false, digest } } };
+  return { topology, facts: withFormerImage(facts), options: { secrets: { rotate: false, digest } } };
 }

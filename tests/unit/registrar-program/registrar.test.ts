@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Registrar } from '../../../src/registrar/registrar.js';
@@ -236,6 +236,99 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
     agent.drop('a');
     await pass();
     expect(agent.checks.get('service:a')?.Status).toBe('critical');
+  });
+
+  describe('when a container exits', () => {
+    const emit = (events: string) => {
+      for (const [action = '', value] of events.split(', ').map((event) => event.split(' ')))
+        engine.emit(action, idOf('a'), { [action === 'kill' ? 'signal' : 'exitCode']: value });
+    };
+    const exit = () => status()?.exits?.[idOf('a')];
+
+    it.each([
+      ['die 3', { requested: false, code: 3, streak: 1 }],
+      ['die 137', { requested: false, code: 137 }],
+      ['kill 1, die 1', { requested: false, code: 1 }],
+      ['kill 15, die 143, stop, start, die 2', { requested: false, code: 2, streak: 1 }],
+      ['kill 15, die 1', { requested: true }],
+      ['kill 9, die 137', { requested: true }],
+      ['kill 10, die 138, stop', { requested: true }],
+      ['die 130', { requested: true }],
+      ['die 1, start, die 1, stop', { requested: true, streak: 0 }],
+    ])('records "%s" as %o', async (events, expected) => {
+      await start();
+      emit(events);
+      await eventually(exit).toMatchObject(expected);
+    });
+
+    it('counts each exit of a loop once, through an update and a restart of Docker, until it is removed', async () => {
+      await start();
+      emit('die 1, start, die 1, start');
+      await eventually(exit).toMatchObject({ streak: 2 });
+      await stop();
+      emit('die 4');
+      await start();
+      await eventually(exit).toMatchObject({ code: 4, streak: 3 });
+      await stop();
+      rmSync(join(folder, 'status.json'));
+      await engine.stop();
+      await engine.start();
+      await start();
+      expect(exit()).toMatchObject({ code: 4, streak: 3 });
+      emit('destroy');
+      await eventually(exit).toBeUndefined();
+    });
+
+    it('counts nothing during a shutdown as a crash', async () => {
+      engine.put(web('a'));
+      await start();
+      registrar?.drain();
+      expect(exit()).toMatchObject({ requested: true });
+      await eventually(ids).toEqual([]);
+      emit('die 1');
+      await eventually(exit).toMatchObject({ requested: true, code: 1 });
+    });
+
+    it.each(['', '\0\0', 'null', '"text"', '{"a":null,"b":{"at":"x"}}'])(
+      'ignores the damaged record %j',
+      async (text) => {
+        writeFileSync(join(folder, 'exits.json'), text);
+        await start();
+        expect(status()?.exits).toEqual({});
+      },
+    );
+  });
+
+  describe('before a shutdown', () => {
+    beforeEach(async () => {
+      agent.services.set('other', foreign('other'));
+      for (const name of ['a', 'b']) engine.put(web(name));
+      await start();
+      const CheckID = '_service_maintenance:b';
+      agent.checks.set(CheckID, { CheckID, ServiceID: 'b', Status: 'critical' });
+      registrar?.drain();
+      await eventually(() => readFileSync(join(folder, 'status.json'), 'utf8')).toContain('"drained":1');
+    });
+    afterEach(() => void vi.restoreAllMocks());
+
+    it('deregisters its instances except those in maintenance, and the next run returns them', async () => {
+      engine.emit('kill', idOf('b'), { signal: '15' });
+      engine.emit('die', idOf('b'), { exitCode: '143' });
+      await eventually(() => status()?.exits?.[idOf('b')]?.code).toBe(143);
+      expect(ids()).toEqual(['b', 'other']);
+      await stop();
+      engine.put(web('b'));
+      await start();
+      await eventually(ids).toEqual(['a', 'b', 'other']);
+      expect([...agent.checks.keys()]).toEqual(['_service_maintenance:b']);
+    });
+
+    it('returns them if the shutdown does not happen', async () => {
+      const now = performance.now.bind(performance);
+      vi.spyOn(performance, 'now').mockImplementation(() => now() + 120_000);
+      await pass();
+      expect(ids()).toEqual(['a', 'b', 'other']);
+    });
   });
 
   describe('with a check that has not passed yet', () => {

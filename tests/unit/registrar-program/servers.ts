@@ -21,6 +21,7 @@ export class FakeEngine {
   readonly hanging = new Set<string>();
   /** The modes of Swarm services, as a manager reports them. */
   readonly modes = new Map<string, object>();
+  #lastEventAt = 0;
   readonly #history: string[] = [];
   readonly #streams = new Set<ServerResponse>();
   readonly #server = createServer(({ url = '' }, response) => {
@@ -58,7 +59,8 @@ export class FakeEngine {
 
   /** Sends an event as Docker 29 does, without `id` and `status`. */
   emit(Action: string, ID: string, Attributes: object = {}): void {
-    const line = `${JSON.stringify({ Type: 'container', Action, Actor: { ID, Attributes }, time: Math.floor(Date.now() / 1000) })}\n`;
+    this.#lastEventAt = Math.max(Date.now(), this.#lastEventAt + 0.01);
+    const line = `${JSON.stringify({ Type: 'container', Action, Actor: { ID, Attributes }, time: Math.floor(Date.now() / 1000), timeNano: this.#lastEventAt * 1e6 })}\n`;
     this.#history.push(line);
     for (const stream of this.#streams) stream.write(line);
   }

@@ -1,6 +1,6 @@
 /** The registrar in preflight, apply, status and restore. */
 
-import { registrarFiles } from '../../../shared/capabilities/registrar/desired/paths.js';
+import { drainUnit, registrarFiles } from '../../../shared/capabilities/registrar/desired/paths.js';
 import type { MainPart } from '../contract.js';
 import { registrarProblems } from './health.js';
 import { missingContainers } from './lookup.js';
@@ -9,7 +9,10 @@ import { removeRegistrar, runRegistrar } from './steps.js';
 import { withdrawRestored } from './withdraw.js';
 
 export const registrarMain = {
-  inspectedFiles: (_clusterId, workdir) => registrarFiles(workdir),
+  inspectedFiles: (clusterId, workdir) => {
+    const { path, link } = drainUnit(clusterId);
+    return [...registrarFiles(workdir), path, link];
+  },
   preflightScript: null,
   hostFacts: registrarFacts,
   aclFacts: null,

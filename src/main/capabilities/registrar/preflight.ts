@@ -4,15 +4,25 @@ import {
   registrarContainer,
   settingsTemplate,
 } from '../../../shared/capabilities/registrar/desired/container.js';
-import { registrarImage } from '../../../shared/capabilities/registrar/desired/image.js';
-import { registrarName } from '../../../shared/capabilities/registrar/desired/paths.js';
+import { drainFiles } from '../../../shared/capabilities/registrar/desired/drain.js';
+import {
+  FORMER_REGISTRAR_IMAGE,
+  registrarImage,
+} from '../../../shared/capabilities/registrar/desired/image.js';
+import { drainUnit, registrarName } from '../../../shared/capabilities/registrar/desired/paths.js';
 import { ignoredVariables } from '../../../shared/capabilities/registrar/labels/variables.js';
+import { desiredImage } from '../../../shared/desired/image.js';
 import { CONFIG_LABEL } from '../../../shared/desired/labels.js';
+import type { DesiredNode } from '../../../shared/desired/types.js';
 import { sha256Hex } from '../../../shared/digest.js';
 import type { RegistrarFacts } from '../../../shared/plan/capability-data/registrar.js';
+import { digestAt } from '../../../shared/plan/host/files.js';
+import type { Topology } from '../../../shared/topology/types.js';
 import { gapFrom } from '../../consul/reading.js';
 import { companionFacts, companionImageFacts } from '../../engine/preflight/companion.js';
-import type { Engine } from '../../engine/preflight/docker.js';
+import { type Engine, pullable } from '../../engine/preflight/docker.js';
+import { registryFor } from '../../engine/secrets/registry-login.js';
+import { orNull } from '../../host/docker/errors.js';
 import { readRegistrarProgram } from '../../store/registrar-program.js';
 import type { InspectedHost } from '../contract.js';
 import { inspectContainers } from './containers.js';
@@ -48,14 +58,38 @@ async function runningContainers(
   }
 }
 
+const needsUnit = ({ facts }: InspectedHost, node: DesiredNode): boolean =>
+  facts.systemd &&
+  (digestAt(facts, drainUnit(node.clusterId).link) === undefined ||
+    drainFiles(node).some(({ path, content }) => digestAt(facts, path) !== sha256Hex(content)));
+
+/** Returns why a host uses the former default image; undefined if it does not. @throws Docker's errors */
+async function whyFormerImage(
+  { docker }: Engine,
+  { topology, facts }: InspectedHost,
+  current: Pick<Topology, 'image' | 'pull'>,
+): Promise<RegistrarFacts['formerImage']> {
+  if (topology.registerContainers?.image !== undefined) return undefined;
+  const has = async (image: string): Promise<boolean> =>
+    (await orNull(docker.getImage(image).inspect())) !== null;
+  if (await has(current.image)) return undefined;
+  // Node.js 24 has no images for 32-bit ARM. Such an engine can also run on a 64-bit kernel.
+  if (facts.os.architecture.startsWith('arm') && (await docker.version()).Arch === 'arm') return 'platform';
+  if (!(await has(FORMER_REGISTRAR_IMAGE))) return undefined;
+  const answer = await pullable(docker, desiredImage(current).from, registryFor(current, {}));
+  return answer.pullable === true ? undefined : 'offline';
+}
+
 /** Returns the facts of a host's registrar; no key if it has none and needs none. @throws Docker's errors */
 export async function registrarFacts(host: InspectedHost): Promise<{ readonly registrar?: RegistrarFacts }> {
   const { engine, topology, node } = host;
   if (engine === undefined) return {};
-  const wanted = registrarImage(topology);
+  const current = registrarImage(topology);
   const found = await containerOf(engine, topology.id);
-  if (wanted === undefined || node === undefined)
+  if (current === undefined || node === undefined)
     return found.container === undefined ? {} : { registrar: found };
+  const formerImage = await whyFormerImage(engine, host, current);
+  const wanted = formerImage === undefined ? current : { ...current, image: FORMER_REGISTRAR_IMAGE };
   const program = sha256Hex(readRegistrarProgram());
   const { labels } = registrarContainer(node, {
     image: wanted.image,
@@ -68,5 +102,14 @@ export async function registrarFacts(host: InspectedHost): Promise<{ readonly re
     companionImageFacts(engine, wanted),
     isCurrent ? {} : runningContainers(host, node.node),
   ]);
-  return { registrar: { ...found, ...image, ...running, program } };
+  return {
+    registrar: {
+      ...found,
+      ...image,
+      ...running,
+      ...(formerImage && { formerImage }),
+      ...(needsUnit(host, node) && { needsUnit: true }),
+      program,
+    },
+  };
 }

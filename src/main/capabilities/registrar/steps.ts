@@ -2,6 +2,7 @@
 
 import type Docker from 'dockerode';
 import { z } from 'zod';
+import { enableDrain, removeDrain } from '../../../shared/capabilities/registrar/desired/drain.js';
 import { REGISTRAR_LABEL, registrarPaths } from '../../../shared/capabilities/registrar/desired/paths.js';
 import { problemMessage } from '../../../shared/capabilities/registrar/labels/messages.js';
 import { containerOfService } from '../../../shared/capabilities/registrar/labels/ownership.js';
@@ -83,6 +84,8 @@ export async function runRegistrar(
       hint: msg`Plan again.`,
     });
   const paths = registrarPaths(topology.workdir);
+  if (action.unit !== undefined)
+    for (const argv of enableDrain(action.unit)) await runAsRoot(connection, argv);
   try {
     const docker = await connection.docker();
     await removePrevious(docker, wanted.name, context);
@@ -144,6 +147,8 @@ export async function removeRegistrar(
   context: StepContext,
 ): Promise<StepResult> {
   const { connection } = context;
+  if (action.unit !== undefined)
+    for (const argv of removeDrain(action.unit)) await runAsRoot(connection, argv);
   try {
     const container =
       action.id === undefined ? undefined : (await connection.docker()).getContainer(action.id);

@@ -8,8 +8,15 @@ import type { CompanionFacts, CompanionImageFacts } from './companion.js';
 export interface RegistrarFacts extends CompanionImageFacts {
   /** The container with the registrar's name; absent if there is none. */
   readonly container?: CompanionFacts;
+  /**
+   * Why the host uses the former default image, which the facts about the image then describe. `offline`: it has only that one, and no
+   * registry offers it the current one. `platform`: the current one does not exist for its processor.
+   */
+  readonly formerImage?: 'offline' | 'platform';
   /** SHA-256 of the program that this Raftyard installs; absent if the host needs none. */
   readonly program?: string;
+  /** Set if the host has systemd, and the unit that this Raftyard installs is missing, disabled or different. */
+  readonly needsUnit?: true;
   /** The host's running containers; absent if the registrar already runs as the document says. */
   readonly running?: readonly {
     readonly id: string;
@@ -30,8 +37,10 @@ export type RegistrarAction =
       readonly container: CompanionContainer;
       /** SHA-256 of the program. */
       readonly program: string;
-      /** `settings`: only the settings file changes, which has a step of its own. */
-      readonly cause: 'missing' | 'stopped' | 'differs' | 'settings';
+      /** `settings`: only the settings file changes, which has a step of its own. `unit`: only the systemd unit does. */
+      readonly cause: 'missing' | 'stopped' | 'differs' | 'settings' | 'unit';
+      /** The systemd unit to enable; absent if it is as it should be, or the host has no systemd. */
+      readonly unit?: string;
       /** Allowed service names. Other instances are deregistered first, because the registrar's token loses access to them. */
       readonly allowed?: readonly string[];
     }
@@ -40,6 +49,8 @@ export type RegistrarAction =
       readonly kind: 'registrar-remove';
       /** ID of its container; absent if that is gone. */
       readonly id?: string;
+      /** Its systemd unit; absent if the host has none. */
+      readonly unit?: string;
       /** Folder of its files; absent if they stay. */
       readonly folder?: string;
       /** Absent if the services are deleted with the agent's data. */
@@ -61,5 +72,6 @@ export const REGISTRATION_CODES = [
 export type RegistrarIssueCode =
   | (typeof REGISTRATION_CODES)[number]
   | 'registrar-image'
+  | 'registrar-image-old'
   | 'registrar-socket'
   | 'registrar-version';

@@ -1,6 +1,6 @@
 /** Hosts as preflight finds them before and after their registrars are started. */
 
-import { registrarPaths } from '../../../../src/shared/capabilities/registrar/desired/paths.js';
+import { drainUnit, registrarPaths } from '../../../../src/shared/capabilities/registrar/desired/paths.js';
 import { renderSecrets, type SecretValues } from '../../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../../src/shared/digest.js';
 import type { Facts, ReachableFacts } from '../../../../src/shared/plan/facts.js';
@@ -26,7 +26,7 @@ export const changed = (
 
 /** A running cluster without registrars. */
 export const running = (topology: Topology): Facts =>
-  changed(applied(topology), () => ({ registrar: { program: PROGRAM } }));
+  changed(applied(topology), () => ({ registrar: { program: PROGRAM, needsUnit: true } }));
 
 /** The hosts after the registrar steps of a plan. */
 export const withRegistrars = (facts: Facts, plan: Plan, secrets: SecretValues = {}): Facts =>
@@ -34,8 +34,10 @@ export const withRegistrars = (facts: Facts, plan: Plan, secrets: SecretValues =
     const paths = registrarPaths('/opt/consul');
     const actions = plan.steps.flatMap((step) => (step.host === host ? [step.action] : []));
     const run = actions.find((action) => action.kind === 'registrar-run');
-    const settings = actions.flatMap((action) =>
-      (action.kind === 'file' || action.kind === 'secret-file') && action.path === paths.settings
+    const unit = drainUnit(plan.clusterId);
+    const written = actions.flatMap((action) =>
+      (action.kind === 'file' || action.kind === 'secret-file') &&
+      [paths.settings, paths.drain, unit.path].includes(action.path)
         ? [
             {
               path: action.path,
@@ -57,7 +59,7 @@ export const withRegistrars = (facts: Facts, plan: Plan, secrets: SecretValues =
       },
       workdir: {
         ...workdir,
-        files: [...workdir.files, ...settings, { path: paths.program, mode: 0o644, sha256: run.program }],
+        files: [...workdir.files, ...written, { path: paths.program, mode: 0o644, sha256: run.program }],
       },
     };
   });

@@ -1,8 +1,11 @@
 /** Plans that start, change and remove registrars. */
 import { describe, expect, it } from 'vitest';
 import { registrarAcls, registrarToken } from '../../../../src/shared/capabilities/registrar/desired/acl.js';
-import { REGISTRAR_IMAGE } from '../../../../src/shared/capabilities/registrar/desired/image.js';
-import { registrarPaths } from '../../../../src/shared/capabilities/registrar/desired/paths.js';
+import {
+  FORMER_REGISTRAR_IMAGE,
+  REGISTRAR_IMAGE,
+} from '../../../../src/shared/capabilities/registrar/desired/image.js';
+import { drainUnit, registrarPaths } from '../../../../src/shared/capabilities/registrar/desired/paths.js';
 import { CLUSTER_LABEL } from '../../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../../src/shared/digest.js';
 import { planDestroy } from '../../../../src/shared/operations/destroy/plan.js';
@@ -29,6 +32,7 @@ const started = (topology: Topology): Facts =>
   withRegistrars(running(topology), planApply(topology, running(topology)));
 const STARTED = started(on);
 const DIGEST = `sha256:${'a'.repeat(64)}`;
+const UNIT = drainUnit(on.id);
 const PATHS = registrarPaths(on.workdir);
 
 const changes = ({ steps }: Plan) => steps.filter(changesHost);
@@ -46,7 +50,9 @@ const withContainer = (change: Partial<NonNullable<RegistrarFacts['container']>>
 describe('turning the registrar on', () => {
   it('touches no agent, asks for the socket, and leaves nothing for a second plan', () => {
     const plan = planApply(on, running(on));
-    expect(kinds(plan)).toEqual([1, 2, 3].flatMap(() => ['image-pull', 'file', 'registrar-run']));
+    expect(kinds(plan)).toEqual(
+      [1, 2, 3].flatMap(() => ['image-pull', 'file', 'file', 'file', 'registrar-run']),
+    );
     expect(asked(plan)).toEqual(['registrar-socket']);
     expect(renderMessages(plan.issues.find(({ code }) => code === 'registrar-socket')?.message)).toMatch(
       /root access.*any container may claim any service name/,
@@ -123,6 +129,44 @@ describe('the image of a registrar', () => {
     expect(asked(planApply(pinned, STARTED))).toEqual([]);
   });
 
+  it('is still official in an older version, of which a note tells', () => {
+    const plan = planApply(
+      { ...on, registerContainers: { image: `${FORMER_REGISTRAR_IMAGE}@${DIGEST}` } },
+      STARTED,
+    );
+    expect(asked(plan)).toEqual([]);
+    expect(plan.issues.map(({ code }) => code)).toContain('registrar-image-old');
+  });
+
+  it('stays the former one on an offline host, until an archive brings the current one', () => {
+    const offline = (facts: Facts) =>
+      onSecond((found) => ({ ...found, image: IMAGE, formerImage: 'offline' }), facts);
+    const second = (plan: Plan) =>
+      changes(plan).flatMap(({ host, action }) =>
+        host === 'docker02' && action.kind !== 'file' ? action : [],
+      );
+    const first = planApply(on, offline(running(on)));
+    expect(second(first)).toMatchObject([{ container: { image: FORMER_REGISTRAR_IMAGE } }]);
+    const facts = offline(withRegistrars(running(on), first));
+    const oldArchive = planApply(on, facts, { archive: true, archiveKnown: {} });
+    expect(changeCount(oldArchive)).toBe(0);
+    expect(oldArchive.issues.map(({ code }) => code)).toContain('registrar-image-old');
+    expect(second(planApply(on, facts, { archive: true, archiveKnown: { registrar: true } }))).toMatchObject([
+      { kind: 'image-load', reference: REGISTRAR_IMAGE },
+      { container: { image: REGISTRAR_IMAGE } },
+    ]);
+  });
+
+  it('is the former one on a processor that the current one does not support', () => {
+    const facts = onSecond((found) => ({ ...found, formerImage: 'platform' }), running(on));
+    expect(stepsOfKind(planApply(on, facts), 'image-pull').map(({ action }) => action)).toEqual(
+      [REGISTRAR_IMAGE, FORMER_REGISTRAR_IMAGE, REGISTRAR_IMAGE].map((reference) => ({
+        kind: 'image-pull',
+        reference,
+      })),
+    );
+  });
+
   it('gets the login only at the registry that it is for', () => {
     const pull = { user: 'deploy', password: 'prompt' };
     expect(pulls({ ...on, pull })).toHaveProperty('user', 'deploy');
@@ -167,6 +211,18 @@ describe('drift of a registrar', () => {
     expect(changes(plan).map(({ id }) => id)).toEqual(['docker02/registrar-run/1']);
     expect(renderMessages(driftOf(on, facts, plan)).groups).toMatchObject([
       { cause: 'registrar', differences: [{ what }] },
+    ]);
+  });
+
+  it('is repaired when its unit is missing', () => {
+    const plan = planApply(
+      on,
+      onSecond((found) => ({ ...found, needsUnit: true })),
+    );
+    expect(changes(plan).map(({ action }) => action)).toMatchObject([
+      { path: PATHS.drain },
+      { path: UNIT.path },
+      { cause: 'unit', unit: UNIT.name },
     ]);
   });
 
@@ -226,6 +282,7 @@ describe('removing registrars', () => {
     expect(stepsOfKind(planDestroy(on, facts), 'registrar-remove')[0]?.action).toEqual({
       kind: 'registrar-remove',
       id: 'registrar-docker01',
+      unit: UNIT.name,
     });
   });
 });

@@ -52,7 +52,7 @@ cd -- "$from"
 # The agent also reads the configuration files that its operator has added.
 for file in config/*; do [ -e "$to/$file" ] || put "$file"; done
 find -H .raftyard -type f | while IFS= read -r file; do
-  case $file in .raftyard/state.json | .raftyard/moving | .raftyard/registrar/state/*) continue ;; esac
+  case $file in .raftyard/state.json | .raftyard/moving | .raftyard/registrar/state/status.json | .raftyard/registrar/state/*.new) continue ;; esac
   [ "$to/$file" -nt "$file" ] || put "$file"
 done
 move_snapshots

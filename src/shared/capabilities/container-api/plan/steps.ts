@@ -3,6 +3,7 @@
 import { API_PORT } from '../../../consul/index.js';
 import type { Lane } from '../../../plan/builder.js';
 import type { GuardNeed } from '../../../plan/capability-data/container-api.js';
+import { addFileStep } from '../../../plan/host/file-step.js';
 import { digestAt } from '../../../plan/host/files.js';
 import { commandLine } from '../../../shell/quote.js';
 import { msg } from '../../../text/index.js';
@@ -15,20 +16,7 @@ import { hasGuard } from './need.js';
 export function addGuard(lane: Lane, facts: OnHost['facts'], need: GuardNeed): void {
   if (need.kind !== 'on') return;
   const { name, script, unit } = guardLayout(lane.node.clusterId, lane.node.workdir);
-  for (const { path, mode, content } of need.files)
-    lane.add(
-      { kind: 'file', path, mode, content },
-      {
-        title: msg`Write ${path}`,
-        before: digestAt(facts, path) === undefined ? msg`absent` : msg`an earlier version`,
-        after: msg`${path}, mode ${mode.toString(8)}`,
-        needsRoot: true,
-        commands: [
-          `install -D -m ${mode.toString(8)} /dev/stdin ${commandLine([path])}   # content: see the file`,
-        ],
-        undo: msg`destroy removes it`,
-      },
-    );
+  for (const file of need.files) addFileStep(lane, facts, file);
   lane.add(
     { kind: 'api-guard', on: true, guard: name, script, ...(facts.systemd ? { unit } : {}) },
     {

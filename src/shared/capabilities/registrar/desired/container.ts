@@ -7,7 +7,7 @@ import { secretPlaceholder } from '../../../desired/paths.js';
 import { DOCKER_SOCKET } from '../../../desired/services.js';
 import type { CompanionContainer, DesiredNode } from '../../../desired/types.js';
 import { digestOf } from '../../../digest.js';
-import { defaultAt } from '../../../topology/defaults.js';
+import { registrarSettingsOf } from '../../../topology/registrar-preview.js';
 import type { Topology } from '../../../topology/types.js';
 import {
   canonicalAddress,
@@ -26,14 +26,14 @@ export function mappingOptions(
   topology: Topology,
   { node, advertise }: Pick<DesiredNode, 'node' | 'advertise'>,
 ): MappingOptions {
-  const { registerContainers: settings } = topology;
   // Without a registrar, `containers` shows what one would register.
-  const variables = settings ? settings.variables : defaultAt(topology, ['registerContainers', 'variables']);
+  const { services, variables, fastChecks } = registrarSettingsOf(topology);
   return {
     node,
     address: canonicalAddress(advertise),
-    ...(settings?.services === undefined ? {} : { allowedNames: settings.services }),
+    ...(services === undefined ? {} : { allowedNames: services }),
     ...(variables === false && { labelsOnly: true }),
+    ...(fastChecks === true && { fastChecks }),
   };
 }
 

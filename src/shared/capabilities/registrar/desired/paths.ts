@@ -22,6 +22,8 @@ export function registrarPaths(workdir: string) {
     /** The only folder that the registrar can write to. */
     state: `${root}/state`,
     status: `${root}/state/status.json`,
+    /** The script of the {@link drainUnit}. */
+    drain: `${root}/drain.sh`,
     /** Records which image from an archive was verified against the pinned digest. */
     proven: `${root}/image`,
   };
@@ -29,6 +31,14 @@ export function registrarPaths(workdir: string) {
 
 /** Returns the files that preflight reads. The status file is not among them: it changes all the time. */
 export function registrarFiles(workdir: string): readonly string[] {
-  const { program, settings, proven } = registrarPaths(workdir);
-  return [program, settings, proven];
+  const { program, settings, proven, drain } = registrarPaths(workdir);
+  return [program, settings, proven, drain];
+}
+
+export const UNIT_FOLDER = '/etc/systemd/system';
+
+/** Returns the unit that takes instances out of DNS at shutdown. `link` exists while it is enabled. */
+export function drainUnit(clusterId: string) {
+  const name = `raftyard-drain-${clusterId.slice(0, 8)}.service`;
+  return { name, path: `${UNIT_FOLDER}/${name}`, link: `${UNIT_FOLDER}/multi-user.target.wants/${name}` };
 }

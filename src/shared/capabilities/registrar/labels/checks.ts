@@ -3,10 +3,21 @@ import { durationMs } from '../../../values/duration.js';
 import { holdsCredentials } from './credentials.js';
 import type { PortSettings } from './labels.js';
 import { healthCheckId, labelCheckId } from './ownership.js';
-import type { CheckDefinition, CheckStatus, DockerHealth, Reached, Reason, ValueKind } from './types.js';
+import type {
+  CheckDefinition,
+  CheckStatus,
+  DockerHealth,
+  MappingOptions,
+  Reached,
+  Reason,
+  ValueKind,
+} from './types.js';
 
 /** Long, so that services stay healthy while their registrar is down or being replaced. */
 export const HEALTH_TTL_MINUTES = 60;
+
+/** As both interval and timeout, it takes a hung container out of DNS within 10 s, and keeps one that is merely slow. */
+const FAST_CHECK = '5s';
 
 const STATUSES: readonly CheckStatus[] = ['passing', 'warning', 'critical'];
 
@@ -50,13 +61,16 @@ export const checkType = (settings: PortSettings): string | undefined =>
 function probe(
   settings: PortSettings,
   { address, port }: Reached,
+  { fastChecks }: MappingOptions,
 ): Omit<CheckDefinition, 'CheckID'> | undefined {
   const value = (name: string): string | undefined => settings.get(`check_${name}`)?.value;
   const isOn = (name: string): boolean => !/^(false|0|no|)$/i.test(value(name) ?? '');
   const target = `${address.includes(':') ? `[${address}]` : address}:${port}`;
-  const timeout = value('timeout');
+  // The kernel accepts connections for a hung process, so a TCP check would gain nothing.
+  const fast = fastChecks && checkType(settings) !== 'tcp' ? FAST_CHECK : undefined;
+  const timeout = value('timeout') ?? fast;
   const timing = {
-    Interval: value('interval') ?? '10s',
+    Interval: value('interval') ?? fast ?? '10s',
     ...(timeout === undefined ? {} : { Timeout: timeout }),
   };
   const verify = isOn('tls_skip_verify') ? { TLSSkipVerify: true } : {};
@@ -95,9 +109,10 @@ export function serviceChecks(
   settings: PortSettings,
   reached: Reached,
   health: DockerHealth | undefined,
+  options: MappingOptions,
 ): CheckDefinition[] {
   const checks: CheckDefinition[] = [];
-  const fields = probe(settings, reached);
+  const fields = probe(settings, reached, options);
   if (fields !== undefined) {
     const status = STATUSES.find((one) => one === settings.get('check_initial_status')?.value);
     const after = settings.get('check_deregister_after')?.value;

@@ -1,4 +1,5 @@
 /** Parses a registrar's status file and evaluates its health. */
+import { exitsIn } from './exits.js';
 import { FAILURE_CODES, PASS_INTERVAL_MS, type RegistrarFailure, type RegistrarStatus } from './status.js';
 import type { RuntimeReason } from './types.js';
 
@@ -32,7 +33,7 @@ export function parseRegistrarStatus(text: string): RegistrarStatus | undefined 
   } catch {
     return undefined;
   }
-  const { startedAt, writtenAt, syncedAt, failure, services, containers } = fieldsOf(json);
+  const { startedAt, writtenAt, syncedAt, failure, services, containers, exits } = fieldsOf(json);
   if (typeof startedAt !== 'number' || typeof writtenAt !== 'number' || typeof services !== 'number')
     return undefined;
   const code = FAILURE_CODES.find((known) => known === fieldsOf(failure).code);
@@ -42,6 +43,7 @@ export function parseRegistrarStatus(text: string): RegistrarStatus | undefined 
     ...(typeof syncedAt === 'number' ? { syncedAt } : {}),
     ...(code === undefined ? {} : { failure: { code, detail: textOf(fieldsOf(failure).detail) } }),
     services,
+    ...(exits === undefined ? {} : { exits: exitsIn(exits) }),
     containers: Object.fromEntries(
       Object.entries(fieldsOf(containers)).map(([id, list]) => [
         id,

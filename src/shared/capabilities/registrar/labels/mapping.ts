@@ -113,7 +113,7 @@ function mapPort(
     Port: reached.port,
     Tags: port.protocol === 'tcp' ? adapted : [...new Set([...adapted, port.protocol])],
     Meta: { ...meta, [CONTAINER_META]: subject.id },
-    Checks: serviceChecks(id, settings, target, subject.health),
+    Checks: serviceChecks(id, settings, target, subject.health, options),
   };
   if (byteLength(JSON.stringify(service)) > MAX_SERVICE_BYTES) return { reasons: [{ code: 'too-large' }] };
   const dns: Reason[] = DNS_NAME.test(name) ? [] : [{ code: 'name-not-dns', name }];

@@ -1,4 +1,5 @@
 /** The registrar's status file, which exposes its health and errors without a listening port or a write to Consul. */
+import type { ContainerExits } from './exits.js';
 import type { RuntimeReason } from './types.js';
 
 /** The registrar compares everything and rewrites its status file at least this often. */
@@ -30,4 +31,8 @@ export interface RegistrarStatus {
   readonly services: number;
   /** By full container ID: reasons known only at run time. A removed container appears if its service could not be deregistered. */
   readonly containers: Readonly<Record<string, readonly RuntimeReason[]>>;
+  /** Absent in the files of earlier registrars. */
+  readonly exits?: ContainerExits;
+  /** Number of instances that left DNS for a shutdown, once all have. The shutdown waits for this key. */
+  readonly drained?: number | undefined;
 }

@@ -66,6 +66,8 @@ export interface MappingOptions {
   readonly allowedNames?: readonly string[];
   /** Set if environment variables do not count. */
   readonly labelsOnly?: true;
+  /** Set if HTTP and gRPC checks have a short interval and timeout by default. */
+  readonly fastChecks?: true;
 }
 
 /** The options, with what only the host knows. */

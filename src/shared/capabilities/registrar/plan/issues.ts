@@ -3,11 +3,11 @@ import { desiredImage } from '../../../desired/image.js';
 import type { DesiredNode } from '../../../desired/types.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
-import { type Message, msg, nameList } from '../../../text/index.js';
+import { type Message, msg, nameList, suggest } from '../../../text/index.js';
 import type { Topology } from '../../../topology/types.js';
-import { withoutDigest } from '../../../values/index.js';
+import { parseImage, withoutDigest } from '../../../values/index.js';
 import { firstWith, has } from '../../../versions/index.js';
-import { REGISTRAR_IMAGE } from '../desired/image.js';
+import { FORMER_REGISTRAR_IMAGE, REGISTRAR_IMAGE } from '../desired/image.js';
 import { registrarName } from '../desired/paths.js';
 import { ownRegistrar } from './removal.js';
 
@@ -53,14 +53,36 @@ export const socketIssue = (topology: Topology, hosts: readonly string[]): PlanI
     : {}),
 });
 
-/** Returns the confirmation for an image that is not Docker Hub's official one; none if it is. A mirror can serve anything under its name. */
+/** Returns the confirmation for an image that is not Docker Hub's official one, in any version; none if it is. A mirror can serve anything under its name. */
 export function imageIssues(wanted: Pick<Topology, 'image' | 'pull'>): readonly PlanIssue[] {
-  if (withoutDigest(wanted.image) === REGISTRAR_IMAGE && wanted.pull?.mirror === undefined) return [];
+  const { registry, path } = parseImage(wanted.image);
+  if (registry === '' && path === 'node' && wanted.pull?.mirror === undefined) return [];
   return [
     {
       severity: 'confirm',
       code: 'registrar-image',
       message: msg`The registrar runs in ${desiredImage(wanted).from} instead of the official ${REGISTRAR_IMAGE}: whoever controls that image gets root access to the hosts.`,
+    },
+  ];
+}
+
+/** Returns the note on registrars that keep the former default image. @param offline the hosts that cannot get the current one */
+export function oldImageIssues(image: string, offline: readonly string[]): readonly PlanIssue[] {
+  const note = { severity: 'note', code: 'registrar-image-old' } as const;
+  if (offline.length > 0)
+    return [
+      {
+        ...note,
+        message: msg`The registrar keeps ${FORMER_REGISTRAR_IMAGE} on ${nameList(offline)}, because Docker could not confirm that it can pull ${REGISTRAR_IMAGE}.`,
+        hint: msg`To update it, pull the new image on these hosts, or load a saved image${suggest('image-archive')}.`,
+      },
+    ];
+  if (withoutDigest(image) !== FORMER_REGISTRAR_IMAGE) return [];
+  return [
+    {
+      ...note,
+      message: msg`The document keeps the registrar on ${FORMER_REGISTRAR_IMAGE}, and the default is now ${REGISTRAR_IMAGE}.`,
+      hint: msg`To update it, remove registerContainers.image. You can then pin the new image.`,
     },
   ];
 }

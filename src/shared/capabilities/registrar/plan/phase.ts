@@ -9,6 +9,7 @@ import type { Lane, PlanBuilder } from '../../../plan/builder.js';
 import type { RegistrarAction } from '../../../plan/capability-data/registrar.js';
 import { type Draft, nodeWorkOf } from '../../../plan/draft.js';
 import { companionPullIssues, compareCompanionImage } from '../../../plan/host/companion.js';
+import { addFileStep } from '../../../plan/host/file-step.js';
 import { fileAt } from '../../../plan/host/files.js';
 import { addImageStep } from '../../../plan/host/image.js';
 import type { NodeWork } from '../../../plan/host/work.js';
@@ -16,9 +17,10 @@ import { commandLine } from '../../../shell/quote.js';
 import { type Message, msg } from '../../../text/index.js';
 import type { Topology } from '../../../topology/types.js';
 import { registrarContainer, settingsTemplate } from '../desired/container.js';
-import { registrarImage } from '../desired/image.js';
-import { registrarPaths } from '../desired/paths.js';
-import { claims, imageIssues, registrarBlocker, socketIssue } from './issues.js';
+import { drainFiles, enableDrain } from '../desired/drain.js';
+import { FORMER_REGISTRAR_IMAGE, registrarImage } from '../desired/image.js';
+import { drainUnit, registrarPaths } from '../desired/paths.js';
+import { claims, imageIssues, oldImageIssues, registrarBlocker, socketIssue } from './issues.js';
 import { registrationIssues, removalIssues } from './registrations.js';
 import { addRegistrarRemoval, ownRegistrar } from './removal.js';
 
@@ -32,6 +34,7 @@ const BEFORE: Readonly<Record<Cause, Message>> = {
   stopped: msg`the registrar is not running`,
   differs: msg`the registrar has a different image, program or settings`,
   settings: msg`the registrar has its previous settings`,
+  unit: msg`the unit that takes containers out of DNS at shutdown is missing, disabled or different`,
 };
 
 /** The changes that a host's registrar needs. */
@@ -41,15 +44,22 @@ interface Need extends Pick<NodeWork, 'node' | 'facts'> {
   readonly program: string;
   /** The settings file to write; absent if it is as it should be. */
   readonly template?: string;
+  readonly wanted: Wanted;
   readonly lacksImage: boolean;
   /** Set if this is the first time that a registrar, or this image, is given the Docker socket. */
   readonly first: 'registrar' | 'image' | undefined;
 }
 
+const isInArchive = ({ archive, archiveKnown }: Draft['options']): boolean =>
+  archive === true && archiveKnown?.registrar === true;
+
 /** Returns the changes that a host's registrar needs; undefined if it matches the document. */
-function needOf({ topology, options }: Draft, wanted: Wanted, { node, facts }: NodeWork): Need | undefined {
+function needOf({ topology, options }: Draft, current: Wanted, { node, facts }: NodeWork): Need | undefined {
   const paths = registrarPaths(node.workdir);
-  const { program = '', image } = facts.registrar ?? {};
+  const { program = '', image, formerImage, needsUnit } = facts.registrar ?? {};
+  const loadsCurrent = formerImage === 'offline' && isInArchive(options);
+  const wanted =
+    formerImage === undefined || loadsCurrent ? current : { ...current, image: FORMER_REGISTRAR_IMAGE };
   const template = settingsTemplate(topology, node);
   const container = registrarContainer(node, { image: wanted.image, program, template });
   const existing = ownRegistrar(node, facts);
@@ -58,22 +68,23 @@ function needOf({ topology, options }: Draft, wanted: Wanted, { node, facts }: N
   const writes = file === undefined || file.sha256 !== digest || (file.mode & 0o777) !== SETTINGS_MODE;
   const { lacksImage, otherImage } = compareCompanionImage(
     { reference: container.image, digest: desiredImage(wanted).digest, proven: fileAt(facts, paths.proven) },
-    image,
+    loadsCurrent ? undefined : image,
     existing,
   );
   const differs =
     otherImage ||
     existing?.labels[CONFIG_LABEL] !== container.labels[CONFIG_LABEL] ||
     fileAt(facts, paths.program)?.sha256 !== program;
-  if (existing?.running === true && !differs && !writes) return undefined;
+  if (existing?.running === true && !differs && !writes && !needsUnit) return undefined;
+  const change = differs ? 'differs' : writes ? 'settings' : 'unit';
   return {
     node,
     facts,
-    cause:
-      existing === undefined ? 'missing' : !existing.running ? 'stopped' : differs ? 'differs' : 'settings',
+    cause: existing === undefined ? 'missing' : existing.running ? change : 'stopped',
     container,
     program,
     ...(writes ? { template } : {}),
+    wanted,
     lacksImage,
     first: existing === undefined ? 'registrar' : otherImage || lacksImage ? 'image' : undefined,
   };
@@ -111,8 +122,16 @@ function addRun(lane: Lane, topology: Topology, need: Need, needs: readonly stri
   const { node, cause, container, program } = need;
   const allowed = topology.secure.acl ? topology.registerContainers?.services : undefined;
   const replaces = cause !== 'missing';
+  const unit = need.facts.registrar?.needsUnit && drainUnit(node.clusterId).name;
   lane.add(
-    { kind: 'registrar-run', container, program, cause, ...(allowed === undefined ? {} : { allowed }) },
+    {
+      kind: 'registrar-run',
+      container,
+      program,
+      cause,
+      ...(unit && { unit }),
+      ...(allowed === undefined ? {} : { allowed }),
+    },
     {
       title: replaces
         ? msg`Recreate the registrar of ${node.node}`
@@ -123,6 +142,7 @@ function addRun(lane: Lane, topology: Topology, need: Need, needs: readonly stri
       risk: need.first === undefined ? 'low' : 'medium',
       needsRoot: true,
       commands: [
+        ...(unit === undefined ? [] : enableDrain(unit).map((argv) => commandLine(argv))),
         ...(replaces ? [commandLine(['docker', 'rm', '-f', container.name])] : []),
         ...(allowed === undefined
           ? []
@@ -159,8 +179,12 @@ export function addRegistrars(
     if (blocker !== undefined) builder.issue(blocker);
     return (blocker === undefined ? needOf(draft, wanted, work) : undefined) ?? [];
   });
+  const archive = isInArchive(options);
+  const offline = nodeWorkOf(draft).flatMap(({ facts }) =>
+    facts.registrar?.formerImage === 'offline' && !archive ? facts.host : [],
+  );
+  for (const issue of oldImageIssues(wanted.image, offline)) builder.issue(issue);
   if (changes.length === 0) return;
-  const archive = options.archive === true && options.archiveKnown?.registrar === true;
   const fresh = changes.flatMap(({ node, first }) => (first === 'registrar' ? [node.host] : []));
   const pulling = changes.flatMap(({ facts: { host, registrar }, lacksImage }) =>
     lacksImage && !archive ? [{ host, pullProblem: registrar?.pullProblem }] : [],
@@ -175,15 +199,17 @@ export function addRegistrars(
   const needs = topology.secure.acl ? [...new Set([...ready, ...makeTokens(ready)])] : ready;
   for (const need of changes) {
     const lane = builder.lane(need.node);
+    const { image, formerImage, needsUnit } = need.facts.registrar ?? {};
     if (need.lacksImage)
       addImageStep(lane, {
         reference: need.container.image,
-        image: desiredImage(wanted),
-        present: need.facts.registrar?.image !== undefined,
-        archive,
+        image: desiredImage(need.wanted),
+        present: image !== undefined && formerImage === undefined,
+        archive: archive && formerImage !== 'platform',
         proven: registrarPaths(need.node.workdir).proven,
       });
     addSettings(lane, topology, need, needs);
+    if (needsUnit) for (const file of drainFiles(need.node)) addFileStep(lane, need.facts, file);
     addRun(lane, topology, need, needs);
   }
 }

@@ -4,9 +4,17 @@ import type { Lane } from '../../../plan/builder.js';
 import type { RegistrarFacts } from '../../../plan/capability-data/registrar.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { existingContainer } from '../../../plan/host/compare.js';
+import { fileAt } from '../../../plan/host/files.js';
 import { commandLine } from '../../../shell/quote.js';
 import { msg } from '../../../text/index.js';
-import { REGISTRAR_LABEL, registrarFiles, registrarName, registrarPaths } from '../desired/paths.js';
+import { removeDrain } from '../desired/drain.js';
+import {
+  drainUnit,
+  REGISTRAR_LABEL,
+  registrarFiles,
+  registrarName,
+  registrarPaths,
+} from '../desired/paths.js';
 
 /** Returns the registrar's container, if Raftyard created it for this cluster. */
 export const ownRegistrar = (
@@ -36,7 +44,9 @@ export function addRegistrarRemoval(
   const container = ownRegistrar(node, facts);
   const folder = ownsFolder(node, facts);
   const files = folder && facts.workdir.files.some(({ path }) => registrarFiles(node.workdir).includes(path));
-  if (container === undefined && !files) return [];
+  const unit = drainUnit(node.clusterId);
+  const hasUnit = fileAt(facts, unit.path) !== undefined;
+  if (container === undefined && !files && !hasUnit) return [];
   if (builder.stepsOn(node.host).some(({ action }) => action.kind === 'registrar-remove')) return [];
   const name = registrarName(node.clusterId);
   const { root } = registrarPaths(node.workdir);
@@ -49,6 +59,7 @@ export function addRegistrarRemoval(
     {
       kind: 'registrar-remove',
       ...(container === undefined ? {} : { id: container.id }),
+      ...(hasUnit && { unit: unit.name }),
       ...(folder ? { folder: root } : {}),
       ...(agent === 'deleted' ? {} : { deregister }),
     },
@@ -60,6 +71,7 @@ export function addRegistrarRemoval(
       risk: 'medium',
       needsRoot: true,
       commands: [
+        ...(hasUnit ? removeDrain(unit.name).map((argv) => commandLine(argv)) : []),
         ...(container === undefined ? [] : [commandLine(['docker', 'stop', name])]),
         ...(agent === 'deleted' ? [] : ['consul services deregister -id …   # each registrar service']),
         ...(folder ? [commandLine(['rm', '-rf', root])] : []),

@@ -1,0 +1,43 @@
+/**
+ * Takes the registrar's instances out of DNS before the host or Docker stops. It deregisters them, and keeps its state only in memory, so
+ * that the next registrar has nothing to undo. Maintenance mode would outlast a reboot, and could be confused with an operator's.
+ */
+import { containerOfService } from '../shared/capabilities/registrar/labels/ownership.js';
+import type { AgentApi, AgentService } from './agent.js';
+import { HttpError } from './http.js';
+
+/** If the registrar still runs after this long, the shutdown was canceled. Another unit can delay it by 90 s, systemd's default. */
+const CANCELED_AFTER_MS = 2 * 60_000;
+
+export class Drain {
+  readonly #endsAt = performance.now() + CANCELED_AFTER_MS;
+  readonly #withdrawn = new Set<string>();
+
+  get isActive(): boolean {
+    return performance.now() < this.#endsAt;
+  }
+
+  /**
+   * Returns how many instances have left DNS; undefined until the catalog shows that all have.
+   * @throws if the agent cannot be read or does not answer
+   */
+  async pass(agent: AgentApi): Promise<number | undefined> {
+    const { services, checks } = await agent.read();
+    const checkIds = new Set(checks.map(({ CheckID }) => CheckID));
+    // An instance in maintenance is out of DNS already, and deregistering it would end the maintenance.
+    const mustLeave = ({ ID, Meta }: AgentService): boolean =>
+      containerOfService(Meta) !== undefined && !checkIds.has(`_service_maintenance:${ID}`);
+    for (const { ID } of services.filter(mustLeave)) {
+      this.#withdrawn.add(ID);
+      await agent.deregister(ID).catch((error: unknown) => {
+        // One refusal must not keep the others in DNS.
+        if (!(error instanceof HttpError)) throw error;
+      });
+    }
+    if (this.#withdrawn.size === 0) return 0;
+    // The agent reports success even if it could not tell the servers.
+    const listed = (await agent.catalogServices()).filter(mustLeave);
+    for (const { ID } of listed) await agent.removeFromCatalog(ID);
+    return listed.length === 0 ? this.#withdrawn.size : undefined;
+  }
+}

@@ -1,0 +1,62 @@
+/** Tells from Docker's events whether each container crashed or was stopped. */
+import type { ContainerExit, ContainerExits } from '../shared/capabilities/registrar/labels/exits.js';
+import type { ContainerEvent } from './engine.js';
+import { mayStop } from './stop-signal.js';
+
+/** Docker waits up to a minute between the runs of a restart loop. */
+const STREAK_GAP_MS = 5 * 60_000;
+/** A container that runs this long after a signal has ignored it. */
+const SIGNAL_MS = 5 * 60_000;
+/** A container that is removed while the registrar is down keeps its entry. */
+const MAX_ENTRIES = 500;
+/** Ctrl-C in a container's terminal causes no event. */
+const INTERRUPTED = 130;
+/** The code that a starting engine gives to the containers that it lost, as in a power cut. */
+const LOST = 255;
+
+const isCrash = ({ requested, code }: ContainerExit): boolean => !requested && code !== 0;
+
+export class Exits {
+  readonly #startedAt = Date.now();
+  /** When Docker last sent each running container a signal that may stop it. */
+  readonly #signaledAt = new Map<string, number>();
+
+  /** @param all is replaced by each change */
+  constructor(public all: ContainerExits) {}
+
+  /** @param isShutdown whether the host or Docker is stopping */
+  onEvent({ Action, Actor: { ID, Attributes }, time, timeNano }: ContainerEvent, isShutdown: boolean): void {
+    const at = timeNano === undefined ? time * 1000 : timeNano / 1e6;
+    const last = this.all[ID];
+    const isSignaled = at - (this.#signaledAt.get(ID) ?? 0) < SIGNAL_MS;
+    if (Action === 'kill' && mayStop(Number(Attributes?.signal))) this.#signaledAt.set(ID, at);
+    if (['start', 'die', 'destroy'].includes(Action)) this.#signaledAt.delete(ID);
+    if (Action === 'destroy') this.#forget(ID);
+    // The engine repeats recent events on each connection. An entry from the future means that the clock was set back.
+    if (last !== undefined && at <= last.at && Math.floor(last.at) <= Date.now()) return;
+    // This follows every `docker stop`, whatever its signal and timeout, and also between two runs of a restart loop.
+    if (Action === 'stop') this.requested(ID, at);
+    const code = Number(Attributes?.exitCode);
+    if (Action !== 'die' || Number.isNaN(code) || (code === LOST && at < this.#startedAt)) return;
+    const requested = isShutdown || isSignaled || code === INTERRUPTED;
+    const before = last !== undefined && at - last.at < STREAK_GAP_MS ? last.streak : 0;
+    this.#set(ID, { at, requested, code, streak: requested ? 0 : before + 1 });
+  }
+
+  /** Records a request to stop, whether or not the registrar sees the exit. */
+  requested(id: string, at: number): void {
+    this.#set(id, { at, requested: true, streak: 0 });
+  }
+
+  #forget(id: string): void {
+    const { [id]: found, ...others } = this.all;
+    if (found !== undefined) this.all = others;
+  }
+
+  #set(id: string, exit: ContainerExit): void {
+    const others = Object.entries(this.all)
+      .filter(([other]) => other !== id)
+      .sort(([, a], [, b]) => Number(isCrash(b)) - Number(isCrash(a)) || b.at - a.at);
+    this.all = Object.fromEntries([[id, exit], ...others.slice(0, MAX_ENTRIES - 1)]);
+  }
+}

@@ -1,0 +1,23 @@
+/** The step that writes a capability's file, such as a systemd unit. */
+import type { DesiredFile } from '../../desired/types.js';
+import { commandLine } from '../../shell/quote.js';
+import { msg } from '../../text/index.js';
+import type { Lane } from '../builder.js';
+import type { ReachableFacts } from '../facts.js';
+import { digestAt } from './files.js';
+
+export function addFileStep(lane: Lane, facts: ReachableFacts, { path, mode, content }: DesiredFile): void {
+  lane.add(
+    { kind: 'file', path, mode, content },
+    {
+      title: msg`Write ${path}`,
+      before: digestAt(facts, path) === undefined ? msg`absent` : msg`an earlier version`,
+      after: msg`${path}, mode ${mode.toString(8)}`,
+      needsRoot: true,
+      commands: [
+        `install -D -m ${mode.toString(8)} /dev/stdin ${commandLine([path])}   # content: see the file`,
+      ],
+      undo: msg`destroy removes it`,
+    },
+  );
+}
