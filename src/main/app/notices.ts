@@ -43,6 +43,8 @@ function outagesIn({ began }: Alert, summary: KnownCluster['summary']): Text[] {
         (one) =>
           one.datacenter === datacenter &&
           one.severity === 'error' &&
+          // Its own message says so.
+          one.code !== 'service-crashed' &&
           (one.service === undefined ? nodes.includes(one.node ?? '') : one.service === name),
       ),
     )

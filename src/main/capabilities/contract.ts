@@ -1,9 +1,10 @@
 /** What a capability contributes to preflight, apply, status, lookups and restore. */
 
 import type { Abortable } from 'node:events';
+import type Docker from 'dockerode';
 import type { DesiredNode } from '../../shared/desired/types.js';
 import type { LookupNote, LookupResult } from '../../shared/live/lookup.js';
-import type { ContainerDns } from '../../shared/live/survey.js';
+import type { ContainerDns, FailedContainer } from '../../shared/live/survey.js';
 import type { LiveProblem } from '../../shared/live/types.js';
 import type { AclFacts, TokenFacts } from '../../shared/plan/acl-facts.js';
 import type { Facts, ReachableFacts } from '../../shared/plan/facts.js';
@@ -63,6 +64,19 @@ export interface HealthCheck {
     isEnabled(topology: Topology): boolean;
     read(topology: Topology, connection: HostConnection, run: RunScript): Promise<Reading<ContainerDns>>;
   };
+  /** Returns the labeled containers among those listed that crashed or cannot be registered. */
+  failedContainers?(
+    topology: Topology,
+    node: NodeLocation,
+    connection: HostConnection,
+    listed: readonly Docker.ContainerInfo[],
+  ): Promise<readonly FailedContainer[]>;
+  /** Returns a text that is cheap to read. The live view polls it, and checks the host again when it changes. */
+  pulse?(
+    topology: Topology,
+    listed: readonly Docker.ContainerInfo[],
+    connection: HostConnection,
+  ): string | Promise<string>;
   problems(
     topology: Topology,
     node: NodeLocation,

@@ -61,10 +61,12 @@ export function openService(name: string, datacenter?: string): void {
   open('services');
 }
 
-export function lookUpName(): void {
-  usePages.setState({ servicesTab: 'look-up' });
+export function openServicesTab(servicesTab: 'containers' | 'nodes' | 'look-up'): void {
+  usePages.setState({ servicesTab });
   open('services');
 }
+
+export const lookUpName = (): void => openServicesTab('look-up');
 
 /** Shows the log of a node; without one, the merged logs of all nodes. */
 export function showLog(node?: string): void {

@@ -15,7 +15,7 @@ import { diagnose } from './doctor.js';
 import { type HintButton, hintButton } from './hint-actions.js';
 import { operateNode, setMaintenance } from './nodes.js';
 import { notify, notifyError } from './notify.js';
-import { backUp, checkHosts, openService, showLog } from './pages.js';
+import { backUp, checkHosts, openService, openServicesTab, showLog } from './pages.js';
 import { watch } from './watch.js';
 
 const STARTS_AT_ONCE = 8;
@@ -128,6 +128,8 @@ export function buttonOf(remedy: Remedy): HintButton | null {
         label: PAGE_LABELS[remedy.page],
         run: () => (remedy.page === 'logs' ? showLog() : useUi.getState().show(remedy.page)),
       };
+    case 'containers':
+      return { label: msg`Show containers`, run: () => openServicesTab('containers') };
     case 'back-up':
       return { label: msg`Back up…`, run: backUp };
     case 'check-hosts':

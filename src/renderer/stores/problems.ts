@@ -73,7 +73,7 @@ export function diagnosisOf(liveState: LiveState | null): ProblemRows {
 }
 
 /** Returns the problems of the watched cluster, by cause. */
-function useDiagnosis(): ProblemRows {
+export function useDiagnosis(): ProblemRows {
   const deploying = useRun(isDeploying);
   return useLive(({ liveState }) => (deploying ? NOTHING : diagnosisOf(liveState)));
 }

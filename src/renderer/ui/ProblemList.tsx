@@ -172,7 +172,9 @@ function LiveRow({ diagnosis }: { readonly diagnosis: ProblemRow }) {
       kind={severity}
       testId={`problem-${code}`}
       summary={summary}
-      advice={problems.find((one) => one.code === 'docker-unavailable')?.hint}
+      advice={
+        problems.find((one) => one.code === 'docker-unavailable' || one.code === 'service-crashed')?.hint
+      }
       remedies={remedies}
       details={details}
     />

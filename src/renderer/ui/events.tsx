@@ -45,6 +45,11 @@ const eventMessages = ({
   'service-maintained': msg`${strong(service)} on ${node} is out of maintenance`,
   'container-stopped': msg`The container of ${strong(node)} stopped`,
   'container-started': msg`The container of ${strong(node)} started`,
+  'resolver-failed': msg`The resolver of ${strong(node)} stopped working`,
+  'resolver-working': msg`The resolver of ${strong(node)} is working`,
+  'registrar-failed': msg`The registrar of ${strong(node)} stopped working`,
+  'registrar-working': msg`The registrar of ${strong(node)} is working`,
+  'service-crashed': msg`A container of ${strong(service)} crashed on ${node}`,
   stale: msg`No server of ${strong(datacenter)} responds; the data shown is no longer updated`,
   fresh: msg`${strong(datacenter)} is responding again`,
   'wan-cut': msg`${strong(datacenter)} and ${strong(to)} can no longer reach each other; each continues on its own`,
@@ -102,10 +107,15 @@ export function eventLine(event: LiveEvent): EventLine {
     case 'stale':
       return { key: kind, tone: 'warn' };
     case 'container-stopped':
+    case 'resolver-failed':
+    case 'registrar-failed':
+    case 'service-crashed':
     case 'wan-cut':
       return { key: kind, tone: 'bad' };
     case 'node-joined':
     case 'container-started':
+    case 'resolver-working':
+    case 'registrar-working':
     case 'fresh':
     case 'wan-back':
       return { key: kind, tone: 'good' };

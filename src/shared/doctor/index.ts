@@ -1,5 +1,7 @@
 /** Finds the causes of a cluster's problems in its evidence. Pure. */
+
 import { withRunnableHints } from '../availability.js';
+import { isContainerNote } from '../live/problems.js';
 import { buildLiveState } from '../live/state.js';
 import { showsNoFailure } from '../live/status.js';
 import type { LiveProblem } from '../live/types.js';
@@ -49,7 +51,11 @@ export function caseOf(evidence: InspectedEvidence) {
     problems: problems.filter((one) => one.severity !== 'note' && applies(one)),
     causes: [],
   };
-  return { start, notes: problems.filter(({ code }) => code === 'unchecked') };
+  return {
+    start,
+    notes: problems.filter(({ code }) => code === 'unchecked'),
+    containers: problems.filter(isContainerNote),
+  };
 }
 
 const isMutedBy = (finding: Finding) => (mute: MutedRisk) =>
@@ -60,24 +66,30 @@ const isMutedBy = (finding: Finding) => (mute: MutedRisk) =>
   );
 
 export function evaluate(evidence: InspectedEvidence, mutes: readonly MutedRisk[] = []): DoctorResult {
-  const { start, notes } = caseOf(evidence);
+  const { start, notes, containers } = caseOf(evidence);
   const c = withCauses(
     start,
     RULES.flatMap(({ rules }) => rules),
   );
-  const all = explain(c).explained.map(({ cause: found, symptoms }): Finding | Note => {
-    const { explains: _explains, shownBy: _shownBy, next, ...cause } = found;
-    const { hint } = withRunnableHints({ hint: next ?? CODES[cause.code].next }, evidence.offers);
-    const advice = hint ?? CODES[cause.code].next;
-    const guarded = withCheckOfOthers(c, found, advice);
-    return {
-      ...cause,
-      ...(guarded && { unconfirmed: true }),
-      severity: severityOf(cause.code),
-      next: guarded ?? advice,
-      symptoms: symptoms.filter(({ message }) => english(message) !== english(cause.message)),
-    };
-  });
+  // They come after the rules, which would take a cause at a node for a fault of its agent.
+  const ofContainers = containers.map(
+    ({ severity: _severity, hint, ...note }): Cause => ({ ...note, next: hint, evidence: [] }),
+  );
+  const all = explain({ ...c, causes: [...c.causes, ...ofContainers] }).explained.map(
+    ({ cause: found, symptoms }): Finding | Note => {
+      const { explains: _explains, shownBy: _shownBy, next, ...cause } = found;
+      const { hint } = withRunnableHints({ hint: next ?? CODES[cause.code].next }, evidence.offers);
+      const advice = hint ?? CODES[cause.code].next;
+      const guarded = withCheckOfOthers(c, found, advice);
+      return {
+        ...cause,
+        ...(guarded && { unconfirmed: true }),
+        severity: severityOf(cause.code),
+        next: guarded ?? advice,
+        symptoms: symptoms.filter(({ message }) => english(message) !== english(cause.message)),
+      };
+    },
+  );
   const unmuted = all.filter((one) => one.severity !== 'note');
   const findings = unmuted.filter((finding) => !mutes.some(isMutedBy(finding)));
   const faults = c.causes.filter(({ code }) => severityOf(code) === 'fault');

@@ -4,10 +4,11 @@
  */
 
 import { BY_HAND, canRun } from '../availability.js';
+import { groupBy } from '../group-by.js';
 import { keyOf } from '../live/alerts.js';
 import { isStopped } from '../live/deployed.js';
 import { type Edits, isPendingChange } from '../live/pending.js';
-import { isAboutList, problem } from '../live/problems.js';
+import { isAboutList, isOfApplication, problem } from '../live/problems.js';
 import { dockerStarts, ownRemedies, REMEDIES, type Remedy, remedyTest } from '../live/remedies.js';
 import { downServices, downText } from '../live/service-health.js';
 import { LEADERLESS } from '../live/status.js';
@@ -71,8 +72,7 @@ function rowOf(first: LiveProblem, others: readonly LiveProblem[]): ProblemRow {
   return {
     key: `${keyOf(first)}${JSON.stringify(first.message)}`,
     code: first.code,
-    // The health check of an application does not affect Consul itself.
-    severity: first.code === 'check-critical' ? 'warning' : first.severity,
+    severity: isOfApplication(first) ? 'warning' : first.severity,
     // The tokens may be in a vault whose passphrase is being requested.
     summary:
       first.code === 'token-needed'
@@ -125,6 +125,8 @@ const CATALOG_IN_DOUBT: ReadonlySet<LiveProblemCode> = new Set([
   'token-needed',
 ]);
 
+const isCrash = ({ code }: LiveProblem): boolean => code === 'service-crashed';
+
 /** Returns one row for each service without a healthy instance, in place of the row of its failing checks. */
 function withServiceOutages(
   { services, problems, datacenters }: LiveState,
@@ -132,8 +134,16 @@ function withServiceOutages(
 ): ProblemRow[] {
   const inDoubt = new Set(problems.flatMap((one) => (CATALOG_IN_DOUBT.has(one.code) ? one.datacenter : [])));
   const byKey = new Map(rows.map((row) => [row.key, row]));
-  const outages = downServices(services)
-    .filter(({ datacenter }) => !inDoubt.has(datacenter))
+  const crashes = groupBy(problems.filter(isCrash), ({ datacenter, service }) => `${datacenter}/${service}`);
+  const crashed = [...crashes].map(
+    ([key, all]): ProblemRow => ({
+      ...rowOf(all[0], [...all, ...(byKey.get(key)?.problems ?? [])]),
+      key,
+      serviceDown: true,
+    }),
+  );
+  const failing = downServices(services)
+    .filter(({ datacenter, name }) => !inDoubt.has(datacenter) && !crashes.has(`${datacenter}/${name}`))
     .map((down): ProblemRow => {
       const { datacenter, name: service } = down;
       const key = `${datacenter}/${service}`;
@@ -144,6 +154,7 @@ function withServiceOutages(
       );
       return { ...rowOf(outage, []), key, serviceDown: true, problems: byKey.get(key)?.problems ?? [outage] };
     });
+  const outages = [...crashed, ...failing];
   const replaced = new Set(outages.map(({ key }) => key));
   return [...outages, ...rows.filter(({ key }) => !replaced.has(key))];
 }
@@ -152,8 +163,7 @@ const RANK: Readonly<Record<ProblemSeverity, number>> = { error: 0, warning: 1, 
 
 /** Failing services come first among the warnings, because applications notice them. */
 const byUrgency = (a: ProblemRow, b: ProblemRow): number =>
-  RANK[a.severity] - RANK[b.severity] ||
-  Number(b.code === 'check-critical') - Number(a.code === 'check-critical');
+  RANK[a.severity] - RANK[b.severity] || Number(isOfApplication(b)) - Number(isOfApplication(a));
 
 /** A node that was moved in the document has no volume on its new host, but has its data on the previous one. */
 const withoutMoves = ({ datacenters }: LiveState, { wasEdited }: Edits): LiveState['datacenters'] =>
@@ -186,11 +196,13 @@ export function problemRows(liveState: LiveState, edits: Edits): ProblemRows {
   const ofCauses = explained.flatMap((one) =>
     one.cause.shownBy ? causeRow(one, one.cause.shownBy, down) : [],
   );
-  const others = rest.map((one) => ({
-    ...rowOf(one, []),
-    // No agent of this host is down, so only Raftyard is affected.
-    ...(one.code === 'host-unreachable' && !hasOutage && { severity: 'warning' as const }),
-  }));
+  const others = rest
+    .filter((one) => !isCrash(one))
+    .map((one) => ({
+      ...rowOf(one, []),
+      // No agent of this host is down, so only Raftyard is affected.
+      ...(one.code === 'host-unreachable' && !hasOutage && { severity: 'warning' as const }),
+    }));
   const isPossible = remedyTest(failures, edits.offers);
   const fitted = (one: ProblemRow): ProblemRow => {
     if (one.code === 'stale' && !offers.hosts) return { ...one, remedies: [{ kind: 'reconnect' }] };

@@ -2,6 +2,8 @@
 
 import { groupBy } from '../group-by.js';
 import type { Gap } from '../reading.js';
+import { english } from '../text/index.js';
+import { isContainerNote } from './problems.js';
 import { isHealthUnknown } from './status.js';
 import type { LiveProblem, LiveState } from './types.js';
 
@@ -16,6 +18,8 @@ export interface Alert {
   readonly unknown?: true;
   readonly began: readonly LiveProblem[];
   readonly ended: readonly LiveProblem[];
+  /** New notes on labeled containers; absent if there are none. Their end is not reported. */
+  readonly notes?: readonly LiveProblem[];
 }
 
 /** Returns a problem's identity. It excludes the message, whose figures change while the problem persists. */
@@ -41,6 +45,7 @@ export class Alerts {
   readonly #seenDespite = new Map<string, readonly HidingGap[]>();
   /** A healthy state must be reported explicitly: initially, and after an alert sent during an error too brief to be reported. */
   #owesHealth = true;
+  #noted: ReadonlySet<string> = new Set();
 
   /** @param reported unresolved problems that an earlier watch reported */
   constructor(reported: readonly LiveProblem[] = []) {
@@ -88,7 +93,10 @@ export class Alerts {
     this.#differs = new Map(differing.map((key) => [key, this.#differs.get(key) ?? now]));
     const due = [...this.#differs].flatMap(([key, since]) => (now - since >= SETTLED_MS ? [key] : []));
     const healthy = !hasError(problems) && liveState.datacenters.every(({ leader }) => leader !== null);
-    if (due.length === 0 && !(this.#owesHealth && healthy && !hasError(this.reported))) return null;
+    const isDue = due.length > 0 || (this.#owesHealth && healthy && !hasError(this.reported));
+    // A note must not announce a change of health that has not settled.
+    const notes = isDue || !this.unsettled ? this.#newNotes(liveState) : [];
+    if (!isDue && notes.length === 0) return null;
     const ended = due.flatMap((key) => this.#reported.get(key) ?? []);
     for (const key of due) {
       this.#differs.delete(key);
@@ -101,6 +109,13 @@ export class Alerts {
       ...(isHealthUnknown(liveState) ? { unknown: true } : {}),
       began: due.flatMap((key) => present.get(key) ?? []),
       ended,
+      ...(notes.length > 0 && { notes }),
     };
+  }
+
+  #newNotes({ problems }: LiveState): LiveProblem[] {
+    const [notes, known] = [problems.filter(isContainerNote), this.#noted];
+    this.#noted = new Set(notes.map(({ message }) => english(message)));
+    return notes.filter(({ message }) => !known.has(english(message)));
   }
 }

@@ -1,11 +1,13 @@
 /** Summary of a cluster for the cluster list. Pure. */
+
 import { type Message, msg, type Text } from '../text/index.js';
+import { isOfApplication } from './problems.js';
 import type { DownService } from './service-health.js';
 import { isHealthUnknown, statusOf } from './status.js';
 import type { LiveState } from './types.js';
 
 export interface ClusterSummary {
-  /** Unlike in `status`, the health checks of applications do not count. */
+  /** Unlike in `status`, the health checks and crashes of applications do not count. */
   readonly healthy: boolean;
   /** Set if it is not healthy only because a part of it cannot be seen. */
   readonly unknown?: true;
@@ -54,7 +56,7 @@ export function summariseCluster(liveState: LiveState, savedAt: string | undefin
     .filter(({ status, reachable }) => status === 'alive' && reachable !== false);
   const tolerated = liveState.datacenters.flatMap(({ quorum }) => quorum?.tolerates ?? []);
   return {
-    healthy: problems.every(({ code }) => code === 'check-critical'),
+    healthy: problems.every(isOfApplication),
     ...(isHealthUnknown(liveState) ? { unknown: true } : {}),
     findings: [...problems, ...warnings].map(({ message }) => message),
     leaders: datacenters.flatMap(({ leader }) => leader ?? []),

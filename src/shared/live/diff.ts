@@ -87,8 +87,8 @@ function checksOf(services: readonly LiveService[], datacenter: LiveDatacenter):
   return found;
 }
 
-/** The checks that are new and have not run yet, and those that have not passed since they failed. */
-export type CheckMemory = Map<string, 'unstarted' | 'failed'>;
+/** The checks that are new and have not run yet, and those that have not passed since they failed; and what last worked on each host. */
+export type CheckMemory = Map<string, 'unstarted' | 'failed' | 'working'>;
 /** A failed check that is deregistered never passes again. */
 const MAX_REMEMBERED = 10_000;
 
@@ -200,6 +200,15 @@ const COUNTED: ReadonlySet<string> = new Set([
   'voter-removed',
 ]);
 
+/**
+ * Returns the count of voters that an event keeps; none if it contradicts the leader. Either can be outdated: autopilot calls a working
+ * follower unhealthy just after an election, and a leader that has lost its quorum steps down a moment later, which is an event of its own.
+ */
+const votersIn = ({ quorum, leader }: LiveDatacenter): Pick<LiveEvent, 'voters' | 'votersAlive'> =>
+  quorum === null || (leader !== null && quorum.alive < quorum.needed)
+    ? {}
+    : { votersAlive: quorum.alive, voters: quorum.voters };
+
 /** Returns the changes of WAN links. The first `connected` state of a link is not an event. */
 function wanEvents(before: LiveState, after: LiveState): LiveEvent[] {
   return after.wan.flatMap(({ a, b, state }): LiveEvent[] => {
@@ -224,7 +233,7 @@ export function diffLive(
   const within = after.datacenters.flatMap((now) => {
     const old = before.datacenters.find((entry) => entry.name === now.name);
     if (old === undefined) return [];
-    const quorum = now.quorum === null ? {} : { votersAlive: now.quorum.alive, voters: now.quorum.voters };
+    const quorum = votersIn(now);
     return datacenterEvents(before, after, old, now, memory).map(
       (draft): LiveEvent => ({
         at: after.asOf,

@@ -29,6 +29,9 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'not-in-topology': 'error',
   'check-critical': 'error',
   'service-missing': 'error',
+  'service-crashed': 'error',
+  'container-crashed': 'note',
+  'container-unregistered': 'note',
   'wan-cut': 'error',
   'node-id-differs': 'error',
   'node-differs': 'error',
@@ -70,6 +73,26 @@ const ORDER: readonly ProblemSeverity[] = ['error', 'warning', 'note'];
 /** Returns whether a problem of `status` is that of a stopped server with an unread list. */
 export const isAboutList = ({ code, hint }: LiveProblem): boolean =>
   code === 'container-not-running' && actionsOf(hint ?? '').includes('abandon-recovery');
+
+/** Returns whether a problem is that of an application, which does not affect Consul itself. */
+export const isOfApplication = ({ code }: Pick<LiveProblem, 'code'>): boolean =>
+  code === 'check-critical' || code === 'service-crashed';
+
+/** Returns whether a problem is a note on a labeled container. */
+export const isContainerNote = (
+  one: LiveProblem,
+): one is LiveProblem & { readonly code: 'container-crashed' | 'container-unregistered' } =>
+  one.code === 'container-crashed' || one.code === 'container-unregistered';
+
+export type Companion = 'resolver' | 'registrar';
+
+/** The problems that mean that a container beside an agent does not work. */
+export const FAILED_COMPANION: Readonly<Partial<Record<LiveProblemCode, Companion>>> = {
+  'resolver-down': 'resolver',
+  'resolver-silent': 'resolver',
+  'registrar-down': 'registrar',
+  'registrar-lagging': 'registrar',
+};
 
 export const bySeverity = (a: LiveProblem, b: LiveProblem): number =>
   ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity);

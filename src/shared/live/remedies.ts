@@ -23,7 +23,7 @@ export type Remedy =
       readonly page: 'services' | 'metrics' | 'logs' | 'consul-ui';
       readonly needsHosts?: true;
     }
-  | { readonly kind: 'back-up' | 'check-hosts' | 'diagnose' | 'reconnect' | 'unlock' }
+  | { readonly kind: 'back-up' | 'check-hosts' | 'containers' | 'diagnose' | 'reconnect' | 'unlock' }
   | Suggested;
 
 interface Suggested {
@@ -124,6 +124,9 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'dns-denied': suggestedOrPlan,
   'check-critical': (problem) => [place(problem)],
   'service-missing': () => [PLAN],
+  'service-crashed': () => [{ kind: 'containers' }],
+  'container-crashed': () => [{ kind: 'containers' }],
+  'container-unregistered': () => [{ kind: 'containers' }],
   'wan-cut': (problem) => [PLAN, log(problem)],
   'node-id-differs': suggestedOrPlan,
   'node-differs': suggestedOrPlan,

@@ -90,7 +90,7 @@ export const downServices = (services: readonly LiveService[]): DownService[] =>
     }));
 
 /** @param several whether the cluster has several datacenters */
-export const downText = ({ name, datacenter }: DownService, several: boolean): Message =>
+export const downText = ({ name, datacenter }: Omit<DownService, 'nodes'>, several: boolean): Message =>
   several
     ? msg`service ${name} has no healthy instance in ${datacenter}`
     : msg`service ${name} has no healthy instance`;

@@ -152,6 +152,18 @@ const containerDns = z.object({
 });
 export type ContainerDns = z.output<typeof containerDns>;
 
+/** A labeled container that does not provide its services. */
+const failedContainer = z.object({
+  name,
+  /** `exit`: it ended with an error, but nothing proves that it crashed. */
+  kind: z.enum(['crash', 'exit', 'unregistered']),
+  message: sentence,
+  services: names,
+  /** The IDs of its own instances, which the catalog may have between two crashes. */
+  instances: names,
+});
+export type FailedContainer = z.output<typeof failedContainer>;
+
 const host = z.object({
   host: name,
   /** The document gives the host a timer that saves daily snapshots. */
@@ -178,6 +190,9 @@ const host = z.object({
   ).optional(),
   /** Only for a server that has no leader. */
   cause: cause.optional(),
+  failedContainers: reading(list(failedContainer, 1000)).optional(),
+  /** The services of the crashed containers that have no healthy instance. */
+  lostServices: reading(names).optional(),
   /** What the health check of each capability found. */
   capabilities: list(reading(list(problem, 10_000)), 100),
   /** The same for the checks that also run while the agent is down. */

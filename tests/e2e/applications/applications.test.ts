@@ -102,6 +102,48 @@ it('lists each container with its service, or the reason it has none', async ({ 
   await services.tab('Containers');
 });
 
+it('shows a crashed container with its exit code and its log, until it runs again', async ({
+  page,
+  main,
+  overview,
+}) => {
+  await main.show('Overview');
+  await page
+    .getByTestId('overview')
+    .getByTestId('problem-container-unregistered')
+    .getByText(/bad on docker01/)
+    .waitFor();
+  await onHost(`kill -KILL "$(docker inspect -f '{{.State.Pid}}' web)"`);
+  const crash = page.getByTestId('overview').getByTestId('problem-service-crashed');
+  await crash.getByText(/web on docker01 crashed with exit code 137.*docker logs web/).waitFor();
+  expect(await overview.health.textContent()).toMatch(/^1 service down/);
+  await crash.getByRole('button', { name: 'Show containers' }).click();
+  await page
+    .getByTestId('container-web')
+    .getByText(/exit code 137/)
+    .waitFor();
+  await onHost('docker start web');
+  await main.healthy();
+});
+
+it('marks the card of a failed registrar within 15 seconds, and lists the events', async ({
+  page,
+  main,
+  canvas,
+}) => {
+  const registrar = '$(docker ps -aqf label=raftyard.registrar)';
+  await main.show('Topology');
+  await page.getByRole('tab', { name: 'Events' }).click();
+  await onHost(`docker stop ${registrar}`);
+  await canvas.status('node1').getByText('Registrar failed').waitFor({ timeout: 15_000 });
+  await onHost(`docker start ${registrar}`);
+  await expect
+    .poll(() => page.getByTestId('events').textContent(), { timeout: 30_000 })
+    .toMatch(/registrar of node1 is working.*registrar of node1 stopped working.*web crashed on node1/);
+  await page.getByRole('tab', { name: 'Problems' }).click();
+  await main.show('Services');
+});
+
 it.runIf(more.MORE)(
   'reports a stopped registrar, and removes the instance that it left',
   async ({ page, main, services, plan }) => {

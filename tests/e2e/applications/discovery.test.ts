@@ -1,7 +1,7 @@
 /** A running cluster gets service discovery from the window. */
 import { expect } from 'vitest';
 import { more } from '../../integration/steps.js';
-import { rangeDocument } from '../../integration/support.js';
+import { rangeDocument, rootScript } from '../../integration/support.js';
 import { tryExampleService } from '../../story/example-service.js';
 import { appOnRange } from '../fixture.js';
 
@@ -31,5 +31,17 @@ more.describe('a cluster without service discovery', () => {
     await page.getByTestId('next-command').first().waitFor({ timeout: 60_000 });
     expect(await action.count()).toBe(0);
     await tryExampleService(await rangeDocument());
+  });
+
+  it('marks the card of a failed resolver within 15 seconds', async ({ page, main, canvas }) => {
+    await main.show('Topology');
+    await page.getByRole('tab', { name: 'Events' }).click();
+    await rootScript(
+      await rangeDocument(),
+      'docker02',
+      "systemctl stop 'raftyard-resolver-*'; docker stop $(docker ps -qf label=raftyard.resolver)",
+    );
+    await canvas.status('node2').getByText('Resolver failed').waitFor({ timeout: 15_000 });
+    await page.getByTestId('events').getByText('The resolver of node2 stopped working').waitFor();
   });
 });

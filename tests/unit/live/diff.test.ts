@@ -29,6 +29,7 @@ import {
   withLeader,
   withMemberList,
   withNoAnswer,
+  withReadings,
 } from './fixture.js';
 
 const everywhere = (seen: Evidence, change: Parameters<typeof updateServer>[3]): Evidence =>
@@ -78,6 +79,18 @@ describe('change events', () => {
         voters: 3,
       },
     ]);
+  });
+
+  it('claim no loss of quorum while autopilot doubts the follower of a new leader', () => {
+    const autopilot = complete([{ name: 'node2', address: leaderAt('node2') }]);
+    const seen = withReadings(statuses(healthy(), { node3: 'failed' }), { autopilot });
+    const [event] = diffLive(liveStateOf(healthy()), liveStateOf(seen));
+    expect([event?.kind, event?.votersAlive]).toEqual(['node-failed', undefined]);
+    const lost = leads(statuses(healthy(), { node2: 'failed', node3: 'failed' }), '');
+    expect(diffLive(liveStateOf(healthy()), liveStateOf(lost))[0]).toMatchObject({
+      votersAlive: 1,
+      voters: 3,
+    });
   });
 
   it('a leader is lost, and moves', () => {

@@ -7,6 +7,7 @@ import { dnsHealth } from './health.js';
 import { containerDnsFindings } from './lookup.js';
 import { DNS_SECTION, dnsFacts } from './preflight.js';
 import { proveDns } from './proof.js';
+import { resolverPulse } from './pulse.js';
 import { askServersMeanwhile, removeResolver, runResolver } from './resolver-steps.js';
 import {
   checkDnsAnswer,
@@ -35,7 +36,7 @@ export const dnsMain = {
   },
   aroundRestart: askServersMeanwhile,
   afterApply: null,
-  health: dnsHealth,
+  health: { ...dnsHealth, pulse: resolverPulse },
   afterLookup: containerDnsFindings,
   afterRestore: null,
 } satisfies MainPart;

@@ -31,7 +31,8 @@ import type { HostConnection } from '../../host/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { inTime, stopIfAborted } from '../../lib/wait.js';
 import { eachContainer } from '../../probes/container/each-container.js';
-import { registrarHealth } from './health.js';
+import { crashOf, type Run } from './crashes.js';
+import { lastStatus, registrarHealth } from './health.js';
 import { readInterfaces } from './interfaces.js';
 import { type AgentView, listed, type Mapped, staleInstances } from './listing.js';
 
@@ -40,7 +41,7 @@ const HOSTS_AT_ONCE = 32;
 type Docker = Awaited<ReturnType<HostConnection['docker']>>;
 
 /** A container with the names under which a user may look for its service. */
-type Named = Mapped & { readonly names: readonly string[] };
+type Named = Mapped & { readonly names: readonly string[]; readonly run: Run | undefined };
 
 /** Returns the containers with the mode of each Swarm task. A Swarm service is read once. */
 function withSwarmModes(
@@ -60,6 +61,7 @@ function withSwarmModes(
 /**
  * Returns all containers of a node's host, mapped as its registrar maps them.
  * @param instances those of the agent
+ * @param only the containers to inspect; default: all
  * @throws Docker's errors, and those of the connection
  */
 export async function inspectContainers(
@@ -67,9 +69,10 @@ export async function inspectContainers(
   node: string,
   connection: HostConnection,
   instances: AgentView['instances'] = [],
+  only?: readonly { readonly Id: string }[],
 ) {
   const docker = await connection.docker();
-  const found = await eachContainer(await containersOn(connection), ({ Id }) =>
+  const found = await eachContainer(only ?? (await containersOn(connection)), ({ Id }) =>
     orNull(docker.getContainer(Id).inspect()),
   );
   const all = found.filter((info) => info !== null);
@@ -114,6 +117,7 @@ export async function mappedContainers(
       ...mapping,
       image: all[index]?.Config.Image ?? '',
       state: all[index]?.State.Status ?? '',
+      run: all[index],
       remarks: remarks[index] ?? [],
       names: inspected[index] === undefined ? [] : namesOf(inspected[index]),
       ignoredVariables: inspected[index] === undefined ? [] : ignoredVariables(inspected[index], options),
@@ -157,12 +161,14 @@ async function onHost(
       : health === undefined || health.state === 'running'
         ? answer.unread
         : health.problem;
+  const status = health && (health.status ?? (await lastStatus(topology, connection)));
   const declared = (node.services ?? []).map(({ id }) => id);
   return {
     registrar: health?.state ?? 'off',
     ...(problem === undefined ? {} : { problem }),
     containers: mapped
       .filter(isWanted)
+      .map((one) => ({ ...one, ...defined({ crash: health && one.run && crashOf(one, one.run, status) }) }))
       .map((one) => listed(one, agent, health === undefined ? 'off' : health.status))
       .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
     stale: (agent === undefined ? [] : staleInstances(mapped, agent, declared)).map((one) => ({

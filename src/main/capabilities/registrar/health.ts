@@ -1,4 +1,5 @@
 /** Reads the health of a host's registrar. Needs access to Docker, but not root. */
+
 import type Docker from 'dockerode';
 import {
   REGISTRAR_LABEL,
@@ -14,6 +15,7 @@ import {
   PASS_INTERVAL_MS,
   type RegistrarStatus,
 } from '../../../shared/capabilities/registrar/labels/status.js';
+import { logAdvice } from '../../../shared/live/container-log.js';
 import { type LiveProblem, problem } from '../../../shared/live/index.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -36,6 +38,13 @@ export async function readStatus(
   const file = await fileIn(docker, { id, path, limit: STATUS_BYTES, timeoutMs });
   return file instanceof Buffer ? parseRegistrarStatus(file.toString('utf8')) : undefined;
 }
+
+/** Returns the status file of a host's registrar, also if that has stopped. @throws Docker's errors, and those of the connection */
+export const lastStatus = async (
+  { id, workdir }: Topology,
+  connection: HostConnection,
+): Promise<RegistrarStatus | undefined> =>
+  await readStatus(await connection.docker(), registrarName(id), workdir);
 
 export type RegistrarHealth = { readonly status?: RegistrarStatus } & (
   | { readonly state: 'running' }
@@ -85,12 +94,7 @@ export async function registrarProblems(
   const place = { datacenter, node, host };
   return [
     health.state === 'lagging'
-      ? problem(
-          'registrar-lagging',
-          place,
-          health.problem,
-          msg`See \`docker logs ${registrarName(topology.id)}\` on the host.`,
-        )
+      ? problem('registrar-lagging', place, health.problem, logAdvice(registrarName(topology.id)))
       : problem(
           'registrar-down',
           place,

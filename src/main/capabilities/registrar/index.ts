@@ -2,6 +2,7 @@
 
 import { drainUnit, registrarFiles } from '../../../shared/capabilities/registrar/desired/paths.js';
 import type { MainPart } from '../contract.js';
+import { containersPulse, failedContainers } from './failed-containers.js';
 import { registrarProblems } from './health.js';
 import { missingContainers } from './lookup.js';
 import { registrarFacts } from './preflight.js';
@@ -27,6 +28,8 @@ export const registrarMain = {
   health: {
     isEnabled: ({ registerContainers }) => registerContainers !== undefined,
     problems: registrarProblems,
+    failedContainers,
+    pulse: containersPulse,
   },
   afterLookup: missingContainers,
   // `raftyard containers` lists any remaining instances as stale, such as those of a stopped agent.

@@ -13,6 +13,7 @@ import type {
   ListedContainer,
   StaleInstance,
 } from '../../../shared/capabilities/registrar/live/containers.js';
+import { logAdvice } from '../../../shared/live/container-log.js';
 import { isMaintenanceCheck } from '../../../shared/live/maintenance.js';
 import type { ObservedCheck } from '../../../shared/live/observations.js';
 import { checkCount, worstOf } from '../../../shared/live/service-health.js';
@@ -20,6 +21,7 @@ import { firstOf, type Message, msg } from '../../../shared/text/index.js';
 import { show } from '../../../shared/topology/text.js';
 import { addressOf, isLoopback } from '../../../shared/values/index.js';
 import type { NodeInstance } from '../../consul/instances.js';
+import { crashText } from './crashes.js';
 
 /** A node's instances at its agent and in the catalog. */
 export interface AgentView {
@@ -31,7 +33,7 @@ export interface AgentView {
 
 /** A container with the services that its labels define. */
 export type Mapped = ContainerMapping &
-  Pick<ListedContainer, 'image' | 'state' | 'remarks' | 'own' | 'project'> & {
+  Pick<ListedContainer, 'image' | 'state' | 'remarks' | 'own' | 'project' | 'crash'> & {
     readonly ignoredVariables?: readonly string[];
   };
 
@@ -62,7 +64,7 @@ export function listed(
   agent: AgentView | undefined,
   registrar: RegistrarStatus | 'off' | undefined,
 ): ListedContainer {
-  const { id, name, image, state, remarks = [], own, project, ignoredVariables = [] } = mapped;
+  const { id, name, image, state, remarks = [], own, project, crash, ignoredVariables = [] } = mapped;
   const services = mapped.services.map(
     ({ ID, Name, Address, Port, Tags }: ServiceDefinition): ContainerService => ({
       id: ID,
@@ -78,9 +80,12 @@ export function listed(
     ...(typeof registrar === 'object' ? (registrar.containers[id] ?? []) : []),
   ];
   const sentences = [
-    ...reasons.map((reason) =>
-      own && reason.code === 'not-labelled' ? msg`Raftyard manages it.` : reasonMessage(reason),
-    ),
+    ...(crash === undefined ? [] : [msg`${crashText(name, crash)}. ${logAdvice(name)}`]),
+    ...reasons
+      .filter(({ code }) => crash === undefined || code !== 'not-running')
+      .map((reason) =>
+        own && reason.code === 'not-labelled' ? msg`Raftyard manages it.` : reasonMessage(reason),
+      ),
     ...(ignoredVariables.length === 0
       ? []
       : [
@@ -105,6 +110,7 @@ export function listed(
     ...(first === undefined ? {} : { reason: others.reduce((all, one) => msg`${all} ${one}`, first) }),
     refused: reasons.some((reason) => reasonSeverity(reason) === 'error'),
     ...(remarks.length === 0 ? {} : { remarks }),
+    ...(crash && { crash }),
     ...(own ? { own } : {}),
   };
 }

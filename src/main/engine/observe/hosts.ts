@@ -8,7 +8,7 @@ import {
   secretDirectory,
   tlsPaths,
 } from '../../../shared/desired/index.js';
-import { AGENT_DOWN, answers, failureOf } from '../../../shared/live/evidence.js';
+import { answers, failureOf } from '../../../shared/live/evidence.js';
 import { leaderIn } from '../../../shared/live/merge.js';
 import type { HostSurvey, Survey } from '../../../shared/live/survey.js';
 import { oncePer } from '../../../shared/memo.js';
@@ -41,6 +41,7 @@ import type { NodeLocation } from '../agents/servers.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import type { MarkedHost } from '../lineage/matching.js';
 import { containerOf, isInDocker, runningServers } from './containers.js';
+import { runHealthChecks } from './health-checks.js';
 import { readHostHealth, readWorkAlone } from './host-health.js';
 import type { Source } from './observer.js';
 import { readIgnoredChanges } from './old-files.js';
@@ -172,50 +173,22 @@ async function readFormerServers(
   return mapReading(found, (all) => all.map((one) => ({ ...one, member: isMember(one.node) })));
 }
 
-/** Reads what depends on the state of a host's agent. */
-async function readWithAgent({
+/** Reads from its log why a server has no leader. */
+async function readCause({
   observer,
   signal,
   ready,
   host,
   place,
   source,
-}: Visit): Promise<Pick<HostSurvey, 'capabilities' | 'cause'>> {
+}: Visit): Promise<HostSurvey['cause']> {
   await ready;
-  const { topology } = observer.access;
-  const isAlive = aliveIn(observer.datacenter(place.datacenter))?.has(place.name);
   const view = place.role === 'server' && isInDocker(host) ? observer.view(source) : undefined;
-  const [causes, ...capabilities] = await Promise.all([
-    view && leaderIn(view) === ''
-      ? observer.on(host.name, signal, (connection) =>
-          causesOf([{ node: place, answers: answers(view) }], async () => connection),
-        )
-      : undefined,
-    ...hooks(MAIN_PARTS, 'health')
-      .filter(({ isEnabled, standalone }) => !standalone && isEnabled(topology))
-      .map(({ problems }) =>
-        isAlive
-          ? observer.on(host.name, signal, (connection) =>
-              problems(topology, place, connection, observer.access),
-            )
-          : AGENT_DOWN,
-      ),
-  ]);
-  return { capabilities, cause: causes && visibleIn(causes)?.[0] };
-}
-
-/** Runs the health checks that do not depend on the agent. */
-function readStandalone({ observer, signal, host, place }: Visit): Promise<HostSurvey['capabilities']> {
-  const { topology } = observer.access;
-  return Promise.all(
-    hooks(MAIN_PARTS, 'health')
-      .filter(({ isEnabled, standalone }) => standalone && isEnabled(topology))
-      .map(({ problems }) =>
-        observer.on(host.name, signal, (connection) =>
-          problems(topology, place, connection, observer.access),
-        ),
-      ),
+  if (view === undefined || leaderIn(view) !== '') return undefined;
+  const causes = await observer.on(host.name, signal, (connection) =>
+    causesOf([{ node: place, answers: answers(view) }], async () => connection),
   );
+  return visibleIn(causes)?.[0];
 }
 
 async function readContainerDns({ observer, signal, host }: Visit): Promise<HostSurvey['containerDns']> {
@@ -252,44 +225,35 @@ async function surveyHost(
   const { topology, secrets } = observer.access;
   const savesDaily = visit !== undefined && dailyKept(topology, visit.node) !== undefined;
   const tls = host.unmanaged === undefined && topology.secure.tls ? host.runtime?.tls : undefined;
-  const [
-    health,
-    certificates,
-    renewed,
-    keyring,
-    formerServers,
-    withAgent,
-    standalone = [],
-    containerDns,
-    blocked,
-  ] = await Promise.all([
-    observer.on(host.name, signal, async (connection, own) =>
-      readHostHealth(connection, topology, {
-        savesDaily,
-        dataDir: visit && (await dataDirOf(visit)),
-        signal: own,
-        asRoot: observer.access.readsAsRoot,
-        onIdentity: (identity) => marked.push({ host: host.name, ...identity }),
-      }),
-    ),
-    tls ? undefined : visit && readCertificates(visit),
-    visit &&
-      tls &&
-      observer.on(host.name, signal, (connection, own) => readRenewed(connection, visit.node, tls, own)),
-    visit && readOwnKeyring(visit),
-    readFormerServers(round, host, visit?.node),
-    visit && readWithAgent(visit),
-    visit && readStandalone(visit),
-    visit && readContainerDns(visit),
-    visit && readBlockedServices(round, visit.place),
-    // Later requests then take one round trip.
-    ready !== undefined &&
-      visit?.node.role === 'server' &&
-      observer.on(host.name, signal, async (connection) => {
-        prepareAgent(connection, REQUESTS);
-        if (topology.secure.tls) prepareTokenChecks(connection, topology, await secrets(), TOKENS_AT_ONCE);
-      }),
-  ]);
+  const [health, certificates, renewed, keyring, formerServers, cause, checks, containerDns, blocked] =
+    await Promise.all([
+      observer.on(host.name, signal, async (connection, own) =>
+        readHostHealth(connection, topology, {
+          savesDaily,
+          dataDir: visit && (await dataDirOf(visit)),
+          signal: own,
+          asRoot: observer.access.readsAsRoot,
+          onIdentity: (identity) => marked.push({ host: host.name, ...identity }),
+        }),
+      ),
+      tls ? undefined : visit && readCertificates(visit),
+      visit &&
+        tls &&
+        observer.on(host.name, signal, (connection, own) => readRenewed(connection, visit.node, tls, own)),
+      visit && readOwnKeyring(visit),
+      readFormerServers(round, host, visit?.node),
+      visit && readCause(visit),
+      visit && runHealthChecks(round, visit.place),
+      visit && readContainerDns(visit),
+      visit && readBlockedServices(round, visit.place),
+      // Later requests then take one round trip.
+      ready !== undefined &&
+        visit?.node.role === 'server' &&
+        observer.on(host.name, signal, async (connection) => {
+          prepareAgent(connection, REQUESTS);
+          if (topology.secure.tls) prepareTokenChecks(connection, topology, await secrets(), TOKENS_AT_ONCE);
+        }),
+    ]);
   return {
     host: host.name,
     savesDaily,
@@ -306,8 +270,8 @@ async function surveyHost(
     keyring,
     formerServers,
     capabilities: [],
-    ...withAgent,
-    ...(standalone.length > 0 && { standalone }),
+    cause,
+    ...checks,
     ...(containerDns && { containerDns }),
     ...(blocked && { blocked }),
   };

@@ -11,7 +11,7 @@ import { surveyAgents } from './agents.js';
 import { containerReaders } from './containers.js';
 import { fromLed, readDatacenter } from './datacenter.js';
 import { discover } from './discover.js';
-import { Observer } from './observer.js';
+import { Observer, type ObserverOptions } from './observer.js';
 import { aliveIn, newRound, type Round } from './round.js';
 
 /** Their requests share the few connections to one agent. */
@@ -67,10 +67,10 @@ export async function readSurvey(round: Round): Promise<Survey> {
  */
 export async function observe(
   access: ClusterAccess,
-  limit: { readonly timeoutMs?: number } = {},
+  options: Pick<ObserverOptions, 'timeoutMs' | 'skipsLabeled'> = {},
 ): Promise<Evidence> {
   const signal = AbortSignal.any(access.context.signal === undefined ? [] : [access.context.signal]);
-  const observer = new Observer(access, limit);
+  const observer = new Observer(access, options);
   try {
     await observer.sources('')[0]?.link.use(signal, async () => undefined);
     await discover(observer, signal);

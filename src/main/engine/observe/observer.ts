@@ -41,12 +41,14 @@ export interface ReadOptions extends Pick<ConsulApiOptions, 'timeoutMs' | 'anony
   readonly of?: 'nodes' | 'services';
 }
 
-interface ObserverOptions {
+export interface ObserverOptions {
   /** Called when a reading differs from the previous one. Absent: the cluster is read once, and a host is not dialed again after a failure. */
   readonly onChange?: () => void;
   readonly onRequest?: ((host: string) => void) | undefined;
   /** The limit of a request that has none of its own. */
   readonly timeoutMs?: number;
+  /** Leaves out the applications' labeled containers, for which no change waits. */
+  readonly skipsLabeled?: true;
 }
 
 type Readings<T> = { readonly [K in keyof T as T[K] extends Reading<unknown> ? K : never]?: T[K] };

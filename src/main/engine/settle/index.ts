@@ -36,7 +36,7 @@ async function read(
   const { away = [] } = expectation;
   const connector = away.length === 0 ? context.connector : without(context.connector, away);
   const access = openCluster(topology, withReadToken({ connector, signal }, secrets));
-  const evidence = await observe(access);
+  const evidence = await observe(access, { skipsLabeled: true });
   const services = await compareServices(access, evidence, expectation, signal);
   return { evidence, unmet: unmetIn(evidence, services) };
 }

@@ -95,6 +95,8 @@ class Heartbeat {
     readonly servers: readonly AgentRoute[],
     readonly connector: HostConnector,
     readonly federated: boolean,
+    /** A service whose last container crashes leaves the catalog without a critical check. */
+    readonly withServices: boolean,
   ) {}
 
   /** Returns a fingerprint of the leader, the members and the critical checks; empty if there is no response. */
@@ -116,6 +118,7 @@ class Heartbeat {
           ...(await api.checks(undefined, undefined, 'critical')).value.map(
             ({ node, check }) => `${node} ${check}`,
           ),
+          ...(this.withServices ? Object.keys((await api.catalogServices()).value) : []),
           ...(this.federated ? await api.members({ wan: true }) : []).map(
             ({ name, status }) => `${name} ${status}`,
           ),
@@ -156,7 +159,7 @@ export async function watchAlerts(
     ({ node }) => node?.datacenter ?? '',
   );
   const heartbeats = [...servers.values()].map(
-    (routes) => new Heartbeat(routes, connector, servers.size > 1),
+    (routes) => new Heartbeat(routes, connector, servers.size > 1, topology.registerContainers !== undefined),
   );
   const newChecks = new NewChecks();
   let last = { heartbeat: '', at: Number.NEGATIVE_INFINITY, holdsMs: 0 };

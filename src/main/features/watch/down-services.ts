@@ -41,12 +41,18 @@ async function downIn(access: ClusterAccess, seen: DatacenterEvidence): Promise<
 export async function readDownServices(
   access: ClusterAccess,
   evidence: readonly DatacenterEvidence[],
-  { datacenters }: LiveState,
+  { datacenters, problems }: LiveState,
 ): Promise<DownService[]> {
   const led = evidence.filter((seen) =>
     datacenters.some(
       ({ name, leader, staleSince }) => name === seen.name && leader !== null && staleSince === null,
     ),
   );
-  return (await Promise.all(led.map((seen) => downIn(access, seen).catch(() => [])))).flat();
+  const failing = await Promise.all(led.map((seen) => downIn(access, seen).catch(() => [])));
+  const crashed = problems.flatMap(({ code, datacenter, service: name = '' }) =>
+    code === 'service-crashed' ? { datacenter, name, nodes: [] } : [],
+  );
+  return [
+    ...new Map([...crashed, ...failing.flat()].map((one) => [`${one.datacenter}/${one.name}`, one])).values(),
+  ];
 }

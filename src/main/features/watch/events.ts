@@ -1,5 +1,7 @@
 /** Finds the events between two readings of a cluster. */
+
 import { type DatacenterEvidence, type Evidence, lastKnown } from '../../../shared/live/evidence.js';
+import { hostEvents } from '../../../shared/live/host-events.js';
 import { type CheckMemory, diffLive, type LiveEvent, type LiveState } from '../../../shared/live/index.js';
 import { checksOf, membersOf } from '../../../shared/live/sight.js';
 import { gapOf, type Reading } from '../../../shared/reading.js';
@@ -25,7 +27,7 @@ export function eventsBetween(
   after: { readonly state: LiveState; readonly evidence: Evidence },
   memory: CheckMemory,
 ): LiveEvent[] {
-  return diffLive(before.state, after.state, memory).filter(({ kind, datacenter }) => {
+  const ofConsul = diffLive(before.state, after.state, memory).filter(({ kind, datacenter }) => {
     // A recovery follows a failure that was seen.
     if (kind === 'check-passing') return true;
     const [old, now] = [before, after].map(({ evidence }) =>
@@ -36,4 +38,5 @@ export function eventsBetween(
     );
     return old === now;
   });
+  return [...ofConsul, ...hostEvents(before.evidence, after.evidence, after.state.asOf, memory)];
 }

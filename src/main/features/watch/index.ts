@@ -14,6 +14,7 @@ import { forwardedPoller, linkPoller } from './federation.js';
 import { metricsPoller } from './metrics.js';
 import { Poller } from './poller.js';
 import { type ClusterWatch, StatePublisher, type WatchHandlers } from './publisher.js';
+import { Pulses } from './pulses.js';
 import { BACKOFF } from './server.js';
 import { surveyPoller } from './survey.js';
 
@@ -99,8 +100,9 @@ class Watch implements ClusterWatch {
       .map(
         ({ name }) => new DatacenterWatch(observer, name, (node) => (containers.get(node) ?? address).kick()),
       );
+    const pulses = new Pulses(observer, () => this.current());
     const containers: ReadonlyMap<string, Poller> = new Map(
-      [...containerReaders(observer)].map(([node, read]) => {
+      [...containerReaders(observer, pulses.list)].map(([node, read]) => {
         let known: string | undefined;
         const poll = async (): Promise<number> => {
           const state = visibleIn(await read(signal))?.state;
@@ -119,7 +121,8 @@ class Watch implements ClusterWatch {
       ...containers.values(),
       linkPoller(observer),
       forwardedPoller(observer),
-      surveyPoller(observer, () => this.current()),
+      pulses,
+      surveyPoller(observer, () => this.current(), pulses),
       onMetrics && metricsPoller(observer, this.options.sampled, onMetrics),
     ];
     await Promise.all(pollers.map((poller) => poller?.run(signal)));

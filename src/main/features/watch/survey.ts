@@ -1,5 +1,5 @@
 /** Renews the survey of hosts and agents for the live view. */
-import { keyOf } from '../../../shared/live/alerts.js';
+import { hasError, keyOf } from '../../../shared/live/alerts.js';
 import type { Evidence } from '../../../shared/live/evidence.js';
 import { problemSteps } from '../../../shared/live/rules/index.js';
 import { datacentersOf } from '../../../shared/live/state.js';
@@ -10,6 +10,7 @@ import type { Observer } from '../../engine/observe/observer.js';
 import { newRound } from '../../engine/observe/round.js';
 import { inSteps } from '../../lib/wait.js';
 import { Poller } from './poller.js';
+import type { Pulses } from './pulses.js';
 
 /** Also delays the first survey, so that the view loads first. */
 const TICK_MS = 5_000;
@@ -33,21 +34,22 @@ const agentsIn = (liveState: LiveState | null): string =>
   );
 
 /** Surveys once a minute, and after the agents have changed. */
-export function surveyPoller(observer: Observer, latest: () => LiveState | null): Poller {
+export function surveyPoller(observer: Observer, latest: () => LiveState | null, pulses: Pulses): Poller {
   let last = { at: performance.now(), holdsMs: TICK_MS / 2, agents: agentsIn(latest()), withheld: false };
   return new Poller(
     async (signal) => {
       const agents = agentsIn(latest());
-      const restMs =
-        agents === last.agents ? last.holdsMs : observer.evidence.hosts.length * REST_PER_HOST_MS;
-      if (performance.now() - last.at < Math.min(restMs, last.holdsMs)) return TICK_MS;
+      const holdsMs = Math.min(last.holdsMs, hasError(latest()?.problems ?? []) ? RECHECK_MS : POLL_MS);
+      const restMs = agents === last.agents ? holdsMs : observer.evidence.hosts.length * REST_PER_HOST_MS;
+      if (performance.now() - last.at < Math.min(restMs, holdsMs)) return TICK_MS;
+      const began = performance.now();
       const survey = await readSurvey(newRound(observer, signal));
       const { evidence } = observer;
       const known = await inSteps(errorsIn(evidence), { signal });
       const found = await inSteps(errorsIn({ ...evidence, survey }), { signal });
       // Report an error only when it is seen twice: an apply causes transient ones, as when an agent starts before its token is created.
       const withheld = !last.withheld && [...found].some((key) => !known.has(key));
-      if (!withheld) observer.update({ survey });
+      if (!withheld) observer.update({ survey: pulses.renewed(survey, began) });
       last = {
         at: performance.now(),
         holdsMs: withheld ? TICK_MS : found.size > 0 ? RECHECK_MS : POLL_MS,

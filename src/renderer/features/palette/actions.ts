@@ -32,6 +32,7 @@ import {
   createManagementToken,
   limitToHosts,
   lookUpName,
+  openServicesTab,
   replacePrometheusToken,
   scheduleBackups,
 } from '../../commands/pages.js';
@@ -44,7 +45,6 @@ import { can, offers } from '../../stores/connection.js';
 import { isDirty, useDocument } from '../../stores/document.js';
 import { hasAgents, useLive } from '../../stores/live.js';
 import { EXPLANATION, isUsable } from '../../stores/navigation.js';
-import { usePages } from '../../stores/pages.js';
 import { useRun } from '../../stores/run.js';
 import { type Dialog, type DrawerTab, useUi, VIEWS, type View } from '../../stores/ui.js';
 import { MANAGE, VIEW_NAMES } from '../../ui/views.js';
@@ -57,11 +57,6 @@ const dialog = (which: Dialog) => () => useUi.getState().openDialog(which);
 const drawer = (tab: DrawerTab) => () => {
   useUi.getState().show('topology');
   useUi.getState().openDrawer(tab);
-};
-
-const servicesTab = (tab: 'containers' | 'nodes') => () => {
-  usePages.setState({ servicesTab: tab });
-  useUi.getState().show('services');
 };
 
 const setting = (title: Message, synonyms: Message, run = () => runCommand('view-settings')): Entry => ({
@@ -277,11 +272,11 @@ export function clusterActions(): readonly Entry[] {
     }),
     action(
       msg`Show containers`,
-      servicesTab('containers'),
+      () => openServicesTab('containers'),
       msg`registrar unregistered stale instances{#synonyms}`,
       { unavailable: whyNot('containers') },
     ),
-    action(msg`Show health checks`, servicesTab('nodes'), msg`failing critical{#synonyms}`),
+    action(msg`Show health checks`, () => openServicesTab('nodes'), msg`failing critical{#synonyms}`),
     action(msg`Show problems`, drawer('problems'), msg`errors warnings{#synonyms}`),
     action(msg`Show events`, drawer('events'), msg`timeline activity{#synonyms}`),
     action(msg`Edit as YAML`, drawer('yaml'), msg`text source{#synonyms}`),

@@ -29,6 +29,7 @@ import { ActionButton } from '../../ui/buttons.js';
 import { Dialog, DialogButtons } from '../../ui/dialogs.js';
 import { Dot, ErrorNote, TaskProgress, type Tone } from '../../ui/parts.js';
 import { SearchInput } from '../../ui/SearchInput.js';
+import { withCode } from '../../ui/with-code.js';
 import { ContainerLabels } from './ContainerLabels.js';
 import styles from './containers.module.css';
 
@@ -226,7 +227,7 @@ function Host({ host: { host, node, registrar, problem, containers, stale }, que
 
 function ContainerRow({ container }: { readonly container: ListedContainer }) {
   const say = useSay();
-  const { name, image, state, services, reason, refused, remarks = [] } = container;
+  const { name, image, state, services, reason, refused, crash, remarks = [] } = container;
   return (
     <tr data-testid={`container-${name}`} data-refused={refused}>
       <th scope="row">
@@ -242,7 +243,9 @@ function ContainerRow({ container }: { readonly container: ListedContainer }) {
             <span className={`muted ${styles.end}`}>{say(STATUS[shownStatus(service)][1])}</span>
           </div>
         ))}
-        {reason !== undefined && <div className={refused ? 'bad' : 'muted'}>{say(reason)}</div>}
+        {reason !== undefined && (
+          <div className={refused || crash ? 'bad' : 'muted'}>{withCode(say(reason))}</div>
+        )}
         {remarks.map((remark) => (
           <div key={say(remark)} className={styles.remark} data-testid="remark">
             <TriangleAlert size={13} aria-hidden />

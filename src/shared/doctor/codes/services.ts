@@ -7,6 +7,8 @@ const REGISTER_PORT = msg`Register the port that callers connect to. An applicat
 const END_EXCLUSION = msg`End the maintenance, or correct what the check warns of.`;
 
 /** Why a cluster with a leader fails its applications. */
+const READ_CONTAINER_LOG = msg`Read the container’s log, then start or remove the container.`;
+
 export const SERVICE_CODES = {
   'primary-unreachable': entry(
     msg`The primary datacenter is unknown or unreachable`,
@@ -159,6 +161,10 @@ export const SERVICE_CODES = {
     msg`No agent runs the check of an external node`,
     msg`Run consul-esm for the node, register the check with the status passing, or register the service through an agent.`,
   ),
+  'service-crashed': entry(
+    msg`A container has crashed, and its service has no healthy instance`,
+    READ_CONTAINER_LOG,
+  ),
   'service-down': entry(
     msg`A service is down or unhealthy`,
     msg`Check the application, and that the agent reaches its port. If it is gone, deregister it.`,
@@ -222,6 +228,11 @@ export const SERVICE_RISKS = {
 } as const;
 
 export const SERVICE_NOTES = {
+  'container-crashed': entry(msg`A labeled container has ended with an error`, READ_CONTAINER_LOG),
+  'container-unregistered': entry(
+    msg`A labeled container cannot be registered`,
+    msg`Correct its labels or ports, and recreate it.`,
+  ),
   'service-tag-invalid': entry(
     msg`DNS cannot look up a tag`,
     msg`If these are meant as several tags, register each as its own item of the list.`,

@@ -11,6 +11,7 @@ import type { LiveDatacenter, LiveProblem } from '../types.js';
 import { ADOPTED_RULES } from './adopted.js';
 import { BACKUP_RULES } from './backups.js';
 import { CONTAINER_DNS_RULES } from './container-dns.js';
+import { FAILED_CONTAINER_RULES } from './failed-containers.js';
 import { FEDERATION_RULES } from './federation.js';
 import { gapProblems } from './gaps.js';
 import { HOST_RULES } from './hosts.js';
@@ -30,6 +31,7 @@ const RULES = [
   SPLIT_RULES,
   SECURITY_RULES,
   SERVICE_RULES,
+  FAILED_CONTAINER_RULES,
   CONTAINER_DNS_RULES,
   FEDERATION_RULES,
   HOST_RULES,

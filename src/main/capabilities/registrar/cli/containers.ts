@@ -55,7 +55,8 @@ function hostLines(host: HostContainers, file: string, style: Style): string[] {
   const rows = host.containers.flatMap((one) => rowsOf(one, style).map((cells) => ({ cells, one })));
   const painted = table(rows.map(({ cells }) => cells)).map((line, index) => {
     const one = rows[index]?.one;
-    if (one?.refused || one?.services.map(shownStatus).includes('critical')) return style('red', line);
+    if (one?.refused || one?.crash || one?.services.map(shownStatus).includes('critical'))
+      return style('red', line);
     if (one?.remarks !== undefined) return style('yellow', line);
     return one?.services.length === 0 ? style('dim', line) : line;
   });

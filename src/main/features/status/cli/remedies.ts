@@ -34,6 +34,8 @@ export function adviser(
         return command('logs', remedy.node);
       case 'service':
         return command('lookup', remedy.service, '--datacenter', remedy.datacenter);
+      case 'containers':
+        return command('containers');
       case 'back-up':
         return command('snapshot save');
       case 'check-hosts':

@@ -35,10 +35,12 @@ const COMMAND_MS = 60_000;
 /** Systems limit the size of the environment; standard input has everything. */
 const MAX_SUMMARY = 4000;
 
-const linesOf = ({ cluster, healthy, unknown, began, ended }: Change, style: Style): string[] => [
+const TITLES = { error: msg`problem:`, warning: msg`warning:`, note: msg`note:` };
+
+const linesOf = ({ cluster, healthy, unknown, began, ended, notes = [] }: Change, style: Style): string[] => [
   `${style.say(cluster)}: ${healthText(healthy, unknown === true, style)}`,
-  ...began.flatMap((one) => [
-    `  ${one.severity === 'error' ? style('red', msg`problem:`) : style('yellow', msg`warning:`)} ${style.say(one.message)}`,
+  ...[...began, ...notes].flatMap((one) => [
+    `  ${style(one.severity === 'error' ? 'red' : 'yellow', TITLES[one.severity])} ${style.say(one.message)}`,
     ...adviceLines(one, style),
   ]),
   ...ended.map(({ message }) => `  ${style('green', msg`resolved:`)} ${style.say(message)}`),
@@ -86,14 +88,19 @@ export async function watch(
   const over = new AbortController();
   const signal = AbortSignal.any([app.signal, over.signal]);
   const commands = new PQueue({ concurrency: 1 });
+  const wasHealthy = new Map<string, boolean>();
   const emit = (change: Change, gaps: readonly string[]): void => {
     const [first, ...more] = [...linesOf(change, app.style), ...gaps.map((line) => `  ${line}`)];
     if (app.json) app.event(change);
     else
       for (const line of [`${app.style('dim', `${change.at.slice(0, 19)}Z`)} ${first}`, ...more])
         app.out.line(line);
-    if (onChange !== undefined) void commands.add(() => runCommand(app, onChange, change));
-    if (untilProblem === true && hasError(change.began)) over.abort();
+    const { file, healthy, began, ended, notes } = change;
+    const isOnlyNotes =
+      notes !== undefined && began.length + ended.length === 0 && wasHealthy.get(file) === healthy;
+    wasHealthy.set(file, healthy);
+    if (onChange !== undefined && !isOnlyNotes) void commands.add(() => runCommand(app, onChange, change));
+    if (untilProblem === true && hasError(began)) over.abort();
   };
   const watches = documents.map(({ file, topology }) => {
     let open: readonly LiveProblem[] = [];

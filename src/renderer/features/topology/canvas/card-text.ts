@@ -127,6 +127,12 @@ export const OPERATION_PROGRESS = {
   transfer: msg`transferring leadership…`,
 };
 
+const FAILING = {
+  resolver: msg`Resolver failed`,
+  registrar: msg`Registrar failed`,
+  both: msg`Resolver and registrar failed`,
+};
+
 /** Returns the last line of a card, the node's status. */
 export function statusLine(data: CardData): StatusLine {
   const { live, doing, operation, ghost, presence, checkFailed } = data;
@@ -145,8 +151,11 @@ export function statusLine(data: CardData): StatusLine {
   const { state, critical, maintenance, version } = live;
   const { tone, text } = STATE_WORDS[state];
   if (ghost && !gone) return line('warn', msg`not in this topology`);
+  if (data.failing !== undefined && tone !== 'bad') return line('bad', FAILING[data.failing]);
   if (state === 'maintenance' && maintenance) return line(tone, msg`${text}: ${maintenance}`);
   if (tone !== 'good') return line(tone, text);
+  if (data.criticalService !== undefined)
+    return line('warn', msg`${text} · ${data.criticalService} critical`);
   if (critical > 0)
     return line(
       'warn',
@@ -221,6 +230,7 @@ function cardName(data: CardData, say: Say): string {
     ...(doing !== null ? [say(line.text)] : []),
     ...(live === null || live.status === 'none' ? [] : [say(STATE_WORDS[live.state].text)]),
     ...(live?.maintenance ? [live.maintenance] : []),
+    ...(data.failing === undefined ? [] : [say(FAILING[data.failing])]),
     ...(data.unmanaged ? [say(msg`Not adopted yet`)] : []),
     ...(data.ghost ? [say(msg`not in this topology`)] : []),
     ...(data.services > 0 ? [servicesText(data, say)] : []),

@@ -1,5 +1,6 @@
 /** Combines the document, live data and running steps into the data of cards and areas. Pure. */
 
+import type { ProblemRow } from '../../../../shared/doctor/overview.js';
 import type { Finding as Fault } from '../../../../shared/doctor/types.js';
 import { groupBy } from '../../../../shared/group-by.js';
 import {
@@ -14,6 +15,7 @@ import {
   worstOf,
 } from '../../../../shared/live/index.js';
 import { type NodeState, nodeState } from '../../../../shared/live/outline.js';
+import { type Companion, FAILED_COMPANION } from '../../../../shared/live/problems.js';
 import { oncePer } from '../../../../shared/memo.js';
 import type { Plan, StepKind } from '../../../../shared/plan/types.js';
 import type {
@@ -62,6 +64,8 @@ export interface CardData {
   readonly errors: number;
   /** Present if a diagnosis found the node at fault. */
   readonly cause?: Cause;
+  /** Present if its resolver or its registrar does not work. */
+  readonly failing?: Companion | 'both';
   /** Present if a check of the node's host failed. */
   readonly checkFailed?: true;
   /** Present if its agent is imported and not adopted yet. */
@@ -70,6 +74,8 @@ export interface CardData {
   readonly services: number;
   /** Names of these services, with the number of instances if there are several: `api, web ×2`. */
   readonly serviceNames: string;
+  /** Present if exactly one of them has a critical check. */
+  readonly criticalService?: string;
   /** The worst status of their checks; null if there is no live data. */
   readonly servicesHealth: ServicesHealth | null;
 }
@@ -99,6 +105,8 @@ export interface View extends LastObservation {
   readonly errors: Readonly<Record<string, number>>;
   /** Names of the hosts with a failed check. */
   readonly failedHosts?: readonly string[];
+  /** The cluster's problems, without the changes that are not applied yet. */
+  readonly problems?: readonly ProblemRow[];
   /** Running operations by node name. */
   readonly operations?: ReadonlyMap<string, NodeOperation>;
   /** What a diagnosis found, and still holds. */
@@ -162,6 +170,20 @@ const instancesOn = indexed((services: NonNullable<View['liveState']>['services'
   ),
 );
 
+const problemsAt = indexed((rows: readonly ProblemRow[]) =>
+  groupBy(
+    rows.flatMap(({ problems }) => problems),
+    ({ node }) => node ?? '',
+  ),
+);
+
+function failingAt({ problems }: View, node: string | undefined): Pick<CardData, 'failing'> {
+  const [first, second] = new Set(
+    problemsAt(problems, node).flatMap(({ code }) => FAILED_COMPANION[code] ?? []),
+  );
+  return first === undefined ? {} : { failing: second === undefined ? first : 'both' };
+}
+
 const NO_SERVICES = { services: 0, serviceNames: '', servicesHealth: null };
 
 /** Returns the services of a node without Consul's own. */
@@ -170,14 +192,18 @@ function servicesOf(
   datacenter: string | undefined,
   node: string | undefined,
   declared: readonly DraftService[],
-): Pick<CardData, 'services' | 'serviceNames' | 'servicesHealth'> {
+): Pick<CardData, 'services' | 'serviceNames' | 'servicesHealth' | 'criticalService'> {
   if (view.liveState === null && declared.length === 0) return NO_SERVICES;
   const live = instancesOn(view.liveState?.services, `${datacenter}/${node}`);
   if (declared.length + live.length === 0) return NO_SERVICES;
   const namesById = new Map([...declared, ...live].map(({ id, name }) => [id ?? '', name ?? '']));
   const names = [...groupBy([...namesById.values()].filter(Boolean).sort(), (name) => name)];
+  const [critical, ...others] = new Set(
+    live.flatMap(({ name, checks }) => (worstOf(checks) === 'critical' ? name : [])),
+  );
   return {
     services: namesById.size,
+    ...(critical !== undefined && others.length === 0 && { criticalService: critical }),
     serviceNames: names.map(([name, { length }]) => (length === 1 ? name : `${name} ×${length}`)).join(', '),
     servicesHealth: live.length === 0 ? null : servicesHealthOf(live),
   };
@@ -212,6 +238,7 @@ export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData
     errors:
       (view.errors[`datacenters.${node.ref.datacenter}.nodes.${node.ref.node}`] ?? 0) + (checkFailed ? 1 : 0),
     ...causeAt(view, area.draft.name, draft.name, draft.host),
+    ...failingAt(view, draft.name),
     ...(operation === undefined ? {} : { operation }),
     ...(checkFailed ? { checkFailed } : {}),
     ...(host?.unmanaged && { unmanaged: true }),

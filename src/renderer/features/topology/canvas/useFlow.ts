@@ -9,6 +9,7 @@ import { useDocument } from '../../../stores/document.js';
 import { useFailedChecks } from '../../../stores/host-problems.js';
 import { useLive } from '../../../stores/live.js';
 import { useDrawnDraft } from '../../../stores/members.js';
+import { useDiagnosis } from '../../../stores/problems.js';
 import { useRun } from '../../../stores/run.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
 import type { PlacedArea } from './arrange.js';
@@ -59,6 +60,7 @@ export function useGraph(): Graph {
   const failed = useReused(useFailedChecks());
   const faults = useReused(useDoctor((state) => state.faults));
   const hosts = useMerged(draft.hosts, sameOr);
+  const { problems } = useDiagnosis();
   const view: View = useMemo(
     () => ({
       hosts,
@@ -68,9 +70,10 @@ export function useGraph(): Graph {
       errors,
       operations,
       faults,
+      problems,
       failedHosts: failed.map(({ host }) => host),
     }),
-    [hosts, liveState, hostPresence, doing, errors, operations, faults, failed],
+    [hosts, liveState, hostPresence, doing, errors, operations, faults, failed, problems],
   );
   const drawn = useKept(useMemo(() => flowNodes(areas, view), [areas, view]));
   const nodes = useMemo(() => withSelection(drawn, selection), [drawn, selection]);

@@ -24,6 +24,12 @@ export function shownStatus({ status, checkCount, maintenance }: ContainerServic
   return status === 'passing' && checkCount === 0 ? 'none' : status;
 }
 
+export interface ContainerCrash {
+  /** `failed`: the registrar saw it exit without a request to stop. `unknown`: the registrar did not see the exit. */
+  readonly cause: 'out-of-memory' | 'restart-loop' | 'failed' | 'unknown';
+  readonly exitCode: number;
+}
+
 export interface ListedContainer {
   readonly id: string;
   readonly name: string;
@@ -37,6 +43,8 @@ export interface ListedContainer {
   readonly reason?: Message;
   /** Its labels define a service but are invalid or not allowed. */
   readonly refused: boolean;
+  /** Present if it is labeled, and has ended with an error or keeps restarting. */
+  readonly crash?: ContainerCrash;
   /** Labels that are unused, or do not work as they seem to; absent if there are none. */
   readonly remarks?: readonly Message[];
   /** Present for an agent or registrar that Raftyard manages. */
@@ -73,9 +81,10 @@ export interface ClusterContainers {
 }
 
 /** Lower is more urgent. */
-function rank({ refused, services, reason, remarks }: ListedContainer): number {
+function rank({ refused, crash, services, reason, remarks }: ListedContainer): number {
   if (
     refused ||
+    crash !== undefined ||
     services.map(shownStatus).some((status) => status === 'critical' || status === 'unregistered')
   )
     return 0;

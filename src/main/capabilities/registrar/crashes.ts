@@ -1,0 +1,63 @@
+/** Decides whether a labeled container has crashed, from Docker's state and the exits that its registrar saw. Pure. */
+import type Docker from 'dockerode';
+import type { RegistrarStatus } from '../../../shared/capabilities/registrar/labels/status.js';
+import type { ContainerMapping, Reason } from '../../../shared/capabilities/registrar/labels/types.js';
+import type { ContainerCrash } from '../../../shared/capabilities/registrar/live/containers.js';
+import { type Message, msg, type Text } from '../../../shared/text/index.js';
+
+const LOOP_EXITS = 3;
+/** A restart loop has ended once the container has run for this long. */
+const LOOP_ENDS_MS = 60_000;
+/** SIGINT and SIGTERM, which ask a program to stop. */
+const STOP_CODES = [130, 143];
+
+const NO_SERVICE: ReadonlySet<Reason['code']> = new Set([
+  'not-labelled',
+  'swarm-not-labelled',
+  'ignored',
+  'one-off',
+  'swarm-job',
+]);
+
+export type Run = Pick<Docker.ContainerInspectInfo, 'RestartCount' | 'State'>;
+
+/** Returns how long a running container had run when the registrar last reported, by the host's clock. */
+export const uptimeMs = ({ State }: Run, status: RegistrarStatus | undefined): number =>
+  (status?.writtenAt ?? 0) - Date.parse(State.StartedAt);
+
+/** Returns undefined if a container runs, was stopped on purpose, has finished, or is not meant to be a service. */
+export function crashOf(
+  { id, services, reasons }: ContainerMapping,
+  run: Run,
+  status: RegistrarStatus | undefined,
+): ContainerCrash | undefined {
+  if (services.length === 0 && reasons.every(({ code }) => NO_SERVICE.has(code))) return undefined;
+  const { Status, OOMKilled, StartedAt, ExitCode: exitCode } = run.State;
+  const last = status?.exits?.[id];
+  const loops = Math.min(run.RestartCount, last?.streak ?? run.RestartCount) >= LOOP_EXITS;
+  // Docker forgets the exit code at each start.
+  if (Status === 'running')
+    return loops && last?.code !== undefined && uptimeMs(run, status) < LOOP_ENDS_MS
+      ? { cause: 'restart-loop', exitCode: last.code }
+      : undefined;
+  const seen = last !== undefined && last.at >= Date.parse(StartedAt) ? last : undefined;
+  if (seen?.requested || Status === 'removing') return undefined;
+  if (Status === 'restarting' && loops && !OOMKilled) return { cause: 'restart-loop', exitCode };
+  if (exitCode === 0) return undefined;
+  if (OOMKilled) return { cause: 'out-of-memory', exitCode };
+  if (seen !== undefined) return { cause: 'failed', exitCode };
+  return STOP_CODES.includes(exitCode) ? undefined : { cause: 'unknown', exitCode };
+}
+
+export function crashText(container: Text, { cause, exitCode }: ContainerCrash): Message {
+  switch (cause) {
+    case 'out-of-memory':
+      return msg`${container} ran out of memory (exit code ${exitCode})`;
+    case 'restart-loop':
+      return msg`${container} keeps restarting (exit code ${exitCode})`;
+    case 'failed':
+      return msg`${container} crashed with exit code ${exitCode}`;
+    case 'unknown':
+      return msg`${container} ended with exit code ${exitCode}, and may have crashed`;
+  }
+}

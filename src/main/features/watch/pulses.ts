@@ -1,0 +1,101 @@
+/** Notices between two surveys that a resolver, a registrar or a labeled container has changed, and checks only its host. */
+import type Docker from 'dockerode';
+import { instanceHealth } from '../../../shared/live/service-health.js';
+import type { HostSurvey, Survey } from '../../../shared/live/survey.js';
+import type { LiveState } from '../../../shared/live/types.js';
+import { visibleIn } from '../../../shared/reading.js';
+import type { NodeLocation } from '../../engine/agents/servers.js';
+import { containersOn } from '../../engine/observe/containers.js';
+import type { HealthReadings } from '../../engine/observe/health-checks.js';
+import type { Observer } from '../../engine/observe/observer.js';
+import { newRound } from '../../engine/observe/round.js';
+import type { HostConnection } from '../../host/types.js';
+import { Poller } from './poller.js';
+import { BACKOFF } from './server.js';
+
+/** Each new list of containers ends this pause. */
+const IDLE_MS = 60_000;
+/** The checks after a change. The registrar and the catalog follow Docker with a delay, and a new container takes time to work. */
+const CHECKS_AFTER_MS = [0, 3000, 15_000];
+
+/** Returns the health of the services of a host's failed containers, which other hosts can change. */
+function healthOfServices({ failedContainers }: HostSurvey, liveState: LiveState | null) {
+  const names = failedContainers && visibleIn(failedContainers)?.flatMap(({ services }) => services);
+  return names?.map((name) =>
+    liveState?.services.flatMap((one) => (one.name === name ? one.instances.map(instanceHealth) : [])),
+  );
+}
+
+export class Pulses {
+  readonly #listed = new Map<string, readonly Docker.ContainerInfo[]>();
+  readonly #pollers = new Map<string, Poller>();
+  /** The last check of each host, and when it began. */
+  readonly #checked = new Map<string, { readonly at: number; readonly readings: HealthReadings }>();
+
+  constructor(
+    readonly observer: Observer,
+    readonly latest: () => LiveState | null,
+  ) {}
+
+  /** Lists a host's containers for the poller of its agent, and takes the host's pulse with that list. */
+  readonly list = async (connection: HostConnection): Promise<readonly Docker.ContainerInfo[]> => {
+    const { name } = connection.host;
+    // A pulse from an old list would count as an answer of the host.
+    this.#listed.delete(name);
+    const listed = await containersOn(connection);
+    this.#listed.set(name, listed);
+    this.#pollers.get(name)?.kick();
+    return listed;
+  };
+
+  /** Returns a survey with the checks that began at this time of the monotonic clock, or later. */
+  renewed(survey: Survey, since: number): Survey {
+    const hosts = survey.hosts.map((one) => {
+      const checked = this.#checked.get(one.host);
+      return checked !== undefined && checked.at >= since ? { ...one, ...checked.readings } : one;
+    });
+    return { ...survey, hosts };
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    await Promise.all(this.observer.access.routes.map(({ node }) => node && this.#watch(node, signal)));
+  }
+
+  async #watch(place: NodeLocation, signal: AbortSignal): Promise<void> {
+    const { observer } = this;
+    const { topology } = observer.access;
+    const { healthChecksOf, runHealthChecks } = await import('../../engine/observe/health-checks.js');
+    const pulses = healthChecksOf(topology).flatMap(({ pulse }) => pulse ?? []);
+    if (pulses.length === 0) return;
+    let known: string | undefined;
+    let due: readonly number[] = [];
+    const poll = async (): Promise<number> => {
+      const listed = this.#listed.get(place.host);
+      this.#listed.delete(place.host);
+      if (listed === undefined) return IDLE_MS;
+      const taken = await observer.on(place.host, signal, (connection) =>
+        Promise.all(pulses.map((pulse) => pulse(topology, listed, connection))),
+      );
+      if (taken.state !== 'complete') return IDLE_MS;
+      const surveyed = observer.evidence.survey.hosts.find(({ host }) => host === place.host);
+      const sign = JSON.stringify([
+        taken.value,
+        (surveyed && healthOfServices(surveyed, this.latest())) ?? [],
+      ]);
+      const at = performance.now();
+      if (sign !== (known ?? sign)) due = CHECKS_AFTER_MS.map((ms) => at + ms);
+      known = sign;
+      if (due.every((time) => time > at)) return IDLE_MS;
+      due = due.filter((time) => time > at);
+      this.#checked.set(place.host, {
+        at,
+        readings: await runHealthChecks(newRound(observer, signal), place),
+      });
+      observer.update({ survey: this.renewed(observer.evidence.survey, at) });
+      return IDLE_MS;
+    };
+    const poller = new Poller(poll, BACKOFF);
+    this.#pollers.set(place.host, poller);
+    await poller.run(signal);
+  }
+}

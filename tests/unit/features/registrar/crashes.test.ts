@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest';
+import { crashOf, type Run } from '../../../../src/main/capabilities/registrar/crashes.js';
+import type { ContainerExit } from '../../../../src/shared/capabilities/registrar/labels/exits.js';
+
+const STARTED = 1_000_000;
+
+interface Case extends Partial<Run['State']> {
+  readonly restarts?: number;
+  /** What the registrar recorded. */
+  readonly exit?: Partial<ContainerExit>;
+  readonly uptime?: number;
+  readonly reason?: 'not-labelled' | 'one-off';
+}
+
+function verdict({ restarts = 0, exit, uptime = 2000, reason, ...state }: Case): string | undefined {
+  const State = { Status: 'exited', ExitCode: 137, StartedAt: new Date(STARTED).toISOString(), ...state };
+  const crash = crashOf(
+    { id: 'a', name: 'api', services: [], reasons: [{ code: reason ?? 'not-running' }] },
+    { RestartCount: restarts, State } as Run,
+    {
+      startedAt: 0,
+      writtenAt: STARTED + uptime,
+      services: 0,
+      containers: {},
+      ...(exit && { exits: { a: { at: STARTED + 1000, requested: false, code: 137, streak: 1, ...exit } } }),
+    },
+  );
+  return crash && `${crash.cause} ${crash.exitCode}`;
+}
+
+const BETWEEN = { Status: 'running', ExitCode: 0, restarts: 3, exit: { at: STARTED - 1, streak: 3 } };
+
+it.each<[string, Case, string | undefined]>([
+  ['exited unasked', { exit: {} }, 'failed 137'],
+  ['ran out of memory unseen', { OOMKilled: true }, 'out-of-memory 137'],
+  ['loops under an earlier registrar', { Status: 'restarting', restarts: 3 }, 'restart-loop 137'],
+  ['runs between two crashes', BETWEEN, 'restart-loop 137'],
+  ['has left its loop', { ...BETWEEN, uptime: 60_000 }, undefined],
+  ['was started by hand after a loop', { ...BETWEEN, restarts: 0 }, undefined],
+  ['was restarted once', { ...BETWEEN, exit: { streak: 1 } }, undefined],
+  ['ended in a power cut', { ExitCode: 255 }, 'unknown 255'],
+  ['was stopped only in an earlier run', { exit: { at: 1, requested: true } }, 'unknown 137'],
+  ['was stopped', { exit: { requested: true } }, undefined],
+  ['was stopped after a child ran out of memory', { OOMKilled: true, exit: { requested: true } }, undefined],
+  ['obeyed SIGTERM unseen', { ExitCode: 143 }, undefined],
+  ['has finished', { ExitCode: 0, exit: { code: 0 } }, undefined],
+  ['is being removed', { Status: 'removing', exit: {} }, undefined],
+  ['has no labels', { reason: 'not-labelled', exit: {} }, undefined],
+  ['is a job of Compose', { reason: 'one-off', exit: {} }, undefined],
+])('judges a container that %s', (_, given, expected) => {
+  expect(verdict(given)).toBe(expected);
+});

@@ -1,0 +1,106 @@
+/** Crashed containers, resolvers and registrars in problems, alerts and events. */
+import { expect, it } from 'vitest';
+import { evaluate } from '../../../src/shared/doctor/index.js';
+import { problemRows } from '../../../src/shared/doctor/overview.js';
+import { parseReport } from '../../../src/shared/doctor/report.js';
+import type { Evidence } from '../../../src/shared/live/evidence.js';
+import { hostEvents } from '../../../src/shared/live/host-events.js';
+import { Alerts, type CheckMemory, problem, statusOf } from '../../../src/shared/live/index.js';
+import type { FailedContainer, HostSurvey } from '../../../src/shared/live/survey.js';
+import { complete } from '../../../src/shared/reading.js';
+import { unmetIn } from '../../../src/shared/settled/unmet.js';
+import { english, msg } from '../../../src/shared/text/index.js';
+import { storedBy } from '../cluster/stored-by.js';
+import { failed, healthy, hostSurvey, liveStateOf, withSurvey } from './fixture.js';
+
+const onHost = (readings: Partial<HostSurvey>): Evidence =>
+  withSurvey(healthy(), { hosts: [hostSurvey('node4', readings)] });
+const containers = (...kinds: FailedContainer['kind'][]) => ({
+  failedContainers: complete(
+    kinds.map((kind, index) => ({
+      name: `api${index}`,
+      kind,
+      message: msg`${kind}`,
+      services: ['api'],
+      instances: [],
+    })),
+  ),
+});
+const LOST = { lostServices: complete(['api']) };
+const CRASH = { ...containers('crash'), ...LOST };
+
+it.each<[string, Partial<HostSurvey>, string[]]>([
+  ['the crash of the last instance', CRASH, ['error service-crashed']],
+  ['a crash beside a healthy instance', { ...CRASH, lostServices: complete([]) }, ['note container-crashed']],
+  ['an unproven crash', { ...containers('exit'), ...LOST }, ['note container-crashed']],
+  ['invalid labels', { ...containers('unregistered'), ...LOST }, ['note container-unregistered']],
+  [
+    'a crash of unknown effect',
+    { ...CRASH, lostServices: failed('timeout') },
+    ['error unreadable', 'note container-crashed'],
+  ],
+  ['unread containers', { failedContainers: failed('timeout') }, ['note unchecked']],
+])('reports %s', (_, readings, expected) => {
+  expect(liveStateOf(onHost(readings)).problems.map(({ severity, code }) => `${severity} ${code}`)).toEqual(
+    expected,
+  );
+});
+
+it('names the log of a crashed container, and lets no change wait for it', () => {
+  const { problems } = statusOf(liveStateOf(onHost(CRASH)));
+  expect(english(problems[0]?.hint ?? '')).toContain('docker logs api0');
+  expect(unmetIn(onHost(CRASH))).toEqual(unmetIn(healthy()));
+});
+
+it('counts a service with two crashed containers once on the Overview', () => {
+  const { problems } = problemRows(liveStateOf(onHost({ ...containers('crash', 'crash'), ...LOST })), {
+    offers: () => healthy().offers,
+    hostOf: new Map(),
+    wasRemoved: () => false,
+    wasEdited: () => false,
+    expected: new Set(),
+  });
+  expect(problems).toMatchObject([{ code: 'service-crashed', serviceDown: true, problems: [{}, {}] }]);
+});
+
+it('gives doctor a fault and notes', () => {
+  const { evidence } = parseReport(storedBy('4c2b636b').text('doctor-report.json'), 'report');
+  const found = { ...containers('crash', 'exit', 'unregistered'), ...LOST };
+  const hosts = evidence.survey.hosts.map((one, index) => (index === 0 ? { ...one, ...found } : one));
+  const { findings, notes } = evaluate({ ...evidence, survey: { ...evidence.survey, hosts } });
+  expect(
+    [...findings, ...notes].flatMap(({ severity, code, service }) =>
+      service === 'api' ? `${severity} ${code}` : [],
+    ),
+  ).toEqual(['fault service-crashed', 'note container-crashed', 'note container-unregistered']);
+});
+
+it('alerts to a note once, and not as a problem', () => {
+  const alerts = new Alerts();
+  const next = (seen: Evidence) => alerts.next(liveStateOf(seen), 0, () => []);
+  next(healthy());
+  const seen = onHost(containers('exit'));
+  expect(next(seen)).toMatchObject({ healthy: true, began: [], notes: [{ code: 'container-crashed' }] });
+  expect([next(seen), next(healthy())]).toEqual([null, null]);
+});
+
+function eventsOf(...readings: Partial<HostSurvey>[]): string[] {
+  const [all, memory]: [Evidence[], CheckMemory] = [[healthy(), ...readings.map(onHost)], new Map()];
+  return all.flatMap((seen, index) => hostEvents(all[index - 1], seen, '', memory).map(({ kind }) => kind));
+}
+
+it.each([
+  ['resolver', 'standalone'],
+  ['registrar', 'capabilities'],
+] as const)('records the outage of a %s, and takes no failed read for its end', (name, key) => {
+  const works = { [key]: [complete([])] };
+  const down = { [key]: [complete([problem(`${name}-down`, { datacenter: 'dc1' }, msg`down`)])] };
+  const unread = { [key]: [failed('timeout')] };
+  expect(eventsOf(works, down, unread, down, unread, works)).toEqual([`${name}-failed`, `${name}-working`]);
+  expect(eventsOf(down, down)).toEqual([]);
+});
+
+it('records a crash once, unless it is older than the watch', () => {
+  expect(eventsOf(containers(), CRASH, CRASH)).toEqual(['service-crashed']);
+  expect(eventsOf(CRASH, CRASH)).toEqual([]);
+});
