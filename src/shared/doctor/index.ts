@@ -1,7 +1,6 @@
 /** Finds the causes of a cluster's problems in its evidence. Pure. */
 
 import { withRunnableHints } from '../availability.js';
-import { isContainerNote } from '../live/problems.js';
 import { buildLiveState } from '../live/state.js';
 import { showsNoFailure } from '../live/status.js';
 import type { LiveProblem } from '../live/types.js';
@@ -9,7 +8,7 @@ import { gapOf, visibleIn } from '../reading.js';
 import { english } from '../text/index.js';
 import { defined } from '../values/defined.js';
 import { explain, isOutOfSight, withCauses } from './causes.js';
-import { CODES, severityOf } from './codes.js';
+import { CODES, NOTE_CODES, severityOf } from './codes.js';
 import { historySummary } from './history/index.js';
 import { loadSummary } from './load/index.js';
 import { withCheckOfOthers } from './other-servers.js';
@@ -25,6 +24,9 @@ import type { Finding, InspectedEvidence, MutedRisk, Note } from './types.js';
 const isOnlySilent = ({ code, explains }: Cause, { problems }: Case): boolean =>
   code === 'host-unreachable' &&
   problems.every((one) => one.severity !== 'error' || !explains?.(one) || showsNoFailure(one));
+
+const hasNoteCode = (one: LiveProblem): one is LiveProblem & { readonly code: keyof typeof NOTE_CODES } =>
+  Object.hasOwn(NOTE_CODES, one.code);
 
 /** Returns the problems of `status`. Without a document, nothing says how agents should be set up, or that datacenters belong together. */
 export function caseOf(evidence: InspectedEvidence) {
@@ -54,7 +56,7 @@ export function caseOf(evidence: InspectedEvidence) {
   return {
     start,
     notes: problems.filter(({ code }) => code === 'unchecked'),
-    containers: problems.filter(isContainerNote),
+    remarks: problems.filter(hasNoteCode),
   };
 }
 
@@ -66,16 +68,16 @@ const isMutedBy = (finding: Finding) => (mute: MutedRisk) =>
   );
 
 export function evaluate(evidence: InspectedEvidence, mutes: readonly MutedRisk[] = []): DoctorResult {
-  const { start, notes, containers } = caseOf(evidence);
+  const { start, notes, remarks } = caseOf(evidence);
   const c = withCauses(
     start,
     RULES.flatMap(({ rules }) => rules),
   );
   // They come after the rules, which would take a cause at a node for a fault of its agent.
-  const ofContainers = containers.map(
+  const ofStatus = remarks.map(
     ({ severity: _severity, hint, ...note }): Cause => ({ ...note, next: hint, evidence: [] }),
   );
-  const all = explain({ ...c, causes: [...c.causes, ...ofContainers] }).explained.map(
+  const all = explain({ ...c, causes: [...c.causes, ...ofStatus] }).explained.map(
     ({ cause: found, symptoms }): Finding | Note => {
       const { explains: _explains, shownBy: _shownBy, next, ...cause } = found;
       const { hint } = withRunnableHints({ hint: next ?? CODES[cause.code].next }, evidence.offers);

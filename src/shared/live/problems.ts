@@ -79,9 +79,7 @@ export const isOfApplication = ({ code }: Pick<LiveProblem, 'code'>): boolean =>
   code === 'check-critical' || code === 'service-crashed';
 
 /** Returns whether a problem is a note on a labeled container. */
-export const isContainerNote = (
-  one: LiveProblem,
-): one is LiveProblem & { readonly code: 'container-crashed' | 'container-unregistered' } =>
+export const isContainerNote = (one: LiveProblem): boolean =>
   one.code === 'container-crashed' || one.code === 'container-unregistered';
 
 export type Companion = 'resolver' | 'registrar';

@@ -1,7 +1,6 @@
 /** Formats the status of a cluster as a table. Consul's own terms (server, voter, leader, alive) are not translated. */
 
 import { isHealthUnknown, type LiveProblem } from '../../../../shared/live/index.js';
-import { isContainerNote } from '../../../../shared/live/problems.js';
 import { causeOf, dateText, groupSimilar, msg, type Text } from '../../../../shared/text/index.js';
 import { similarLines } from '../../../cli/print/findings.js';
 import { type Style, table } from '../../../cli/print/style.js';
@@ -102,9 +101,8 @@ export function statusLines(raw: ClusterStatus, style: Style, verbose = false): 
   list(style('yellow', msg`warning:`), raw.warnings);
   list(
     style('yellow', msg`note:`),
-    raw.notes.filter(({ code }) => code === 'dns-musl' || code === 'dns-short-names'),
+    raw.notes.filter(({ code }) => code !== 'unchecked' && !code.endsWith('-maintenance')),
   );
-  list(style('yellow', msg`note:`), raw.notes.filter(isContainerNote));
   const gaps = notCheckedLines(raw.notes, style, verbose);
   return gaps.length === 0 ? lines : [...lines, '', ...gaps];
 }
