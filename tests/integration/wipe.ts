@@ -31,6 +31,10 @@ if ls -d /etc/raftyard-resolver-* >/dev/null 2>&1 && grep -qs '"dns"' /etc/docke
 fi`;
 
 const REMOVE_ALL = `
+for unit in /etc/systemd/system/raftyard-resolver-*; do
+  [ ! -e "$unit" ] || { systemctl disable -q --no-reload "\${unit##*/}"; systemctl stop -q "\${unit##*/}"; rm -f "$unit"; }
+done
+rm -f /run/raftyard-resolver-*
 ${REMOVE_CONTAINERS}
 ${FORGET_RESOLVER}
 vols=$(docker volume ls -q); [ -z "$vols" ] || docker volume rm -f $vols >/dev/null

@@ -10,19 +10,26 @@ function externalIn(lines: readonly string[]): Pick<ResolverSetup, 'external'> {
   return external.length > 0 && external.every(({ address }) => isIpAddress(address)) ? { external } : {};
 }
 
-export function parseResolver(lines: readonly string[]): ResolverSetup {
-  const rows = lines.map((line) =>
+const rowsOf = (lines: readonly string[]): string[][] =>
+  lines.map((line) =>
     line
       .replace(/[#;].*/, '')
       .trim()
       .toLowerCase()
       .split(/\s+/),
   );
+
+/** Returns the name servers that a file lists. */
+export const nameServersIn = (lines: readonly string[]): string[] =>
+  rowsOf(lines).flatMap(([key, address = '']) =>
+    key === 'nameserver' && isIpAddress(address) ? address : [],
+  );
+
+export function parseResolver(lines: readonly string[]): ResolverSetup {
+  const rows = rowsOf(lines);
   const valuesOf = (...keys: string[]): string[][] =>
     rows.filter(([key = '']) => keys.includes(key)).map((row) => row.slice(1));
-  const nameservers = valuesOf('nameserver').flatMap(([address = '']) =>
-    isIpAddress(address) ? address : [],
-  );
+  const nameservers = nameServersIn(lines);
   const options = valuesOf('options').flat();
   return {
     nameservers: nameservers.length === 0 ? ['127.0.0.1'] : nameservers,

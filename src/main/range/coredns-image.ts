@@ -1,7 +1,7 @@
 /** A stand-in for the CoreDNS image, for practice hosts that cannot pull it. */
 import { mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { WITHOUT_FAILOVER } from '../../shared/desired/capability-images.js';
+import { environmentFor } from '../../shared/desired/capability-images.js';
 import { RaftyardError, toEnvelope } from '../../shared/errors.js';
 import { type Message, msg, type Text } from '../../shared/text/index.js';
 import { socketReason } from '../host/index.js';
@@ -10,7 +10,7 @@ import { webRequest } from '../store/web.js';
 import { ARCHITECTURE, readGiven } from './given-files.js';
 import type { BuildOptions } from './images.js';
 import { ensurePrograms } from './packages.js';
-import { runOrThrow, which } from './process.js';
+import { run, runOrThrow, which } from './process.js';
 import { cached, librariesOf, programVersion, writeStandIn } from './program-image.js';
 
 const CONDA_FORGE = 'https://conda.anaconda.org/conda-forge';
@@ -18,6 +18,7 @@ const CONDA_FORGE = 'https://conda.anaconda.org/conda-forge';
 /** conda-forge's package, which contains a static program. Debian does not package CoreDNS. */
 const PACKAGE = {
   architecture: 'amd64',
+  version: '1.8.4',
   path: 'linux-64/coredns-1.8.4-ha8f183a_0.tar.bz2',
   sha256: 'c08a38880c25d4e5ac2be81f308530d3be55a25b7ee6cbeea67552a449273c7e',
   program: 'bin/coredns',
@@ -26,7 +27,13 @@ const PACKAGE = {
 const DOWNLOAD_MS = 5 * 60_000;
 const MAX_REDIRECTS = 5;
 
-const write = (file: string, reference: string, program: string, libraries: readonly string[]) =>
+const write = (
+  file: string,
+  reference: string,
+  program: string,
+  libraries: readonly string[],
+  environment: readonly string[],
+) =>
   writeStandIn(file, {
     reference,
     program,
@@ -34,8 +41,7 @@ const write = (file: string, reference: string, program: string, libraries: read
     libraries,
     config: {
       Entrypoint: ['/coredns'],
-      // conda-forge's program is too old for it, and the version of one in PATH is not known.
-      Env: [WITHOUT_FAILOVER],
+      Env: environment,
       Labels: {
         'org.opencontainers.image.description': 'Stand-in for the official CoreDNS image on practice hosts',
       },
@@ -100,17 +106,20 @@ const unavailable = (reference: string, reason: Message, cause?: unknown): Rafty
 export async function corednsStandIn(reference: string, options: BuildOptions): Promise<string> {
   const installed = await installedProgram();
   if (installed !== null) {
+    const { output } = await run(installed, ['-version'], { signal: options.signal });
+    const environment = environmentFor(/^CoreDNS-(\S+)/m.exec(output)?.[1]);
     const create = async (file: string) =>
-      write(file, reference, installed, await librariesOf(installed, options));
+      write(file, reference, installed, await librariesOf(installed, options), environment);
     return await cached(
       'coredns-',
-      `${reference} ${WITHOUT_FAILOVER} ${await programVersion(installed)}`,
+      `${reference} ${environment.join()} ${await programVersion(installed)}`,
       create,
       options,
     );
   }
   if (ARCHITECTURE !== PACKAGE.architecture)
     throw unavailable(reference, msg`Raftyard can download CoreDNS only for amd64, not for ${ARCHITECTURE}`);
+  const environment = environmentFor(PACKAGE.version);
   const url = `${(process.env['RAFTYARD_CONDA_MIRROR'] || CONDA_FORGE).replace(/\/+$/, '')}/${PACKAGE.path}`;
   const create = async (file: string): Promise<void> => {
     const directory = await mkdtemp(`${file}.files-`);
@@ -119,10 +128,10 @@ export async function corednsStandIn(reference: string, options: BuildOptions): 
         if (options.signal?.aborted) throw new RaftyardError('cancelled', msg`cancelled`, { cause: error });
         throw unavailable(reference, msg`${url} cannot be used: ${reasonOf(error)}`, error);
       });
-      await write(file, reference, program, []);
+      await write(file, reference, program, [], environment);
     } finally {
       await rm(directory, { recursive: true, force: true });
     }
   };
-  return await cached('coredns-', `${reference} ${WITHOUT_FAILOVER} ${PACKAGE.sha256}`, create, options);
+  return await cached('coredns-', `${reference} ${environment.join()} ${PACKAGE.sha256}`, create, options);
 }

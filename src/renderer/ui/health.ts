@@ -50,6 +50,7 @@ function errorHeadline({ code, problems: [first] }: ProblemRow): Message {
       return msg`Containers are not being registered`;
     case 'resolver-down':
     case 'resolver-silent':
+    case 'resolver-upstream':
       return msg`A DNS resolver is not working`;
     case 'checks-unsynced':
       return msg`The catalog is out of date`;

@@ -39,6 +39,12 @@ export interface DesiredDns {
   readonly resolver?: DesiredResolver;
 }
 
+/**
+ * Where a resolver's upstream servers come from: the document or Docker's settings, the host's servers outside loopback, or the host's servers
+ * including a stub on loopback.
+ */
+export type UpstreamSource = 'fixed' | 'host' | 'stub';
+
 /** The resolver that the containers of a host ask. */
 export interface DesiredResolver {
   readonly container: CompanionContainer;
@@ -50,6 +56,10 @@ export interface DesiredResolver {
   readonly asksStub?: true;
   /** systemd-resolved asks it on a port of its own, which answers only for Consul. */
   readonly hostPort?: true;
+  /** Its image may be too old for `read_timeout`. */
+  readonly withoutTimeouts?: true;
+  /** The files of the systemd unit that looks after it; empty if the document turns that off. */
+  readonly watchdog: readonly DesiredFile[];
 }
 
 /** A part of an agent's configuration, as JSON. */

@@ -42,6 +42,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'registrar-lagging': 'error',
   'resolver-down': 'error',
   'resolver-silent': 'error',
+  'resolver-upstream': 'error',
   'client-failing': 'error',
   'checks-unsynced': 'error',
   'dns-denied': 'warning',

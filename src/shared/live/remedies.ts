@@ -139,6 +139,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'registrar-lagging': () => [{ kind: 'page', page: 'services' }, PLAN],
   'resolver-down': suggestedOrPlan,
   'containers-blocked': (problem) => [PLAN, place(problem)],
+  'resolver-upstream': (problem) => [PLAN, place(problem)],
   'resolver-silent': (problem) => [PLAN, place(problem)],
   'dns-musl': { manual: msg`Raftyard adds resolvers only if the document has dns.resolver: true.` },
   'dns-short-names': { manual: msg`Raftyard cannot tell whether your applications still use short names.` },

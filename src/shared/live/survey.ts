@@ -149,6 +149,8 @@ const containerDns = z.object({
   cutOff: list(name, 10_000),
   /** The name servers that they can use instead. */
   upstream: list(name, 100),
+  /** The resolver's upstream servers, if it gets no answer from them although the host gets one from its own. */
+  failingUpstream: list(name, 100).exactOptional(),
 });
 export type ContainerDns = z.output<typeof containerDns>;
 

@@ -196,6 +196,7 @@ export type LiveProblemCode =
   | 'containers-blocked'
   | 'resolver-down'
   | 'resolver-silent'
+  | 'resolver-upstream'
   | 'unchecked';
 
 /** Servers that form one Raft cluster. */

@@ -254,6 +254,7 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
     case 'engine-dns-undo':
     case 'engine-dns-write':
     case 'resolver-run':
+    case 'resolver-watchdog':
     case 'resolver-remove':
     case 'host-resolver':
       return { cause: 'names', what: msg`${step.before}` };

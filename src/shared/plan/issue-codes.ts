@@ -72,6 +72,7 @@ export type IssueCode =
   | 'dns-upstream-moved'
   | 'resolver-host-names'
   | 'resolver-kept'
+  | 'resolver-unwatched'
   | 'resolver-servers-open'
   | 'resolver-short-names'
   | 'docker-check-image'

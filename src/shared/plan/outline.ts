@@ -101,6 +101,14 @@ export function outlineOf(plan: Plan, lastMs?: number): readonly OutlineLine[] {
   const old = issues.filter(({ code }) => code === OLD_HOST);
   const where = (test: (action: StepAction) => boolean, name: 'host' | 'node') => placesOf(plan, test, name);
   const { started, restarted, stopped, docker } = interruptionsOf(plan);
+  // A restart that interrupts nothing has no issue.
+  const warned = new Set(
+    issues
+      .filter(({ code }) => code === 'engine-restart' || code === 'engine-restart-blocked')
+      .map(({ host }) => host),
+  );
+  const inUse = docker.filter((host) => warned.has(host));
+  const idle = docker.filter((host) => !warned.has(host));
   const created = steps.filter(({ action }) => action.kind === 'container-run');
   const byRole = started.length > MAX_NAMED && created.length === started.length && restarted.length === 0;
   const open = where(isOne('firewall-disable'), 'host');
@@ -121,7 +129,8 @@ export function outlineOf(plan: Plan, lastMs?: number): readonly OutlineLine[] {
     ...line(started, msg`Starts ${byRole ? agentsByRole(created) : agentsNamed(started)}.`),
     ...line(restarted, msg`Restarts ${agentsNamed(restarted)}.`),
     ...line(stopped, msg`Stops ${agentsNamed(stopped)}.`),
-    ...line(docker, msg`Restarts Docker, with all its containers, on ${nameList(docker)}.`),
+    ...line(inUse, msg`Restarts Docker, with all its containers, on ${nameList(inUse)}.`),
+    ...line(idle, msg`Restarts Docker on ${nameList(idle)}, where no container runs yet.`),
     ...line(open, msg`Turns the firewall off on ${nameList(open)}.`),
     ...line(wiped, msg`Deletes the data of ${agentsNamed(wiped)}: this cannot be undone.`, true),
     ...old.map(({ host = '', node = '' }) =>

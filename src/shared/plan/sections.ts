@@ -68,6 +68,7 @@ const BEGINS: Partial<Record<StepKind, Phase>> = {
   'acl-revoke-again': 'revoke',
   'application-revoke': 'revoke',
   'resolver-run': 'dns',
+  'resolver-watchdog': 'dns',
   'resolver-remove': 'dns',
   'engine-dns': 'dns',
   'engine-dns-undo': 'dns',

@@ -92,6 +92,7 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'engine-dns-undo':   ['host',      'engine',   'keeps',   'confirm', 'no',      3,    []],
   'engine-dns-write':  ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   'resolver-run':      ['host',      'none',     'keeps',   'no',      'no',      3,    []],
+  'resolver-watchdog': ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   'resolver-remove':   ['host',      'none',     'keeps',   'confirm', 'no',      3,    []],
   'host-resolver':     ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   snapshot:            ['none',      'none',     'keeps',   'no',      'no',      null, []],

@@ -1,7 +1,12 @@
 /** The resolver in front of each agent, judged by programs that look up names from containers. */
+
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { diagnoseCluster } from '../../../src/main/features/doctor/diagnose.js';
 import { lookUpFrom } from '../../../src/main/features/lookup/path/trace.js';
+import {
+  pauseWatchdog,
+  resumeWatchdog,
+} from '../../../src/shared/capabilities/dns/desired/watchdog-control.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { faultsOf } from '../../incidents/verdict.js';
@@ -47,6 +52,12 @@ async function leakedNames(): Promise<string[]> {
   const logs = await Promise.all(UPSTREAMS.map((host) => cluster.run(host, TAKE_OUTSIDE_LOG)));
   return logs.flatMap((log) => log.split('\n')).filter((name) => name.endsWith('.consul'));
 }
+
+/** Without a registry or a current `coredns` in PATH, the hosts run CoreDNS 1.8. */
+const hasFailover = async (): Promise<boolean> =>
+  !(await cluster.run(CLIENT, `docker inspect -f '{{.Config.Env}}' ${RESOLVER}`)).includes('FAILOVER');
+
+const signalUpstream = (signal: string) => cluster.run(CLIENT, `systemctl kill -s ${signal} outside-dns`);
 
 const blockers = ({ issues }: Plan) =>
   issues
@@ -118,10 +129,10 @@ more.describe('a cluster whose containers ask the agent and the upstream', () =>
       const failed = failedLookups(lookups).filter(
         (lookup) => lookup.host === host && !(lookup.at < switchedAt && during(restarts, lookup)),
       );
-      // A client's agent still can afterwards. The practice hosts' CoreDNS then asks no other agent, and glibc does not ask again.
+      // A client's agent still can afterwards. An old CoreDNS then asks no other agent, and glibc does not ask again.
       const excused = failed
         .filter((lookup) => host === CLIENT && during(servers, lookup))
-        .slice(0, servers.length);
+        .slice(0, (await hasFailover()) ? 0 : servers.length);
       expect.soft(failed, JSON.stringify({ restarts, servers, switchedAt })).toEqual(excused);
     }
     expect(codes(result.plan)).toContain('resolver-short-names');
@@ -288,6 +299,7 @@ describe('while Consul changes', () => {
 
   it('the servers answer for a stopped agent, and without any agent only .consul fails, temporarily', async () => {
     const names = [WEB, 'web', OUTSIDE_NAME];
+    const started = await cluster.startTimes(RESOLVER);
     try {
       await cluster.run(CLIENT, `docker stop ${AGENT}`);
       expect(failedLookups(await cluster.lookUp(CLIENT, 'musl', names, { rounds: 20 }))).toEqual([]);
@@ -300,10 +312,14 @@ describe('while Consul changes', () => {
       await onEach((host) => cluster.run(host, `docker start ${AGENT}`));
     }
     await cluster.untilHealthy();
+    expect(await cluster.startTimes(RESOLVER)).toEqual(started);
   });
 
   more.it('an agent starts and joins while its resolver is stopped', async () => {
-    await cluster.run(CLIENT, `docker stop ${RESOLVER} ${AGENT}; docker start ${AGENT}`);
+    await cluster.run(
+      CLIENT,
+      `${pauseWatchdog(cluster.topology.id)}; docker stop ${RESOLVER} ${AGENT}; docker start ${AGENT}`,
+    );
     try {
       await until('an answer of the client', 90_000, async () => {
         return (await cluster.ask(CLIENT, WEB, 'A', '127.0.0.1', 8600)).answers.length === WEB_HOSTS.length;
@@ -312,7 +328,7 @@ describe('while Consul changes', () => {
         expect.stringMatching(/resolver.*not running/),
       );
     } finally {
-      await cluster.run(CLIENT, `docker start ${RESOLVER}`);
+      await cluster.run(CLIENT, `docker start ${RESOLVER}; ${resumeWatchdog(cluster.topology.id)}`);
     }
     await cluster.untilHealthy();
   });
@@ -320,6 +336,54 @@ describe('while Consul changes', () => {
 
 describe('a running resolver', { timeout: LONG_MS }, () => {
   withResolver();
+
+  it('returns by itself when it is stopped, paused or hung', async () => {
+    const faults = [
+      ['docker01', `docker stop ${RESOLVER}`],
+      ['docker02', `docker pause ${RESOLVER}`],
+      ['docker03', `kill -STOP $(docker inspect -f '{{.State.Pid}}' ${RESOLVER})`],
+    ] as const;
+    await Promise.all(faults.map(([host, fault]) => cluster.run(host, fault)));
+    await cluster.untilResolved(WEB, WEB_HOSTS);
+  });
+
+  it('keeps a failing dns.upstream, which status reports only where the host gets answers', async () => {
+    const secrets = await cluster.secrets();
+    await cluster.run('docker02', `echo nameserver ${cluster.address('docker01')} > /etc/resolv.conf`);
+    await signalUpstream('USR1');
+    try {
+      await until('the problem', 60_000, async () => {
+        expect((await statusOf(cluster.topology, secrets)).problems).toEqual([
+          expect.stringMatching(`containers on docker02 .* no answer from ${cluster.address(CLIENT)}`),
+        ]);
+        return true;
+      });
+    } finally {
+      await signalUpstream('USR1');
+    }
+    await cluster.untilHealthy();
+    expect(await changesLeft(cluster.topology, secrets)).toBe(0);
+  });
+
+  it('fails no lookup while the first upstream server fails or is silent', async ({ skip }) => {
+    if (!(await hasFailover())) skip('this CoreDNS has no failover');
+    await cluster.apply(cluster.withDns({ upstream: UPSTREAMS.map((host) => cluster.address(host)) }));
+    for (const [begin, end] of [
+      ['USR1', 'USR1'],
+      ['STOP', 'CONT'],
+    ] as const) {
+      await signalUpstream(begin);
+      const lookups = await Promise.all(
+        LIBRARIES.map((library) =>
+          cluster.lookUp('docker02', library, [OUTSIDE_NAME], {
+            rounds: 5,
+            options: `--network ${OWN_NETWORK}`,
+          }),
+        ),
+      ).finally(() => signalUpstream(end));
+      expect(failedLookups(lookups.flat()), begin).toEqual([]);
+    }
+  });
 
   it('takes a new upstream and shortNames: false without a gap or a restart', async () => {
     const before = await cluster.startTimes();
@@ -389,7 +453,7 @@ describe('removing the resolver', { timeout: LONG_MS }, () => {
   ): Promise<void> {
     const remains = () =>
       onEach((one) =>
-        cluster.run(one, `echo ${RESOLVER}; find /etc -maxdepth 1 -name 'raftyard-resolver-*'`),
+        cluster.run(one, `echo ${RESOLVER}; find /etc -maxdepth 4 -name 'raftyard-resolver-*'`),
       );
     await cluster.run(
       host,
@@ -399,6 +463,13 @@ describe('removing the resolver', { timeout: LONG_MS }, () => {
     expect(summary.failed).toEqual([]);
     expect(texts(plan, 'resolver-kept')).toEqual([expect.stringContaining('pinned')]);
     expect((await remains()).map((text) => text !== '')).toEqual(HOSTS.map((one) => one === host));
+    // It keeps its watchdog.
+    await cluster.run(host, `docker stop ${RESOLVER}`);
+    await until(
+      'the kept resolver',
+      60_000,
+      async () => (await cluster.ask(host, OUTSIDE_NAME)).answers.length > 0,
+    );
     const lookups = await cluster.lookUp(host, 'musl', [OUTSIDE_NAME], {
       options: '--network container:pinned',
     });

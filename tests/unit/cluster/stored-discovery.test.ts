@@ -1,4 +1,5 @@
 /** What release 4c2b636b stored for a document of `init --discovery`, after `acl-reset`: this version reads all of it. */
+
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { isRevoked, readRevoked } from '../../../src/main/engine/acl/revoked.js';
@@ -11,7 +12,9 @@ import {
   upstreamIn,
 } from '../../../src/shared/capabilities/dns/desired/resolver.js';
 import { MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
-import { changeCount, planApply } from '../../../src/shared/plan/index.js';
+import { planApply } from '../../../src/shared/plan/index.js';
+import { changesHost } from '../../../src/shared/plan/step-kinds.js';
+import type { Step } from '../../../src/shared/plan/types.js';
 import { recordedCluster } from '../plan/recorded.js';
 import { expectWholeJournal, expectWholeState, PASSPHRASE, storedBy } from './stored-by.js';
 
@@ -23,20 +26,33 @@ const secretsIn = async (vault: string): Promise<ClusterSecrets> =>
   await ClusterSecrets.of(topology, await Vault.open(join(folder, vault), PASSPHRASE));
 
 describe(`the cluster with service discovery of ${RELEASE}`, () => {
-  it('plans no changes with its vault', async () => {
+  it('plans only an update of its companions, and reloads its resolvers', async () => {
     const plan = planApply(topology, facts, { secrets: (await secretsIn('home/vault.json')).forPlan() });
     expect(plan.issues.filter(({ severity }) => severity === 'blocker')).toEqual([]);
-    expect(changeCount(plan)).toBe(0);
+    const isOfRegistrar = ({ action }: Step): boolean =>
+      action.kind.startsWith('registrar-') ||
+      (action.kind === 'file' && /registrar|raftyard-drain/.test(action.path));
+    expect(
+      plan.steps.filter((step) => changesHost(step) && !isOfRegistrar(step)).map(({ action }) => action),
+    ).toMatchObject(
+      topology.hosts.flatMap(() => [
+        { kind: 'resolver-run', cause: 'settings' },
+        { kind: 'resolver-watchdog' },
+      ]),
+    );
   });
 
   it.each([
     ['Corefile-server', []],
     ['Corefile-client', ['198.18.84.11']],
-  ])('keeps the path and the bytes of its %s', (name, servers) => {
+  ])('keeps the path and every setting of its %s', (name, servers) => {
     const upstream = ['198.18.84.53'];
     expect(resolverPaths(topology.id).corefile).toBe('/etc/raftyard-resolver-2453daae/Corefile');
     expect(upstreamIn(text(name))).toEqual(upstream);
-    expect(corefile({ bridge: '172.17.0.1', servers, upstream, shortNames: true })).toBe(text(name));
+    const added = /^\((upstream|pass)-[^}]*}\n|^ +(import (upstream|pass)-|# upstream|max_concurrent).*\n/gm;
+    expect(corefile({ bridge: '172.17.0.1', servers, upstream, shortNames: true }).replace(added, '')).toBe(
+      text(name),
+    );
   });
 
   it('lists the tokens from before the reset as revoked, and not the current ones', async () => {

@@ -78,7 +78,7 @@ async function statusOn({
   const connection = { host: topology.hosts[0], docker: async () => docker } as unknown as HostConnection;
   const containerDns = await readContainerDns(topology, connection, run);
   const live = liveStateOf(withSurvey(healthy(), { hosts: [hostSurvey('node4', { containerDns })] }));
-  expect(statusOf(live).healthy).toBe(true);
+  expect(statusOf(live).healthy).toBe(!lines.includes('upstream=fails'));
   const said = live.problems.map(
     ({ severity, message, hint = '' }) => `${severity}: ${english(message)} ${english(hint)}`,
   );
@@ -93,6 +93,11 @@ const UNRESTARTED = ['changed=yes', 'started=10'];
 const OUTLIVED = ['live-restore=yes', 'started=90'];
 
 it.each<[string, Host, RegExp]>([
+  [
+    'only the host gets answers',
+    { lines: ['upstream=fails'] },
+    /^error: .*no answer from 127.0.0.53 .*dns.upstream/,
+  ],
   ['the resolver has short names', { shortNames: true }, /^note: .*shortNames: false and dns.search: \[\]/],
   [
     'Docker’s file has the search domain',

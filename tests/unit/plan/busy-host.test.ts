@@ -54,7 +54,7 @@ describe('a busy host', () => {
 
   it('gets only the resolver, and the plan says how containers use it', () => {
     const plan = planApply(topology, facts);
-    expect(dnsSteps(plan)).toEqual(['resolver-run']);
+    expect(dnsSteps(plan)).toEqual(['resolver-run', 'resolver-watchdog']);
     expect(said(plan, 'dns-opt-in')).toMatch(
       /docker run --rm --dns 172.17.0.1 .*dns.restartDocker.*dns.hosts/,
     );
@@ -76,7 +76,9 @@ describe('a busy host', () => {
   });
 
   it('loses short names without a restart, after a warning', () => {
-    const before = on(applied(base, seen(base)), BUSY, { surroundings: { shortNames: true } });
+    const before = on(applied(base, seen(base)), BUSY, {
+      surroundings: { shortNames: true, watchdog: 'active' },
+    });
     const plan = planApply(topology, before);
     expect(dnsSteps(plan)).toEqual(['resolver-run', 'engine-dns-write']);
     expect(said(plan, 'dns-names-end')).toMatch(
@@ -94,7 +96,10 @@ it('gives an idle host’s Docker the resolver and no search domain, but only wi
     dns: ['172.17.0.1'],
     search: [],
   });
-  expect(dnsSteps(planApply(document({ containers: false }), idle))).toEqual(['resolver-run']);
+  expect(dnsSteps(planApply(document({ containers: false }), idle))).toEqual([
+    'resolver-run',
+    'resolver-watchdog',
+  ]);
 });
 
 describe.each([

@@ -1,4 +1,9 @@
-import { resolverPaths } from '../../../src/shared/capabilities/dns/desired/resolver.js';
+import {
+  resolverPaths,
+  sourceIn,
+  upstreamIn,
+} from '../../../src/shared/capabilities/dns/desired/resolver.js';
+import { installedPaths } from '../../../src/shared/capabilities/dns/desired/watchdog-control.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { DnsFacts } from '../../../src/shared/plan/capability-data/dns.js';
@@ -47,15 +52,26 @@ export function after(topology: Topology, before: Look, plan: Plan): Look {
       const node = nodes.find((entry) => entry.host === host);
       const steps = plan.steps.filter((step) => step.host === host);
       let dns = value.dns ?? LOOK;
-      const outside = (before[host]?.workdir.files ?? []).filter(({ path }) => path.startsWith('/etc/'));
+      let outside = (before[host]?.workdir.files ?? []).filter(({ path }) => path.startsWith('/etc/'));
+      const put = (path: string, content: string | undefined): void => {
+        outside = outside.filter((file) => file.path !== path);
+        if (content !== undefined) outside.push({ path, mode: 0o644, sha256: sha256Hex(content) });
+      };
       for (const step of steps) {
         const action = step.action.kind === 'engine-dns-write' ? step.action.change : step.action;
         if (action.kind === 'resolver-run') {
           const { name, image, labels } = action.container;
           const containers = [{ id: 'resolver', name, image, labels, imageId: 'sha256:2', running: true }];
           dns = { ...dns, resolver: { containers, users: [], image: { id: 'sha256:2', digests: [] } } };
-          const path = resolverPaths(topology.id).corefile;
-          outside.splice(0, outside.length, { path, mode: 0o644, sha256: sha256Hex(action.corefile) });
+          put(resolverPaths(topology.id).corefile, action.corefile);
+          const source = sourceIn(action.corefile) ?? 'fixed';
+          const followed = source === 'fixed' ? [] : (upstreamIn(action.corefile) ?? []);
+          dns = { ...dns, surroundings: { ...dns.surroundings, source, followed } };
+        }
+        if (action.kind === 'resolver-watchdog') {
+          for (const path of installedPaths(topology.id))
+            put(path, (action.files.find((file) => file.path === path) ?? action.files.at(-1))?.content);
+          dns = { ...dns, surroundings: { ...dns.surroundings, watchdog: 'active' } };
         }
         if (action.kind === 'engine-dns')
           dns = {

@@ -2,7 +2,9 @@
 
 import type Docker from 'dockerode';
 import { ENGINE_IS_MARKED } from '../../../shared/capabilities/dns/desired/engine-mark.js';
+import { UPLINK_FILE } from '../../../shared/capabilities/dns/desired/host-servers.js';
 import {
+  hasShortNames,
   RESOLVER_OWN_NAME,
   resolverPaths,
   upstreamIn,
@@ -24,9 +26,10 @@ import { bypassesHost } from '../../probes/container/busy.js';
 import { parseResolver } from '../../probes/resolv-conf.js';
 import type { RunScript } from '../../probes/unprompted.js';
 import { readWorkloads } from '../../probes/workloads.js';
+import { FIND_ENGINE_CONFIG, PID_FILE } from './engine-config.js';
+import { UPSTREAM_SCRIPT, upstreamResult } from './upstream-probe.js';
 
 const TIMEOUT_MS = 10_000;
-const PID_FILE = '/var/run/docker.pid';
 
 /** `show SECTION FILE` prints a file. One that is missing counts as empty, unless a directory hides it. */
 const SHOW = `show() {
@@ -38,14 +41,12 @@ const SHOW = `show() {
 `;
 
 /** $1: the Corefile. */
-const SETTINGS_SCRIPT = `${SHOW}words=$(tr '\\000' '\\n' 2>/dev/null <"/proc/$(cat ${PID_FILE} 2>/dev/null)/cmdline")
-config=$(echo "$words" | sed -n 's/^--config-file=//p; /^--config-file$/{n;p}' | tail -n 1)
-case $config in /*) ;; *) config=/etc/docker/daemon.json ;; esac
+const SETTINGS_SCRIPT = `${SHOW}${FIND_ENGINE_CONFIG}
 show daemon-json "$config"
 show docker-opts ${DOCKER_OPTS_PATH}
 show corefile "$1"
 show resolv /etc/resolv.conf
-show uplink /run/systemd/resolve/resolv.conf
+show uplink ${UPLINK_FILE}
 stat -c started=%Y ${PID_FILE} 2>/dev/null
 if ${ENGINE_IS_MARKED}; then echo changed=yes; fi
 if echo "$words" | grep -qsE '^--live-restore|"live-restore" *: *true' - "$config"; then echo live-restore=yes; fi
@@ -68,8 +69,9 @@ async function readAll(run: RunScript, script: string, args: readonly string[]):
 const isOfConsul = (domain: string): boolean => /(^|\.)consul\.?$/i.test(domain);
 
 /** Reads the files of Docker and of the resolver. @throws RaftyardError command-failed, and errors of the connection */
-export async function readDnsSettings(topology: Topology, run: RunScript) {
-  const all = await readAll(run, SETTINGS_SCRIPT, [resolverPaths(topology.id).corefile]);
+export async function readDnsSettings(topology: Topology, run: RunScript, testsUpstream = false) {
+  const script = (testsUpstream ? UPSTREAM_SCRIPT : '') + SETTINGS_SCRIPT;
+  const all = await readAll(run, script, [resolverPaths(topology.id).corefile]);
   const linesOf = (name: string): readonly string[] => all.get(name) ?? [];
   const files = (['daemon-json', 'docker-opts'] as const).flatMap((kind) => {
     const file = all.has(kind) ? readEngineFile(kind, linesOf(kind).join('\n')) : undefined;
@@ -83,6 +85,7 @@ export async function readDnsSettings(topology: Topology, run: RunScript) {
     .map((line) => line.trim().split(' '))
     .flatMap(([first = '', name]) => (name === RESOLVER_OWN_NAME && !isLoopback(first) ? first : []));
   const isDefault = files.some((file) => file.dns.some((one) => one === address));
+  const forwardsTo = upstreamIn(corefile.join('\n')) ?? [];
   const mayOptIn = topology.dns?.resolver === true && !isForAllContainers(topology);
   return {
     /** The address at which containers ask the resolver. */
@@ -90,12 +93,12 @@ export async function readDnsSettings(topology: Topology, run: RunScript) {
     isDefault,
     /** The same address, if a container has to name it. */
     optIn: mayOptIn && !isDefault ? address : undefined,
-    shortNames:
-      corefile.some((line) => line.includes('{1}.service.consul')) ||
-      files.some(({ search }) => search.some(isOfConsul)),
-    upstream: (upstreamIn(corefile.join('\n')) ?? [])
+    shortNames: hasShortNames(corefile.join('\n')) || files.some(({ search }) => search.some(isOfConsul)),
+    forwardsTo,
+    upstream: forwardsTo
       .flatMap((one) => (isLoopback(one) ? parseResolver(linesOf('uplink')).nameservers : one))
       .filter((one) => !isLoopback(one) && one !== address),
+    upstreamTest: upstreamResult(all),
     hostSearch: parseResolver(linesOf('resolv')).search,
     engineStart: Number(linesOf('started')[0]) * 1000,
     /** Docker has not read its files since Raftyard changed them. */
@@ -157,7 +160,7 @@ export async function readContainerDns(
   run: RunScript,
 ): Promise<Reading<ContainerDns>> {
   const [settings, mayBeCutOff] = await Promise.all([
-    readDnsSettings(topology, run),
+    readDnsSettings(topology, run, topology.dns?.resolver),
     topology.dns?.resolver === true && hasDirectNetworks(connection),
   ]);
   const { address, optIn, shortNames } = settings;
@@ -178,8 +181,9 @@ export async function readContainerDns(
       .map(nameOf)
       .filter((name) => workloads?.cutOff.includes(name)),
     upstream: settings.upstream.filter((one) => !sameAddress(one, connection.host.advertise)),
+    ...(settings.upstreamTest.fails && { failingUpstream: settings.forwardsTo }),
   };
-  const [gap] = [workloads?.containers, workloads?.bridges, reading].flatMap(
+  const [gap = settings.upstreamTest.gap] = [workloads?.containers, workloads?.bridges, reading].flatMap(
     (one) => (one && gapOf(one)) ?? [],
   );
   return gap === undefined ? complete(found) : partial(found, gap);

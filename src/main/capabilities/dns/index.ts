@@ -1,6 +1,7 @@
 /** DNS in preflight, apply, status and restore. */
 
 import { resolverPaths } from '../../../shared/capabilities/dns/desired/resolver.js';
+import { installedPaths } from '../../../shared/capabilities/dns/desired/watchdog-control.js';
 import { defined } from '../../../shared/values/defined.js';
 import type { MainPart } from '../contract.js';
 import { dnsHealth } from './health.js';
@@ -8,7 +9,7 @@ import { containerDnsFindings } from './lookup.js';
 import { DNS_SECTION, dnsFacts } from './preflight.js';
 import { proveDns } from './proof.js';
 import { resolverPulse } from './pulse.js';
-import { askServersMeanwhile, removeResolver, runResolver } from './resolver-steps.js';
+import { askServersMeanwhile, removeResolver, runResolver, setWatchdog } from './resolver-steps.js';
 import {
   checkDnsAnswer,
   configureDockerDns,
@@ -18,7 +19,11 @@ import {
 } from './steps.js';
 
 export const dnsMain = {
-  inspectedFiles: (clusterId) => [resolverPaths(clusterId).corefile, resolverPaths(clusterId).proven],
+  inspectedFiles: (clusterId) => [
+    resolverPaths(clusterId).corefile,
+    resolverPaths(clusterId).proven,
+    ...installedPaths(clusterId),
+  ],
   preflightScript: DNS_SECTION,
   hostFacts: dnsFacts,
   aclFacts: null,
@@ -32,6 +37,7 @@ export const dnsMain = {
     'dns-check': checkDnsAnswer,
     'dns-proof': proveDns,
     'resolver-run': runResolver,
+    'resolver-watchdog': setWatchdog,
     'resolver-remove': removeResolver,
   },
   aroundRestart: askServersMeanwhile,

@@ -1,11 +1,15 @@
 /** Reads how a host resolves names: its resolvers, systemd-resolved, and the engine's bridge and DNS configuration. */
 
 import { ENGINE_IS_MARKED } from '../../../shared/capabilities/dns/desired/engine-mark.js';
+import { UPLINK_FILE } from '../../../shared/capabilities/dns/desired/host-servers.js';
 import {
   DNSMASQ_SERVERS,
+  hasShortNames,
   resolverPaths,
+  sourceIn,
   upstreamIn,
 } from '../../../shared/capabilities/dns/desired/resolver.js';
+import { CAN_WATCH, watchdogPaths } from '../../../shared/capabilities/dns/desired/watchdog-control.js';
 import { INNER_ADDRESS } from '../../../shared/capabilities/dns/document/inner-address.js';
 import { cleanField } from '../../../shared/clean.js';
 import { sparesBusyHosts } from '../../../shared/desired/engine-restart.js';
@@ -21,7 +25,7 @@ import {
 import { BUS_FUNCTIONS } from '../../../shared/shell/firewalld-bus.js';
 import { msg } from '../../../shared/text/index.js';
 import { defined } from '../../../shared/values/defined.js';
-import { ipv4Network, isIpAddress, isLinkLocal, isLoopback } from '../../../shared/values/index.js';
+import { ipv4Network, isLinkLocal, isLoopback } from '../../../shared/values/index.js';
 import {
   BRIDGE_ZONE_FUNCTIONS,
   defaultBridge,
@@ -35,11 +39,13 @@ import { sections } from '../../host/script-sections.js';
 import { sha256 } from '../../lib/sha256.js';
 import { inspectAll, readBusyWith } from '../../probes/container/busy.js';
 import { cutOffFromHost } from '../../probes/container/isolated.js';
+import { nameServersIn } from '../../probes/resolv-conf.js';
 import type { CapabilityFacts, InspectedHost } from '../contract.js';
+import { FIND_ENGINE_CONFIG, PID_FILE } from './engine-config.js';
 import { onDnsPort, resolverImageFacts, resolversOn, usersOf } from './resolver-facts.js';
 
 /**
- * Read-only, run as root if possible. $1: our systemd-resolved file; $2: the directory with the saved original files. Files are
+ * Read-only, run as root if possible. $1: our systemd-resolved file, whose name has the cluster's ID; $2: the directory with the saved original files. Files are
  * base64-encoded, since they may contain anything. Only the engine's API reliably names its bridge, so the script checks the default bridge
  * and those in the engine's configuration: over D-Bus if available, since `firewall-cmd` takes a quarter of a second per call.
  */
@@ -53,16 +59,9 @@ ${BUS_FUNCTIONS}file() {
   echo "$1-size=$(stat -L -c %s -- "$2" 2>/dev/null)"
   echo "$1=$(head -c 262144 -- "$2" | base64 | tr -d '\\n')"
 }
-pid=$(cat /var/run/docker.pid 2>/dev/null || pidof dockerd 2>/dev/null)
-pid=\${pid%% *}
-config=/etc/docker/daemon.json
-if [ -n "$pid" ] && [ -r "/proc/$pid/cmdline" ]; then
-  tr '\\000' '\\n' < "/proc/$pid/cmdline" | section arg
-  next=
-  named=$(tr '\\000' '\\n' < "/proc/$pid/cmdline" | sed -n 's/^--config-file=//p; /^--config-file$/{n;p}' | tail -n 1)
-  [ -z "$named" ] || config=$named
-fi
-echo "engine-start=$(stat -c %Y /var/run/docker.pid 2>/dev/null)"
+${FIND_ENGINE_CONFIG}
+printf '%s\\n' "$words" | section arg
+echo "engine-start=$(stat -c %Y ${PID_FILE} 2>/dev/null)"
 echo "config-path=$config"
 file config "$config"
 file opts ${DOCKER_OPTS_PATH}
@@ -73,13 +72,16 @@ if have systemctl && [ -d /run/systemd/system ]; then
   systemctl --version 2>/dev/null | head -n 1 | section systemd
 fi
 sed 's/[#;].*//' /etc/resolv.conf 2>/dev/null | grep -E '^(nameserver|search|domain)[[:space:]]' | section resolv
-sed 's/[#;].*//' /run/systemd/resolve/resolv.conf 2>/dev/null | grep -E '^(nameserver|search)[[:space:]]' | section uplink
+sed 's/[#;].*//' ${UPLINK_FILE} 2>/dev/null | grep -E '^(nameserver|search)[[:space:]]' | section uplink
 grep '^hosts:' /etc/nsswitch.conf 2>/dev/null | section nss
 if have resolvectl; then resolvectl dns 2>/dev/null | section global; fi
 file ours "$1"
 [ -e "$2/engine.pending" ] && echo pending=yes
 ${ENGINE_IS_MARKED} && echo outdated=yes
-grep -qs 'rewrite stop' ${resolverPaths('*').corefile} && echo short-names=yes
+id=\${1##*-}; id=\${id%.conf}
+section corefile 2>/dev/null <"${resolverPaths('$id').corefile}"; echo
+if [ -e "${watchdogPaths('$id').service}" ] && systemctl is-active -q "${watchdogPaths('$id').unit}"; then echo watchdog=active
+elif ! ${CAN_WATCH}; then echo watchdog=unsupported; fi
 ${DNSMASQ_SERVERS}
 ${BRIDGE_ZONE_FUNCTIONS}if have firewall-cmd && [ "$(firewalld_state)" = running ]; then
   for path in /sys/class/net/*/bridge; do
@@ -118,25 +120,40 @@ function engineFile(all: Sections, kind: EngineFile, name: string, path: string)
   return { ...found, state: 'good', used: read.used, dns: read.dns, search: read.search };
 }
 
-/** Returns the distinct values in lines of one kind, in order. */
-function words(lines: readonly string[], kind: RegExp): string[] {
-  return [
-    ...new Set(lines.filter((line) => kind.test(line)).flatMap((line) => line.trim().split(/\s+/).slice(1))),
-  ];
+const serversIn = (all: Sections, file: 'resolv' | 'uplink'): string[] => [
+  ...new Set(nameServersIn(all.get(file) ?? [])),
+];
+
+const asksResolved = (all: Sections): boolean =>
+  serversIn(all, 'resolv').some((address) => /^127\.0\.0\.5[34]$/.test(address));
+
+/** Returns the domains in the lines of one kind. Unlike `parseResolver`, it keeps all of them as written, as existing clusters have them. */
+function domainsIn(all: Sections, kind: 'search' | 'domain'): string[] {
+  const lines = (all.get('resolv') ?? []).filter((line) => line.startsWith(kind));
+  return [...new Set(lines.flatMap((line) => line.trim().split(/\s+/).slice(1)))];
 }
 
-/** A link-local IPv6 address needs an interface. An IPv4 one does not, and some clouds have no other server. */
+const corefileIn = (all: Sections): string => (all.get('corefile') ?? []).join('\n');
+
+/** Returns the settings of the present resolver, and the state of its watchdog. */
+function presentResolver(all: Sections) {
+  const corefile = corefileIn(all);
+  const source = sourceIn(corefile);
+  const followed = source === 'host' || source === 'stub' ? upstreamIn(corefile) : undefined;
+  const watchdog = (['active', 'unsupported'] as const).find((state) => state === first(all, 'watchdog'));
+  return { shortNames: hasShortNames(corefile), ...defined({ source, followed, watchdog }) };
+}
+
+/** A link-local IPv6 address needs an interface. An IPv4 one does not, and some clouds have no other server. The watchdog cannot read the mixed notation. */
 const isServer = (address: string): boolean =>
-  isIpAddress(address) && !(isLinkLocal(address) && address.includes(':'));
+  !(address.includes(':') && (isLinkLocal(address) || address.includes('.')));
 
 /** Returns the servers that the host's programs ask, and whether the one on loopback passes every name to the resolver. */
 function stubFacts(all: Sections, bridge: readonly string[]) {
   const ours = [...bridge, INNER_ADDRESS];
-  const asked = words(all.get('resolv') ?? [], /^nameserver/);
+  const asked = serversIn(all, 'resolv');
   const ownFile = Buffer.from(first(all, 'ours'), 'base64').toString('utf8');
-  const uplinks = words(all.get('uplink') ?? [], /^nameserver/).filter(
-    (one) => !ownFile.includes(`DNS=${one}`),
-  );
+  const uplinks = serversIn(all, 'uplink').filter((one) => !ownFile.includes(`DNS=${one}`));
   // dnsmasq also forwards to the other servers in resolv.conf.
   const targets = [
     ...asked,
@@ -157,18 +174,15 @@ export function resolversOf(
   all: Sections,
   ours: readonly string[],
 ): { resolvers: string[]; search: string[] } {
-  const plain = all.get('resolv') ?? [];
-  const uplink = all.get('uplink') ?? [];
-  const stubbed = words(plain, /^nameserver/).some((address) => /^127\.0\.0\.5[34]$/.test(address));
-  const servers = [...(stubbed ? words(uplink, /^nameserver/) : []), ...words(plain, /^nameserver/)];
-  const search = words(plain, /^search/);
+  const servers = [...(asksResolved(all) ? serversIn(all, 'uplink') : []), ...serversIn(all, 'resolv')];
+  const search = domainsIn(all, 'search');
   return {
     resolvers: [
       ...new Set(
         servers.filter((address) => isServer(address) && !isLoopback(address) && !ours.includes(address)),
       ),
     ],
-    search: (search.length > 0 ? search : words(plain, /^domain/))
+    search: (search.length > 0 ? search : domainsIn(all, 'domain'))
       .map((domain) => cleanField(domain, 253))
       .filter((domain) => domain !== '.'),
   };
@@ -179,13 +193,12 @@ function resolvedFacts(all: Sections, ours: readonly string[]): ResolvedFacts | 
   const state = first(all, 'resolved');
   if (state === '') return undefined;
   const file = all.get('ours')?.[0];
-  const stub = words(all.get('resolv') ?? [], /^nameserver/).some((a) => /^127\.0\.0\.5[34]$/.test(a));
   const nss = /\bresolve\b/.test(first(all, 'nss'));
   const global = (all.get('global') ?? []).find((line) => line.startsWith('Global:')) ?? '';
   return {
     active: state === 'active',
     version: Number(/^systemd (\d+)/.exec(first(all, 'systemd'))?.[1] ?? 0),
-    asked: stub || nss,
+    asked: asksResolved(all) || nss,
     global: global
       .slice('Global:'.length)
       .trim()
@@ -223,7 +236,7 @@ export function parseDns(
     surroundings: {
       ...stubFacts(all, ours),
       engineOutdated: all.has('outdated'),
-      shortNames: all.has('short-names'),
+      ...presentResolver(all),
     },
     ...(resolved === undefined ? {} : { resolved }),
   };
@@ -272,7 +285,7 @@ fi`;
 
 /** Returns the DNS facts of a host; empty if {@link DNS_SCRIPT} was not run or the engine does not answer. */
 async function readDns(inspection: InspectedHost): Promise<CapabilityFacts> {
-  const { connection, engine, node, facts, output, topology } = inspection;
+  const { engine, node, facts, output, topology } = inspection;
   if (engine === undefined) return {};
   const containers = await resolversOn(engine, topology.id);
   if (node?.dns === undefined && facts.workdir.state?.dns === undefined && containers.length === 0) return {};
@@ -297,8 +310,7 @@ async function readDns(inspection: InspectedHost): Promise<CapabilityFacts> {
     a.name.localeCompare(b.name),
   );
   const isRecorded = facts.workdir.state?.dns !== undefined;
-  const corefile = isRecorded ? null : await connection.readFile(resolverPaths(topology.id).corefile);
-  const upstream = upstreamIn(corefile?.toString('utf8') ?? '');
+  const upstream = isRecorded ? undefined : upstreamIn(corefileIn(names));
   return { dns: { ...dns, resolver: { ...image, ...defined({ upstream }), containers, users } } };
 }
 

@@ -2,12 +2,20 @@
 
 import { randomBytes } from 'node:crypto';
 import type Docker from 'dockerode';
+import { RELOAD_FUNCTION } from '../../../shared/capabilities/dns/desired/reload-script.js';
 import {
   RESOLVER_LABEL,
   resolverName,
   resolverPaths,
   withLocalAgent,
 } from '../../../shared/capabilities/dns/desired/resolver.js';
+import {
+  holdWatchdog,
+  installWatchdog,
+  pauseWatchdog,
+  removeWatchdog,
+  resumeWatchdog,
+} from '../../../shared/capabilities/dns/desired/watchdog-control.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Action, GateContext, StepContext } from '../../engine/apply/context.js';
@@ -24,15 +32,8 @@ import { logOf } from '../../probes/container/log.js';
 const READY = { everyMs: 100, withinMs: 30_000 };
 const LOG_LINES = 20;
 
-/**
- * $1: the Corefile; $2: its text; $3: the process. It is one command, so that a lost connection cannot leave a file that the resolver has
- * not loaded. `docker kill` is not used, because any signal that it sends suspends the container's restart policy.
- */
-const WRITE_AND_SIGNAL = `trap '' HUP INT PIPE TERM
-set -e; umask 022
-printf %s "$2" > "$1.new"; sync -- "$1.new" 2>/dev/null || sync; mv -f -- "$1.new" "$1"
-date +%s.%N
-kill -USR1 "$3"`;
+const runScript = (connection: HostConnection, script: string) =>
+  runAsRoot(connection, ['sh', '-ec', script]);
 
 function failure(connection: HostConnection, name: string, log: string): RaftyardError {
   const reason = log.split('\n').at(-1)?.slice(-300) || msg`it did not respond`;
@@ -64,7 +65,8 @@ export async function reloadResolver(
   const { State } = await container.inspect();
   // A stopped container has the process ID 0, which would signal a whole process group.
   if (!State.Running || State.Pid <= 1) throw failure(connection, name, await logOf(container));
-  const { code, stdout, stderr } = await connection.script(WRITE_AND_SIGNAL, [path, text, `${State.Pid}`], {
+  const script = `set -e\n${holdWatchdog(clusterId)}\n${RELOAD_FUNCTION}\nreload "$@"`;
+  const { code, stdout, stderr } = await connection.script(script, [path, text, `${State.Pid}`], {
     root: true,
   });
   if (code !== 0)
@@ -138,6 +140,7 @@ export async function runResolver(action: Action<'resolver-run'>, context: StepC
       await reloadResolver(connection, topology.id, corefile, previous);
       return 'done';
     }
+    await runScript(connection, pauseWatchdog(topology.id));
     const docker = await connection.docker();
     await connection.writeFile(path, corefile, 0o644, { parents: true, signal: cutOff });
     const container = await startBeside(docker, action, connection).catch(async (error: unknown) => {
@@ -149,15 +152,28 @@ export async function runResolver(action: Action<'resolver-run'>, context: StepC
     return 'done';
   } catch (error) {
     throw dockerError(connection.host.name, msg`cannot start ${wanted.name}`, error);
+  } finally {
+    // A pause that cannot be ended expires.
+    if (cause !== 'settings') await runScript(connection, resumeWatchdog(topology.id)).catch(() => undefined);
   }
 }
 
-/** Removes a resolver with its files. @throws RaftyardError docker-failed, command-failed */
+/** Installs or removes the resolver's watchdog. @throws RaftyardError command-failed */
+export async function setWatchdog(
+  { files }: Action<'resolver-watchdog'>,
+  { connection, topology: { id } }: StepContext,
+): Promise<StepResult> {
+  await runScript(connection, files.length === 0 ? removeWatchdog(id) : installWatchdog(id, files));
+  return 'done';
+}
+
+/** Removes a resolver with its watchdog and its files. @throws RaftyardError docker-failed, command-failed */
 export async function removeResolver(
   _action: Action<'resolver-remove'>,
   { connection, topology }: StepContext,
 ): Promise<StepResult> {
   try {
+    await runScript(connection, removeWatchdog(topology.id));
     await removeContainers(await connection.docker(), topology.id);
     await runAsRoot(connection, ['rm', '-rf', '--', resolverPaths(topology.id).root]);
     return 'done';

@@ -177,6 +177,10 @@ export const SERVICE_CODES = {
   'registrar-down': entry(msg`A registrar does not run`, APPLY),
   'registrar-lagging': entry(msg`A registrar is not keeping the catalog up to date`, msg`Read its log.`),
   'resolver-down': entry(msg`A resolver does not run`, APPLY),
+  'resolver-upstream': entry(
+    msg`A resolver gets no answer from its upstream servers`,
+    msg`Repair these servers, or name others in dns.upstream. Then apply the document.`,
+  ),
   'resolver-silent': entry(msg`A resolver does not answer`, msg`Read its log, and restart its container.`),
   unexplained: entry(
     msg`Raftyard found no cause for these symptoms`,

@@ -36,11 +36,14 @@ export const CONTAINER_DNS_RULES: readonly Rule[] = [
   }),
   rule({
     subject,
-    codes: ['dns-short-names', 'resolver-unreachable'],
+    codes: ['dns-short-names', 'resolver-unreachable', 'resolver-upstream'],
     over: eachHost,
     needs: ({ containerDns }) => containerDns && { containerDns },
     acceptsPartial: true,
-    check: ({ containerDns: { engineSearches, searching, cutOff, upstream } }, { place, host }) => [
+    check: (
+      { containerDns: { engineSearches, searching, cutOff, upstream, failingUpstream } },
+      { place, host },
+    ) => [
       engineSearches
         ? problem(
             'dns-short-names',
@@ -55,6 +58,13 @@ export const CONTAINER_DNS_RULES: readonly Rule[] = [
             msg`some containers on ${host} (${firstOf(searching)}) still have Consul’s search domain, ${RISK}`,
             msg`Restart these containers, so that they get Docker’s current settings.`,
           ),
+      failingUpstream !== undefined &&
+        problem(
+          'resolver-upstream',
+          place,
+          msg`containers on ${host} cannot resolve names outside Consul, although the host can: the resolver gets no answer from ${failingUpstream}`,
+          msg`Repair these servers, or name others in dns.upstream. Then apply the document.`,
+        ),
       cutOff.length > 0 &&
         problem(
           'resolver-unreachable',

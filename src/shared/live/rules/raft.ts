@@ -135,6 +135,7 @@ export const RAFT_RULES = [
           'autopilot-unhealthy',
           place,
           msg`autopilot reports ${place.datacenter} as unhealthy: ${unhealthy.map(({ name }) => name)}`,
+          msg`A server that lags behind the leader can give outdated answers, so DNS may still list instances that have stopped.`,
         ),
     ],
   }),

@@ -1,5 +1,5 @@
 /** How a host resolves names, as found by preflight, and the record of what Raftyard changed there. */
-import type { CompanionContainer, DesiredFile } from '../../desired/types.js';
+import type { CompanionContainer, DesiredFile, UpstreamSource } from '../../desired/types.js';
 import type { EngineDns, EngineFile, OurEngineDns } from '../../shell/engine-file.js';
 import type { Text } from '../../text/message.js';
 import type { CompanionFacts, CompanionImageFacts } from './companion.js';
@@ -63,6 +63,12 @@ interface Surroundings {
   readonly engineOutdated?: boolean;
   /** The present resolver answers names without a dot as services. */
   readonly shortNames?: boolean;
+  /** Where the present resolver's upstream servers come from. */
+  readonly source?: UpstreamSource;
+  /** Those servers, if they are the host's. */
+  readonly followed?: readonly string[];
+  /** Absent if the resolver's watchdog could run, but does not. */
+  readonly watchdog?: 'active' | 'unsupported';
   /** The containers that get the engine's DNS servers, but cannot reach their host. */
   readonly cutOff?: readonly string[];
   /** The containers that publish port 53 on the bridge's address or on all, also the stopped ones. */
@@ -167,6 +173,8 @@ export type ResolverAction =
       readonly cause: ResolverNeed['cause'];
     }
   | { readonly kind: 'resolver-remove' }
+  /** Installs and starts the watchdog; without files, removes it. */
+  | { readonly kind: 'resolver-watchdog'; readonly files: readonly DesiredFile[] }
   /** Resolves a name in a temporary container of this image. */
   | {
       readonly kind: 'dns-proof';
@@ -191,6 +199,8 @@ export interface DnsNeed {
   readonly resolved?: { readonly path: string; readonly content: string };
   readonly resolvedUndo?: NonNullable<DnsHostState['resolver']>;
   readonly resolver?: ResolverNeed;
+  /** The files of the watchdog to be started; empty if it is removed. */
+  readonly watchdog?: readonly DesiredFile[];
   /** The Corefile that follows once systemd-resolved has stopped sending every name to the resolver. */
   readonly finalCorefile?: string;
   readonly handover?: Handover;

@@ -88,6 +88,7 @@ const STEP_PROGRESS: Record<StepKind, Message> = {
   'baseline-record': msg`recording the current state…`,
   'baseline-check': msg`verifying its applications…`,
   'resolver-run': msg`starting its resolver…`,
+  'resolver-watchdog': msg`configuring its resolver…`,
   'resolver-remove': msg`removing its resolver…`,
   'dns-proof': msg`resolving a name from a container…`,
   'dns-check': msg`querying Consul’s DNS…`,

@@ -8,10 +8,12 @@ import { oncePer } from '../../../memo.js';
 import { allNodes } from '../../../topology/create.js';
 import type { Topology } from '../../../topology/types.js';
 import { defined } from '../../../values/defined.js';
-import { isLoopback } from '../../../values/index.js';
+import { isLoopback, parseImage } from '../../../values/index.js';
 import type { DesiredPart, Placement } from '../../contract/desired.js';
 import { resolverImage } from './image.js';
+import { hasOption } from './newer-options.js';
 import { RESOLVER_LABEL, resolverContainer } from './resolver.js';
+import { watchdogFiles } from './watchdog.js';
 
 /** Returns the servers of each node's datacenter, by the name of the node. */
 const serversByNode = oncePer((topology: Topology) => {
@@ -23,15 +25,26 @@ const serversByNode = oncePer((topology: Topology) => {
   return new Map(places.map(({ node, datacenter }) => [node.name, servers.get(datacenter.name)]));
 });
 
-/** Returns the resolver of a host; undefined if the document has none. */
-function desiredResolver({ topology, node }: Placement): DesiredResolver | undefined {
+/** Returns what the resolvers of all hosts have in common. */
+const commonParts = oncePer((topology: Topology) => {
   const wanted = resolverImage(topology);
   if (wanted === undefined) return undefined;
+  const runs = { container: resolverContainer(topology.id, wanted.image), image: desiredImage(wanted) };
+  return {
+    ...runs,
+    watchdog: topology.dns?.watchdog === false ? [] : watchdogFiles(topology.id, runs),
+    ...(!hasOption(parseImage(wanted.image).tag, 'read_timeout') && { withoutTimeouts: true as const }),
+  };
+});
+
+/** Returns the resolver of a host; undefined if the document has none. */
+function desiredResolver({ topology, node }: Placement): DesiredResolver | undefined {
+  const common = commonParts(topology);
+  if (common === undefined) return undefined;
   const servers = serversByNode(topology).get(node.name) ?? [];
   const { hosts, localUpstream, upstream = [] } = topology.dns ?? {};
   return {
-    container: resolverContainer(topology.id, wanted.image),
-    image: desiredImage(wanted),
+    ...common,
     servers: servers.filter((server) => server.node.name !== node.name).map(({ host }) => host.advertise),
     shortNames: topology.dns?.shortNames !== false,
     ...(localUpstream === true && { asksStub: true }),

@@ -2,10 +2,11 @@
 
 import { COMPANION_HOST_CONFIG } from '../../../desired/companion.js';
 import { CONFIG_LABEL } from '../../../desired/labels.js';
-import type { CompanionContainer } from '../../../desired/types.js';
+import type { CompanionContainer, UpstreamSource } from '../../../desired/types.js';
 import { digestOf } from '../../../digest.js';
-import { endpoint, isIpAddress, isLoopback, parseImage, runReference } from '../../../values/index.js';
+import { endpoint, isIpAddress, parseImage, runReference } from '../../../values/index.js';
 import { INNER_ADDRESS } from '../document/inner-address.js';
+import { snippet } from './newer-options.js';
 
 /** Label whose value is the cluster's ID. The `raftyard.cluster` label would make the resolver look like an agent. */
 export const RESOLVER_LABEL = 'raftyard.resolver';
@@ -56,8 +57,9 @@ export interface CorefileSettings {
   readonly shortNames: boolean;
   /** Whether it listens on {@link HOST_ENDPOINT}. */
   readonly hostPort?: boolean | undefined;
-  /** Whether the upstream servers may be the host's own DNS service. */
-  readonly asksStub?: boolean | undefined;
+  /** An exported script replaces the placeholder. */
+  readonly source?: UpstreamSource | '@source@';
+  readonly withoutTimeouts?: boolean | undefined;
 }
 
 const block = (head: string, lines: readonly string[]): string[] => [
@@ -72,17 +74,27 @@ const forward = (targets: readonly string[], more: readonly string[] = []): stri
 
 /**
  * An agent that has just started answers with SERVFAIL until it has joined, and a server with NXDOMAIN until it has applied its log. The
- * next agent is then asked. An image with `WITHOUT_FAILOVER` selects the empty snippet.
+ * next agent is then asked.
  */
-const FAILOVER_SNIPPETS = [
-  ...block('(failover)', ['failover SERVFAIL NXDOMAIN']),
-  ...block('(failover-unavailable)', []),
-];
-const IMPORT_FAILOVER = 'import failover{$RAFTYARD_FAILOVER}';
+const AGENT_FAILOVER = snippet('failover', 'failover', 'SERVFAIL NXDOMAIN');
+const UPSTREAM_FAILOVER = snippet('upstream-failover', 'failover', 'SERVFAIL REFUSED');
+/** It allows for a slow server, and leaves time for the next one before Docker gives up after 4 seconds, and the C libraries after 5. */
+const UPSTREAM_TIMEOUT = snippet('upstream-timeout', 'read_timeout', '3s');
+/** The first pass has to outlast two attempts of the second. */
+const PASS_TIMEOUT = snippet('pass-timeout', 'read_timeout', '7s');
+const SNIPPETS = [AGENT_FAILOVER, UPSTREAM_FAILOVER, UPSTREAM_TIMEOUT, PASS_TIMEOUT];
+
+/** Precedes the upstream servers. The watchdog reads their source here, so that an apply changes both in one write. */
+export const SOURCE_COMMENT = '# upstream: ';
+
+/** CoreDNS refuses a longer list. */
+export const MAX_UPSTREAM = 15;
+
+const AS_SERVICE = '{1}.service.consul.';
 
 /**
- * Returns the resolver's configuration. It has no cache, so an answer is never older than Consul's. Apart from
- * `failover`, it uses only what CoreDNS 1.8 has, which practice hosts without a registry run.
+ * Returns the resolver's configuration. It has no cache, so an answer is never older than Consul's. Outside its snippets, it uses only
+ * what CoreDNS 1.8 has, which practice hosts without a registry run.
  */
 export function corefile({
   bridge,
@@ -90,7 +102,8 @@ export function corefile({
   upstream,
   shortNames,
   hostPort,
-  asksStub,
+  source = 'fixed',
+  withoutTimeouts,
 }: CorefileSettings): string {
   const zone = (name: string, addresses: readonly string[], lines: readonly string[], port = 53): string[] =>
     block(`${name}:${port}`, [
@@ -102,33 +115,37 @@ export function corefile({
   const all = [INNER_ADDRESS, ...outer];
   const agents = [LOCAL_AGENT, ...servers.map((server) => endpoint(server, AGENT_DNS_PORT))];
   const asService = block('rewrite stop', [
-    String.raw`name regex ^([^.]+)\.$ {1}.service.consul.`,
+    String.raw`name regex ^([^.]+)\.$ ${AS_SERVICE}`,
     String.raw`answer name ^([^.]+)\.service\.consul\.$ {1}.`,
   ]);
   // A block has one `forward`, so the rewritten name takes a second pass. Otherwise it would be sent upstream.
-  const secondPass = block(`forward . ${INNER_ADDRESS}`, ['max_fails 0']);
+  const secondPass = block(`forward . ${INNER_ADDRESS}`, [
+    'max_fails 0',
+    ...(withoutTimeouts ? [] : [PASS_TIMEOUT.use]),
+  ]);
+  const toUpstream = forward(upstream, [
+    LOOP_LIMIT,
+    UPSTREAM_FAILOVER.use,
+    ...(withoutTimeouts ? [] : [UPSTREAM_TIMEOUT.use]),
+  ]);
   const rewrites = shortNames && bridge !== undefined;
   const { address, port } = HOST_ENDPOINT;
   const forHost = [
-    ...zone('consul', [address], forward(agents, [IMPORT_FAILOVER]), port),
+    ...zone('consul', [address], forward(agents, [AGENT_FAILOVER.use]), port),
     // systemd-resolved prefers any positive answer to this one. An error could replace another server's NXDOMAIN.
     ...zone('.', [address], block('template ANY ANY', ['rcode NXDOMAIN']), port),
   ];
   return [
     '# The DNS server for the containers on this host. Written by Raftyard.',
-    ...FAILOVER_SNIPPETS,
+    ...SNIPPETS.flatMap(({ definition }) => definition),
     // The single label `consul` belongs to this zone.
-    ...zone('consul', all, [...(shortNames ? asService : []), ...forward(agents, [IMPORT_FAILOVER])]),
+    ...zone('consul', all, [...(shortNames ? asService : []), ...forward(agents, [AGENT_FAILOVER.use])]),
     ...zone(
       RESOLVER_OWN_NAME,
       all,
       block('hosts /dev/null', [`${bridge ?? INNER_ADDRESS} ${RESOLVER_OWN_NAME}`]),
     ),
-    ...zone(
-      '.',
-      rewrites ? [INNER_ADDRESS] : all,
-      forward(upstream, asksStub || upstream.some(isLoopback) ? [LOOP_LIMIT] : []),
-    ),
+    ...zone('.', rewrites ? [INNER_ADDRESS] : all, [SOURCE_COMMENT + source, ...toUpstream]),
     ...(rewrites ? zone('.', outer, [...asService, ...secondPass]) : []),
     ...(hostPort ? forHost : []),
     '',
@@ -140,6 +157,13 @@ export const upstreamIn = (text: string): readonly string[] | undefined =>
   [...text.matchAll(/^ +forward \. (.*) \{$/gm)]
     .map(([, targets = '']) => targets.split(' '))
     .find((targets) => targets.every(isIpAddress));
+
+/** Returns the source of a Corefile's upstream servers; undefined for that of an earlier release. */
+export const sourceIn = (text: string): UpstreamSource | undefined =>
+  (['fixed', 'host', 'stub'] as const).find((source) => text.includes(SOURCE_COMMENT + source));
+
+/** Returns whether a Corefile answers a single label as a service. */
+export const hasShortNames = (text: string): boolean => text.includes(AS_SERVICE);
 
 /** Returns a Corefile in which the host's own agent is asked before the servers, or after them. */
 export const withLocalAgent = (text: string, position: 'first' | 'last'): string =>

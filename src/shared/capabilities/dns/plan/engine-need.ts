@@ -66,7 +66,7 @@ export function optsIn(wanted: DesiredDns | undefined, facts: ReachableFacts): b
   return !isDefault(facts.dns) && (wasBusy || busyWith(facts).length > 0);
 }
 
-export interface EngineChange {
+interface EngineChange {
   readonly need?: EngineNeed;
   readonly record?: NonNullable<DnsHostState['engine']>;
   readonly search: readonly string[];

@@ -16,6 +16,7 @@ import { addResolverRemoval } from './resolver-steps.js';
 import { restartIssue } from './restart.js';
 import { addDnsRules, undoDns } from './steps.js';
 import { upstreamOf } from './upstream.js';
+import { watchdogIssues } from './watchdog.js';
 
 function isBehindNat({ hosts }: Topology, { host, addresses }: ReachableFacts): boolean {
   const advertise = hosts.find(({ name }) => name === host)?.advertise ?? '';
@@ -38,6 +39,7 @@ export const dnsPlan: PlanPart = {
       ...restartIssue(node, facts, need),
       ...dnsNotes(node, facts, need),
       ...containerIssues(node, facts, need),
+      ...watchdogIssues(node, facts),
     ];
   },
   foreignFiles: null,

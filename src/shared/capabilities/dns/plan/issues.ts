@@ -18,7 +18,7 @@ import { engineFile, factsOf, optsIn } from './engine-need.js';
 import { dnsChanges, dnsNeed } from './need.js';
 import { keptIssue } from './resolver-notes.js';
 import { deferralIssues } from './restart.js';
-import { upstreamOf } from './upstream.js';
+import { chooseUpstream, upstreamOf } from './upstream.js';
 
 type Block = (code: IssueCode, message: Message, hint: Message) => void;
 
@@ -71,7 +71,7 @@ function portIssue(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts, bloc
   const former = dns.running.find(({ name }) => name.startsWith(resolverName('')))?.name;
   const hint =
     found.process === 'coredns' && former !== undefined
-      ? msg`The container ${former} is the resolver of another cluster. Destroy that cluster, or remove the container if it is gone already.`
+      ? msg`The container ${former} is the resolver of another cluster. Destroy that cluster. If it is gone already, disable and stop the systemd unit of the same name, and remove the container.`
       : (ROOM[found.port === 53 ? (found.process ?? '') : '']?.(node.dns.bridge) ??
         msg`Configure ${who} not to use that address, or turn dns off in the document.`);
   block(
@@ -258,6 +258,7 @@ export function dnsNotes(node: DesiredNode, facts: ReachableFacts, need: DnsNeed
   const moved =
     node.dns.upstream.length === 0 &&
     !node.dns.resolver?.asksStub &&
+    chooseUpstream(node.dns, facts).source === 'fixed' &&
     !kept.some(isLoopback) &&
     kept.length > 0 &&
     dns.resolvers.length > 0 &&

@@ -9,10 +9,12 @@ import { busyWith } from '../../../plan/host/engine-restart.js';
 import { defined } from '../../../values/defined.js';
 import { resolverFile } from '../desired/index.js';
 import { HOST_ENDPOINT } from '../desired/resolver.js';
-import { type EngineChange, engineChange, engineUndoOf, isDefault, optsIn } from './engine-need.js';
+import { engineChange, engineUndoOf, isDefault, optsIn } from './engine-need.js';
+import { recordsOf } from './records.js';
 import { hasResolver, keepsResolverFor, resolverChange } from './resolver-need.js';
 import { rulesOf } from './rules.js';
 import { upstreamOf } from './upstream.js';
+import { watchdogChange } from './watchdog.js';
 
 /** Returns where Consul's DNS answers on a host; undefined if Docker has no bridge there. */
 export function endpointOf(
@@ -40,9 +42,6 @@ function resolvedChange(wanted: DesiredDns, dns: DnsFacts): ResolvedChange {
   };
 }
 
-const nothing = ({ rules, engine, resolver, optIn, neverDefault }: DnsHostState): boolean =>
-  rules.length === 0 && engine === undefined && resolver === undefined && !optIn && !neverDefault;
-
 /** Returns what becomes of a resolver that the host has and the document does not. */
 function formerResolver(
   node: DesiredNode,
@@ -56,78 +55,87 @@ function formerResolver(
   return users === undefined ? { resolverUndo: 'unused' } : { resolverKeptFor: users };
 }
 
+/** Some of a host's changes, and what the host state records of them afterwards. */
+interface Part {
+  readonly need: Partial<DnsNeed>;
+  readonly state: Partial<DnsHostState>;
+}
+
+/** Returns what a plan sets up: the resolver, and the settings of Docker and systemd-resolved. */
+function additions(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts, undoesResolved: boolean): Part {
+  const wanted = node.dns;
+  if (wanted === undefined) return { need: {}, state: {} };
+  const servers = upstreamOf(wanted, facts);
+  const resolved = resolvedChange(wanted, dns);
+  const resolver = resolverChange(node, facts, undoesResolved || resolved.need !== undefined);
+  const engine = engineChange(wanted, facts, dns, servers, resolver.handover !== undefined);
+  const optIn = optsIn(wanted, facts);
+  const check = (engine.need ?? resolved.need) && endpointOf(wanted, dns);
+  return {
+    need: {
+      ...resolver,
+      ...watchdogChange(node, facts),
+      ...(optIn && { optIn }),
+      ...(engine.need && busyWith(facts).length > 0 && { withoutRestart: true }),
+      ...defined({ engine: engine.need, resolved: resolved.need, check }),
+    },
+    state: {
+      upstream: wanted.upstream.length > 0 ? [] : servers,
+      search: engine.search,
+      ...(optIn && wanted.containers && { optIn }),
+      ...defined({ engine: engine.record, resolver: resolved.record }),
+    },
+  };
+}
+
+/** Returns what a plan removes of an earlier setup, and the record of what has to stay for now. */
+function removals(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts, recorded?: DnsHostState): Part {
+  const wanted = node.dns;
+  const undo = {
+    ...engineUndoOf(facts, wanted?.containers && !optsIn(wanted, facts) ? undefined : recorded?.engine),
+    ...defined({ resolvedUndo: wanted?.hosts ? undefined : recorded?.resolver }),
+  };
+  if (!undo.undoDeferred || recorded === undefined)
+    return { need: { ...undo, ...formerResolver(node, facts, dns, undo) }, state: {} };
+  const { upstream, search, engine } = recorded;
+  return { need: undo, state: { upstream, search, ...defined({ engine }) } };
+}
+
 /** Returns the DNS changes of a host; undefined if the document does not enable DNS and nothing of it is left. */
 export function dnsNeed(node: DesiredNode, facts: ReachableFacts): DnsNeed | undefined {
   const { dns } = facts;
   const recorded = facts.workdir.state?.clusterId === node.clusterId ? facts.workdir.state.dns : undefined;
-  const wanted = node.dns;
-  if (dns === undefined || (wanted === undefined && recorded === undefined && dns.resolver === undefined))
-    return undefined;
-  const servers = upstreamOf(wanted, facts);
-  const resolved: ResolvedChange = wanted === undefined ? {} : resolvedChange(wanted, dns);
-  const resolvedUndo = wanted?.hosts === true ? undefined : recorded?.resolver;
-  const resolver = resolverChange(node, facts, servers, (resolved.need ?? resolvedUndo) !== undefined);
-  const engine: EngineChange =
-    wanted === undefined
-      ? { search: [] }
-      : engineChange(wanted, facts, dns, servers, resolver.handover !== undefined);
-  const optIn = optsIn(wanted, facts);
-  const undo = engineUndoOf(facts, wanted?.containers === true && !optIn ? undefined : recorded?.engine);
-  const { engineUndo } = undo;
-  const kept = undo.undoDeferred ? recorded : undefined;
-  const former = kept === undefined ? formerResolver(node, facts, dns, undo) : {};
-  const isLeftOver = wanted?.at !== 'bridge' && (kept !== undefined || former.resolverKeptFor !== undefined);
-  const rules = rulesOf(node, facts, dns, isLeftOver);
-  const upstream = wanted === undefined || wanted.upstream.length > 0 ? [] : servers;
+  if (dns === undefined || (node.dns ?? recorded ?? dns.resolver) === undefined) return undefined;
+  const removed = removals(node, facts, dns, recorded);
+  const added = additions(node, facts, dns, removed.need.resolvedUndo !== undefined);
+  const isLeftOver =
+    node.dns?.at !== 'bridge' && (removed.need.undoDeferred ?? removed.need.resolverKeptFor) !== undefined;
+  const need = { ...added.need, ...removed.need, rules: rulesOf(node, facts, dns, isLeftOver) };
   const isFirst = recorded?.engine === undefined && !hasResolver(node, facts);
-  const neverDefault = (optIn || isLeftOver) && !isDefault(dns) && (isFirst || recorded?.neverDefault);
+  const neverDefault = (need.optIn || isLeftOver) && !isDefault(dns) && (isFirst || recorded?.neverDefault);
   const after: DnsHostState = {
-    upstream: kept?.upstream ?? upstream,
-    search: kept?.search ?? engine.search,
-    rules: rules.ours,
-    ...(optIn && wanted?.containers && { optIn }),
+    upstream: [],
+    search: [],
+    rules: need.rules.ours,
+    ...added.state,
+    ...removed.state,
     ...(neverDefault && { neverDefault }),
-    ...defined({ engine: kept?.engine ?? engine.record, resolver: resolved.record }),
   };
-  // Entries that this plan takes out of the engine's file stay ours until it has done so.
-  const { record: next, need: change } = engine;
-  const shrinks =
-    next &&
-    change &&
-    change.ours.dns.length + change.ours.search.length > next.dns.length + next.search.length;
-  const record: DnsHostState = {
-    ...after,
-    rules: [...rules.ours, ...rules.close],
-    ...(shrinks && { engine: { ...next, ...change.ours } }),
-    ...defined({ engine: engineUndo, resolver: resolvedUndo }),
-  };
-  const going =
-    shrinks ||
-    engineUndo !== undefined ||
-    (former.resolverUndo && recorded?.neverDefault) ||
-    resolvedUndo !== undefined ||
-    rules.close.length > 0;
-  const at = wanted === undefined ? undefined : endpointOf(wanted, dns);
-  return {
-    rules,
-    ...resolver,
-    ...former,
-    ...undo,
-    ...(optIn && { optIn }),
-    ...(engine.need && busyWith(facts).length > 0 && { withoutRestart: true }),
-    ...defined({ engine: engine.need, resolved: resolved.need, resolvedUndo }),
-    ...(at === undefined || (engine.need === undefined && resolved.need === undefined) ? {} : { check: at }),
-    ...(nothing(record) ? {} : { record }),
-    ...(going ? { after: nothing(after) ? null : after } : {}),
-  };
+  return { ...need, ...recordsOf(need, recorded, after) };
 }
 
 /** Returns whether any DNS setting on the host changes. */
 export const dnsChanges = (need: DnsNeed | undefined): boolean =>
   need !== undefined &&
-  ([need.engine, need.engineUndo, need.resolved, need.resolvedUndo, need.resolver, need.resolverUndo].some(
-    (change) => change !== undefined,
-  ) ||
+  ([
+    need.engine,
+    need.engineUndo,
+    need.resolved,
+    need.resolvedUndo,
+    need.resolver,
+    need.resolverUndo,
+    need.watchdog,
+  ].some((change) => change !== undefined) ||
     need.rules.open.length + need.rules.close.length > 0);
 
 /** Returns whether obsolete rules stay until the end, because containers ask port 53 until then. */

@@ -21,6 +21,7 @@ import { closesLast, dnsChanges } from './need.js';
 import { addProof, addResolver, addResolverRemoval, CONSUL_NAME, type Order } from './resolver-steps.js';
 import { isIdle } from './restart.js';
 import { addAfter, addCheck, addDnsRules, addResolved, addResolvedUndo } from './steps.js';
+import { addWatchdog } from './watchdog.js';
 
 /** How many clients of a datacenter resolve a name in a large cluster, besides its servers. */
 const SAMPLED_CLIENTS = 3;
@@ -95,7 +96,7 @@ function addPerHostSteps(
   const restarts: string[] = [];
   for (const work of inRestartOrder(works.filter(({ names }) => dnsChanges(names?.need)))) {
     const lane = builder.lane(work.node);
-    const { resolved, resolvedUndo, resolverUndo, check, rules, finalCorefile } = needOf(work);
+    const { resolved, resolvedUndo, resolverUndo, check, rules, finalCorefile, watchdog } = needOf(work);
     // Without a resolver, the agent must answer before Docker uses it. With one, only systemd-resolved waits for Consul.
     const isDirect = work.node.dns?.resolver === undefined;
     const checked: Order = check !== undefined && isDirect ? { needs: [addCheck(lane, check, gate)] } : gate;
@@ -112,6 +113,7 @@ function addPerHostSteps(
         options,
         { needs: [] },
       );
+    if (watchdog !== undefined) addWatchdog(lane, watchdog);
     if (resolverUndo === 'unused') addResolverRemoval(lane, false);
     if (closesLast(needOf(work))) addDnsRules(lane, work.facts, { open: [], close: rules?.close ?? [] });
     addAfter(lane, work);

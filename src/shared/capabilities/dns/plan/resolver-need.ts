@@ -11,6 +11,8 @@ import { isLoopback } from '../../../values/index.js';
 import { resolverFile } from '../desired/index.js';
 import { corefile, HOST_ENDPOINT, resolverPaths, withLocalAgent } from '../desired/resolver.js';
 import { isDefault } from './engine-need.js';
+import { chooseUpstream } from './upstream.js';
+import { hasWatchdog } from './watchdog.js';
 
 /** Returns whether the host's agent answers the containers itself, so that a resolver cannot have that address yet. */
 const agentHoldsPort = ({ listeners }: ReachableFacts): boolean =>
@@ -23,13 +25,13 @@ const agentHoldsPort = ({ listeners }: ReachableFacts): boolean =>
 export function resolverChange(
   node: DesiredNode,
   facts: ReachableFacts,
-  upstream: readonly string[],
   changesResolved: boolean,
 ): Pick<DnsNeed, 'resolver' | 'handover' | 'finalCorefile'> {
   const wanted = node.dns?.resolver;
   const bridge = facts.dns?.bridge?.address;
   if (wanted === undefined || bridge === undefined) return {};
   const paths = resolverPaths(node.clusterId);
+  const { upstream, source } = chooseUpstream(node.dns, facts);
   const { resolved, resolvers = [] } = facts.dns ?? {};
   // With our earlier file, systemd-resolved would send the forwarded names back.
   const waitsForStub =
@@ -38,14 +40,16 @@ export function resolverChange(
     resolved.sha256 !== sha256Hex(resolverFile(HOST_ENDPOINT.address, HOST_ENDPOINT.port)) &&
     upstream.some(isLoopback) &&
     resolvers.length > 0;
-  const settings = { ...wanted, upstream: waitsForStub ? resolvers : upstream };
+  const settings = { ...wanted, ...(waitsForStub ? { upstream: resolvers } : { upstream, source }) };
   const complete = corefile({ ...settings, bridge });
   const agentFile = node.files.find(({ path }) => path.endsWith('/raftyard.json'));
   const handover =
     agentFile && agentHoldsPort(facts)
       ? { corefile: withLocalAgent(complete, 'last'), agentFile }
       : undefined;
-  const text = handover === undefined ? complete : corefile({ ...settings, bridge: undefined });
+  // Without the bridge's address, the watchdog could not leave it out of the host's servers.
+  const text =
+    handover === undefined ? complete : corefile({ ...settings, bridge: undefined, source: 'fixed' });
   const { containers = [], image } = facts.dns?.resolver ?? {};
   const [existing, ...leftovers] = containers;
   const { lacksImage, otherImage } = compareCompanionImage(
@@ -70,14 +74,15 @@ export function resolverChange(
       ? {}
       : { resolver: { cause, corefile: text, lacksImage: lacksImage && cause !== 'settings' } }),
     ...(handover === undefined ? {} : { handover }),
-    ...(waitsForStub && { finalCorefile: corefile({ ...wanted, upstream, bridge }) }),
+    ...(waitsForStub && { finalCorefile: corefile({ ...wanted, upstream, source, bridge }) }),
   };
 }
 
 /** Returns whether a host has a resolver of the cluster, or the files of one. */
-export const hasResolver = ({ clusterId }: DesiredNode, { dns, workdir }: ReachableFacts): boolean =>
-  (dns?.resolver?.containers.length ?? 0) > 0 ||
-  workdir.files.some(({ path }) => path.startsWith(`${resolverPaths(clusterId).root}/`));
+export const hasResolver = (node: DesiredNode, facts: ReachableFacts): boolean =>
+  hasWatchdog(node, facts) ||
+  (facts.dns?.resolver?.containers.length ?? 0) > 0 ||
+  facts.workdir.files.some(({ path }) => path.startsWith(`${resolverPaths(node.clusterId).root}/`));
 
 /**
  * Returns the containers that will still send their queries to the resolver when the plan has run. The list is empty if only

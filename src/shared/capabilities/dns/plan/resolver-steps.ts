@@ -10,6 +10,7 @@ import type { Step } from '../../../plan/types.js';
 import { commandLine } from '../../../shell/quote.js';
 import { type Message, msg } from '../../../text/index.js';
 import { resolverName, resolverPaths } from '../desired/resolver.js';
+import { watchdogRemovalCommands } from './watchdog.js';
 
 export type Order = Pick<Step, 'needs' | 'startAfter'>;
 
@@ -92,6 +93,7 @@ export function addResolverRemoval(lane: Lane, handsBack: boolean, needs: readon
       }),
       needsRoot: true,
       commands: [
+        ...watchdogRemovalCommands(clusterId),
         commandLine(['docker', 'rm', '-f', resolverName(clusterId)]),
         commandLine(['rm', '-rf', resolverPaths(clusterId).root]),
       ],

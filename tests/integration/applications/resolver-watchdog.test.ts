@@ -1,0 +1,110 @@
+/** The rules of the resolver's watchdog that take long to show. One host runs the cluster; two others are its name servers. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { RESOLVER_IMAGE } from '../../../src/shared/capabilities/dns/desired/image.js';
+import { upstreamIn } from '../../../src/shared/capabilities/dns/desired/resolver.js';
+import { pauseWatchdog } from '../../../src/shared/capabilities/dns/desired/watchdog-control.js';
+import { setField } from '../../../src/shared/topology/index.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { shell } from '../../compatibility/applications/reader.js';
+import { OUTSIDE_ADDRESS, OUTSIDE_NAME, STOP_OUTSIDE, startOutside } from '../../lookups/upstream.mjs';
+import { Computer } from '../computer.js';
+import { BRIDGE, RESOLVER } from '../resolver-cluster.js';
+import { afterEarlierTests, more } from '../steps.js';
+import { bareHosts, CONSUL, firstNodes, range, rangeDocument, until } from '../support.js';
+
+const NAME_SERVERS = range.hosts.slice(1, 3);
+const [FIRST = '', SECOND = ''] = NAME_SERVERS.map(({ address }) => address);
+/** The watchdog would have acted by then. */
+const QUIET_MS = 10_000;
+
+const onHost = (script: string): Promise<string> => shell('docker01', script);
+const setServer = (address: string) => onHost(`echo nameserver ${address} > /etc/resolv.conf`);
+const upstream = async () => upstreamIn(await onHost('cat /etc/raftyard-resolver-*/Corefile'));
+const isRunning = async () => (await onHost('docker ps -q -f label=raftyard.resolver')) !== '';
+const untilResolved = (withinMs: number) =>
+  until('an outside name', withinMs, async () =>
+    (
+      await onHost(`docker run --rm --entrypoint nslookup ${CONSUL} -type=a ${OUTSIDE_NAME} ${BRIDGE}`)
+    ).includes(OUTSIDE_ADDRESS),
+  );
+
+more.describe('the resolver’s watchdog', () => {
+  const computer = new Computer();
+  let plain: Topology;
+  const expectEmptyPlan = () => computer.must('plan', computer.file, '--detailed-exitcode');
+  const applyWith = (key: string, value: boolean) => {
+    computer.write(setField(computer.document, ['dns', key], value));
+    return computer.must('apply', computer.file, '--yes');
+  };
+
+  beforeEach(afterEarlierTests);
+  beforeAll(async () => {
+    plain = firstNodes(await rangeDocument(), 1);
+    await bareHosts(plain);
+    await Promise.all(NAME_SERVERS.map(({ name, address }) => shell(name, startOutside(address))));
+    await setServer(FIRST);
+    computer.write(plain);
+    await applyWith('resolver', true);
+  }, 600_000);
+  afterAll(async () => {
+    await onHost('cat /etc/raftyard-resolv.conf > /etc/resolv.conf');
+    await Promise.all([
+      bareHosts(plain),
+      ...NAME_SERVERS.map(({ name }) => shell(name, `set +e; ${STOP_OUTSIDE}`)),
+    ]);
+  });
+
+  it('follows the host without a restart, and keeps the last servers if the host names only the resolver', async () => {
+    const started = `docker inspect -f '{{.State.StartedAt}}' ${RESOLVER}`;
+    const before = await onHost(started);
+    await shell('docker02', STOP_OUTSIDE);
+    await sleep(QUIET_MS);
+    await setServer(SECOND);
+    await untilResolved(30_000);
+    await expectEmptyPlan();
+    await setServer(BRIDGE);
+    await sleep(QUIET_MS);
+    expect(await upstream()).toEqual([SECOND]);
+    await expectEmptyPlan();
+    expect(await onHost(started)).toBe(before);
+  });
+
+  it('does not start a stopped Docker, and returns with it', async () => {
+    await onHost('systemctl stop docker.service');
+    await sleep(QUIET_MS);
+    expect(await onHost('systemctl is-active docker.service || true')).toBe('inactive');
+    await onHost(`systemctl start docker.service; docker stop ${RESOLVER}`);
+    await until('the resolver', 15_000, isRunning);
+  });
+
+  it('backs off without the image, and recreates the resolver once the image is back', async () => {
+    const since = await onHost('date +%s');
+    await onHost(
+      `docker tag ${RESOLVER_IMAGE} aside; docker rmi ${RESOLVER_IMAGE}; docker rm -f ${RESOLVER}`,
+    );
+    await sleep(3 * QUIET_MS);
+    const log = await onHost(`journalctl -q -o cat -t raftyard-resolver --since @${since}`);
+    await onHost(`docker tag aside ${RESOLVER_IMAGE}; docker rmi aside`);
+    expect(log.match(/its image are gone/g)?.length).toBeLessThanOrEqual(4);
+    expect(log).not.toContain('Creating');
+    await untilResolved(70_000);
+    await expectEmptyPlan();
+  });
+
+  it('waits for an apply, but not for good', async () => {
+    await onHost(`${pauseWatchdog(plain.id)}; docker stop ${RESOLVER}`);
+    await sleep(6 * QUIET_MS);
+    expect(await isRunning()).toBe(false);
+    await until('the resolver', 45_000, isRunning);
+  });
+
+  it('is removed by its key', async () => {
+    await applyWith('watchdog', false);
+    await expectEmptyPlan();
+    expect(await onHost("find /etc/systemd /run -maxdepth 3 -name 'raftyard-resolver-*'")).toBe('');
+    await onHost(`docker stop ${RESOLVER}`);
+    await sleep(QUIET_MS);
+    expect(await isRunning()).toBe(false);
+  });
+});
