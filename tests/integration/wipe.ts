@@ -42,6 +42,9 @@ for unit in /etc/systemd/system/raftyard-api-guard-*; do
   [ ! -e "$unit" ] || { systemctl disable -q --now "\${unit##*/}"; rm -f "$unit"; sh /opt/consul/consul-api-guard.sh --remove || true; }
 done
 rm -rf /opt/consul /etc/raftyard-resolver-* /var/lib/raftyard-adoption-* /var/lib/raftyard-baseline-* /var/lib/raftyard-docker-restart /var/lib/raftyard-moved-* /var/lib/raftyard-work-* /var/lib/raftyard-revoked-* /run/raftyard-restarted-* /run/raftyard-*.lock /etc/systemd/system/raftyard-snapshot-* /etc/systemd/system/*/raftyard-snapshot-*
+for unit in /etc/systemd/system/raftyard-drain-*; do
+  [ ! -e "$unit" ] || { systemctl disable -q --now "\${unit##*/}"; rm -f "$unit"; }
+done
 rm -f /run/consul-handover-* /etc/systemd/system/raftyard-handover-* /etc/systemd/system/*/raftyard-handover-*
 `;
 

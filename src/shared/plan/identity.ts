@@ -45,6 +45,7 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'secrets-reused',
   'cluster-missing',
   'wal-not-in-document',
+  'registrar-image-old',
 ]);
 
 /** Returns the distinct combinations of severity, code and subject. */
