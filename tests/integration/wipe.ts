@@ -21,7 +21,12 @@ zone_rules() {
 }
 `;
 
-export const REMOVE_CONTAINERS = 'ids=$(docker ps -aq); [ -z "$ids" ] || docker rm -fv $ids >/dev/null';
+/** A watchdog would bring its resolver back, so it goes first. */
+export const REMOVE_CONTAINERS = `for unit in /etc/systemd/system/raftyard-resolver-*; do
+  [ ! -e "$unit" ] || { systemctl disable -q --no-reload "\${unit##*/}"; systemctl stop -q "\${unit##*/}"; rm -f "$unit"; }
+done
+rm -f /run/raftyard-resolver-*
+ids=$(docker ps -aq); [ -z "$ids" ] || docker rm -fv $ids >/dev/null`;
 
 /** Takes a resolver that was not destroyed out of Docker's settings. Containers of later tests could otherwise resolve no name. */
 const FORGET_RESOLVER = `
@@ -31,10 +36,6 @@ if ls -d /etc/raftyard-resolver-* >/dev/null 2>&1 && grep -qs '"dns"' /etc/docke
 fi`;
 
 const REMOVE_ALL = `
-for unit in /etc/systemd/system/raftyard-resolver-*; do
-  [ ! -e "$unit" ] || { systemctl disable -q --no-reload "\${unit##*/}"; systemctl stop -q "\${unit##*/}"; rm -f "$unit"; }
-done
-rm -f /run/raftyard-resolver-*
 ${REMOVE_CONTAINERS}
 ${FORGET_RESOLVER}
 vols=$(docker volume ls -q); [ -z "$vols" ] || docker volume rm -f $vols >/dev/null

@@ -47,6 +47,7 @@ export function freePort() {
 
 /** Leftovers of one round must not affect the next. */
 const BARE = `
+systemctl stop 'raftyard-resolver-*'; rm -f /etc/raftyard-resolver-*/watchdog.sh
 ids=$(docker ps -aq); [ -z "$ids" ] || docker rm -fv $ids
 vols=$(docker volume ls -q); [ -z "$vols" ] || docker volume rm -f $vols
 rm -rf /opt/consul
