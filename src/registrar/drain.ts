@@ -12,6 +12,7 @@ const CANCELED_AFTER_MS = 2 * 60_000;
 export class Drain {
   readonly #endsAt = performance.now() + CANCELED_AFTER_MS;
   readonly #withdrawn = new Set<string>();
+  #isDone = false;
 
   get isActive(): boolean {
     return performance.now() < this.#endsAt;
@@ -22,6 +23,11 @@ export class Drain {
    * @throws if the agent cannot be read or does not answer
    */
   async pass(agent: AgentApi): Promise<number | undefined> {
+    if (!this.#isDone) this.#isDone = await this.#withdraw(agent);
+    return this.#isDone ? this.#withdrawn.size : undefined;
+  }
+
+  async #withdraw(agent: AgentApi): Promise<boolean> {
     const { services, checks } = await agent.read();
     const checkIds = new Set(checks.map(({ CheckID }) => CheckID));
     // An instance in maintenance is out of DNS already, and deregistering it would end the maintenance.
@@ -34,10 +40,10 @@ export class Drain {
         if (!(error instanceof HttpError)) throw error;
       });
     }
-    if (this.#withdrawn.size === 0) return 0;
+    if (this.#withdrawn.size === 0) return true;
     // The agent reports success even if it could not tell the servers.
     const listed = (await agent.catalogServices()).filter(mustLeave);
     for (const { ID } of listed) await agent.removeFromCatalog(ID);
-    return listed.length === 0 ? this.#withdrawn.size : undefined;
+    return listed.length === 0;
   }
 }
