@@ -1,6 +1,7 @@
 /** Reads how a host resolves names: its resolvers, systemd-resolved, and the engine's bridge and DNS configuration. */
 
 import { ENGINE_IS_MARKED } from '../../../shared/capabilities/dns/desired/engine-mark.js';
+import { EXPORT_FOLDER, OPT_IN_MARK } from '../../../shared/capabilities/dns/desired/export-marks.js';
 import { UPLINK_FILE } from '../../../shared/capabilities/dns/desired/host-servers.js';
 import {
   DNSMASQ_SERVERS,
@@ -77,6 +78,7 @@ grep '^hosts:' /etc/nsswitch.conf 2>/dev/null | section nss
 if have resolvectl; then resolvectl dns 2>/dev/null | section global; fi
 file ours "$1"
 [ -e "$2/engine.pending" ] && echo pending=yes
+[ -e "\${2%/*}/${EXPORT_FOLDER}/${OPT_IN_MARK}" ] && echo opt-in=yes
 ${ENGINE_IS_MARKED} && echo outdated=yes
 id=\${1##*-}; id=\${id%.conf}
 section corefile 2>/dev/null <"${resolverPaths('$id').corefile}"; echo
@@ -235,6 +237,7 @@ export function parseDns(
     running: engine.running,
     surroundings: {
       ...stubFacts(all, ours),
+      ...(all.has('opt-in') && { exportOptedIn: true }),
       engineOutdated: all.has('outdated'),
       ...presentResolver(all),
     },

@@ -61,6 +61,8 @@ interface Surroundings {
   readonly stubLoops?: boolean;
   /** The engine's file was changed without a restart, so the engine still runs with our earlier settings. */
   readonly engineOutdated?: boolean;
+  /** The exported DNS script found the host busy, and left Docker's settings alone. */
+  readonly exportOptedIn?: boolean;
   /** The present resolver answers names without a dot as services. */
   readonly shortNames?: boolean;
   /** Where the present resolver's upstream servers come from. */

@@ -58,11 +58,16 @@ const namesBridge = ({ bridge, daemonJson, dockerOpts }: DnsFacts): boolean =>
 export const isDefault = (dns: DnsFacts): boolean =>
   namesBridge(dns) || dns.pending || dns.surroundings?.engineOutdated === true;
 
+/** The script's mark counts until the host state records DNS, and not beyond the life of the agent. */
+export const optedInByExport = ({ dns, workdir, containers }: ReachableFacts): boolean =>
+  dns?.surroundings?.exportOptedIn === true && workdir.state?.dns === undefined && containers.length > 0;
+
 /** Returns whether a host's containers have to name the bridge's address themselves. */
 export function optsIn(wanted: DesiredDns | undefined, facts: ReachableFacts): boolean {
   if (wanted?.at !== 'bridge' || facts.dns === undefined) return false;
   if (!wanted.containers) return true;
-  const wasBusy = wanted.sparesBusyHost === true && facts.workdir.state?.dns?.optIn === true;
+  const wasBusy =
+    wanted.sparesBusyHost === true && (facts.workdir.state?.dns?.optIn === true || optedInByExport(facts));
   return !isDefault(facts.dns) && (wasBusy || busyWith(facts).length > 0);
 }
 

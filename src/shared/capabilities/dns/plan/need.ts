@@ -9,7 +9,7 @@ import { busyWith } from '../../../plan/host/engine-restart.js';
 import { defined } from '../../../values/defined.js';
 import { resolverFile } from '../desired/index.js';
 import { HOST_ENDPOINT } from '../desired/resolver.js';
-import { engineChange, engineUndoOf, isDefault, optsIn } from './engine-need.js';
+import { engineChange, engineUndoOf, isDefault, optedInByExport, optsIn } from './engine-need.js';
 import { recordsOf } from './records.js';
 import { hasResolver, keepsResolverFor, resolverChange } from './resolver-need.js';
 import { rulesOf } from './rules.js';
@@ -111,7 +111,7 @@ export function dnsNeed(node: DesiredNode, facts: ReachableFacts): DnsNeed | und
   const isLeftOver =
     node.dns?.at !== 'bridge' && (removed.need.undoDeferred ?? removed.need.resolverKeptFor) !== undefined;
   const need = { ...added.need, ...removed.need, rules: rulesOf(node, facts, dns, isLeftOver) };
-  const isFirst = recorded?.engine === undefined && !hasResolver(node, facts);
+  const isFirst = optedInByExport(facts) || (recorded?.engine === undefined && !hasResolver(node, facts));
   const neverDefault = (need.optIn || isLeftOver) && !isDefault(dns) && (isFirst || recorded?.neverDefault);
   const after: DnsHostState = {
     upstream: [],
