@@ -24,7 +24,7 @@ import { containerNeed } from '../cluster/steps.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
 import type { PlanOptions } from '../options.js';
 import { addReload, certificateNeed } from '../security/certificates.js';
-import { addSecretFiles, secretNeeds } from '../security/secrets.js';
+import { addSecretFiles, secretNeeds, startedWithoutToken } from '../security/secrets.js';
 import { inForceBefore, type RollOut, reachedOf } from '../security/stages.js';
 import type { PlanIssue } from '../types.js';
 import { existingContainer, isOurs } from './compare.js';
@@ -340,7 +340,8 @@ export function planNode(
   }
   const goesOn = turn === undefined && (need === 'none' || need === 'later') && rollOut.change !== 'roll-out';
   // Without a leader, a client accepts no token for a reload, or has not even finished starting.
-  const restarts = goesOn && tls.outdated && node.role === 'client' && (facts.agent?.leader ?? '') === '';
+  const isCutOff = tls.outdated || startedWithoutToken(input, options.secrets);
+  const restarts = goesOn && isCutOff && node.role === 'client' && (facts.agent?.leader ?? '') === '';
   const reloads = tls.unusable ? runs : goesOn && tls.outdated && !restarts;
   const repaired = reloads ? [addReload(lane, facts)] : [];
   if (creating) {

@@ -148,7 +148,9 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
   const key = there(secret.path)?.gossipKey;
   // A reset leaves this key in the file: see keepGossipKeys.
   const needsKey = !resetsOnlyTokens(secrets) || key === undefined;
-  if (needsKey && lost('gossip', GOSSIP_KEY))
+  // A host that an export has set up may have a key and no state.
+  const isUnknown = key !== undefined && !isStored(secrets, GOSSIP_KEY);
+  if (needsKey && (isUnknown || lost('gossip', GOSSIP_KEY)))
     block(
       'secrets-missing',
       msg`this host has the cluster’s gossip key, and this computer does not`,
@@ -290,6 +292,17 @@ export function secretNeeds(
   const hasToken = agent === 'recreated' && secrets.digest(right.template) !== undefined;
   if (hasToken && lacks(fresh)) return [...certificates, right];
   return lacks(fresh) ? [...certificates, fresh] : certificates;
+}
+
+/** Returns whether an agent with TLS has the file that consul-start.sh writes, which has no token. A client then gets no certificate. */
+export function startedWithoutToken(
+  { node: { secret }, facts }: Pick<HostInput, 'node' | 'facts'>,
+  secrets: PlanSecrets | undefined,
+): boolean {
+  if (secret === undefined || secret.files.length === 0 || !secret.parts.some(({ fresh }) => fresh))
+    return false;
+  const have = fileAt(facts, secret.path);
+  return have !== undefined && have.sha256 === secrets?.digest(freshTemplateOf(secret));
 }
 
 /** Returns the description of a secret file. */

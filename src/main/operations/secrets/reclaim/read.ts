@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { secretDirectory, tlsPaths } from '../../../../shared/desired/index.js';
 import type { KeptTokenKind } from '../../../../shared/desired/kept-security.js';
+import { CLUSTER_LABEL, NODE_LABEL } from '../../../../shared/desired/labels.js';
 import { statePath } from '../../../../shared/desired/paths.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
@@ -48,6 +49,18 @@ export interface HostSecrets {
   readonly revoked?: RevokedTokens | undefined;
 }
 
+/** Returns the cluster's node that the working directory belongs to. An export may leave no state there, but it labels its agent. */
+async function nodeOn(connection: HostConnection, { id, workdir }: Topology): Promise<string | undefined> {
+  const state = await readState(connection, statePath(workdir));
+  if (state !== undefined) return state.clusterId === id ? state.node : undefined;
+  const docker = await connection.docker();
+  const agents = await docker.listContainers({ all: true, filters: { label: [`${CLUSTER_LABEL}=${id}`] } });
+  const agent = agents.find(({ Mounts }) =>
+    Mounts.some(({ Destination }) => Destination === secretDirectory(workdir)),
+  );
+  return agent?.Labels[NODE_LABEL];
+}
+
 /** Returns undefined if the host has no secrets of the cluster. @throws RaftyardError io, and errors of the connection */
 export async function readHostSecrets(
   connection: HostConnection,
@@ -55,13 +68,13 @@ export async function readHostSecrets(
 ): Promise<HostSecrets | undefined> {
   const { id, workdir, image } = topology;
   const host = connection.host.name;
-  const state = await readState(connection, statePath(workdir));
-  if (state?.clusterId !== id) return undefined;
   const read = async (path: string): Promise<string | undefined> =>
     (await connection.readFile(path))?.toString('utf8') || undefined;
   const path = `${secretDirectory(workdir)}/secret.json`;
   const text = await read(path);
   if (text === undefined) return undefined;
+  const node = await nodeOn(connection, topology);
+  if (node === undefined) return undefined;
   const settings = jsonAs(settingsSchema, text);
   if (settings === undefined) throw new RaftyardError('io', msg`${path} is damaged`, { host });
   const paths = tlsPaths(secretDirectory(workdir));
@@ -79,7 +92,7 @@ export async function readHostSecrets(
   const { agent_master, ...tokens } = settings.acl?.tokens ?? {};
   return {
     host,
-    node: state.node,
+    node,
     gossipKey: settings.encrypt,
     primaryKey: keyring?.[0],
     ca,
