@@ -14,7 +14,7 @@ const WINDOW_LANES = hasDisplay() ? 1 : LANES;
 
 /** Vitest starts with the largest files. These are small but take over a minute, and would leave one lane running alone at the end. */
 const LONG =
-  /\/(a11y|adoption|adoption-container|busy-host|drill|exports-ansible|firewall|install|interrupted|keyring|lab|leaderless|leaving|lifecycle|lying-host|migration|plan-reads|plan-safety|production-cluster|replace-all|resolver|secure-wan|split-servers|team|three-ways|tokens|try|twin|upgrade)\.test\.ts$/;
+  /\/(a11y|adoption|adoption-container|busy-host|drill|exports-ansible|whole-cluster|firewall|install|interrupted|keyring|lab|leaderless|leaving|lifecycle|lying-host|migration|plan-reads|plan-safety|production-cluster|replace-all|resolver|secure-wan|split-servers|team|three-ways|tokens|try|twin|upgrade)\.test\.ts$/;
 
 /** Some files need firewalld only for the tests that CI leaves out, and call this under a condition. */
 const WITH_FIREWALLD =

@@ -18,6 +18,7 @@ const LINUX = [
   'desired/script',
   'export/fail-closed',
   'export/resolver',
+  'export/setup',
   'firewall/bus',
   'host/exec',
   'host/round-trips',
@@ -70,7 +71,7 @@ const POSIX = [
 ];
 
 const BY_PROGRAM = {
-  shellcheck: ['export/export', 'export/resolver', 'doctor/repairs'],
+  shellcheck: ['export/export', 'export/resolver', 'export/setup', 'doctor/repairs'],
   fish: ['host/shell'],
   tcsh: ['host/shell'],
 };

@@ -77,6 +77,7 @@ export const AVAILABILITY = [
       'secrets reclaim',
       'secrets ca',
       'secrets supply',
+      'secrets hosts',
       'secrets certificates',
     ],
   },

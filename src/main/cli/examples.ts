@@ -65,6 +65,7 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
   'secrets prometheus': 'shop.raftyard --out prometheus',
   'secrets ca': 'shop.raftyard --cert ca.pem --key ca-key.pem',
   'secrets supply': 'shop.raftyard node1 --cert node1.pem --key key.pem',
+  'secrets hosts': 'shop.raftyard --out shop-secrets',
   'secrets certificates': 'shop.raftyard --out certificates',
   'fetch-image': 'shop.raftyard --out consul.tar',
   pin: 'shop.raftyard',

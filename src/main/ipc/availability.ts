@@ -31,6 +31,7 @@ const OPERATIONS: Partial<Record<Channel | Area, Operation>> = {
   pull: 'pull',
   secrets: 'secrets kit',
   'secrets:ca': 'secrets ca',
+  'secrets:hosts': 'secrets hosts',
   'secrets:certificates': 'secrets certificates',
   'secrets:review-replacement': 'rotate',
   'secrets:prepare-replacement': 'rotate',

@@ -16,9 +16,16 @@ declare module '../stores/ui.js' {
     readonly replaceKeys: { readonly kind: 'replace-keys'; readonly conflict: ErrorEnvelope };
     readonly reclaim: { readonly kind: 'reclaim' };
     readonly replaceAll: { readonly kind: 'replace-all' };
-    readonly createCa: { readonly kind: 'create-ca' };
+    readonly createCa: { readonly kind: 'create-ca'; readonly files: HostFiles };
   }
 }
+
+/** The requests that write files for each host, and may create a CA for them. */
+const HOST_FILES = {
+  certificates: (createCa: boolean) => call('secrets:certificates', { ...document(), createCa }),
+  secrets: (createCa: boolean) => call('secrets:hosts', { ...document(), createCa }),
+};
+export type HostFiles = keyof typeof HOST_FILES;
 
 const document = () => ({ text: validText() });
 
@@ -119,28 +126,33 @@ export function restoreKit(): void {
 /** Imports the recovery kit that {@link restoreKit} refused. */
 export const replaceKeys = (): void => void importKit(true).catch(notifyError);
 
-function writeCertificates(createCa: boolean): Promise<void> {
-  return call('secrets:certificates', { ...document(), createCa }).then((saved) => {
+function writeHostFiles(files: HostFiles, createCa: boolean): Promise<void> {
+  return HOST_FILES[files](createCa).then((saved) => {
     if (saved !== null)
       notify(
-        msg`Saved ${filesIn(saved.files)} to ${saved.path}. Delete the directory once each host has its private key.`,
+        msg`Saved ${filesIn(saved.files)} to ${saved.path}. Delete the directory once each host has its files.`,
       );
   });
 }
 
-/** Saves each host's certificates. A missing CA needs a confirmation, unless the cluster is known not to exist. */
-export function saveCertificates(): void {
+/** A missing CA needs a confirmation, unless the cluster is known not to exist. */
+function saveHostFiles(files: HostFiles): void {
   const { key } = useDocument.getState();
-  writeCertificates(clusterPresence(useLive.getState()) === 'absent').catch((error: unknown) => {
+  writeHostFiles(files, clusterPresence(useLive.getState()) === 'absent').catch((error: unknown) => {
     const lacksCa = suggestedBy(toEnvelope(error)).some(({ action }) => action === 'restore-kit');
     if (!lacksCa || key !== useDocument.getState().key) return notifyError(error);
     useUi.getState().show('access');
-    useUi.getState().openDialog({ kind: 'create-ca' });
+    useUi.getState().openDialog({ kind: 'create-ca', files });
   });
 }
 
-/** Creates the CA that {@link saveCertificates} did not find, and saves the certificates. */
-export const saveWithNewCa = (): void => void writeCertificates(true).catch(notifyError);
+export const saveCertificates = (): void => saveHostFiles('certificates');
+
+/** Saves all secrets that an export needs. */
+export const saveHostSecrets = (): void => saveHostFiles('secrets');
+
+/** Creates the CA that {@link saveHostFiles} did not find, and saves the files. */
+export const saveWithNewCa = (files: HostFiles): void => void writeHostFiles(files, true).catch(notifyError);
 
 function savePrometheus(renew: boolean): void {
   call('secrets:prometheus', { ...document(), renew }).then((saved) => {

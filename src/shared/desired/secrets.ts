@@ -112,6 +112,9 @@ export function freshTemplateOf(file: SecretFile): string {
   return `${JSON.stringify(Object.assign({}, ...settings), null, 2)}\n`;
 }
 
+/** Returns the text of a template at the even positions, and the names of its secrets at the odd ones. */
+export const splitTemplate = (template: string): string[] => template.split(PLACE);
+
 /** Returns a template with the secrets filled in. @throws RaftyardError secrets-needed for a name that has no value */
 export function renderSecrets(template: string, values: SecretValues): string {
   return template.replace(PLACE, (_place, name: string) => {

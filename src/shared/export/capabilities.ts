@@ -2,13 +2,14 @@
 
 import { applicationsExport } from '../capabilities/applications/export/index.js';
 import { containerApiExport } from '../capabilities/container-api/export/index.js';
-import type { ExportPart } from '../capabilities/contract/export.js';
+import type { ExportPart, SetupPart } from '../capabilities/contract/export.js';
 import type { Parts } from '../capabilities/contract/index.js';
 import { hooks } from '../capabilities/contract/index.js';
 import { dnsExport } from '../capabilities/dns/export/index.js';
 import { registrarExport } from '../capabilities/registrar/export/index.js';
 import { scheduledSnapshotsExport } from '../capabilities/scheduled-snapshots/export/index.js';
 import type { DesiredNode } from '../desired/types.js';
+import type { ExportInput } from './nodes.js';
 import type { ExportedFile } from './types.js';
 
 export const EXPORT_PARTS: Parts<ExportPart> = {
@@ -24,3 +25,6 @@ export const capabilityFiles = (node: DesiredNode): ExportedFile[] =>
 
 export const capabilitySections = (node: DesiredNode, place: 'beforeStart' | 'afterStart'): string[] =>
   hooks(EXPORT_PARTS, place).flatMap((section) => section(node));
+
+export const setupParts = (input: ExportInput, node: DesiredNode): SetupPart[] =>
+  input.setup ? hooks(EXPORT_PARTS, 'setup').map((setup) => setup(input, node)) : [];

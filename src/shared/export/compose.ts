@@ -1,17 +1,22 @@
+import { COMPANION_HOST_CONFIG, COMPANION_USER } from '../desired/companion.js';
 import { CHECK_ONLY, entrypointPath, writeEntrypoint } from '../desired/entrypoint.js';
+import { imageFunctions, verifiedImagePath } from '../desired/image.js';
 import { DOCKER_SOCKET, mountText, parent } from '../desired/index.js';
+import { refuseIgnoredWal } from '../desired/log-store.js';
 import { ownerOf, runtimeLists } from '../desired/runtime.js';
 import { ownVolume } from '../desired/script-runtime.js';
-import type { DesiredMount, DesiredNode, SecretFile } from '../desired/types.js';
+import type { CompanionContainer, DesiredMount, DesiredNode, SecretFile } from '../desired/types.js';
 import { commandLine, quote } from '../shell/quote.js';
 import { defined } from '../values/defined.js';
-import { capabilitySections } from './capabilities.js';
+import { setupParts } from './capabilities.js';
 import { hostFolders } from './host-folders.js';
 import { imageCommands, imageSection } from './image.js';
 import { belowWorkdir, type ExportInput, filesOf, octal } from './nodes.js';
-import { checkSection, firewallSection, membersInContainer, orderSection } from './readme.js';
+import { checkSection, membersInContainer, omissionSection, orderSection } from './readme.js';
 import { keyCommands, keySection, restartNote, startCommands } from './secrets.js';
 import { reloadInContainer, servicesSection } from './services.js';
+import { setupFiles } from './setup/host-script.js';
+import { setupOverview } from './setup/readme.js';
 import { code, page, plainText, shellBlock } from './text.js';
 import type { ExportedFile } from './types.js';
 import { yamlText } from './yaml.js';
@@ -83,12 +88,43 @@ function secretsTest({ container }: DesiredNode, secret: SecretFile): Record<str
   };
 }
 
-function composeFile(node: DesiredNode): string {
+/** The profile keeps a plain `compose up` from starting a companion before the set-up script has written its files. */
+function companionService({
+  name,
+  image,
+  command,
+  labels,
+  binds,
+  capAdd,
+}: CompanionContainer): Record<string, unknown> {
+  const host = COMPANION_HOST_CONFIG;
+  return {
+    profiles: ['companions'],
+    image: dollar(image),
+    container_name: dollar(name),
+    user: COMPANION_USER,
+    read_only: host.ReadonlyRootfs,
+    network_mode: host.NetworkMode,
+    userns_mode: host.UsernsMode,
+    restart: host.RestartPolicy.Name,
+    cap_drop: host.CapDrop,
+    ...defined({ cap_add: capAdd }),
+    security_opt: host.SecurityOpt,
+    logging: { driver: host.LogConfig.Type, options: host.LogConfig.Config },
+    labels: dollars(labels),
+    volumes: binds.map(dollar),
+    command: command.map(dollar),
+  };
+}
+
+function composeFile(input: ExportInput, node: DesiredNode): string {
+  const companions = setupParts(input, node).flatMap((part) => Object.entries(part.companions ?? {}));
   const { volume, secret } = node;
   const value = {
     services: {
       consul: service(node),
       ...(secret === undefined ? {} : { secrets: secretsTest(node, secret) }),
+      ...Object.fromEntries(companions.map(([name, container]) => [name, companionService(container)])),
     },
     ...(volume === undefined
       ? {}
@@ -132,7 +168,7 @@ function entrypointCommands({ secret, container: { image } }: DesiredNode): stri
   ];
 }
 
-function install(node: DesiredNode): string[] {
+function copyFiles(node: DesiredNode): string[] {
   const files: { readonly path: string; readonly mode: number }[] = [
     { path: 'compose.yaml', mode: 0o644 },
     { path: '.env', mode: 0o644 },
@@ -143,15 +179,43 @@ function install(node: DesiredNode): string[] {
   return [
     commandLine(['install', '-d', '-m', '0755', ...directories]),
     ...files.map(({ path, mode }) => put(node, path, mode)),
-    ...keyCommands(node),
-    ...imageCommands(node),
-    ...entrypointCommands(node),
-    commandLine(['cd', node.workdir]),
     ...(node.container.dockerUser === undefined
       ? []
-      : [`echo "${DOCKER_GROUP}=$(stat -c %g ${DOCKER_SOCKET})" >> .env`]),
-    ...ownVolume(node.container).flatMap((command) => ['docker compose up --no-start', command]),
-    'docker compose up -d        # or: docker-compose up -d',
+      : [`echo "${DOCKER_GROUP}=$(stat -c %g ${DOCKER_SOCKET})" >> ${quote(target('.env'))}`]),
+  ];
+}
+
+/** Returns the commands that precede `up -d`, once the host has the files and the image. */
+const beforeUp = (node: DesiredNode, compose: string): string[] => [
+  ...entrypointCommands(node),
+  commandLine(['cd', node.workdir]),
+  ...ownVolume(node.container).flatMap((command) => [`${compose} up --no-start`, command]),
+];
+
+const install = (node: DesiredNode): string[] => [
+  ...copyFiles(node),
+  ...keyCommands(node),
+  ...imageCommands(node),
+  ...beforeUp(node, 'docker compose'),
+  'docker compose up -d        # or: docker-compose up -d',
+];
+
+/** Returns the same for the set-up script, which has installed the secrets. */
+function startAgent(node: DesiredNode): string[] {
+  const guard = node.role === 'server' ? ['[ "$replaces" = no ] || need_servers'] : [];
+  return [
+    'if ! is_up_to_date && agent_listens 2>/dev/null; then replaces=yes; else replaces=no; fi',
+    ...guard,
+    ...refuseIgnoredWal(node),
+    'cd "$here"',
+    ...copyFiles(node),
+    'if is_up_to_date; then docker start "$container" >/dev/null; else',
+    ...imageFunctions(node.container.image, node.image, verifiedImagePath(node.workdir)),
+    'get_image',
+    ...beforeUp(node, '$compose'),
+    'compose_up consul',
+    'fi',
+    ...guard,
   ];
 }
 
@@ -182,9 +246,6 @@ function hostReadme(node: DesiredNode): string[] {
         ]
       : []),
     `Compose fails if a container named ${code(node.container.name)} already exists. If Raftyard or its script created it, remove it first with ${code(`docker rm -f ${node.container.name}`)}. 若已有同名容器，需先删除。`,
-    ...firewallSection(node),
-    ...serviceLines(node),
-    ...capabilitySections(node, 'afterStart'),
   ];
 }
 
@@ -201,20 +262,22 @@ function overview(input: ExportInput): string {
     `# ${plainText(topology.name)}: Docker Compose`,
     'Generated by Raftyard. Each host has a directory with `compose.yaml`, `.env` (the project name), the container’s configuration files, and a README with the start and firewall commands. The agents have the same options as those that Raftyard creates.',
     '每台主机对应一个目录，内含 `compose.yaml`、`.env`、容器需要的配置文件和说明（包括防火墙命令）。',
-    ...imageSection(nodes, { script: false }),
-    ...keySection(nodes),
-    ...input.notes,
-    ...orderSection(topology.bootstrap, nodes),
-    ...checkSection(input, membersInContainer),
+    ...imageSection(nodes, { script: input.setup }),
+    ...keySection(input),
+    ...omissionSection(input),
+    ...(input.setup
+      ? setupOverview(input)
+      : [...orderSection(topology.bootstrap, nodes), ...checkSection(input, membersInContainer)]),
   ]);
 }
 
 /** Returns a folder for each host with compose.yaml and what it needs, and a README above them with the start order. */
 export function composeFiles(input: ExportInput): ExportedFile[] {
   const files = (node: DesiredNode): ExportedFile[] => [
-    { path: 'compose.yaml', mode: 0o644, content: composeFile(node) },
+    { path: 'compose.yaml', mode: 0o644, content: composeFile(input, node) },
     { path: '.env', mode: 0o644, content: environmentFile(node) },
     ...besides(node),
+    ...setupFiles(input, node, startAgent),
   ];
-  return hostFolders(input, overview(input), files, hostReadme);
+  return hostFolders(input, overview(input), files, hostReadme, serviceLines);
 }

@@ -2,7 +2,7 @@
 
 import { ADOPT_HINT, canRun, offersOf } from '../availability.js';
 import { RaftyardError } from '../errors.js';
-import { msg } from '../text/index.js';
+import { type Message, msg } from '../text/index.js';
 import { refuseTooManyPeers } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import { ansibleFiles } from './ansible/index.js';
@@ -54,5 +54,17 @@ export function previewExport(
       { hint: ADOPT_HINT },
     );
   if (topology.networks === undefined && LISTING_PEERS.has(format)) refuseTooManyPeers(topology);
-  return WRITERS[format](exportInput(topology, options));
+  return WRITERS[format](exportInput(topology, format, options));
+}
+
+/** Returns the sentence that names what a format leaves out of a document; undefined if it has everything. */
+export function omittedFrom(
+  topology: Topology,
+  format: ExportFormat,
+  options: ExportOptions = {},
+): Message | undefined {
+  const { omissions } = exportInput(topology, format, options);
+  return format === 'prometheus' || omissions.length === 0
+    ? undefined
+    : msg`This export leaves out: ${omissions.map(({ what }) => what)}. Its README has the details.`;
 }

@@ -4,6 +4,7 @@ import { hooks } from '../capabilities/contract/index.js';
 import { desiredNodes } from '../desired/index.js';
 import { exportedScript } from '../desired/script.js';
 import type { DesiredNode } from '../desired/types.js';
+import { msg } from '../text/message.js';
 import type { Topology } from '../topology/types.js';
 import { withoutConfigs } from './agent-config.js';
 import { EXPORT_PARTS } from './capabilities.js';
@@ -11,7 +12,9 @@ import { walServers } from './log-store.js';
 import { withLogins } from './logins.js';
 import type { ExportInput } from './nodes.js';
 import { filesOf, firstToStart, folder } from './nodes.js';
-import type { ExportOptions } from './types.js';
+import { clusterOmissions } from './omissions.js';
+import { hasSetup } from './setup/scope.js';
+import type { ExportFormat, ExportOptions, Omission } from './types.js';
 
 /** Returns nodes in start order: bootstrap servers, then the other servers, then clients; otherwise in the document's order. */
 function startOrder(topology: Topology, nodes: readonly DesiredNode[]): DesiredNode[] {
@@ -21,12 +24,14 @@ function startOrder(topology: Topology, nodes: readonly DesiredNode[]): DesiredN
   return [...nodes].sort((a, b) => rank(a) - rank(b));
 }
 
+const noServices = (reason: string): Omission[] => [{ what: msg`the document’s services`, readme: [reason] }];
+
 /** Removes services in the classic style, which has no configuration files, and returns notes on services that the export lacks. */
-function withServices(topology: Topology): Pick<ExportInput, 'topology' | 'notes'> {
+function withServices(topology: Topology, setup: boolean): Pick<ExportInput, 'topology' | 'omissions'> {
   const served = topology.datacenters.some(({ nodes }) =>
     nodes.some(({ services }) => services !== undefined),
   );
-  if (!served) return { topology, notes: [] };
+  if (!served) return { topology, omissions: [] };
   if (topology.bootstrap === 'classic')
     return {
       topology: {
@@ -36,17 +41,18 @@ function withServices(topology: Topology): Pick<ExportInput, 'topology' | 'notes
           nodes: datacenter.nodes.map(({ services: _services, ...node }) => node),
         })),
       },
-      notes: [
+      omissions: noServices(
         'Services are not included, because the classic style has no configuration files. Export in the robust style to include them. 经典模式没有配置文件，因此未包含服务定义；如有需要，请使用稳健模式导出。',
-      ],
+      ),
     };
   return {
     topology,
-    notes: topology.secure.acl
-      ? [
-          'Services are not included, because registering them requires a token. `raftyard apply` creates the tokens and then registers the services. 启用 ACL 时，服务由 `raftyard apply` 在生成令牌后注册。',
-        ]
-      : [],
+    omissions:
+      topology.secure.acl && !setup
+        ? noServices(
+            'Services are not included, because registering them requires a token. `raftyard apply` creates the tokens and then registers the services. 启用 ACL 时，服务由 `raftyard apply` 在生成令牌后注册。',
+          )
+        : [],
   };
 }
 
@@ -63,12 +69,15 @@ function withExportedScript(node: DesiredNode): DesiredNode {
   return { ...node, files: [exported, ...configuration] };
 }
 
+const NO_PROGRAM = "throw new Error('This preview lacks the program.');\n";
+
 /** Returns the input of every format. @throws RaftyardError invalid-topology for a document that validation rejects. */
-export function exportInput(topology: Topology, options: ExportOptions): ExportInput {
-  const { style = topology.bootstrap, logins = {} } = options;
+export function exportInput(topology: Topology, format: ExportFormat, options: ExportOptions): ExportInput {
+  const { style = topology.bootstrap, logins = {}, registrarProgram = NO_PROGRAM } = options;
   const styled = { ...withLogins(topology, logins), bootstrap: style };
-  const configured = withoutConfigs(styled);
-  const { topology: chosen, notes } = withServices(configured.topology);
+  const setup = format !== 'config' && hasSetup(topology);
+  const configured = withoutConfigs(styled, setup);
+  const { topology: chosen, omissions } = withServices(configured.topology, setup);
   const nodes = startOrder(
     chosen,
     desiredNodes(chosen, style === 'classic' ? walServers(styled) : undefined).map(withExportedScript),
@@ -78,10 +87,14 @@ export function exportInput(topology: Topology, options: ExportOptions): ExportI
     topology: chosen,
     logins,
     nodes,
-    notes: [
-      ...notes,
-      ...configured.notes,
-      ...hooks(EXPORT_PARTS, 'omissions', 'applications').flatMap((omissions) => omissions(chosen)),
+    format,
+    setup,
+    registrarProgram,
+    omissions: [
+      ...clusterOmissions(chosen, setup),
+      ...omissions,
+      ...configured.omissions,
+      ...hooks(EXPORT_PARTS, 'omissions', 'applications').flatMap((of) => of(chosen, setup)),
     ],
   };
 }

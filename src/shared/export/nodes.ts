@@ -7,7 +7,7 @@ import { RaftyardError } from '../errors.js';
 import { msg } from '../text/message.js';
 import { show } from '../topology/text.js';
 import type { Topology } from '../topology/types.js';
-import type { ExportedFile, ExportLogins } from './types.js';
+import type { ExportedFile, ExportFormat, ExportLogins, Omission } from './types.js';
 
 export interface ExportInput {
   /** With the chosen bootstrap style, and the users and ports of `logins`. */
@@ -15,8 +15,11 @@ export interface ExportInput {
   readonly logins: ExportLogins;
   /** In start order. */
   readonly nodes: readonly DesiredNode[];
-  /** Notes in the top-level README on what could not be exported. */
-  readonly notes: readonly string[];
+  readonly format: ExportFormat;
+  /** Whether the export has the set-up scripts. */
+  readonly setup: boolean;
+  readonly registrarProgram: string;
+  readonly omissions: readonly Omission[];
 }
 
 /** Returns a host's name as a folder name: it must be a single folder, below the export's own. */
@@ -79,10 +82,14 @@ export const octal = (mode: number): string => `0${mode.toString(8)}`;
  * Returns a text file that is composed only when it is read. For files with firewall rules: each host has rules for every other one,
  * nearly a gigabyte for 1,000 hosts, of which a preview shows one file.
  */
-export const onDemand = (path: string, compose: () => string): ExportedFile => ({
+export const onDemand = (path: string, compose: () => string, mode = 0o644): ExportedFile => ({
   path,
-  mode: 0o644,
+  mode,
   get content() {
     return compose();
   },
 });
+
+/** Returns files below a directory, without composing them. */
+export const below = (directory: string, files: readonly ExportedFile[]): ExportedFile[] =>
+  files.map((file) => onDemand(`${directory}/${file.path}`, () => file.content, file.mode));

@@ -48,8 +48,8 @@ function openBlock(node: DesiredNode, kind: OpenableFirewall): string {
 /** As in the tutorial, with its final check of the state. */
 const DISABLE = shellBlock([...disableCommands('firewalld'), ...stateCommands('firewalld')].map(commandLine));
 
-/** Returns the section on the ports that a host needs, with the commands of the topology's firewall mode. */
-export function firewallSection(node: DesiredNode): string[] {
+/** Returns the section on the ports that a host needs, with the commands of the topology's firewall mode. @param setup the set-up script opens firewalld and ufw */
+export function firewallSection(node: DesiredNode, setup = false): string[] {
   const ports = ['These ports must be reachable on this host:', portTable(node)];
   switch (node.firewall.mode) {
     case 'disable':
@@ -65,11 +65,17 @@ export function firewallSection(node: DesiredNode): string[] {
       return [
         '## Firewall (防火墙)',
         ...ports,
-        'With firewalld (do not reload it, because that removes Docker’s rules):',
-        '使用 firewalld 时执行（不要 reload，否则会清空 Docker 的规则）：',
-        openBlock(node, 'firewalld'),
-        'With ufw / 使用 ufw 时执行：',
-        openBlock(node, 'ufw'),
+        ...(setup
+          ? [
+              'Step 1 opens them in ufw, or in the default zone of firewalld. 第 1 步会在 ufw 或 firewalld 的默认区域中开放这些端口。',
+            ]
+          : [
+              'With firewalld (do not reload it, because that removes Docker’s rules):',
+              '使用 firewalld 时执行（不要 reload，否则会清空 Docker 的规则）：',
+              openBlock(node, 'firewalld'),
+              'With ufw / 使用 ufw 时执行：',
+              openBlock(node, 'ufw'),
+            ]),
         'If you manage iptables yourself, run these commands and add the same rules to the file that is loaded at boot (`/etc/iptables/rules.v4`, `/etc/sysconfig/iptables`). Do not use `iptables-save`, which also saves Docker’s rules:',
         '自行维护 iptables 时，请执行以下命令，并把同样的规则加入开机加载的文件（不要用 iptables-save，否则会写入 Docker 的规则）：',
         openBlock(node, 'iptables'),
@@ -162,3 +168,9 @@ export const membersInContainer = (server: DesiredNode): string[] => [
   'consul',
   'members',
 ];
+
+/** Returns the section on what the export leaves out; none if it has everything. */
+export const omissionSection = ({ omissions }: ExportInput): string[] =>
+  omissions.length === 0
+    ? []
+    : ['## Not included (未包含的内容)', ...omissions.flatMap(({ readme }) => readme)];

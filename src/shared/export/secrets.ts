@@ -12,43 +12,31 @@ import { refuseIgnoredWal } from '../desired/log-store.js';
 import { flushSecrets, KEY_LENGTHS, testSecret } from '../desired/script-secrets.js';
 import { commandLine, quote } from '../shell/quote.js';
 import type { SecurePart } from '../topology/index.js';
+import type { ExportInput } from './nodes.js';
+import { KEY_FILE, SECRETS_FOLDER, TLS_FOLDER } from './secret-names.js';
 import { code, shellBlock } from './text.js';
-
-/** File beside the exported ones that holds the key while users distribute it. */
-const KEY_FILE = 'gossip.key';
-/** Folder beside the exported files with the certificates of a host. */
-const TLS_FOLDER = 'tls';
 
 const hasPart = ({ secret }: DesiredNode, part: SecurePart): boolean =>
   secret?.parts.some((entry) => entry.part === part) === true;
 
-/** Returns the sections on creating the gossip key, once for the whole cluster, and on certificates and tokens. */
-export function keySection(nodes: readonly DesiredNode[]): string[] {
-  const [node] = nodes;
+/** Returns the section on getting the secrets from Raftyard; none if the cluster has none. */
+export function keySection({ nodes: [node], setup, format }: ExportInput): string[] {
   if (node?.secret === undefined) return [];
   return [
-    ...(hasPart(node, 'gossip')
-      ? [
-          '## Gossip key (Gossip 密钥)',
-          `Gossip is encrypted, and the key is not included in this export. All hosts use the same key. Create it once and copy it to each host as ${code(KEY_FILE)}, readable only by root. You can also use the key from Raftyard’s recovery kit.`,
-          '本集群的 gossip 已加密，密钥不在这些文件中；所有主机使用同一个密钥，生成一次后分发到每台主机。',
-          shellBlock([
-            `(umask 077; key=$(${commandLine(['docker', 'run', '--rm', node.container.image, 'keygen'])}) && printf '%s\\n' "$key" > ${KEY_FILE})`,
-          ]),
-        ]
-      : []),
+    '## Secrets (凭据)',
+    'This export contains no secrets, so it can go into git. On the computer that has Raftyard, write a directory of secrets for each host with this command, or with **Save secrets** on the Export page:',
+    '导出内容不含凭据，可以放入 git。请在装有 Raftyard 的计算机上运行以下命令，或在“导出”页点击**保存凭据**，为每台主机生成一个凭据目录：',
+    shellBlock([`raftyard secrets hosts FILE.raftyard --out ${SECRETS_FOLDER}`]),
+    ...(setup || format === 'ansible'
+      ? []
+      : [
+          'Copy the contents of each directory to its host, beside that host’s README, and delete them there when the agent runs. 请把各目录中的内容复制到对应主机上 README 所在的目录，agent 运行后即可删除。',
+        ]),
     ...(hasPart(node, 'tls')
       ? [
-          '## Certificates (证书)',
-          `The agents use TLS. Their certificates are not included in this export. Copy each host’s certificates to a ${code(TLS_FOLDER)} directory on that host, readable only by root. This command creates a directory for every host:`,
-          '本集群的 agent 之间使用 TLS，证书不在这些文件中；每台主机的证书放在 `tls` 目录中，由 Raftyard 生成：',
-          shellBlock(['raftyard secrets certificates FILE.raftyard --out certificates']),
-          'In the app, choose **Save certificates** on the Export page. 桌面应用中可在“导出”页点击**保存证书**。',
-          `The certificates are valid for the document’s ${code('certificateLifetime')} (one year by default) and are not renewed automatically. Before they expire, run that command again, copy the new certificates to the hosts, and reload the agents.`,
-          '证书有效期由文档中的 `certificateLifetime` 决定（默认一年），这些文件不会自动续期；请在到期前重新运行该命令，分发新证书并重新加载 agent。',
+          `The certificates are not renewed automatically. Before their ${code('certificateLifetime')} ends, write the secrets again and repeat the deployment. 证书不会自动续期；请在到期前重新生成凭据，并再次部署。`,
         ]
       : []),
-    ...tokenSection(node),
   ];
 }
 
@@ -119,15 +107,4 @@ export function scriptKey(node: DesiredNode): string {
     hasPart(node, 'gossip') ? `CONSUL_GOSSIP_KEY_FILE=${KEY_FILE} ` : '',
     hasPart(node, 'tls') ? `CONSUL_TLS_DIR=${TLS_FOLDER} ` : '',
   ].join('');
-}
-
-/** Returns the section on tokens if ACLs are on: the cluster itself creates them, and no file contains them. */
-export function tokenSection(node: DesiredNode): string[] {
-  if (!hasPart(node, 'acl')) return [];
-  return [
-    '## Tokens (令牌)',
-    'ACLs are enabled, so requests require a token, except DNS and reading the catalog. The cluster elects a leader, but the agents do not appear in the catalog until they have tokens. This command creates the tokens and assigns them to the agents:',
-    '本集群启用了 ACL，除 DNS 查询和读取服务目录外，请求都需要令牌。集群选出 leader 后，用以下命令生成令牌并分发给每个 agent：',
-    shellBlock(['raftyard apply FILE.raftyard']),
-  ];
 }

@@ -1,4 +1,5 @@
 /** Formats, files and options of an export. */
+import type { Message } from '../text/message.js';
 import type { BootstrapStyle } from '../topology/types.js';
 
 /** All formats, in the order in which to offer them to users. */
@@ -28,7 +29,17 @@ export interface ExportLogin {
 /** By the hosts' names. */
 export type ExportLogins = Readonly<Record<string, ExportLogin>>;
 
+/** Something in the document that an export does not deploy. */
+export interface Omission {
+  /** Its name, as an item of a list. */
+  readonly what: Message;
+  /** The README's paragraphs on it. */
+  readonly readme: readonly string[];
+}
+
 export interface ExportOptions {
+  /** The registrar's bundle, which only the main process can read. A preview may lack it. */
+  readonly registrarProgram?: string | undefined;
   /** Absent: as the document has them. */
   readonly logins?: ExportLogins | undefined;
   /** Replaces the topology's own bootstrap style. */

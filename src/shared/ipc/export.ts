@@ -7,6 +7,8 @@ import { documentText, name } from './fields.js';
 export const exportChannels = {
   /** The logins that a saved export has, for its preview. */
   'export:logins': ask(z.strictObject({ text: documentText })).answers<ExportLogins>(),
+  /** The registrar's program, for the preview. */
+  'export:registrar': ask(z.strictObject({})).answers<string>(),
   /** Asks for a folder (a file with `zip`) and writes the export to it. null if dismissed. */
   'export:save': ask(
     z.strictObject({

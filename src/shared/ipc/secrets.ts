@@ -78,6 +78,10 @@ export const secretChannels = {
   'secrets:certificates': ask(
     z.strictObject({ text: documentText, createCa: z.boolean().optional() }),
   ).answers<Folder>(),
+  /** The same with all secrets that an export needs. */
+  'secrets:hosts': ask(
+    z.strictObject({ text: documentText, createCa: z.boolean().optional() }),
+  ).answers<Folder>(),
   /** Asks for a directory, and writes the metrics token and the CA certificate to it. `renew` revokes the current token. */
   'secrets:prometheus': ask(z.strictObject({ text: documentText, renew: z.boolean() })).answers<Folder>(),
 };

@@ -68,12 +68,12 @@ describe('a secured cluster', { timeout: 300_000 }, () => {
     await page.getByTestId('restart-node2').waitFor();
   });
 
-  it('saves its certificates and Prometheus credentials', async ({ app, page, main, file }) => {
+  it('saves its hosts’ secrets and Prometheus credentials', async ({ app, page, main, file }) => {
     await app.answerOpenDialog(file.folder);
     await main.show('Export');
-    await click(page, 'Save certificates…');
+    await click(page, 'Save secrets…');
     await page.getByText(/Delete the directory/).waitFor();
-    expect(statSync(join(file.folder, 'shop-certificates/docker02/agent-key.pem')).mode & 0o777).toBe(0o600);
+    expect(statSync(join(file.folder, 'shop-secrets/docker02/tls/agent-key.pem')).mode & 0o777).toBe(0o600);
     await main.show('Access');
     await page.getByText('Cluster secrets', { exact: true }).click();
     await page

@@ -49,6 +49,7 @@ more.describe('--json', { timeout: 400_000 }, () => {
     [0, `min-quorum @file --yes ${VAULT}`],
     [0, `secrets kit @file --out @kit ${KIT}`],
     [0, `secrets restore @kit --force ${KIT}`],
+    [0, `secrets hosts @file --out @hosts ${VAULT}`],
     [0, `secrets certificates @file --out @certificates ${VAULT}`],
     [0, `secrets prometheus @file --out @prometheus ${VAULT}`],
     [0, `snapshot save @file --out @a.snap ${VAULT}`],

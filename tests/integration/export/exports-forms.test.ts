@@ -318,7 +318,9 @@ describe.each(['scripts', 'ansible'] as const)('the same with a resolver, from t
       expect(await namesFound(topology, 'docker02', 'consul.service.consul')).toEqual([
         topology.hosts[0]?.advertise,
       ]);
-      await onClient('docker stop $(docker ps -q --filter label=raftyard.resolver)');
+      await onClient(
+        "systemctl stop 'raftyard-resolver-*'; docker stop $(docker ps -q --filter label=raftyard.resolver)",
+      );
       expect((await statusOf(topology)).problems).toContainEqual(
         expect.stringContaining('the resolver on docker02 is not running'),
       );
@@ -330,7 +332,7 @@ describe.each(['scripts', 'ansible'] as const)('the same with a resolver, from t
         `docker run -d --name app --restart always --stop-timeout 1 --dns 172.17.0.1 --entrypoint sleep ${CONSUL} 600`,
       );
       await undone(topology, () => UNDO);
-      expect(await onClient(UNDO)).toContain('running containers still use it: app.');
+      expect(await onClient(UNDO)).toContain('containers still use it: app.');
       expect(await onClient(RESOLVERS)).toMatch(/^running\n/);
       await onClient(`docker rm -f app; ${UNDO}`);
       expect(await everywhere(topology, RESOLVERS)).toEqual(['', '', '']);

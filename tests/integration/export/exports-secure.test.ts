@@ -5,7 +5,6 @@ import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { consulApi } from '../../../src/main/consul/client.js';
 import { ClusterSecrets } from '../../../src/main/engine/index.js';
-import { clusterPrefix } from '../../../src/main/engine/secrets/index.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { desiredNodes, GOSSIP_KEY } from '../../../src/shared/desired/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
@@ -15,11 +14,11 @@ import { remoteEngines } from '../compose.js';
 import { commandsOf, document, healthy, upload, using, written } from '../exported.js';
 import { containerIds } from '../inspect.js';
 import { nothingChanged, playbook } from '../playbook.js';
+import { more } from '../steps.js';
 import { firstNodes, onHost, planFor, rootScript, until } from '../support.js';
 
 withSteadyLeader();
 
-const KEY = 'c0Y6T2pXn2rSgCkVhQ3o4dD1u5b7l9m8x0z2w4y6A8E=';
 const SECURE = { ...NOT_SECURED, gossip: true, tls: true };
 const SECRET = '/opt/consul/.secret/agent/secret.json';
 
@@ -51,11 +50,8 @@ async function carry(topology: Topology, secrets: ClusterSecrets, name: string):
   });
 }
 
-/** Simulates Raftyard on another computer that restored the key from a kit. */
-async function secretsWith(topology: Topology, key: string): Promise<ClusterSecrets> {
-  const store = memoryStore();
-  await store.write({ [`${clusterPrefix(topology.id)}${GOSSIP_KEY}`]: key });
-  const secrets = await ClusterSecrets.of(topology, store);
+async function newSecrets(topology: Topology): Promise<ClusterSecrets> {
+  const secrets = await ClusterSecrets.of(topology, memoryStore());
   await secrets.make();
   return secrets;
 }
@@ -103,59 +99,63 @@ async function refusesRestart(topology: Topology, name: string): Promise<void> {
 }
 
 describe('exports of a cluster with encrypted gossip', () => {
-  it('are deployed by the scripts, left unchanged by the playbook, and adopted by apply', async () => {
-    const topology = await using(firstNodes(await document({ secure: SECURE }), 2));
-    const secrets = await secretsWith(topology, KEY);
-    await Promise.all(
-      topology.hosts.map(async ({ name }) => {
-        await upload(topology, 'scripts', name, '/root/exported');
-        await carry(topology, secrets, name);
-        const [start = ''] = commandsOf(topology, 'scripts', name);
-        await rootScript(
-          topology,
-          name,
-          `set -e; cd /root/exported; (umask 077; echo '${KEY}' > gossip.key)\n${start}\ncd /; rm -rf /root/exported`,
-        );
-      }),
-    );
-    await healthy(topology);
-    await allEncrypted(topology);
-    const before = await containerIds(topology);
+  more.it(
+    'are deployed by the scripts, left unchanged by the playbook, and adopted by apply',
+    async () => {
+      const topology = await using(firstNodes(await document({ secure: SECURE }), 2));
+      const secrets = await newSecrets(topology);
+      await Promise.all(
+        topology.hosts.map(async ({ name }) => {
+          await upload(topology, 'scripts', name, '/root/exported');
+          await carry(topology, secrets, name);
+          const [start = ''] = commandsOf(topology, 'scripts', name);
+          await rootScript(
+            topology,
+            name,
+            `set -e; cd /root/exported; (umask 077; echo '${secrets.value(GOSSIP_KEY)}' > gossip.key)\n${start}\ncd /; rm -rf /root/exported`,
+          );
+        }),
+      );
+      await healthy(topology);
+      await allEncrypted(topology);
+      const before = await containerIds(topology);
 
-    const directory = written(topology, 'ansible');
-    for (const { host, name, content } of certificates(topology, secrets)) {
-      mkdirSync(join(directory, 'certificates', host), { recursive: true });
-      writeFileSync(join(directory, 'certificates', host, name), content, { mode: 0o600 });
-    }
-    // The playbook replaces an outdated pair, and nothing else.
-    const inSecrets = (script: string) =>
-      rootScript(topology, 'docker02', `cd ${dirname(SECRET)}; ${script}`);
-    const files = () => inSecrets('stat -c %a *; sha256sum *');
-    const deployed = await files();
-    await inSecrets('echo old | tee agent.pem agent-key.pem');
-    const play = await playbook(directory, [], {
-      CONSUL_GOSSIP_KEY: KEY,
-      CONSUL_TLS_DIR: join(directory, 'certificates'),
-    });
-    expect(play.recap, play.output).toEqual({ ...nothingChanged(2), docker02: { changed: 1, failed: 0 } });
-    expect(await files()).toBe(deployed);
-    expect(play.code, play.output).toBe(0);
-    for (const secret of secrets.all) expect(play.output).not.toContain(secret);
-    expect(await containerIds(topology)).toEqual(before);
+      const directory = written(topology, 'ansible');
+      for (const { host, name, content } of certificates(topology, secrets)) {
+        mkdirSync(join(directory, 'certificates', host), { recursive: true });
+        writeFileSync(join(directory, 'certificates', host, name), content, { mode: 0o600 });
+      }
+      // The playbook replaces an outdated pair, and nothing else.
+      const inSecrets = (script: string) =>
+        rootScript(topology, 'docker02', `cd ${dirname(SECRET)}; ${script}`);
+      const files = () => inSecrets('stat -c %a *; sha256sum *');
+      const deployed = await files();
+      await inSecrets('echo old | tee agent.pem agent-key.pem');
+      const play = await playbook(directory, [], {
+        CONSUL_GOSSIP_KEY: secrets.value(GOSSIP_KEY),
+        CONSUL_TLS_DIR: join(directory, 'certificates'),
+      });
+      expect(play.recap, play.output).toEqual({ ...nothingChanged(2), docker02: { changed: 1, failed: 0 } });
+      expect(await files()).toBe(deployed);
+      expect(play.code, play.output).toBe(0);
+      for (const secret of secrets.all) expect(play.output).not.toContain(secret);
+      expect(await containerIds(topology)).toEqual(before);
 
-    const plan = await planFor(topology, { secrets: secrets.forPlan() });
-    expect(plan.issues.filter(({ severity }) => severity === 'blocker' || severity === 'conflict')).toEqual(
-      [],
-    );
-    // The script and the playbook made the same files as apply would.
-    expect(plan.steps.map(({ action }) => action.kind).filter((kind) => kind !== 'quorum')).toEqual([]);
-    await refusesRestart(topology, 'docker02');
-  }, 300_000);
+      const plan = await planFor(topology, { secrets: secrets.forPlan() });
+      expect(plan.issues.filter(({ severity }) => severity === 'blocker' || severity === 'conflict')).toEqual(
+        [],
+      );
+      // The script and the playbook made the same files as apply would.
+      expect(plan.steps.map(({ action }) => action.kind).filter((kind) => kind !== 'quorum')).toEqual([]);
+      await refusesRestart(topology, 'docker02');
+    },
+    300_000,
+  );
 
   it('put the key where the agents of Compose and of plain Consul read it', async () => {
     const topology = await using(firstNodes(await document({ secure: SECURE }), 1));
     const name = topology.hosts[0]?.name ?? '';
-    const secrets = await secretsWith(topology, KEY);
+    const secrets = await newSecrets(topology);
     for (const format of ['compose', 'config'] as const) {
       await rootScript(topology, name, 'rm -rf /opt/consul');
       await upload(topology, format, name, '/root/exported');
@@ -165,7 +165,7 @@ describe('exports of a cluster with encrypted gossip', () => {
       const sum = await rootScript(
         topology,
         name,
-        `set -e; cd /root/exported; (umask 077; echo '${KEY}' > gossip.key)
+        `set -e; cd /root/exported; (umask 077; echo '${secrets.value(GOSSIP_KEY)}' > gossip.key)
 ${prepare.join('\n')}
 cd /; rm -rf /root/exported
 stat -c %a /opt/consul/.secret ${SECRET}; sha256sum < ${SECRET}`,
@@ -183,7 +183,7 @@ stat -c %a /opt/consul/.secret ${SECRET}; sha256sum < ${SECRET}`,
     const topology = await using(firstNodes(await document({ secure: SECURE }), 1));
     const play = await playbook(written(topology, 'ansible'));
     expect(play.code).not.toBe(0);
-    expect(play.output).toContain('Set CONSUL_GOSSIP_KEY');
+    expect(play.output).toContain('Set CONSUL_SECRETS_DIR');
     for (const host of topology.hosts)
       expect(await rootScript(topology, host.name, 'docker ps -aq')).toBe('');
   }, 120_000);

@@ -126,6 +126,7 @@ const ARGUMENTS: Readonly<Record<string, string>> = {
   'secrets prometheus': 'FILE --out OUT',
   'secrets ca': 'FILE --cert FILE --key FILE',
   'secrets supply': 'FILE n1 --cert FILE --key FILE',
+  'secrets hosts': 'FILE --out OUT',
   'secrets certificates': 'FILE --out OUT',
   logs: 'FILE --follow',
 };

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ExportedFile, exportTopology } from '../../../src/shared/export/index.js';
+import { hasSetup } from '../../../src/shared/export/setup/scope.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
@@ -152,7 +153,8 @@ describe('the scripts format', () => {
         const files = exportTopology(topology, 'scripts', { style });
         const nodes = topology.datacenters.flatMap((datacenter) => datacenter.nodes);
         // Its script, its README, and the DNS script.
-        expect(files).toHaveLength(1 + (topology.dns === undefined ? 2 : 3) * nodes.length);
+        const setup = hasSetup(topology) ? 1 + (topology.registerContainers ? 2 : 1) * nodes.length : 0;
+        expect(files).toHaveLength(1 + setup + (topology.dns === undefined ? 2 : 3) * nodes.length);
         expect(new Set(files.map((file) => file.path)).size).toBe(files.length);
         for (const file of files) {
           expect(file.content.endsWith('\n')).toBe(true);

@@ -65,13 +65,6 @@ describe.each(['compose', 'config'] as const)('the commands for %s', (format: Ex
     expect(started()).toBe(true);
     expect(JSON.parse(readFileSync(secret, 'utf8'))).toMatchObject({ encrypt: KEY });
   });
-
-  it('leave no empty key file if key generation fails', () => {
-    const make = commandsOf(at(exportTopology(secured(), format), 'README.md'));
-    expect(make).toContain('keygen');
-    expect(docker.run(make, [], { FAKE_NO_RUN: 'yes' }).code).not.toBe(0);
-    expect(existsSync(join(docker.directory, 'gossip.key'))).toBe(false);
-  });
 });
 
 describe.each(['scripts', 'compose', 'config'] as const)('an agent from the %s export', (format) => {
@@ -124,7 +117,11 @@ describe.each(['scripts', 'compose', 'config'] as const)('an agent from the %s e
   });
 
   it('keeps its token when the commands are repeated', () => {
-    const topology = { ...secured(), secure: { ...NOT_SECURED, gossip: true, acl: true } };
+    // With several datacenters, the README has these commands instead of the set-up script.
+    const datacenters = secured().datacenters.flatMap(({ nodes }) =>
+      nodes.map((node) => ({ name: node.name, nodes: [node] })),
+    );
+    const topology = { ...secured(), datacenters, secure: { ...NOT_SECURED, gossip: true, acl: true } };
     install(topology);
     const secret = join(directory(), 'secret.json');
     const withToken = readFileSync(secret, 'utf8').replace('"acl": {', '$&\n"tokens": { "agent": "a" },');

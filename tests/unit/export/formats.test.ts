@@ -100,14 +100,12 @@ describe.each(EXPORT_FORMATS.filter((format) => format !== 'prometheus'))(
       }
     });
 
-    it('notes that services are omitted when each needs a token to register', () => {
+    it('has the services that need a token to register, or says that they are omitted', () => {
       const { topology } = readTopology(setField(WITH_SERVICES, ['secure'], { ...FULLY_SECURED }));
       if (topology === undefined) throw new Error('the example is not valid');
       const files = exportTopology(topology, format);
-      expect(files[0]?.content).toContain(
-        'Services are not included, because registering them requires a token',
-      );
-      expect(files.some(({ content }) => content.includes('"web"'))).toBe(false);
+      expect(files[0]?.content.includes('Services are not included')).toBe(format === 'config');
+      expect(files.some(({ content }) => content.includes('"web"'))).toBe(format !== 'config');
     });
   },
 );

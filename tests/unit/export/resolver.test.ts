@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ENGINE_MARK } from '../../../src/shared/capabilities/dns/desired/engine-mark.js';
 import { corefile, resolverPaths } from '../../../src/shared/capabilities/dns/desired/resolver.js';
+import { CAN_WATCH } from '../../../src/shared/capabilities/dns/desired/watchdog-control.js';
 import { RESTART_HOME } from '../../../src/shared/desired/engine-restart.js';
 import { OWN_LABELS } from '../../../src/shared/desired/own-containers.js';
 import { exportTopology } from '../../../src/shared/export/index.js';
@@ -44,6 +45,7 @@ function run(args: readonly string[] = [], env: Record<string, string> = {}) {
   const topology = document();
   const script = at(exportTopology(topology, 'scripts'), 'docker01/consul-dns.sh')
     .replace('/etc/docker/daemon.json', path('daemon.json'))
+    .replace(CAN_WATCH, 'false')
     .replaceAll(ENGINE_MARK, path('mark'))
     .replaceAll('/etc/resolv.conf', path('resolv.conf'))
     .replaceAll(RESTART_HOME, path('restart'))

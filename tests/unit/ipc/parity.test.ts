@@ -260,6 +260,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   'secrets prometheus': ['secrets:prometheus', { '--out': DIALOG, '--renew': 'renew' }],
   'secrets ca': ['secrets:ca', { '--cert': DIALOG, '--key': DIALOG }],
   'secrets supply': ['secrets:supply', { '--cert': DIALOG, '--key': DIALOG }],
+  'secrets hosts': ['secrets:hosts', { '--out': DIALOG }],
   'secrets certificates': ['secrets:certificates', { '--out': DIALOG }],
   'fetch-image': [
     'cluster:fetch-image',

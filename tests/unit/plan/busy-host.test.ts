@@ -179,3 +179,16 @@ it('names the containers that would lose DNS or port 53', () => {
     /container pihole uses.*\n.*-p [\d.]+:53:53/,
   );
 });
+
+it('keeps an idle host opted in that an exported script found busy', () => {
+  const exported = (exportOptedIn: boolean): Look =>
+    Object.fromEntries(
+      Object.entries(on(applied(topology, on(seen(topology), BUSY)), [])).map(([name, host]) => {
+        const { state: _state, ...workdir } = host.workdir;
+        const surroundings = { ...host.dns?.surroundings, exportOptedIn };
+        return [name, { ...host, workdir, dns: { ...LOOK, ...host.dns, surroundings } }];
+      }),
+    );
+  expect(dnsSteps(planApply(topology, exported(true)))).toEqual([]);
+  expect(dnsSteps(planApply(topology, exported(false)))).toEqual(['engine-dns']);
+});

@@ -13,6 +13,7 @@ import {
   REPLICATION_TOKEN,
   WRITE_TOKEN,
 } from '../../../shared/desired/index.js';
+import { ANONYMOUS } from '../../../shared/desired/token-identity.js';
 import { tokensOf } from '../../../shared/plan/security/token-state.js';
 import type { AclTokenAnswer } from '../../consul/acl.js';
 import type { ConsulApi } from '../../consul/client.js';
@@ -20,8 +21,7 @@ import type { ClusterSecrets } from '../secrets/index.js';
 import { accessorOf } from '../secrets/tokens.js';
 import { nameByDescription } from './overlapping.js';
 
-/** https://developer.hashicorp.com/consul/docs/secure/acl/token#anonymous-token */
-export const ANONYMOUS = '00000000-0000-0000-0000-000000000002';
+export { ANONYMOUS };
 
 /** How many tokens and policies are read at a time. */
 export const INVENTORY_AT_ONCE = 12;

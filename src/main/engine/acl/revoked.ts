@@ -3,7 +3,9 @@
  * configuration file can make its secret valid again. Each line has an accessor ID and the SHA-256 of the secret. Lines are only appended,
  * and the list of a cluster is the union of its hosts' files.
  */
+
 import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
+import { revokedPath } from '../../../shared/desired/token-identity.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { serverHosts } from '../../../shared/plan/lineage/find.js';
 import { type Gap, gapOf, type Reading, visibleIn } from '../../../shared/reading.js';
@@ -18,9 +20,6 @@ import type { ClusterSecrets } from '../secrets/index.js';
 
 /** Accessor IDs by the digests of the secrets. Only the digest identifies a token: Raftyard reuses its accessor IDs for new secrets. */
 export type RevokedTokens = ReadonlyMap<string, string>;
-
-/** It is outside the working directory, which can move or be destroyed while snapshots of the cluster remain. */
-const revokedPath = (cluster: string): string => `/var/lib/raftyard-revoked-${cluster.slice(0, 8)}`;
 
 const READ = `cd -- "\${1%/*}" || exit 1
 [ ! -e "$1" ] || cat -- "$1"`;

@@ -151,17 +151,21 @@ export class SecretAccess {
     this.#news();
   }
 
+  /** Returns whether a cluster uses TLS, and this computer has no CA for it. @throws RaftyardError secrets-needed, cancelled, io */
+  async lacksCa(topology: Topology): Promise<boolean> {
+    return topology.secure.tls && (await this.of(topology, { create: false }))?.has(CA_CERTIFICATE) !== true;
+  }
+
   /** Rejects a cluster whose CA this computer does not have. @throws RaftyardError secrets-needed, cancelled, io */
   async requireCa(topology: Topology): Promise<void> {
-    if ((await this.of(topology, { create: false }))?.has(CA_CERTIFICATE) === true) return;
+    if (!(await this.lacksCa(topology))) return;
     throw new RaftyardError('secrets-needed', msg`this computer has no CA for ${topology.name}`, {
       hint: KIT_OR_HOSTS,
     });
   }
 
-  /** Returns the secrets of a topology with TLS; creates missing certificates. @throws RaftyardError usage, cancelled */
-  async withCertificates(topology: Topology): Promise<ClusterSecrets> {
-    requireTls(topology);
+  /** Returns the secrets of a secured topology, and creates the missing ones. @throws RaftyardError usage, cancelled */
+  async completed(topology: Topology): Promise<ClusterSecrets> {
     const secrets = await ClusterSecrets.of(topology, await this.#stores.made(topology.id));
     refuseCopy(topology, secrets);
     await secrets.make();

@@ -123,6 +123,11 @@ export class Holders {
     this.#presumed = true;
   }
 
+  /** Records that hosts may get the secrets by hand. The record is then not empty, so those hosts are asked for their proof. */
+  async handOut(): Promise<void> {
+    await this.#add(['exported']);
+  }
+
   /** Starts the record when a cluster's first secrets are created. */
   async begin(): Promise<void> {
     this.#known ??= new Set();

@@ -209,6 +209,11 @@ export class ClusterSecrets {
     await this.#holders.admit();
   }
 
+  /** See {@link Holders.handOut}. */
+  async handOut(): Promise<void> {
+    await this.#holders.handOut();
+  }
+
   get clusterId(): string {
     return this.topology.id;
   }

@@ -3,7 +3,6 @@ import { MANAGEMENT_TOKEN, READ_TOKEN } from '../../../shared/desired/index.js';
 import { authorised, type TokenOptions, type TokenSource } from '../../consul/authorised.js';
 import { consulApi } from '../../consul/client.js';
 import type { HostConnection, HostConnector } from '../../host/types.js';
-import { sha256 } from '../../lib/sha256.js';
 import { acceptedToken, canReadAgent } from './accepted.js';
 import type { ClusterSecrets } from './index.js';
 
@@ -84,16 +83,4 @@ export function withApplyToken<C extends { readonly connector: HostConnector }>(
 /** Returns whether an accessor ID has the form that {@link accessorOf} gives it, for any cluster. */
 export const isDerivedAccessor = (accessor: string): boolean => /^.{14}8.{4}[89ab]/.test(accessor);
 
-/** Returns a token's accessor ID: a UUID derived from its name, so that it is the same in every run. Not a secret. */
-export function accessorOf(clusterId: string, name: string): string {
-  const digest = sha256(`${clusterId}/${name}`);
-  const variant = ((Number.parseInt(digest.slice(16, 17), 16) & 3) | 8).toString(16);
-  // Version 8: custom format. RFC 9562, section 5.8.
-  return [
-    digest.slice(0, 8),
-    digest.slice(8, 12),
-    `8${digest.slice(13, 16)}`,
-    `${variant}${digest.slice(17, 20)}`,
-    digest.slice(20, 32),
-  ].join('-');
-}
+export { accessorOf } from '../../../shared/desired/token-identity.js';

@@ -1,4 +1,5 @@
 /** Completes the hosts' logins for an export from this computer's SSH configuration, as apply does. Connects to nothing. */
+
 import {
   type ExportedFile,
   type ExportFormat,
@@ -7,6 +8,7 @@ import {
 } from '../../../shared/export/index.js';
 import type { BootstrapStyle, Host, Topology } from '../../../shared/topology/types.js';
 import { hopOf, SshConfiguration } from '../../host/ssh/route.js';
+import { readRegistrarProgram } from '../../store/registrar-program.js';
 
 /** Returns the login of every host, including jump hosts. */
 export function exportLogins({ hosts }: Topology, configuration = new SshConfiguration()): ExportLogins {
@@ -42,5 +44,6 @@ export const exportHere = (
 ): ExportedFile[] =>
   exportTopology(topology, format, {
     style,
+    registrarProgram: topology.registerContainers && readRegistrarProgram(),
     logins: format === 'ansible' ? exportLogins(topology) : undefined,
   });

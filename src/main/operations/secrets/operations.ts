@@ -4,11 +4,12 @@ import { desiredNodes, type SecretFile } from '../../../shared/desired/index.js'
 import { filesDuringReplacement } from '../../../shared/desired/next-ca.js';
 import type { ExportedFile } from '../../../shared/export/types.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { requireTls } from '../../engine/index.js';
 import { probeFolder, type Written, writeFolder } from '../../store/folder.js';
 import type { ClusterOperations } from '../cluster.js';
 import { scrapeCredentials } from './prometheus.js';
 
-interface Destination {
+export interface Destination {
   readonly out: string;
   /** Overwrite files of the same names. */
   readonly force: boolean;
@@ -19,7 +20,10 @@ export interface WrittenSecrets extends Written {
   readonly files: readonly Pick<ExportedFile, 'path' | 'mode'>[];
 }
 
-async function write(files: readonly ExportedFile[], { out, force }: Destination): Promise<WrittenSecrets> {
+export async function writeSecretFiles(
+  files: readonly ExportedFile[],
+  { out, force }: Destination,
+): Promise<WrittenSecrets> {
   const written = await writeFolder(out, files, { force, zip: false });
   return { ...written, files: files.map(({ path, mode }) => ({ path, mode })) };
 }
@@ -33,7 +37,8 @@ export async function writeCertificates(
   topology: Topology,
   destination: Destination,
 ): Promise<WrittenSecrets> {
-  const secrets = await cluster.secrets.withCertificates(topology);
+  requireTls(topology);
+  const secrets = await cluster.secrets.completed(topology);
   // These hosts take no part in rounds, so they get the files that work beside most others.
   const wanted = (own: SecretFile['files']) =>
     secrets.replacingCa ? filesDuringReplacement(own, 'both', true) : own;
@@ -44,7 +49,7 @@ export async function writeCertificates(
       content: secrets.render(template),
     })),
   );
-  return await write(files, destination);
+  return await writeSecretFiles(files, destination);
 }
 
 /** Writes the files that Prometheus needs for a secured cluster: see {@link scrapeCredentials}. */
@@ -61,5 +66,5 @@ export async function writePrometheusFiles(
   const files = await cluster.connections.use(topology, signal, (context) =>
     scrapeCredentials(topology, context, secrets, renew),
   );
-  return await write(files, destination);
+  return await writeSecretFiles(files, destination);
 }

@@ -8,6 +8,7 @@ import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { showPlan } from '../../commands/commands.js';
 import {
+  type HostFiles,
   importCa,
   reclaimSecrets,
   renewPrometheusToken,
@@ -202,7 +203,7 @@ export const PrometheusTokenDialog = ({ onClose }: { onClose(): void }) => (
 );
 
 /** Asks whether to create a CA for a cluster that may already have one. */
-export const CreateCaDialog = ({ onClose }: { onClose(): void }) => (
+export const CreateCaDialog = ({ files, onClose }: { readonly files: HostFiles; onClose(): void }) => (
   <Confirmation
     title={msg`This computer has no CA for this cluster`}
     lines={[
@@ -210,7 +211,7 @@ export const CreateCaDialog = ({ onClose }: { onClose(): void }) => (
     ]}
     action={msg`Create a CA and save…`}
     alternative={{ label: msg`Import recovery kit…`, run: restoreKit }}
-    onConfirm={saveWithNewCa}
+    onConfirm={() => saveWithNewCa(files)}
     onClose={onClose}
   />
 );

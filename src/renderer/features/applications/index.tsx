@@ -37,13 +37,13 @@ export function AccessView() {
   const open = usePageDialog('access')?.which;
   const conflict = usePageDialog('replace-keys')?.conflict;
   const editable = useCan('apply');
-  const creatingCa = usePageDialog('create-ca') !== null;
+  const creatingCa = usePageDialog('create-ca');
   if (topology !== undefined)
     return (
       <>
         {editable ? <Access key={topology.id} topology={topology} open={open} /> : <NotManaged />}
         {conflict !== undefined && <ReplaceKeysDialog conflict={conflict} onClose={closeDialog} />}
-        {creatingCa && <CreateCaDialog onClose={closeDialog} />}
+        {creatingCa && <CreateCaDialog files={creatingCa.files} onClose={closeDialog} />}
       </>
     );
   return (

@@ -27,7 +27,12 @@ export function languageOf(path: string): 'bash' | 'yaml' | 'json' | 'markdown' 
 
 /** Returns the file to preview first: a script, playbook or compose file rather than a README. */
 export function firstFile(paths: readonly string[]): string | undefined {
-  const order = [/\.sh$/, /playbook\.ya?ml$/, /compose\.ya?ml$/, /^(?!grafana\/dashboards\/).*\.json$/];
+  const order = [
+    /consul-start\.sh$/,
+    /playbook\.ya?ml$/,
+    /compose\.ya?ml$/,
+    /^(?!grafana\/dashboards\/).*\.json$/,
+  ];
   for (const wanted of order) {
     const found = paths.find((path) => wanted.test(path));
     if (found !== undefined) return found;

@@ -11,12 +11,13 @@ import {
   KeyRound,
   ListOrdered,
   Spline,
+  TriangleAlert,
 } from 'lucide-react';
 import { useMemo, useState } from 'react';
-import { type ExportFormat, previewExport } from '../../../shared/export/index.js';
+import { type ExportFormat, omittedFrom, previewExport } from '../../../shared/export/index.js';
 import { msg, plural } from '../../../shared/text/index.js';
-import type { Secure } from '../../../shared/topology/index.js';
-import { saveCertificates, savePrometheusCredentials } from '../../commands/keys.js';
+import { isSecured, type Secure } from '../../../shared/topology/index.js';
+import { saveHostSecrets, savePrometheusCredentials } from '../../commands/keys.js';
 import { notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
@@ -33,7 +34,7 @@ import { Picture, Preview } from './Preview.js';
 const FORMAT_TEXTS = {
   scripts: {
     title: msg`Start scripts`,
-    text: msg`A consul-start.sh for each host that is safe to run again.`,
+    text: msg`Shell scripts for each host that are safe to run again.`,
   },
   compose: {
     title: msg`Docker Compose`,
@@ -64,12 +65,22 @@ export function ExportView() {
   const { data: logins } = useRead(['export-logins', text], () => call('export:logins', { text }), {
     enabled: topology !== undefined && format === 'ansible',
   });
+  const { data: registrarProgram } = useRead(['export-registrar'], () => call('export:registrar', {}), {
+    enabled: topology?.registerContainers !== undefined,
+  });
+  const omitted = useMemo(
+    () =>
+      topology === undefined || isPicture(format)
+        ? undefined
+        : omittedFrom(topology, format, { style: chosen }),
+    [topology, format, chosen],
+  );
   const files = useMemo(
     () =>
       topology === undefined || isPicture(format)
         ? []
-        : previewExport(topology, format, { style: chosen, logins }),
-    [topology, format, chosen, logins],
+        : previewExport(topology, format, { style: chosen, logins, registrarProgram }),
+    [topology, format, chosen, logins, registrarProgram],
   );
   if (topology === undefined)
     return (
@@ -104,6 +115,12 @@ export function ExportView() {
           {!isPicture(format) && <SaveFiles format={format} style={chosen} />}
         </header>
         {!isPicture(format) && <Secrets format={format} secure={topology.secure} />}
+        {omitted !== undefined && (
+          <p className={styles.notice} data-testid="export-omissions">
+            <TriangleAlert size={15} color="var(--ry-accent)" aria-hidden />
+            <span>{say(omitted)}</span>
+          </p>
+        )}
         {isPicture(format) ? <Picture kind={format} /> : <Preview files={files} />}
       </section>
     </div>
@@ -114,21 +131,21 @@ export function ExportView() {
 function Secrets({ format, secure }: { readonly format: ExportFormat; readonly secure: Secure }) {
   const say = useSay();
   const scraping = format === 'prometheus';
-  if (!secure.tls && !(scraping && secure.acl)) return null;
+  if (!(scraping ? secure.tls || secure.acl : isSecured(secure))) return null;
   return (
-    <p className={styles.secrets}>
+    <p className={styles.notice}>
       <KeyRound size={15} color="var(--ry-accent)" aria-hidden />
       <span>
         {say(
           scraping
             ? msg`The export contains no credentials. Save them separately for Prometheus.`
-            : msg`The export contains no certificates. Save them separately, and copy each host’s files to it.`,
+            : msg`The export contains no secrets. Save them separately, and copy each host’s files to it.`,
         )}
       </span>
       <ActionButton
-        label={scraping ? msg`Save credentials…` : msg`Save certificates…`}
+        label={scraping ? msg`Save credentials…` : msg`Save secrets…`}
         size="compact-sm"
-        onClick={scraping ? savePrometheusCredentials : saveCertificates}
+        onClick={scraping ? savePrometheusCredentials : saveHostSecrets}
         data-testid="save-secrets"
       />
     </p>

@@ -20,6 +20,7 @@ import { loginOf } from '../logins.js';
 import { apiOf, belowWorkdir, type ExportInput, filesOf, firstToStart, folder, octal } from '../nodes.js';
 import { rulesFor } from '../readme.js';
 import { literal, yamlText } from '../yaml.js';
+import { setupVariables } from './setup.js';
 import type { Variables } from './tasks.js';
 import { plainPath } from './tasks.js';
 
@@ -198,6 +199,7 @@ function desired(input: ExportInput, node: DesiredNode): Variables {
     raftyard_configuration: literal(node.container.labels[CONFIG_LABEL] ?? ''),
     ...files(node),
     ...secrets(node),
+    ...setupVariables(input, node),
     ...firewallOf(input, node),
     ...combined(hooks(EXPORT_PARTS, 'ansible').map(({ variables }) => variables(node))),
   };

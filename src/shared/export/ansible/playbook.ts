@@ -13,10 +13,21 @@ import { freshTemplateOf, GOSSIP_KEY, secretPlaceholder } from '../../desired/se
 import type { DesiredNode } from '../../desired/types.js';
 import { flushFile } from '../../shell/flush.js';
 import { EXPORT_PARTS } from '../capabilities.js';
+import { KEY_FILE, SECRETS_VARIABLE, TLS_FOLDER } from '../secret-names.js';
 import { yamlText } from '../yaml.js';
 import { ANYWAY, ask, LEADER, waiting, waitUntilHealthy } from './api.js';
 import { DISABLE_FIREWALL, OPEN_FIREWALL } from './firewall.js';
-import { probeTask, pullTask, readOnlyTask, type Task } from './tasks.js';
+import { CLUSTER_STEP, hostStep } from './setup.js';
+import {
+  HAS_SECRETS_DIR,
+  probeTask,
+  pullTask,
+  readOnlyTask,
+  SECRETS_DIR,
+  SETS_UP,
+  type Task,
+  WITH_DNS,
+} from './tasks.js';
 
 /** Reduces the host's state to a fixed keyword, so that text from the host is never stored. */
 const STATE = [
@@ -77,9 +88,16 @@ const RELOAD: readonly Task[] = [
   },
 ];
 
-const KEY = "lookup('ansible.builtin.env', 'CONSUL_GOSSIP_KEY')";
+const HOST_SECRETS = `${SECRETS_DIR} ~ '/' ~ inventory_hostname`;
 
-const TLS = "lookup('ansible.builtin.env', 'CONSUL_TLS_DIR')";
+const KEY = `(lookup('ansible.builtin.file', ${HOST_SECRETS} ~ '/${KEY_FILE}') if ${HAS_SECRETS_DIR} else lookup('ansible.builtin.env', 'CONSUL_GOSSIP_KEY'))`;
+
+const TLS_DIR = "lookup('ansible.builtin.env', 'CONSUL_TLS_DIR')";
+
+/** The folder with the host's certificates; empty if none was given. */
+const TLS = `(${HOST_SECRETS} ~ '/${TLS_FOLDER}' if ${HAS_SECRETS_DIR} else ${TLS_DIR} and ${TLS_DIR} ~ '/' ~ inventory_hostname)`;
+
+const GIVE_SECRETS = `Set ${SECRETS_VARIABLE} to the directory that \`raftyard secrets hosts\` writes.`;
 
 /**
  * Replaces the certificates that differ, once all are on the disk: an agent cannot start with only one file of a new pair. Arguments: the
@@ -116,7 +134,7 @@ export function secretTemplate({ secret }: DesiredNode): string | undefined {
 const SECRETS: readonly Task[] = [
   {
     name: 'Install keys and certificates',
-    when: 'raftyard_secret_file is defined',
+    when: ['raftyard_secret_file is defined', `not (${SETS_UP})`],
     block: [
       probeTask(
         'Check for existing secrets',
@@ -126,14 +144,14 @@ const SECRETS: readonly Task[] = [
       {
         name: 'Validate the gossip key',
         'ansible.builtin.fail': {
-          msg: 'CONSUL_GOSSIP_KEY is not a valid gossip key. Generate one with `consul keygen`.',
+          msg: `The gossip key is not valid. ${GIVE_SECRETS}`,
         },
         when: ['raftyard_secret_keyed', `${KEY} | length > 0`, `${KEY} is not match('^${KEY_PATTERN}$')`],
       },
       {
         name: 'Require the gossip key on the first run',
         'ansible.builtin.fail': {
-          msg: 'This cluster uses gossip encryption, and {{ inventory_hostname }} has no key yet. Set CONSUL_GOSSIP_KEY to the cluster key, generated with `consul keygen`.',
+          msg: `This cluster uses gossip encryption, and {{ inventory_hostname }} has no key yet. ${GIVE_SECRETS}`,
         },
         when: ['raftyard_secret_keyed', 'raftyard_secret_found.rc != 0', `${KEY} | length == 0`],
       },
@@ -146,7 +164,7 @@ const SECRETS: readonly Task[] = [
       {
         name: 'Require certificates on the first run',
         'ansible.builtin.fail': {
-          msg: 'This cluster uses TLS, and {{ inventory_hostname }} has no certificates yet. Set CONSUL_TLS_DIR to the directory created by `raftyard secrets certificates`.',
+          msg: `This cluster uses TLS, and {{ inventory_hostname }} has no certificates yet. ${GIVE_SECRETS}`,
         },
         when: [
           "raftyard_certificates_found.results | rejectattr('rc', 'equalto', 0) | list | length > 0",
@@ -173,7 +191,7 @@ const SECRETS: readonly Task[] = [
             '{{ raftyard_secret_mode }}',
             '{{ ansible_check_mode | lower }}',
           ],
-          stdin: `{% for name in raftyard_secret_certificates %}{{ name }} {{ lookup('ansible.builtin.file', ${TLS} ~ '/' ~ inventory_hostname ~ '/' ~ name, rstrip=false) | b64encode }}\n{% endfor %}`,
+          stdin: `{% for name in raftyard_secret_certificates %}{{ name }} {{ lookup('ansible.builtin.file', ${TLS} ~ '/' ~ name, rstrip=false) | b64encode }}\n{% endfor %}`,
         },
         register: 'raftyard_replaced',
         changed_when: 'raftyard_replaced.stdout | length > 0',
@@ -292,8 +310,16 @@ const ARRIVE: readonly Task[] = [
 
 const QUORUM: readonly Task[] = [{ name: 'Verify quorum', block: ARRIVE, rescue: LAST_LOG_LINES }];
 
-const PLAYS = [
-  { name: 'Check hosts', hosts: 'raftyard', gather_facts: false, any_errors_fatal: true, tasks: CHECK },
+/** Returns a play that ends the run if any host fails. */
+const together = (name: string, ...tasks: readonly Task[]) => ({
+  name,
+  hosts: 'raftyard',
+  gather_facts: false,
+  any_errors_fatal: true,
+  tasks,
+});
+
+const START_PLAYS = [
   {
     name: 'Prepare and start',
     hosts: 'raftyard',
@@ -317,13 +343,25 @@ const PLAYS = [
     max_fail_percentage: 0,
     tasks: REPLACE,
   },
-  { name: 'Wait for quorum', hosts: 'raftyard', gather_facts: false, tasks: QUORUM },
 ];
 
 /** Returns playbook.yaml. */
 export function playbook(nodes: readonly DesiredNode[]): string {
   const more = hooks(EXPORT_PARTS, 'ansible').flatMap(({ plays }) => plays?.(nodes) ?? []);
-  return yamlText([...PLAYS, ...more], {
+  const plays = [
+    together('Check hosts', ...CHECK),
+    together(
+      'Install secrets',
+      hostStep('Check the secrets', 'check'),
+      hostStep('Prepare the host', 'prepare'),
+    ),
+    ...START_PLAYS,
+    together('Set up the cluster', CLUSTER_STEP, hostStep('Join the cluster', 'join')),
+    { name: 'Wait for quorum', hosts: 'raftyard', gather_facts: false, tasks: QUORUM },
+    ...more,
+    together('Verify', hostStep('Resolve a name in a container', 'verify', WITH_DNS)),
+  ];
+  return yamlText(plays, {
     comment: 'Deploys the Consul cluster in inventory.yaml. Safe to run again. Written by Raftyard.',
     bare: true,
   });

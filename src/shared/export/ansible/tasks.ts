@@ -4,6 +4,7 @@ import { REGISTRY_PASSWORD } from '../../desired/image.js';
 import { RaftyardError } from '../../errors.js';
 import { msg } from '../../text/index.js';
 import { show } from '../../topology/text.js';
+import { SECRETS_VARIABLE } from '../secret-names.js';
 
 export type Task = Readonly<Record<string, unknown>>;
 
@@ -42,7 +43,18 @@ export function plainPath(path: string): string {
   return path;
 }
 
-const PASSWORD = `lookup('ansible.builtin.env', '${REGISTRY_PASSWORD}')`;
+const GIVEN_DIR = `lookup('ansible.builtin.env', '${SECRETS_VARIABLE}')`;
+/** Whether the user gave the folder of `raftyard secrets hosts`. */
+export const HAS_SECRETS_DIR = `${GIVEN_DIR} | length > 0`;
+/** A lookup would search a relative path in Ansible's own folders. */
+export const SECRETS_DIR = `([playbook_dir, ${GIVEN_DIR}] | path_join)`;
+
+/** Whether the set-up scripts run. With only a gossip key and certificates, the playbook starts the agents and stops there. */
+export const SETS_UP = `raftyard_setup_files is defined and (raftyard_secret_file is not defined or ${HAS_SECRETS_DIR})`;
+
+export const WITH_DNS = `raftyard_dns | default(${HAS_SECRETS_DIR}) | bool`;
+
+export const PASSWORD = `lookup('ansible.builtin.env', '${REGISTRY_PASSWORD}')`;
 
 /** Passes the password over stdin: `environment` of a task becomes part of a command line, which every user of the host can read. */
 const PULL = `IFS= read -r ${REGISTRY_PASSWORD}; export ${REGISTRY_PASSWORD}; exec /bin/sh "$1" --pull`;

@@ -179,15 +179,17 @@ describe('config', () => {
     const topology = topologyOf({
       config: { performance: { rpc_hold_timeout: '9s' }, node_meta: { rack: 'a' } },
     });
-    const [node] = exportInput(topology, {}).nodes;
+    const [node] = exportInput(topology, 'scripts', {}).nodes;
     if (node === undefined) throw new Error('no node');
     expect(consulDocument(node).value).toMatchObject({
       performance: { rpc_hold_timeout: '9s', raft_multiplier: 1 },
     });
     expect(node.files[0]?.content).toContain('"rack": "a"');
-    const classic = exportInput(topology, { style: 'classic' });
+    const classic = exportInput(topology, 'scripts', { style: 'classic' });
     expect(classic.nodes[0]?.files).toHaveLength(1);
-    expect(classic.notes).toEqual([expect.stringContaining('`config` are not included')]);
+    expect(classic.omissions.flatMap(({ readme }) => readme)).toEqual([
+      expect.stringContaining('`config` are not included'),
+    ]);
   });
 
   it('is suggested by the hint for too many connections', () => {

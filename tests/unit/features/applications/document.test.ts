@@ -115,14 +115,11 @@ describe('the policy', () => {
     expect(servicesInRules(rules)).toEqual(['shop', 'worker']);
   });
 
-  it.each(['scripts', 'compose', 'ansible', 'config'] as const)(
-    'is in the README of the export %s',
-    (format) => {
-      const [readme] = exportTopology({ ...secured, applications: [shop] }, format);
-      expect(readme?.content).toContain('do not set up access for `shop`');
-      expect(readme?.content).toContain(applicationRules(shop));
-    },
-  );
+  it('is in the README of an export that does not create it', () => {
+    const [readme] = exportTopology({ ...secured, applications: [shop] }, 'config');
+    expect(readme?.content).toContain('do not set up access for `shop`');
+    expect(readme?.content).toContain(applicationRules(shop));
+  });
 });
 
 describe('the env file', () => {

@@ -11,10 +11,12 @@ const on = threeServers({ registerContainers: { services: ['web'], image: 'examp
 
 describe('an export', () => {
   it.each(['scripts', 'compose', 'ansible', 'config'] as const)(
-    'as %s says that it leaves the registrar out',
+    'as %s has the registrar, or says that it leaves it out',
     (format) => {
       const readme = (topology: Topology) => exportTopology(topology, format)[0]?.content;
-      expect(readme(on)).toContain('The registrar (`registerContainers`) is not included');
+      const isIncluded = exportTopology(on, format).some(({ path }) => path.endsWith('registrar.cjs'));
+      expect(isIncluded).toBe(format !== 'config');
+      expect(readme(on)?.includes('The registrar (`registerContainers`) is not included')).toBe(!isIncluded);
       expect(readme(plain)).not.toContain('registrar');
     },
   );

@@ -25,23 +25,23 @@ it('reports a missing CA without creating one', async () => {
   const access = new SecretAccess(options);
   await expect(access.requireCa(topology)).rejects.toMatchObject({ code: 'secrets-needed' });
   expect(await options.keyring.read('')).toEqual({});
-  await access.withCertificates(topology);
+  await access.completed(topology);
   await expect(access.requireCa(topology)).resolves.toBeUndefined();
 });
 
 it('uses the vault for a cluster that only the vault has, and the keyring for the others', async () => {
   const options = computer();
-  const original = await new SecretAccess({ ...options, keyring: null }).withCertificates(topology);
+  const original = await new SecretAccess({ ...options, keyring: null }).completed(topology);
   const access = new SecretAccess({ ...options, searchVault: true });
   const ca = original.value(CA_CERTIFICATE);
-  expect((await access.withCertificates(topology)).value(CA_CERTIFICATE)).toBe(ca);
+  expect((await access.completed(topology)).value(CA_CERTIFICATE)).toBe(ca);
   expect((await access.of(topology, { create: true }))?.value(CA_CERTIFICATE)).toBe(ca);
   expect((await access.opened(topology))?.value(CA_CERTIFICATE)).toBe(ca);
   expect(Object.values(await access.forKit(topology))).toContain(ca);
   expect(await options.keyring.read('')).toEqual({});
 
   const other = { ...topology, id: crypto.randomUUID() };
-  await access.withCertificates(other);
+  await access.completed(other);
   options.passphrase.mockClear();
   await new SecretAccess({ ...options, searchVault: true }).requireCa(other);
   expect(options.passphrase).not.toHaveBeenCalled();
@@ -49,6 +49,6 @@ it('uses the vault for a cluster that only the vault has, and the keyring for th
 
 it('creates no vault while it searches', async () => {
   const options = computer();
-  await new SecretAccess({ ...options, searchVault: true }).withCertificates(topology);
+  await new SecretAccess({ ...options, searchVault: true }).completed(topology);
   expect(existsSync(options.vault)).toBe(false);
 });

@@ -1,5 +1,5 @@
 import { clean } from '../../../../shared/clean.js';
-import type { ExportFormat } from '../../../../shared/export/index.js';
+import { type ExportFormat, omittedFrom } from '../../../../shared/export/index.js';
 import { filesIn, msg } from '../../../../shared/text/index.js';
 import type { BootstrapStyle } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
@@ -24,6 +24,8 @@ export async function exportFiles(app: App, file: string, options: ExportCommand
     force: options.force === true,
     zip: options.zip === true,
   });
+  const omitted = omittedFrom(topology, options.format, { style: options.style });
+  if (omitted !== undefined) app.noteLast(omitted);
   if (app.json) {
     app.result<'export'>({ ...written, files: files.map(({ path, mode }) => ({ path, mode })) });
     return EXIT.good;

@@ -1,4 +1,5 @@
 /** Request handlers for exports: always to a new folder or file, never over existing ones. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { topologyOf } from '../../../engine/state/topology-of.js';
@@ -7,6 +8,7 @@ import type { SomeHandlers } from '../../../ipc/gateway.js';
 import { writeFileAtomic } from '../../../store/atomic.js';
 import { cannotWrite } from '../../../store/file-error.js';
 import { writeFolder, zipOf } from '../../../store/folder.js';
+import { readRegistrarProgram } from '../../../store/registrar-program.js';
 import { exportHere, exportLogins } from '../logins.js';
 
 /** Returns the name as a single path segment that is valid on every system. */
@@ -30,6 +32,7 @@ export function freePath(folder: string, name: string): string {
 export function exportHandlers(dialogs: Dialogs) {
   return {
     'export:logins': ({ text }) => exportLogins(topologyOf(text)),
+    'export:registrar': () => readRegistrarProgram(),
     'export:save': async ({ text, format, style, zip }) => {
       const topology = topologyOf(text);
       const files = exportHere(topology, format, style);

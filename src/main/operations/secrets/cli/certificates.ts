@@ -1,18 +1,11 @@
-/** Certificate commands: import the user's own CA, and write certificate directories for hosts that Raftyard cannot reach. */
+/** Certificate commands: import the user's own CA, or a certificate that it issued. */
 
-import { clean } from '../../../../shared/clean.js';
-import { dateText, filesIn, msg, suggest } from '../../../../shared/text/index.js';
+import { dateText, msg, suggest } from '../../../../shared/text/index.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
 import type { VaultOptions } from '../../../cli/vault.js';
 import { readSmall } from '../../../store/small-file.js';
-import * as operations from '../operations.js';
-
-export interface CertificatesOptions extends VaultOptions {
-  readonly out: string;
-  readonly force?: boolean;
-}
 
 export interface CaOptions extends VaultOptions {
   readonly cert: string;
@@ -61,26 +54,5 @@ export async function supplyCertificate(
     app.out.line(
       msg`The certificate of ${node} is valid until ${dateText(ends, app.language)}. Apply to install it.`,
     );
-  return EXIT.good;
-}
-
-/** `raftyard secrets certificates FILE --out DIR`: writes a folder for each host, as consul-start.sh and the playbook expect it. */
-export async function writeCertificates(
-  app: App,
-  file: string,
-  options: CertificatesOptions,
-): Promise<number> {
-  const topology = await loadTopology(file);
-  const destination = { out: options.out, force: options.force === true };
-  const written = await operations.writeCertificates(await app.cluster(), topology, destination);
-  if (app.json) {
-    app.result<'secrets certificates'>(written);
-    return EXIT.good;
-  }
-  const { files } = written;
-  for (const { path } of files) app.out.line(clean(`${options.out}/${path}`));
-  app.notify(
-    msg`${filesIn(files.length)}, including private keys. Delete the directory once each host has its files.`,
-  );
   return EXIT.good;
 }

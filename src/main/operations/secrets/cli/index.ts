@@ -95,14 +95,21 @@ export function addSecretCommands(program: Command, act: Act): void {
     .requiredOption('--key <pem>', msg`Private key, without a passphrase`.template)
     .option(...JSON_OPTION)
     .action(lazily(act, async () => (await import('./certificates.js')).supplyCertificate));
-  vaultOptions(secrets.command('certificates'))
+  vaultOptions(secrets.command('hosts'))
     .description(
-      msg`Write each host’s TLS certificates to a directory; you need them to deploy with the files that raftyard export writes`
+      msg`Write each host’s secrets to a directory; you need them to deploy with the files that raftyard export writes`
         .template,
     )
     .addArgument(documentArgument())
     .requiredOption('--out <folder>', msg`Output directory`.template)
     .option(...FORCE)
     .option(...JSON_OPTION)
-    .action(lazily(act, async () => (await import('./certificates.js')).writeCertificates));
+    .action(lazily(act, async () => (await import('./for-export.js')).hosts));
+  vaultOptions(secrets.command('certificates'))
+    .description(msg`Write only each host’s TLS certificates to a directory`.template)
+    .addArgument(documentArgument())
+    .requiredOption('--out <folder>', msg`Output directory`.template)
+    .option(...FORCE)
+    .option(...JSON_OPTION)
+    .action(lazily(act, async () => (await import('./for-export.js')).certificates));
 }

@@ -1,4 +1,5 @@
 /** Request handlers for the cluster's keys: recovery kits, the user's own CA, and credentials for other tools. */
+
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
@@ -11,6 +12,7 @@ import type { Tasks } from '../../../ipc/tasks.js';
 import { readSmall } from '../../../store/small-file.js';
 import type { ClusterOperations } from '../../cluster.js';
 import { prepareReplacement, reviewReplacement } from '../../rotate/review.js';
+import { writeHostSecrets } from '../for-hosts.js';
 import { writeCertificates, writePrometheusFiles } from '../operations.js';
 import { type Reclaim, reviewReclaim } from '../reclaim/index.js';
 
@@ -32,6 +34,18 @@ export function secretHandlers(cluster: ClusterOperations, tasks: Tasks, dialogs
     requireTls(topology);
     const paths = await dialogs.openCa();
     return paths && (await Promise.all(paths.slice(0, MAX_FILES).map(readSmall)));
+  };
+  const saveForHosts = async (
+    topology: Topology,
+    createCa: boolean,
+    what: string,
+    write: typeof writeCertificates,
+  ) => {
+    if (!createCa) await secrets.requireCa(topology);
+    const out = await newFolder(topology, what);
+    if (out === null) return null;
+    const { directory, files } = await write(cluster, topology, { out, force: false });
+    return { path: directory, files: files.length };
   };
   const replaceSecrets = (topology: Topology, replace: () => Promise<void>): Promise<void> =>
     cluster.run('secrets-replace', topology, { replace }, { signal: new AbortController().signal });
@@ -98,12 +112,10 @@ export function secretHandlers(cluster: ClusterOperations, tasks: Tasks, dialogs
     'secrets:certificates': async ({ text, createCa = false }) => {
       const topology = topologyOf(text);
       requireTls(topology);
-      if (!createCa) await secrets.requireCa(topology);
-      const out = await newFolder(topology, 'certificates');
-      if (out === null) return null;
-      const { directory, files } = await writeCertificates(cluster, topology, { out, force: false });
-      return { path: directory, files: files.length };
+      return await saveForHosts(topology, createCa, 'certificates', writeCertificates);
     },
+    'secrets:hosts': ({ text, createCa = false }) =>
+      saveForHosts(topologyOf(text), createCa, 'secrets', writeHostSecrets),
     'secrets:prometheus': async ({ text, renew }) => {
       const topology = topologyOf(text);
       const out = await newFolder(topology, 'prometheus-credentials');

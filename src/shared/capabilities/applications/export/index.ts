@@ -1,13 +1,15 @@
-/** Export notes on applications. No exported file contains their tokens or env files. */
+/** Applications in exports. */
+
 import { code } from '../../../export/text.js';
+import { msg } from '../../../text/message.js';
 import type { Topology } from '../../../topology/types.js';
 import type { ExportPart } from '../../contract/export.js';
 import { applicationPolicy, applicationRules } from '../desired/acl.js';
 import { envDirectory } from '../desired/env.js';
+import { envFileSetup } from './setup.js';
 
-/** Returns the README's notes on applications, with the rules of their policies; nothing if the document has none. */
-export function applicationNotes({ applications = [], secure, workdir }: Topology): readonly string[] {
-  if (applications.length === 0) return [];
+/** Returns the README's notes on applications, with the rules of their policies. */
+function applicationNotes({ applications = [], secure, workdir }: Topology): readonly string[] {
   const names = applications.map(({ name }) => code(name)).join(', ');
   const directory = code(envDirectory(workdir));
   const policies = applications.map(
@@ -23,7 +25,11 @@ export function applicationNotes({ applications = [], secure, workdir }: Topolog
 }
 
 export const applicationsExport: ExportPart = {
-  omissions: applicationNotes,
+  omissions: (topology, setup) =>
+    setup || !topology.applications?.length
+      ? []
+      : [{ what: msg`the applications’ env files`, readme: applicationNotes(topology) }],
+  setup: envFileSetup,
   files: null,
   beforeStart: null,
   afterStart: null,

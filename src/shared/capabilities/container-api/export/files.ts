@@ -1,4 +1,5 @@
 /** `api: containers` in the exports: the guard's files, and how to install them. */
+
 import { API_PORT } from '../../../consul/index.js';
 import { baseName } from '../../../desired/paths.js';
 import type { DesiredFile, DesiredNode } from '../../../desired/types.js';
@@ -9,6 +10,7 @@ import { insertShown } from '../../../shell/packet-filter.js';
 import { commandLine } from '../../../shell/quote.js';
 import { movedApi } from '../../../topology/listen.js';
 import type { Topology } from '../../../topology/types.js';
+import type { SetupPart } from '../../contract/export.js';
 import { bridgeRules } from '../desired/firewall.js';
 import { guardFiles, guardLayout, WATCH_SECONDS } from '../desired/guard.js';
 
@@ -41,6 +43,13 @@ const removal = (node: DesiredNode): string => {
 
 const AT_RELOAD = `With Linux 5.12 and nftables 0.9.9 or later, the rule survives a reload of the firewall, unless nftables.conf is a saved ruleset. Otherwise the service restores it within ${WATCH_SECONDS} seconds. 在 Linux 5.12 和 nftables 0.9.9 及以上版本中，该规则不受防火墙重新加载的影响（nftables.conf 为导出的完整规则集时除外）；其他情况下，服务会在 ${WATCH_SECONDS} 秒内恢复规则。`;
 
+const HEADING = '## API for containers (供容器使用的 API)';
+
+const withIptables = (node: DesiredNode): string[] => [
+  'If you manage iptables yourself / 自行维护 iptables 时执行：',
+  shellBlock(containerRules(node, 'iptables').map((rule) => insertShown('iptables', rule))),
+];
+
 const AFTER_AGENT = 'To undo this after the agent is removed / 移除 agent 之后可这样撤销：';
 
 /** Returns the section of a host's README that precedes the start of the agent; none without `api: containers`. */
@@ -48,7 +57,7 @@ export function containerApiSection(node: DesiredNode): string[] {
   const { containerApi, clusterId, workdir, firewall } = node;
   if (containerApi === undefined) return [];
   return [
-    '## API for containers (供容器使用的 API)',
+    HEADING,
     listens(containerApi.bridge),
     'Before you start the agent, install the rule that drops connections from other machines. Run as root in this directory:',
     '启动 agent 之前，请先安装拦截其他机器连接的规则。以 root 身份在本目录中执行：',
@@ -64,12 +73,38 @@ export function containerApiSection(node: DesiredNode): string[] {
       : [
           'firewalld allows container traffic by default. With ufw / firewalld 默认放行容器；使用 ufw 时执行：',
           shellBlock(openCommands('ufw', containerRules(node, 'ufw')).map(commandLine)),
-          'If you manage iptables yourself / 自行维护 iptables 时执行：',
-          shellBlock(containerRules(node, 'iptables').map((rule) => insertShown('iptables', rule))),
+          ...withIptables(node),
         ]),
     AFTER_AGENT,
     removal(node),
   ];
+}
+
+/** Returns the same for the set-up script. */
+export function guardSetup(node: DesiredNode): SetupPart {
+  const { containerApi, clusterId, workdir } = node;
+  if (containerApi === undefined) return {};
+  const { unit } = guardLayout(clusterId, workdir);
+  return {
+    ufw: openCommands('ufw', containerRules(node, 'ufw')).map(commandLine),
+    start: [
+      'changed=no',
+      ...guardFilesOf(node).map(
+        ({ path, mode }) => `${commandLine(['put', path, mode.toString(8)])} cat "$here/${baseName(path)}"`,
+      ),
+      commandLine(['systemctl', 'enable', '-q', '--now', unit]),
+      `[ "$changed" = no ] || ${commandLine(['systemctl', 'restart', unit])}`,
+    ],
+    readme: () => [
+      HEADING,
+      listens(containerApi.bridge),
+      'Step 1 installs a service whose rule drops connections from other machines. 第 1 步会安装一个服务，其规则会拦截其他机器的连接。',
+      AT_RELOAD,
+      ...withIptables(node),
+      AFTER_AGENT,
+      removal(node),
+    ],
+  };
 }
 
 /** Returns the paragraphs of the Ansible README; none without `api: containers`. */

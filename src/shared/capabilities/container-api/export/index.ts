@@ -1,5 +1,6 @@
 /** The container API in exports. */
 
+import { msg } from '../../../text/message.js';
 import type { ExportPart } from '../../contract/export.js';
 import { API_GUARD, guardVariables } from './ansible.js';
 import {
@@ -7,11 +8,17 @@ import {
   containerApiNotes,
   containerApiSection,
   containerRules,
+  guardSetup,
   unguardedPorts,
 } from './files.js';
 
 export const containerApiExport: ExportPart = {
-  omissions: unguardedPorts,
+  omissions: (topology) =>
+    unguardedPorts(topology).map((text) => ({
+      what: msg`the protection of an API on another port`,
+      readme: [text],
+    })),
+  setup: (_input, node) => guardSetup(node),
   files: containerApiFiles,
   beforeStart: containerApiSection,
   afterStart: null,

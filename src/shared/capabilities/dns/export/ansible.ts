@@ -3,7 +3,7 @@
 import type { DesiredNode } from '../../../desired/types.js';
 import { ask, LEADER, waiting, waitUntilHealthy } from '../../../export/ansible/api.js';
 import type { Task, Variables } from '../../../export/ansible/tasks.js';
-import { plainPath, pullTask } from '../../../export/ansible/tasks.js';
+import { plainPath, pullTask, WITH_DNS } from '../../../export/ansible/tasks.js';
 import { folder } from '../../../export/nodes.js';
 import { code } from '../../../export/text.js';
 import { literal } from '../../../export/yaml.js';
@@ -31,7 +31,7 @@ export function nameSection(node: DesiredNode): string[] {
       ? 'which configures containers to use Consul DNS and restarts Docker Engine and its containers'
       : 'which configures systemd-resolved to forward .consul queries to Consul';
   return [
-    `DNS: with ${code('-e raftyard_dns=true')}, the playbook also runs ${code(DNS_SCRIPT)} on one host at a time, ${does}. To undo this, run ${code(commandLine(['sh', `${workdir}/${DNS_SCRIPT}`, '--undo']))} on each host before you remove the agents. 加上 \`-e raftyard_dns=true\` 时还会逐台运行该脚本（容器 DNS 需重启 Docker 引擎）；在主机上用 \`--undo\` 撤销。`,
+    `DNS: with ${code('-e raftyard_dns=true')}, which is the default if you give it a directory of secrets, the playbook also runs ${code(DNS_SCRIPT)} on one host at a time, ${does}. To undo this, run ${code(commandLine(['sh', `${workdir}/${DNS_SCRIPT}`, '--undo']))} on each host before you remove the agents. 加上 \`-e raftyard_dns=true\`（提供凭据目录时默认启用）时还会逐台运行该脚本（容器 DNS 需重启 Docker 引擎）；在主机上用 \`--undo\` 撤销。`,
     ...optInLines(dns),
     ...bridgeRules(node),
   ];
@@ -41,7 +41,7 @@ export function nameSection(node: DesiredNode): string[] {
 const dnsTasks = (hasResolver: boolean): readonly Task[] => [
   {
     name: 'Configure DNS',
-    when: ['raftyard_dns_script is defined', 'raftyard_dns | default(false) | bool'],
+    when: ['raftyard_dns_script is defined', WITH_DNS],
     block: [
       {
         name: 'Copy the DNS script',

@@ -1,11 +1,13 @@
 /** DNS in exports. */
 
+import { msg } from '../../../text/message.js';
 import type { Topology } from '../../../topology/types.js';
 import type { ExportPart } from '../../contract/export.js';
 import { dnsPlays, dnsVariables, nameSection } from './ansible.js';
 import { UFW_TASK, ufwVariables } from './firewall.js';
 import { dnsSection } from './readme.js';
 import { dnsFiles } from './script.js';
+import { dnsSetup } from './setup.js';
 
 /** Returns the README's note that resolvers have no fallback in the classic style. */
 const dnsOmissions = ({ dns, bootstrap }: Topology): readonly string[] =>
@@ -16,7 +18,12 @@ const dnsOmissions = ({ dns, bootstrap }: Topology): readonly string[] =>
     : [];
 
 export const dnsExport: ExportPart = {
-  omissions: dnsOmissions,
+  omissions: (topology) =>
+    dnsOmissions(topology).map((text) => ({
+      what: msg`DNS answers while a host’s agent is down`,
+      readme: [text],
+    })),
+  setup: dnsSetup,
   files: dnsFiles,
   beforeStart: null,
   afterStart: dnsSection,

@@ -4,25 +4,38 @@ import { companionRunCommand } from '../../../desired/companion.js';
 import { imageFunctions } from '../../../desired/image.js';
 import { CLUSTER_LABEL, CONFIG_LABEL } from '../../../desired/labels.js';
 import type { DesiredNode, DesiredResolver } from '../../../desired/types.js';
+import { sha256Hex } from '../../../digest.js';
+import { shellFunction } from '../../../export/setup/shell.js';
 import { commandLine, quote } from '../../../shell/quote.js';
+import { HOST_SERVERS_FUNCTION } from '../desired/host-servers.js';
 import { LOOKUP_SCRIPT } from '../desired/lookup-script.js';
 import {
   corefile,
-  DNSMASQ_SERVERS,
   RESOLVER_LABEL,
   RESOLVER_OWN_NAME,
   resolverPaths,
+  SOURCE_COMMENT,
 } from '../desired/resolver.js';
-import { INNER_ADDRESS } from '../document/inner-address.js';
+import {
+  CAN_WATCH,
+  installWatchdog,
+  pauseWatchdog,
+  removeWatchdog,
+  resumeWatchdog,
+  watchdogPaths,
+} from '../desired/watchdog-control.js';
+
+/** The variable with the Compose command, if Compose has a service for the resolver. */
+export const COMPOSE_VARIABLE = 'CONSUL_COMPOSE';
 
 /** Returns the resolver's variables and functions. The Corefile has placeholders for the addresses that only the host knows. */
 export function resolverSettings(
-  { clusterId, container: agent, dns }: DesiredNode,
+  { clusterId, container: agent, dns, workdir }: DesiredNode,
   { container, image, ...settings }: DesiredResolver,
 ): string[] {
   const paths = resolverPaths(clusterId);
   const upstream = dns?.upstream.length ? dns.upstream : ['@upstream@'];
-  const template = corefile({ ...settings, bridge: '@address@', upstream });
+  const template = corefile({ ...settings, bridge: '@address@', upstream, source: '@source@' });
   return [
     `name=${quote(container.name)}`,
     `image=${quote(container.image)}`,
@@ -36,26 +49,56 @@ export function resolverSettings(
     '# shellcheck disable=SC2016',
     `template=${quote(template.trimEnd())}`,
     ...imageFunctions(container.image, image, paths.proven),
+    HOST_SERVERS_FUNCTION,
+    ...watchdogFunctions(clusterId, settings.watchdog),
     'run_resolver() {',
+    '  # Compose creates only the first resolver, because it would stop an old one before the new one listens.',
+    `  if [ -n "\${${COMPOSE_VARIABLE}-}" ] && [ -z "$old" ]; then`,
+    `    (cd ${quote(workdir)} && $${COMPOSE_VARIABLE} up -d resolver >&2) && docker rename "$name" "$name-new" && say "$name-new"`,
+    '    return',
+    '  fi',
     `  ${commandLine(companionRunCommand({ ...container, name: `${container.name}-new` }))}`,
     '}',
   ];
 }
 
-const HOST_SERVERS = `# The host's DNS service on loopback is left out if it would send the names back.
-if [ -z "$upstream" ] && ! grep -qsF "\\"$address\\"" "$original"; then
-  uplinks=/run/systemd/resolve/resolv.conf
-  [ ! -e "$resolver" ] || uplinks=/dev/null
-  if ! { grep -hs '^nameserver' /etc/resolv.conf "$uplinks" || true; ${DNSMASQ_SERVERS}; } | grep -qwF -e "$address" -e ${INNER_ADDRESS}; then
-    upstream=$(awk '$1 == "nameserver" && $2 !~ /^fe80:/ && !seen[$2]++ { printf "%s ", $2 }' /etc/resolv.conf || true)
-  fi
-fi
-`;
+/** Returns the functions that pause, install and remove the resolver's watchdog. */
+function watchdogFunctions(clusterId: string, files: DesiredResolver['watchdog']): string[] {
+  const { unit, service, link } = watchdogPaths(clusterId);
+  const isInstalled = [
+    ...files.map(({ path, content }) => `sha256sum ${path} 2>/dev/null | grep -q ^${sha256Hex(content)}`),
+    `[ -L ${link} ] && systemctl -q is-active ${unit}`,
+  ];
+  const install = [
+    `${CAN_WATCH} || { say 'Nothing watches the resolver, because that needs systemd, bash and flock.'; return; }`,
+    `if ${isInstalled.join(' &&\n  ')}; then return; fi`,
+    installWatchdog(clusterId, files),
+    `say 'changed: ${unit}'`,
+  ];
+  const ifPresent = `[ -e ${service} ] || return 0`;
+  return [
+    shellFunction('pause_watchdog', [
+      ifPresent,
+      `trap ${quote(resumeWatchdog(clusterId))} EXIT`,
+      pauseWatchdog(clusterId),
+    ]),
+    shellFunction('remove_watchdog', [
+      ifPresent,
+      removeWatchdog(clusterId),
+      `say 'changed: ${unit} was removed'`,
+    ]),
+    '# shellcheck disable=SC1003,SC2016',
+    shellFunction('set_watchdog', [
+      resumeWatchdog(clusterId),
+      ...(files.length === 0 ? ['remove_watchdog'] : install),
+    ]),
+  ];
+}
 
 /** Replaces the upstream servers of a script without a resolver. They are chosen in the same order as in a plan. */
 export const findUpstream = ({
   asksStub,
-}: DesiredResolver): string => `# The resolver takes over the DNS servers that Docker had before. Without those, it keeps its own, or takes the host's.
+}: DesiredResolver): string => `# The resolver takes over the DNS servers that Docker had before. Without those, it follows the host, or else keeps its own.
 original=$daemon
 [ ! -e "$keep/written" ] || original=$keep/daemon.json
 if [ -z "$upstream" ] && [ -s "$original" ]; then
@@ -68,7 +111,13 @@ if [ -z "$upstream" ] && [ -r /var/run/docker.pid ]; then
   upstream=$(tr '\\000=' '  ' 2>/dev/null <"/proc/$(cat /var/run/docker.pid)/cmdline" |
     awk -v own="$address" '{ for (i = 2; i <= NF; i++) if ($(i - 1) == "--dns" && $i != own) printf "%s ", $i }')
 fi
-${asksStub ? HOST_SERVERS : ''}if [ -z "$upstream" ] && [ -e "$corefile" ]; then
+source=fixed
+# If an apply has replaced Docker's servers, only the Corefile still has them.
+if [ -z "$upstream" ] && ! { grep -qsF "\\"$address\\"" "$original" && grep -qsF '${SOURCE_COMMENT}fixed' "$corefile"; }; then
+  source=${asksStub ? 'stub' : 'host'}
+  upstream=$(host_servers "$source" "$address" "$resolver")
+fi
+if [ -z "$upstream" ] && [ -e "$corefile" ]; then
   upstream=$(sed -n '/^\\.:53 {$/,/^}$/s/^  forward \\. \\(.*\\) {$/\\1/p' "$corefile" | head -n 1)
 fi`;
 
@@ -89,7 +138,7 @@ write_corefile() {
   mkdir -p "\${corefile%/*}" && printf '%s\\n' "$1" >"$corefile.new" && sync && mv -f "$corefile.new" "$corefile"
 }
 get_image
-wanted=$(printf '%s\\n' "$template" | sed -e "s|@address@|$address|g" -e "s|@upstream@|$upstream|g")
+wanted=$(printf '%s\\n' "$template" | sed -e "s|@address@|$address|g" -e "s|@source@|$source|" -e "s|@upstream@|$upstream|g")
 previous=$(cat "$corefile" 2>/dev/null || true)
 state=$(docker inspect --type container --format '{{.State.Status}} {{.Image}} {{index .Config.Labels "${CONFIG_LABEL}"}}' "$name" 2>/dev/null || true)
 if [ -n "$state" ] && ! docker ps -a --filter "$label" --format '{{.Names}}' | grep -qxF "$name"; then
@@ -98,6 +147,7 @@ fi
 if [ "$previous" = "$wanted" ] && [ "$state" = "running $(docker image inspect --format '{{.Id}}' "$image") $configuration" ]; then
   say "$name is as it should be"
 else
+  pause_watchdog
   # CoreDNS shares its port with another CoreDNS, so the new container starts before the old one stops.
   for id in $(docker ps -aq --filter "$label" --filter "name=$name-new"); do docker rm -fv "$id" >/dev/null; done
   old=$(docker ps -aq --filter "$label")
@@ -115,6 +165,7 @@ else
   docker rename "$new" "$name"
   say "changed: $name was started"
 fi
+set_watchdog
 # Every container will depend on the resolver, so a container tries it first. Exit codes above 1 mean that the test itself cannot run.
 if docker image inspect "$agent_image" >/dev/null 2>&1; then
   result=0
@@ -127,7 +178,7 @@ upstream=`;
 
 /** Follows the undo of Docker's settings. A container keeps the DNS servers that it started with. */
 export const REMOVE_RESOLVER = `  resolvers=$(docker ps -aq --filter "$label")
-  if [ -n "$resolvers" ]; then
+  if [ -n "$resolvers" ] || [ -e "$corefile" ]; then
     find_address
     users=
     running=$(docker ps -q)
@@ -160,7 +211,8 @@ END
     elif [ -n "$users" ]; then
       say "$name is kept, because containers still use it:$users. Restart each one, or recreate it if it has its own --dns option, and run this command again."
     else
-      for id in $resolvers; do docker rm -fv "$id" >/dev/null; done
+      remove_watchdog
+      for id in $(docker ps -aq --filter "$label"); do docker rm -fv "$id" >/dev/null; done
       rm -rf "\${corefile%/*}"
       say "changed: $name was removed"
     fi

@@ -6,6 +6,7 @@ import type { DesiredDns, DesiredNode } from '../../../desired/types.js';
 import type { ExportedFile } from '../../../export/types.js';
 import { quote } from '../../../shell/quote.js';
 import { ENGINE_IS_MARKED, ENGINE_MARK, MARK_ENGINE } from '../desired/engine-mark.js';
+import { EXPORT_FOLDER, OPT_IN_MARK } from '../desired/export-marks.js';
 import { RESOLVED_PORTS, resolverFile } from '../desired/index.js';
 import { HOST_ENDPOINT } from '../desired/resolver.js';
 import { findUpstream, REMOVE_RESOLVER, resolverSettings, START_RESOLVER } from './resolver-script.js';
@@ -37,13 +38,13 @@ const settings = (dns: DesiredDns, { workdir, role, container }: DesiredNode): s
     ? [
         `bridge=${quote(dns.bridge)}`,
         `upstream=${quote(dns.upstream.join(' '))}`,
-        `keep=${quote(`${workdir}/dns-before`)}`,
+        `keep=${quote(`${workdir}/${EXPORT_FOLDER}`)}`,
         `client=${quote(role === 'client' ? container.name : '')}`,
         'daemon=/etc/docker/daemon.json',
       ]
     : []),
   ...(dns.containers ? [`search=${quote(dns.search.join(' '))}`, `merge=${quote(merge(dns))}`] : []),
-  ...(dns.hosts || dns.resolver?.asksStub ? [`resolver=${quote(dns.resolverPath)}`] : []),
+  ...(dns.hosts || dns.resolver ? [`resolver=${quote(dns.resolverPath)}`] : []),
 ];
 
 const head = ({ resolver, sparesBusyHost }: DesiredDns): string[] => [
@@ -170,7 +171,7 @@ const SAY_OPT_IN = `say "Docker keeps its DNS settings. To resolve services, a c
 
 const CHOOSE_OPT_IN = `# On a busy host, containers opt in. That stays so when the host becomes idle.
 opt_in=no
-if ! grep -qsF "\\"$address\\"" "$daemon" && ! engine_outdated && { [ -e "$keep/opt-in" ] || is_busy; }; then opt_in=yes; fi`;
+if ! grep -qsF "\\"$address\\"" "$daemon" && ! engine_outdated && { [ -e "$keep/${OPT_IN_MARK}" ] || is_busy; }; then opt_in=yes; fi`;
 
 function containersPart(dns: DesiredDns): string[] {
   const { resolver, containers, sparesBusyHost } = dns;
@@ -180,7 +181,6 @@ function containersPart(dns: DesiredDns): string[] {
   const prepare = resolver
     ? [
         findUpstream(resolver),
-        HOST_UPSTREAM,
         ...(resolver.asksStub || resolver.hostPort ? [DROP_LOOPING_FILE] : []),
         START_RESOLVER,
       ]
@@ -196,7 +196,7 @@ function containersPart(dns: DesiredDns): string[] {
     'fi',
     ...prepare,
     'if [ "$opt_in" = yes ]; then',
-    '  mkdir -p "$keep" && touch "$keep/opt-in"',
+    `  mkdir -p "$keep" && touch "$keep/${OPT_IN_MARK}"`,
     indented(SAY_OPT_IN),
     'else',
     indented(write),
