@@ -6,7 +6,7 @@ import { REGISTRAR_IMAGE, registrarImage } from '../capabilities/registrar/desir
 import { setRegistrarImage } from '../capabilities/registrar/desired/image-edit.js';
 import type { Topology } from '../topology/types.js';
 
-export { environmentFor } from '../capabilities/dns/desired/newer-options.js';
+export { environmentFor } from '../capabilities/dns/desired/image-options.js';
 
 /** The programs that run in such an image. JSON output uses these names as keys. */
 export type ImageUser = 'registrar' | 'resolver';

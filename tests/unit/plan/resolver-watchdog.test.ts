@@ -9,7 +9,7 @@ import {
   HOST_SERVERS_FUNCTION,
   UPLINK_FILE,
 } from '../../../src/shared/capabilities/dns/desired/host-servers.js';
-import { environmentFor } from '../../../src/shared/capabilities/dns/desired/newer-options.js';
+import { environmentFor } from '../../../src/shared/capabilities/dns/desired/image-options.js';
 import {
   DNSMASQ_SERVERS,
   sourceIn,

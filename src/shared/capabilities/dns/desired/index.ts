@@ -11,7 +11,7 @@ import { defined } from '../../../values/defined.js';
 import { isLoopback, parseImage } from '../../../values/index.js';
 import type { DesiredPart, Placement } from '../../contract/desired.js';
 import { resolverImage } from './image.js';
-import { hasOption } from './newer-options.js';
+import { hasOption } from './image-options.js';
 import { RESOLVER_LABEL, resolverContainer } from './resolver.js';
 import { watchdogFiles } from './watchdog.js';
 

@@ -6,7 +6,7 @@ import type { CompanionContainer, UpstreamSource } from '../../../desired/types.
 import { digestOf } from '../../../digest.js';
 import { endpoint, isIpAddress, parseImage, runReference } from '../../../values/index.js';
 import { INNER_ADDRESS } from '../document/inner-address.js';
-import { snippet } from './newer-options.js';
+import { snippet } from './image-options.js';
 
 /** Label whose value is the cluster's ID. The `raftyard.cluster` label would make the resolver look like an agent. */
 export const RESOLVER_LABEL = 'raftyard.resolver';
