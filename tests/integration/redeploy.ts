@@ -1,4 +1,4 @@
-/** Runs the guide's script for redeploying a service, and a client that calls the service by name meanwhile. */
+/** Runs the guide's scripts for redeploying a service and for rebooting its hosts, and a client that calls the service by name meanwhile. */
 import { copyFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { askDns } from '../../src/main/consul/dns.js';
@@ -6,14 +6,29 @@ import type { HostConnection } from '../../src/main/host/types.js';
 import { pause } from '../../src/main/lib/wait.js';
 import { commandLine } from '../../src/shared/shell/quote.js';
 import type { Topology } from '../../src/shared/topology/types.js';
-import { redeployScript } from '../compatibility/applications/guide.js';
+import { guideScript } from '../compatibility/applications/guide.js';
 import type { remoteEngines } from './compose.js';
 import type { Computer } from './computer.js';
 import { run } from './exported.js';
-import { onHost } from './support.js';
+import { onHost, range } from './support.js';
+
+async function runScript(
+  computer: Computer,
+  lines: readonly string[],
+  args: readonly string[],
+): Promise<void> {
+  copyFileSync(computer.file, join(computer.folder, 'shop.raftyard'));
+  const program = commandLine([process.execPath, resolve('bin/raftyard.js'), '--accept-new-host-keys']);
+  const raftyard = `raftyard() { ${program} "$@" ${commandLine(['--vault-passphrase-file', computer.passphrase])}; }`;
+  const { code, output } = await run('sh', ['-c', [raftyard, ...lines].join('\n'), 'sh', ...args], {
+    cwd: computer.folder,
+    env: { RAFTYARD_HOME: computer.home, COMPOSE_HTTP_TIMEOUT: '120' },
+  });
+  if (code !== 0) throw new Error(`the script exited with code ${code}:\n${output}`);
+}
 
 /**
- * Runs the script in a computer's folder, which has the service's directory. Practice hosts have no Compose, so `ssh` runs its command
+ * Runs the script for redeploying in a computer's folder, which has the service's directory. Practice hosts have no Compose, so `ssh` runs its command
  * on this computer, against the host's engine.
  * @param hosts by node
  * @throws Error if the script fails
@@ -24,8 +39,6 @@ export async function redeploy(
   service: string,
   hosts: Readonly<Record<string, string>>,
 ): Promise<void> {
-  copyFileSync(computer.file, join(computer.folder, 'shop.raftyard'));
-  const program = commandLine([process.execPath, resolve('bin/raftyard.js'), '--accept-new-host-keys']);
   const cases = await Promise.all(
     Object.values(hosts).map(
       async (host) => `root@${host}) export DOCKER_HOST=${await engines.address(host)};;`,
@@ -33,22 +46,19 @@ export async function redeploy(
   );
   const hasPlugin = (await run('docker', ['compose', 'version']).catch(() => undefined))?.code === 0;
   const functions = [
-    `raftyard() { ${program} "$@" ${commandLine(['--vault-passphrase-file', computer.passphrase])}; }`,
     `ssh() ( case $1 in ${cases.join(' ')} *) exit 255;; esac; eval "$2" )`,
     ...(hasPlugin ? [] : ['docker() { shift; docker-compose "$@"; }']),
   ];
-  const { code, output } = await run(
-    'sh',
-    [
-      '-c',
-      [...functions, redeployScript()].join('\n'),
-      'redeploy.sh',
-      service,
-      ...Object.entries(hosts).map(([node, host]) => `${node}=root@${host}`),
-    ],
-    { cwd: computer.folder, env: { RAFTYARD_HOME: computer.home, COMPOSE_HTTP_TIMEOUT: '120' } },
-  );
-  if (code !== 0) throw new Error(`the script exited with code ${code}:\n${output}`);
+  const pairs = Object.entries(hosts).map(([node, host]) => `${node}=root@${host}`);
+  await runScript(computer, [...functions, guideScript('services')], [service, ...pairs]);
+}
+
+/** Runs the script for rebooting. A practice host stays off after `systemctl reboot`, so `ssh` starts it. @throws Error if it fails */
+export async function rebootInTurn(computer: Computer, hosts: readonly string[]): Promise<void> {
+  const docker = commandLine(['docker', '-H', `unix://${range.engine.socket}`]);
+  const ssh = `ssh() ( host=$1; shift; ${docker} start "$host" && ${docker} exec "$host" sh -c "$*" )`;
+  const containers = range.hosts.flatMap(({ name, container }) => (hosts.includes(name) ? container : []));
+  await runScript(computer, [ssh, guideScript('restart')], containers);
 }
 
 /** Resolves the name, and sends one request to the first address. Neither is repeated. */
@@ -60,14 +70,15 @@ async function request(connection: HostConnection, name: string, port: number): 
   return body.trim();
 }
 
-/** Sends requests from docker01 while `work` runs. Returns the body or the error of each. */
+/** Sends requests from a host while `work` runs. Returns the body or the error of each. */
 export function underRequests(
   topology: Topology,
   name: string,
   port: number,
-  work: () => Promise<void>,
+  work: () => Promise<unknown>,
+  from = 'docker01',
 ): Promise<string[]> {
-  return onHost(topology, 'docker01', async (connection) => {
+  return onHost(topology, from, async (connection) => {
     const outcomes: string[] = [];
     let isOver = false;
     const client = async (): Promise<void> => {

@@ -9,11 +9,11 @@ export function guideExamples(language: 'en' | 'zh' = 'en'): ReadonlyMap<string,
   );
 }
 
-/** Returns the script of the guide's section on redeploying. */
-export function redeployScript(language: 'en' | 'zh' = 'en'): string {
-  const page = readFileSync(`docs/guide/${language}/services.md`, 'utf8');
+/** Returns the script of a page: that for redeploying a service, or that for rebooting the hosts. */
+export function guideScript(name: 'services' | 'restart', language: 'en' | 'zh' = 'en'): string {
+  const page = readFileSync(`docs/guide/${language}/${name}.md`, 'utf8');
   const [, script] = /^```sh\n(#!\/bin\/sh\n.*?)^```/ms.exec(page) ?? [];
-  if (script === undefined) throw new Error('the guide has no script for redeploying');
+  if (script === undefined) throw new Error(`the guide has no script in ${name}.md`);
   return script;
 }
 

@@ -3,6 +3,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { readStatus } from '../../../src/main/capabilities/registrar/health.js';
 import { listContainers } from '../../../src/main/capabilities/registrar/list.js';
 import { askDns } from '../../../src/main/consul/dns.js';
 import type { ClusterSecrets } from '../../../src/main/engine/index.js';
@@ -13,6 +14,10 @@ import { preparePracticeHosts } from '../../../src/main/range/index.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { registrarToken } from '../../../src/shared/capabilities/registrar/desired/acl.js';
+import {
+  FORMER_REGISTRAR_IMAGE,
+  REGISTRAR_IMAGE,
+} from '../../../src/shared/capabilities/registrar/desired/image.js';
 import { registrarName } from '../../../src/shared/capabilities/registrar/desired/paths.js';
 import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
@@ -39,6 +44,7 @@ import {
   statusOf,
   until,
 } from '../support.js';
+import { RESTART_DOCKER } from '../wipe.js';
 
 const folder = temporaryFolder('raftyard-registrar-');
 const store = memoryStore();
@@ -148,7 +154,7 @@ const said = ({ issues }: Plan, wanted: string): string[] =>
 const remains = (host: string): Promise<string> =>
   on(
     host,
-    'docker ps -aq -f label=raftyard.registrar; ls -d /opt/consul/.raftyard/registrar 2>/dev/null || true',
+    'docker ps -aq -f label=raftyard.registrar; ls -d /opt/consul/.raftyard/registrar 2>/dev/null; find /etc/systemd/system -name "raftyard-drain-*"',
   );
 
 beforeAll(async () => {
@@ -359,11 +365,11 @@ describe('a registrar', () => {
   more.it(
     'corrects stale container registrations from a restored snapshot',
     async () => {
-      await run('docker02', 'early', '-p 8082:80 -l SERVICE_NAME=late');
+      await run('docker02', 'earlier', '-p 8082:80 -l SERVICE_NAME=late');
       await resolvesTo('late', [`${addressOf('docker02')}:8082`]);
       const path = join(folder, 'one.snap');
       await snapshots.save(cluster, topology, { out: path }, signal);
-      await on('docker02', 'docker rm -f early');
+      await on('docker02', 'docker rm -f earlier');
       await run('docker02', 'late', '-p 8083:80 -l SERVICE_NAME=late');
       await resolvesTo('late', [`${addressOf('docker02')}:8083`]);
       const planned = await snapshots.planRestore(cluster, topology, path, undefined, signal);
@@ -394,6 +400,53 @@ describe('a registrar', () => {
     },
     400_000,
   );
+
+  it('takes its instances out of DNS before Docker stops them, and tells that from a crash', async () => {
+    const ids = (await on('docker02', 'docker ps -q --no-trunc -f label=SERVICE_NAME=web')).split('\n');
+    const crashed = await on('docker02', `docker run -d --net none --entrypoint sh ${CONSUL} -c 'exit 3'`);
+    const exits = () =>
+      onHost(
+        three,
+        'docker02',
+        async (connection) =>
+          (await readStatus(await connection.docker(), registrarName(topology.id), topology.workdir))?.exits,
+      );
+    await expect.poll(exits, { timeout: 30_000 }).toHaveProperty(crashed);
+    const stopped = await on(
+      'docker02',
+      'systemctl stop docker.socket docker; cat /opt/consul/.raftyard/registrar/state/status.json',
+    );
+    await on('docker02', `${RESTART_DOCKER}; docker start ${ids.join(' ')}`);
+    expect(JSON.parse(stopped).drained).toBe(ids.length);
+    await resolvesTo('web', await published('docker01', 'docker02'));
+    expect(await exits()).toMatchObject({
+      [crashed]: { requested: false, code: 3 },
+      ...Object.fromEntries(ids.map((id) => [id, { requested: true }])),
+    });
+  }, 240_000);
+
+  it('uses the former image while its host is offline, keeps its instances, and leaves no second plan', async () => {
+    // The agent's API is no registry.
+    const offline = { ...topology, pull: { mirror: '127.0.0.1:8500' } };
+    const rename = (from: string, to: string) =>
+      on('docker02', `docker tag ${from} ${to} && docker rmi -f ${from}`);
+    const created = async () =>
+      (await curl('docker01', secrets.value(MANAGEMENT_TOKEN), '/v1/catalog/service/web'))
+        .match(/"CreateIndex":\d+/g)
+        ?.sort();
+    const before = await created();
+    expect(before).toBeDefined();
+    const updatesTo = async (image: string) => {
+      expect((await applyTo(offline, { secrets })).summary.failed).toEqual([]);
+      expect(
+        await on('docker02', `docker inspect -f '{{.Config.Image}}' ${registrarName(topology.id)}`),
+      ).toBe(image);
+      expect([await created(), await changesLeft(offline, secrets)]).toEqual([before, 0]);
+    };
+    await rename(REGISTRAR_IMAGE, FORMER_REGISTRAR_IMAGE);
+    await updatesTo(FORMER_REGISTRAR_IMAGE).finally(() => rename(FORMER_REGISTRAR_IMAGE, REGISTRAR_IMAGE));
+    await updatesTo(REGISTRAR_IMAGE);
+  }, 300_000);
 
   it('moves with a migration of the only server', async () => {
     topology = { ...topology, datacenters: placed('docker03', 'docker02') };

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { zh as catalogue } from '../../../src/shared/text/chinese.js';
-import { guideExamples, redeployScript } from '../../compatibility/applications/guide.js';
+import { guideExamples, guideScript } from '../../compatibility/applications/guide.js';
 import { commandsIn, hints, manualPages, unknownIn } from './mentions.js';
 
 const LANGUAGES = ['en', 'zh'] as const;
@@ -54,7 +54,8 @@ it.each(PAGES)('%s has the same sections and pictures in both languages', (page)
 it('has the examples that the compatibility stories run in both languages', () => {
   expect(guideExamples('en').size).toBeGreaterThan(10);
   expect(guideExamples('zh')).toEqual(guideExamples('en'));
-  expect(redeployScript('zh')).toBe(redeployScript('en'));
+  for (const page of ['services', 'restart'] as const)
+    expect(guideScript(page, 'zh')).toBe(guideScript(page));
 });
 
 it('keeps no picture that it does not show', () => {
