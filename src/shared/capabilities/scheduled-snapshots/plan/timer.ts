@@ -7,6 +7,7 @@ import type { Lane, PlanBuilder } from '../../../plan/builder.js';
 import type { TimerNeed } from '../../../plan/capability-data/scheduled-snapshots.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { existingContainer } from '../../../plan/host/compare.js';
+import { addFileStep } from '../../../plan/host/file-step.js';
 import { digestAt } from '../../../plan/host/files.js';
 import { changesHost } from '../../../plan/step-kinds.js';
 import type { PlanIssue } from '../../../plan/types.js';
@@ -188,20 +189,7 @@ function addTimer(lane: Lane, facts: ReachableFacts, need: TimerNeed, needs: rea
         needs,
       },
     );
-  for (const { path, mode, content } of need.files)
-    lane.add(
-      { kind: 'file', path, mode, content },
-      {
-        title: msg`Write ${path}`,
-        before: digestAt(facts, path) === undefined ? msg`absent` : msg`an earlier version`,
-        after: msg`${path}, mode ${mode.toString(8)}`,
-        needsRoot: true,
-        commands: [
-          `install -D -m ${mode.toString(8)} /dev/stdin ${commandLine([path])}   # content: see the file`,
-        ],
-        undo: msg`destroy removes it`,
-      },
-    );
+  for (const file of need.files) addFileStep(lane, facts, file);
   const { at = '', keep = 0 } = node.snapshots ?? {};
   lane.add(
     { kind: 'snapshot-timer', unit, on: true },
