@@ -87,8 +87,8 @@ function checksOf(services: readonly LiveService[], datacenter: LiveDatacenter):
   return found;
 }
 
-/** The checks that are new and have not run yet, and those that have not passed since they failed; and what last worked on each host. */
-export type CheckMemory = Map<string, 'unstarted' | 'failed' | 'working'>;
+/** The checks that are new and have not run yet, and those that have not passed since they failed. */
+export type CheckMemory = Map<string, 'unstarted' | 'failed'>;
 /** A failed check that is deregistered never passes again. */
 const MAX_REMEMBERED = 10_000;
 

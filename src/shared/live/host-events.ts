@@ -1,56 +1,64 @@
 /** Finds the events of what runs beside the agents: resolvers, registrars and labeled containers. Pure. */
 import { visibleIn } from '../reading.js';
-import type { CheckMemory } from './diff.js';
-import type { Evidence } from './evidence.js';
+import { type Evidence, lastKnown } from './evidence.js';
 import { type Companion, FAILED_COMPANION } from './problems.js';
 import type { HostSurvey } from './survey.js';
 import type { LiveEvent } from './types.js';
 
 type Draft = Pick<LiveEvent, 'kind' | 'service'>;
 
-/** Returns undefined if it was not read. */
-function stateOf(companion: Companion, survey: HostSurvey | undefined): 'working' | 'failed' | undefined {
-  const readings = (companion === 'resolver' ? survey?.standalone : survey?.capabilities) ?? [];
-  if (readings.some((one) => visibleIn(one)?.some(({ code }) => FAILED_COMPANION[code] === companion)))
-    return 'failed';
-  return readings.length > 0 && readings.every(({ state }) => state === 'complete') ? 'working' : undefined;
-}
+/** Compares with the last successful reading, so that neither a failed read nor a new watch hides a change. */
+export class HostEvents {
+  readonly #known = new Map<string, { readonly at: number; readonly failing: readonly string[] }>();
 
-const companionEvents = (before: HostSurvey | undefined, after: HostSurvey, memory: CheckMemory): Draft[] =>
-  (['resolver', 'registrar'] as const).flatMap((companion): Draft[] => {
-    const key = `${companion} ${after.host}`;
-    const [was, is] = [stateOf(companion, before) ?? memory.get(key), stateOf(companion, after)];
-    // The last state outlasts a gap, such as a reboot.
-    if (was !== undefined && is === undefined) memory.set(key, was);
-    return was === undefined || is === undefined || was === is ? [] : [{ kind: `${companion}-${is}` }];
-  });
+  /** Returns the events since the last call. What is read for the first time has not changed. */
+  next({ datacenters, hosts, survey }: Evidence, at: string): LiveEvent[] {
+    const surveys = new Map(survey.hosts.map((one) => [one.host, one]));
+    // A host that is still being set up has no outage.
+    for (const { name, container } of hosts)
+      if (lastKnown(container)?.state === 'missing') surveys.delete(name);
+    return datacenters.flatMap(({ name: datacenter, planned }) =>
+      (planned ?? []).flatMap(({ name: node, host }) => {
+        const seen = surveys.get(host);
+        if (seen === undefined) return [];
+        return [
+          ...this.#ofCompanion('resolver', host, seen.standalone),
+          // Only a host with a registrar has a reading of its containers.
+          ...this.#ofCompanion('registrar', host, seen.failedContainers && seen.capabilities),
+          ...this.#ofCrashes(seen),
+        ].map((draft) => ({ at, datacenter, node, ...draft }));
+      }),
+    );
+  }
 
-const crashesIn = (survey: HostSurvey | undefined) =>
-  survey?.failedContainers && visibleIn(survey.failedContainers)?.filter(({ kind }) => kind === 'crash');
+  /** Records what fails, and returns what failed before; undefined for a first reading, or an outdated one of a watch that was paused. */
+  #replace(key: string, at: number, failing: readonly string[]): readonly string[] | undefined {
+    const before = this.#known.get(key);
+    if (before !== undefined && at < before.at) return undefined;
+    this.#known.set(key, { at, failing });
+    return before?.failing;
+  }
 
-function crashEvents(before: HostSurvey | undefined, after: HostSurvey): Draft[] {
-  const known = crashesIn(before);
-  return (crashesIn(after) ?? [])
-    .filter(({ name }) => known?.every((one) => one.name !== name))
-    .map(({ name, services: [service = name] }) => ({ kind: 'service-crashed', service }));
-}
+  #ofCompanion(companion: Companion, host: string, readings: HostSurvey['capabilities'] = []): Draft[] {
+    const fails = readings.some((one) =>
+      visibleIn(one)?.some(({ code }) => FAILED_COMPANION[code] === companion),
+    );
+    if (!fails && (readings.length === 0 || readings.some(({ state }) => state !== 'complete'))) return [];
+    const at = Math.max(...readings.map((one) => one.at));
+    const failed = this.#replace(`${companion} ${host}`, at, fails ? [companion] : [])?.includes(companion);
+    return failed === !fails ? [{ kind: `${companion}-${fails ? 'failed' : 'working'}` }] : [];
+  }
 
-/** Returns the events between two readings. What is read for the first time has not changed. @param memory is updated */
-export function hostEvents(
-  before: Evidence | undefined,
-  after: Evidence,
-  at: string,
-  memory: CheckMemory,
-): LiveEvent[] {
-  if (before === undefined || before.survey.hosts === after.survey.hosts) return [];
-  const byHost = ({ survey }: Evidence) => new Map(survey.hosts.map((one) => [one.host, one]));
-  const [were, are] = [byHost(before), byHost(after)];
-  return after.datacenters.flatMap(({ name: datacenter, planned }) =>
-    (planned ?? []).flatMap(({ name: node, host }) => {
-      const [old, now] = [were.get(host), are.get(host)];
-      const drafts =
-        now === undefined ? [] : [...companionEvents(old, now, memory), ...crashEvents(old, now)];
-      return drafts.map((draft) => ({ at, datacenter, node, ...draft }));
-    }),
-  );
+  #ofCrashes({ host, failedContainers: reading }: HostSurvey): Draft[] {
+    if (reading?.state !== 'complete') return [];
+    const crashed = reading.value.filter(({ kind }) => kind === 'crash');
+    const known = this.#replace(
+      `containers ${host}`,
+      reading.at,
+      crashed.map(({ name }) => name),
+    );
+    return crashed
+      .filter(({ name }) => known?.includes(name) === false)
+      .map(({ name, services: [service = name] }) => ({ kind: 'service-crashed', service }));
+  }
 }

@@ -123,7 +123,7 @@ it('shows a crashed container with its exit code and its log, until it runs agai
     .getByText(/exit code 137/)
     .waitFor();
   await onHost('docker start web');
-  await main.healthy();
+  await main.health.filter({ hasText: /Healthy/ }).waitFor();
 });
 
 it('marks the card of a failed registrar within 15 seconds, and lists the events', async ({

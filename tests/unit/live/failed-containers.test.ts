@@ -4,8 +4,8 @@ import { evaluate } from '../../../src/shared/doctor/index.js';
 import { problemRows } from '../../../src/shared/doctor/overview.js';
 import { parseReport } from '../../../src/shared/doctor/report.js';
 import type { Evidence } from '../../../src/shared/live/evidence.js';
-import { hostEvents } from '../../../src/shared/live/host-events.js';
-import { Alerts, type CheckMemory, problem, statusOf } from '../../../src/shared/live/index.js';
+import { HostEvents } from '../../../src/shared/live/host-events.js';
+import { Alerts, problem, statusOf } from '../../../src/shared/live/index.js';
 import type { FailedContainer, HostSurvey } from '../../../src/shared/live/survey.js';
 import { complete } from '../../../src/shared/reading.js';
 import { unmetIn } from '../../../src/shared/settled/unmet.js';
@@ -24,6 +24,7 @@ const containers = (...kinds: FailedContainer['kind'][]) => ({
       services: ['api'],
       instances: [],
     })),
+    1,
   ),
 });
 const LOST = { lostServices: complete(['api']) };
@@ -85,22 +86,27 @@ it('alerts to a note once, and not as a problem', () => {
 });
 
 function eventsOf(...readings: Partial<HostSurvey>[]): string[] {
-  const [all, memory]: [Evidence[], CheckMemory] = [[healthy(), ...readings.map(onHost)], new Map()];
-  return all.flatMap((seen, index) => hostEvents(all[index - 1], seen, '', memory).map(({ kind }) => kind));
+  const events = new HostEvents();
+  return readings.flatMap((one) =>
+    events.next(onHost({ ...containers(), ...one }), '').map(({ kind }) => kind),
+  );
 }
 
 it.each([
   ['resolver', 'standalone'],
   ['registrar', 'capabilities'],
 ] as const)('records the outage of a %s, and takes no failed read for its end', (name, key) => {
-  const works = { [key]: [complete([])] };
-  const down = { [key]: [complete([problem(`${name}-down`, { datacenter: 'dc1' }, msg`down`)])] };
+  const works = { [key]: [complete([], 1)] };
+  const down = { [key]: [complete([problem(`${name}-down`, { datacenter: 'dc1' }, msg`down`)], 1)] };
   const unread = { [key]: [failed('timeout')] };
   expect(eventsOf(works, down, unread, down, unread, works)).toEqual([`${name}-failed`, `${name}-working`]);
+  expect(eventsOf(down, { [key]: [complete([], 0)] })).toEqual([]);
   expect(eventsOf(down, down)).toEqual([]);
 });
 
 it('records a crash once, unless it is older than the watch', () => {
-  expect(eventsOf(containers(), CRASH, CRASH)).toEqual(['service-crashed']);
+  expect(eventsOf(containers(), { failedContainers: failed('timeout') }, CRASH, CRASH)).toEqual([
+    'service-crashed',
+  ]);
   expect(eventsOf(CRASH, CRASH)).toEqual([]);
 });

@@ -66,7 +66,7 @@ export async function failedContainers(
     [],
     dependsOnOthers ? listed : candidates,
   );
-  // It is read last, so that it has the exits that Docker has shown.
+  // The registrar records an exit a moment after Docker, so its file is read last.
   const status = await lastStatus(topology, connection);
   return mappings.flatMap((mapping, index): FailedContainer[] => {
     const [run, container, { id, name }] = [all[index], inspected[index], mapping];

@@ -39,12 +39,21 @@ export async function readStatus(
   return file instanceof Buffer ? parseRegistrarStatus(file.toString('utf8')) : undefined;
 }
 
+/** Docker locks a container while it copies a file, so readers at the same time share one request. */
+const inProgress = new WeakMap<HostConnection, Map<string, Promise<RegistrarStatus | undefined>>>();
+
 /** Returns the status file of a host's registrar, also if that has stopped. @throws Docker's errors, and those of the connection */
-export const lastStatus = async (
+export async function lastStatus(
   { id, workdir }: Topology,
   connection: HostConnection,
-): Promise<RegistrarStatus | undefined> =>
-  await readStatus(await connection.docker(), registrarName(id), workdir);
+): Promise<RegistrarStatus | undefined> {
+  const docker = await connection.docker();
+  const reads = inProgress.get(connection) ?? new Map<string, Promise<RegistrarStatus | undefined>>();
+  const read =
+    reads.get(id) ?? readStatus(docker, registrarName(id), workdir).finally(() => reads.delete(id));
+  inProgress.set(connection, reads.set(id, read));
+  return await read;
+}
 
 export type RegistrarHealth = { readonly status?: RegistrarStatus } & (
   | { readonly state: 'running' }
@@ -53,10 +62,11 @@ export type RegistrarHealth = { readonly status?: RegistrarStatus } & (
 
 /** Returns the state of a node's registrar, judged by its host's clock. @throws Docker's errors, and those of the connection */
 export async function registrarHealth(
-  { id, workdir }: Topology,
+  topology: Topology,
   node: string,
   connection: HostConnection,
 ): Promise<RegistrarHealth> {
+  const { id } = topology;
   const docker = await connection.docker();
   const abortSignal = AbortSignal.timeout(TIMEOUT_MS);
   const info = await orNull(docker.getContainer(registrarName(id)).inspect({ abortSignal }));
@@ -69,7 +79,7 @@ export async function registrarHealth(
       problem: msg`the registrar of ${node} is not running: container changes no longer reach the catalog`,
     };
   const [status, clock] = await Promise.all([
-    readStatus(docker, info.Id, workdir),
+    lastStatus(topology, connection),
     connection.exec(['date', '+%s'], { timeoutMs: TIMEOUT_MS }),
   ]);
   const now = Number.parseInt(clock.stdout, 10) * 1000 || Date.now();

@@ -1,7 +1,5 @@
 /** Finds the events between two readings of a cluster. */
-
 import { type DatacenterEvidence, type Evidence, lastKnown } from '../../../shared/live/evidence.js';
-import { hostEvents } from '../../../shared/live/host-events.js';
 import { type CheckMemory, diffLive, type LiveEvent, type LiveState } from '../../../shared/live/index.js';
 import { checksOf, membersOf } from '../../../shared/live/sight.js';
 import { gapOf, type Reading } from '../../../shared/reading.js';
@@ -27,7 +25,7 @@ export function eventsBetween(
   after: { readonly state: LiveState; readonly evidence: Evidence },
   memory: CheckMemory,
 ): LiveEvent[] {
-  const ofConsul = diffLive(before.state, after.state, memory).filter(({ kind, datacenter }) => {
+  return diffLive(before.state, after.state, memory).filter(({ kind, datacenter }) => {
     // A recovery follows a failure that was seen.
     if (kind === 'check-passing') return true;
     const [old, now] = [before, after].map(({ evidence }) =>
@@ -38,5 +36,4 @@ export function eventsBetween(
     );
     return old === now;
   });
-  return [...ofConsul, ...hostEvents(before.evidence, after.evidence, after.state.asOf, memory)];
 }

@@ -1,6 +1,7 @@
 /** Live view: the cluster's live state and events, as reported by any healthy server. */
 
 import { PENDING } from '../../../shared/live/evidence.js';
+import type { HostEvents } from '../../../shared/live/host-events.js';
 import type { LiveState } from '../../../shared/live/index.js';
 import { visibleIn } from '../../../shared/reading.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -25,6 +26,8 @@ const POLL_MS = { container: 2000, address: 10_000, failed: 3000 };
 export interface WatchOptions {
   /** Further clients whose metrics are read; it may grow during the watch. */
   readonly sampled?: ReadonlySet<string>;
+  /** Adds the events of resolvers, registrars and labeled containers. It may come from an earlier watch. */
+  readonly hostEvents?: HostEvents;
   /** Called before each request, with the host's name. */
   readonly onRequest?: (host: string) => void;
 }
@@ -45,7 +48,7 @@ class Watch implements ClusterWatch {
       onChange: () => this.#publisher.schedule(),
       onRequest: options.onRequest,
     });
-    this.#publisher = new StatePublisher(() => this.#observer.evidence, handlers);
+    this.#publisher = new StatePublisher(() => this.#observer.evidence, handlers, options.hostEvents);
     access.context.signal?.addEventListener('abort', this.close, { once: true });
   }
 

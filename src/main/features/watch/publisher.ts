@@ -1,5 +1,6 @@
 /** Turns evidence into live states and events, at a limited rate. */
 import { answers, type Evidence, failureOf, isPending } from '../../../shared/live/evidence.js';
+import type { HostEvents } from '../../../shared/live/host-events.js';
 import type { CheckMemory, LiveEvent, LiveState, NodeMetrics } from '../../../shared/live/index.js';
 import { checksOf, membersOf } from '../../../shared/live/sight.js';
 import { hasChanged, liveStateSteps } from '../../../shared/live/state.js';
@@ -77,6 +78,7 @@ export class StatePublisher {
   constructor(
     readonly seen: () => Evidence,
     readonly handlers: WatchHandlers,
+    readonly hostEvents?: HostEvents,
   ) {}
 
   /** null before the first. */
@@ -146,10 +148,16 @@ export class StatePublisher {
     const forced = this.#waitUntil !== null;
     this.#waitUntil = null;
     this.#earlier = seen;
-    if (forced || hasChanged(before.state, after) || now - this.#emittedAt >= METRICS_MS) {
+    const ofHosts = this.hostEvents?.next(seen, after.asOf) ?? [];
+    if (
+      forced ||
+      ofHosts.length > 0 ||
+      hasChanged(before.state, after) ||
+      now - this.#emittedAt >= METRICS_MS
+    ) {
       this.#emittedAt = now;
       this.#latest = after;
-      const events = eventsBetween(before, { state: after, evidence: seen }, this.#checks);
+      const events = [...eventsBetween(before, { state: after, evidence: seen }, this.#checks), ...ofHosts];
       if (events.length > 0) this.handlers.onEvents(events);
       this.handlers.onState(after);
     }

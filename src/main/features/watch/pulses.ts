@@ -1,5 +1,7 @@
 /** Notices between two surveys that a resolver, a registrar or a labeled container has changed, and checks only its host. */
+
 import type Docker from 'dockerode';
+import { answers, PENDING } from '../../../shared/live/evidence.js';
 import { instanceHealth } from '../../../shared/live/service-health.js';
 import type { HostSurvey, Survey } from '../../../shared/live/survey.js';
 import type { LiveState } from '../../../shared/live/types.js';
@@ -8,7 +10,7 @@ import type { NodeLocation } from '../../engine/agents/servers.js';
 import { containersOn } from '../../engine/observe/containers.js';
 import type { HealthReadings } from '../../engine/observe/health-checks.js';
 import type { Observer } from '../../engine/observe/observer.js';
-import { newRound } from '../../engine/observe/round.js';
+import { aliveIn, newRound } from '../../engine/observe/round.js';
 import type { HostConnection } from '../../host/types.js';
 import { Poller } from './poller.js';
 import { BACKOFF } from './server.js';
@@ -50,11 +52,11 @@ export class Pulses {
 
   /** Returns a survey with the checks that began at this time of the monotonic clock, or later. */
   renewed(survey: Survey, since: number): Survey {
-    const hosts = survey.hosts.map((one) => {
-      const checked = this.#checked.get(one.host);
-      return checked !== undefined && checked.at >= since ? { ...one, ...checked.readings } : one;
-    });
-    return { ...survey, hosts };
+    const hosts = new Map(survey.hosts.map((one) => [one.host, one]));
+    for (const [host, { at, readings }] of this.#checked)
+      if (at >= since)
+        hosts.set(host, { host, savesDaily: false, health: PENDING, ...hosts.get(host), ...readings });
+    return { ...survey, hosts: [...hosts.values()] };
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -85,7 +87,11 @@ export class Pulses {
       const at = performance.now();
       if (sign !== (known ?? sign)) due = CHECKS_AFTER_MS.map((ms) => at + ms);
       known = sign;
-      if (due.every((time) => time > at)) return IDLE_MS;
+      const seen = observer.datacenter(place.datacenter);
+      // The first survey comes late, and withholds its errors, so the cluster would look healthy until the second.
+      const isFirst =
+        !this.#checked.has(place.host) && aliveIn(seen) !== undefined && seen.servers.some(answers);
+      if (!isFirst && due.every((time) => time > at)) return IDLE_MS;
       due = due.filter((time) => time > at);
       this.#checked.set(place.host, {
         at,

@@ -3,6 +3,7 @@
 import { READ_TOKEN } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { Visibility } from '../../../../shared/ipc/index.js';
+import { HostEvents } from '../../../../shared/live/host-events.js';
 import { patchOf } from '../../../../shared/live/patch.js';
 import type { LiveEvent, LiveState } from '../../../../shared/live/types.js';
 import { msg } from '../../../../shared/text/index.js';
@@ -36,6 +37,7 @@ export class LiveSession {
   /** The readings since the last live state. */
   #meanwhile: BackgroundEvents | null = null;
   #reported = new ReportedEvents();
+  #hostEvents = new HostEvents();
   /** Incremented by every start and stop, so that a pending start can detect that it is obsolete. */
   #turn = 0;
   /** Nodes that were chosen in the charts. */
@@ -77,9 +79,10 @@ export class LiveSession {
         this.#outbox.send('live:background', { liveState, summary });
         // In a task of its own: a large state takes long enough to send.
         setTimeout(() => {
-          const events = signal.aborted ? [] : timeline.next(liveState, evidence);
+          if (signal.aborted) return;
+          const events = timeline.next(liveState, evidence);
           this.#reported.add(events);
-          this.#sendEvents(events);
+          this.#sendEvents([...events, ...this.#hostEvents.next(evidence, liveState.asOf)]);
         });
       },
     }).catch(() => signal.aborted || this.#outbox.send('live:background', null));
@@ -91,6 +94,8 @@ export class LiveSession {
 
   async start(text: string): Promise<void> {
     const topology = topologyOf(text);
+    // The apply that ends an outage also restarts the watch.
+    if (this.#topology?.id !== topology.id) this.#hostEvents = new HostEvents();
     await this.stop();
     const turn = this.#turn;
     const secrets = await this.#cluster.secrets.ifUnlocked(topology);
@@ -135,7 +140,7 @@ export class LiveSession {
         onMetrics: (metrics) => this.#outbox.send('live:metrics', metrics),
         onEvents: (events) => this.#sendEvents(this.#reported.without(events)),
       },
-      { sampled: this.#sampled },
+      { sampled: this.#sampled, hostEvents: this.#hostEvents },
     );
     this.#asking = asking;
     this.#run();

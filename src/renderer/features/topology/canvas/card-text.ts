@@ -131,7 +131,7 @@ export const OPERATION_PROGRESS = {
 const FAILING = {
   resolver: msg`Resolver failed`,
   registrar: msg`Registrar failed`,
-  both: msg`Resolver and registrar failed`,
+  both: msg`Resolver, registrar failed`,
 };
 
 /** Returns the last line of a card, the node's status. */
