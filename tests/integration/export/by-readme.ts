@@ -8,9 +8,9 @@ import { preparePracticeHosts } from '../../../src/main/range/index.js';
 import { setField } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { Computer } from '../computer.js';
-import { type CommandResult, using } from '../exported.js';
+import type { CommandResult } from '../exported.js';
 import { playbook } from '../playbook.js';
-import { CONSUL, onHost, range, rangeDocument } from '../support.js';
+import { bareHosts, CONSUL, onHost, range, rangeDocument } from '../support.js';
 
 export const ON_HOST = '/root/exported';
 
@@ -59,7 +59,8 @@ export class Operator extends Computer {
       const login = { user: 'root', port: ssh.port, identity: range.identity, hostKeys: [...ssh.hostKeys] };
       this.set(['hosts', index], { name, address, advertise, ssh: login });
     }
-    await preparePracticeHosts(await using(this.topology));
+    await bareHosts(this.topology);
+    await preparePracticeHosts(this.topology);
   }
 
   async export(format: string): Promise<void> {

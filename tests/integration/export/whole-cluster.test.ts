@@ -8,7 +8,7 @@ import { STOP_OUTSIDE, startOutside } from '../names.js';
 import { install } from '../packages.js';
 import { nothingChanged } from '../playbook.js';
 import { more } from '../steps.js';
-import { CONSUL, outer, range, rootScript, until } from '../support.js';
+import { bareHosts, CONSUL, outer, range, rootScript, until } from '../support.js';
 import { ON_HOST, Operator } from './by-readme.js';
 
 if (more.MORE) withFirewalld();
@@ -22,10 +22,11 @@ const everywhere = (script: string) => Promise.all(operator.hosts.map((host) => 
 beforeEach(() => {
   operator = new Operator();
 });
-afterEach(() =>
-  everywhere(`${STOP_OUTSIDE}; rm -rf ${ON_HOST} /root/*-secrets
-[ ! -e /root/resolv.conf ] || { cat /root/resolv.conf >/etc/resolv.conf; rm /root/resolv.conf; }`),
-);
+afterEach(async () => {
+  await everywhere(`${STOP_OUTSIDE}; rm -rf ${ON_HOST} /root/*-secrets
+[ ! -e /root/resolv.conf ] || { cat /root/resolv.conf >/etc/resolv.conf; rm /root/resolv.conf; }`);
+  await bareHosts(operator.topology);
+});
 
 async function withDiscovery(hosts: number, ...options: string[]): Promise<void> {
   await operator.init(hosts, '--service-discovery', ...options);

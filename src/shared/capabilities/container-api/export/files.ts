@@ -92,8 +92,8 @@ export function guardSetup(node: DesiredNode): SetupPart {
       ...guardFilesOf(node).map(
         ({ path, mode }) => `${commandLine(['put', path, mode.toString(8)])} cat "$here/${baseName(path)}"`,
       ),
-      commandLine(['systemctl', 'enable', '-q', '--now', unit]),
-      `[ "$changed" = no ] || ${commandLine(['systemctl', 'restart', unit])}`,
+      commandLine(['systemctl', 'enable', '-q', unit]),
+      `if [ "$changed" = no ]; then systemctl start ${unit}; else systemctl restart ${unit}; fi`,
     ],
     readme: () => [
       HEADING,
