@@ -23,7 +23,7 @@ zone_rules() {
 
 /** A watchdog would bring its resolver back, so it goes first. */
 export const REMOVE_CONTAINERS = `for unit in /etc/systemd/system/raftyard-resolver-*; do
-  [ ! -e "$unit" ] || { systemctl disable -q --no-reload "\${unit##*/}"; systemctl stop -q "\${unit##*/}"; rm -f "$unit"; }
+  [ ! -e "$unit" ] || { systemctl disable -q --now "\${unit##*/}"; rm -f "$unit"; }
 done
 rm -f /run/raftyard-resolver-*
 ids=$(docker ps -aq); [ -z "$ids" ] || docker rm -fv $ids >/dev/null`;
