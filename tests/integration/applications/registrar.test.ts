@@ -425,28 +425,32 @@ describe('a registrar', () => {
     });
   }, 240_000);
 
-  it('uses the former image while its host is offline, keeps its instances, and leaves no second plan', async () => {
-    // The agent's API is no registry.
-    const offline = { ...topology, pull: { mirror: '127.0.0.1:8500' } };
-    const rename = (from: string, to: string) =>
-      on('docker02', `docker tag ${from} ${to} && docker rmi -f ${from}`);
-    const created = async () =>
-      (await curl('docker01', secrets.value(MANAGEMENT_TOKEN), '/v1/catalog/service/web'))
-        .match(/"CreateIndex":\d+/g)
-        ?.sort();
-    const before = await created();
-    expect(before).toBeDefined();
-    const updatesTo = async (image: string) => {
-      expect((await applyTo(offline, { secrets })).summary.failed).toEqual([]);
-      expect(
-        await on('docker02', `docker inspect -f '{{.Config.Image}}' ${registrarName(topology.id)}`),
-      ).toBe(image);
-      expect([await created(), await changesLeft(offline, secrets)]).toEqual([before, 0]);
-    };
-    await rename(REGISTRAR_IMAGE, FORMER_REGISTRAR_IMAGE);
-    await updatesTo(FORMER_REGISTRAR_IMAGE).finally(() => rename(FORMER_REGISTRAR_IMAGE, REGISTRAR_IMAGE));
-    await updatesTo(REGISTRAR_IMAGE);
-  }, 300_000);
+  more.it(
+    'uses the former image while its host is offline, and keeps its instances through each update',
+    async () => {
+      // The agent's API is no registry.
+      const offline = { ...topology, pull: { mirror: '127.0.0.1:8500' } };
+      const rename = (from: string, to: string) =>
+        on('docker02', `docker tag ${from} ${to} && docker rmi -f ${from}`);
+      const created = async () =>
+        (await curl('docker01', secrets.value(MANAGEMENT_TOKEN), '/v1/catalog/service/web'))
+          .match(/"CreateIndex":\d+/g)
+          ?.sort();
+      const before = await created();
+      expect(before).toBeDefined();
+      const updatesTo = async (image: string) => {
+        expect((await applyTo(offline, { secrets })).summary.failed).toEqual([]);
+        expect(
+          await on('docker02', `docker inspect -f '{{.Config.Image}}' ${registrarName(topology.id)}`),
+        ).toBe(image);
+        expect([await created(), await changesLeft(offline, secrets)]).toEqual([before, 0]);
+      };
+      await rename(REGISTRAR_IMAGE, FORMER_REGISTRAR_IMAGE);
+      await updatesTo(FORMER_REGISTRAR_IMAGE).finally(() => rename(FORMER_REGISTRAR_IMAGE, REGISTRAR_IMAGE));
+      await updatesTo(REGISTRAR_IMAGE);
+    },
+    300_000,
+  );
 
   it('moves with a migration of the only server', async () => {
     topology = { ...topology, datacenters: placed('docker03', 'docker02') };
