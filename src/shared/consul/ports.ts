@@ -98,6 +98,8 @@ export function portsFor(question: PortQuestion): AgentPort[] {
 
 /** Port of the HTTP API. */
 export const API_PORT = 8500;
+/** Consul's default port for DNS. */
+export const AGENT_DNS_PORT = 8600;
 
 /** Carries the ACL token of a request to the HTTP API. */
 export const TOKEN_HEADER = 'x-consul-token';

@@ -1,11 +1,11 @@
 /** Words the cause and the repair of a DNS hop that trying has shown to be broken. */
 
+import { AGENT_DNS_PORT } from '../../consul/ports.js';
 import { withRestartWarning } from '../../text/docker-restart.js';
 import { type Message, msg } from '../../text/index.js';
 import { insideOf, isLoopback, isUnspecified } from '../../values/index.js';
 import type { ContainerSetup, DnsAgent, Forwarder, HostSetup, Outcome } from './evidence.js';
 import {
-  AGENT_DNS_PORT,
   containerOf,
   denialOf,
   isInDomain,

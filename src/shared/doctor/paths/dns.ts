@@ -1,5 +1,6 @@
 /** Follows a query from a resolv.conf to an agent. Each server is asked directly; its configuration only says where to ask next. */
 
+import { AGENT_DNS_PORT } from '../../consul/ports.js';
 import { firstBroken, type PathHop } from '../../live/lookup-path.js';
 import { visibleIn } from '../../reading.js';
 import { withRestartWarning } from '../../text/docker-restart.js';
@@ -23,7 +24,6 @@ import {
 import type { ContainerSetup, Outcome, ResolverSetup } from './evidence.js';
 import { ignoredLine } from './ignored-line.js';
 import {
-  AGENT_DNS_PORT,
   DNS_PORT,
   EMBEDDED_DNS,
   isSameSpace,

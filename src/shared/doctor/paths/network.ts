@@ -1,4 +1,3 @@
-/** Answers from the evidence what is at an address, and what happened when it was tried. */
 import type { PathHop, PathOrigin } from '../../live/lookup-path.js';
 import { visibleIn } from '../../reading.js';
 import type { Message } from '../../text/index.js';
@@ -24,8 +23,6 @@ import type {
 } from './evidence.js';
 
 export const DNS_PORT = 53;
-/** Consul's default. */
-export const AGENT_DNS_PORT = 8600;
 /** The address of the DNS server that Docker runs in each container of a user-defined network. */
 export const EMBEDDED_DNS = '127.0.0.11';
 

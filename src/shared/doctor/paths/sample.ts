@@ -1,5 +1,6 @@
 /** Chooses the paths that `doctor` follows. DNS is tried only where something shows that it is meant to be used. */
 
+import { AGENT_DNS_PORT } from '../../consul/ports.js';
 import { groupBy } from '../../group-by.js';
 import { visibleIn } from '../../reading.js';
 import { insideOf, isIpAddress, isLoopback, isUnspecified } from '../../values/index.js';
@@ -7,15 +8,7 @@ import { homeOf } from './connect.js';
 import { type Application, nameserversOf } from './dns.js';
 import { isForConsul } from './dns-causes.js';
 import type { HostSetup, Target, Trip } from './evidence.js';
-import {
-  AGENT_DNS_PORT,
-  DNS_PORT,
-  EMBEDDED_DNS,
-  isInDomain,
-  type Network,
-  type Place,
-  type Space,
-} from './network.js';
+import { DNS_PORT, EMBEDDED_DNS, isInDomain, type Network, type Place, type Space } from './network.js';
 import { optInAddress } from './own-resolver.js';
 import { answersOf, instanceName } from './walk.js';
 

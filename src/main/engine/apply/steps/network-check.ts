@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { encode } from 'dns-packet';
+import { AGENT_DNS_PORT } from '../../../../shared/consul/ports.js';
 import { GOSSIP_KEY } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { type Message, msg, suggest } from '../../../../shared/text/index.js';
@@ -31,8 +32,6 @@ const START_MS = 60_000;
 const OWN_AGENT = { everyMs: 150, withinMs: 2000 };
 /** Enough for the few seconds of a test, even at the debug level. */
 const LOG_LINES = 400;
-/** The port on which servers answer the resolvers of other hosts. */
-const DNS_PORT = 8600;
 /** An agent answers this name by itself, even without a leader. */
 const DNS_QUERY = encode({ type: 'query', id: 1, questions: [{ type: 'A', name: '7f000001.addr.consul' }] });
 
@@ -213,7 +212,7 @@ async function silentDnsPorts(
   let silent: readonly Probe[] = peers
     .filter(({ server }) => server)
     .flatMap(({ host, address }) =>
-      (['tcp', 'udp'] as const).map((protocol) => ({ host, address, port: DNS_PORT, protocol })),
+      (['tcp', 'udp'] as const).map((protocol) => ({ host, address, port: AGENT_DNS_PORT, protocol })),
     );
   for (let made = 0; made < ATTEMPTS && silent.length > 0; made++) {
     stopIfCancelled(context);
@@ -221,7 +220,7 @@ async function silentDnsPorts(
     if (made > 0) continue;
     const listening = silent.map(async (probe) => {
       const peer = await context.connectionOf(probe.host).catch(() => null);
-      return peer !== null && (await tcpOpen(peer, probe.address, DNS_PORT)) ? probe : [];
+      return peer !== null && (await tcpOpen(peer, probe.address, AGENT_DNS_PORT)) ? probe : [];
     });
     silent = (await Promise.all(listening)).flat();
   }

@@ -1,5 +1,6 @@
 /** The resolver: a CoreDNS container on every host, which containers ask instead of the agent. */
 
+import { AGENT_DNS_PORT } from '../../../consul/ports.js';
 import { COMPANION_HOST_CONFIG } from '../../../desired/companion.js';
 import { CONFIG_LABEL } from '../../../desired/labels.js';
 import type { CompanionContainer, UpstreamSource } from '../../../desired/types.js';
@@ -10,9 +11,6 @@ import { snippet } from './image-options.js';
 
 /** Label whose value is the cluster's ID. The `raftyard.cluster` label would make the resolver look like an agent. */
 export const RESOLVER_LABEL = 'raftyard.resolver';
-
-/** The port on which agents answer the resolvers. */
-export const AGENT_DNS_PORT = 8600;
 
 /**
  * Where systemd-resolved asks a resolver that may forward to it. A global server gets every name, whatever its routing domain is, so this port

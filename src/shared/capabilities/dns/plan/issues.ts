@@ -1,6 +1,7 @@
 /** Issues that prevent a host from resolving names through Consul, and the side effects if it does. Pure. */
 
 import { isUbi } from '../../../consul/index.js';
+import { AGENT_DNS_PORT } from '../../../consul/ports.js';
 import type { DesiredDns, DesiredNode } from '../../../desired/types.js';
 import type { DnsFacts, DnsNeed } from '../../../plan/capability-data/dns.js';
 import type { ListenerFacts, ReachableFacts } from '../../../plan/facts.js';
@@ -11,7 +12,7 @@ import { withRestartWarning } from '../../../text/docker-restart.js';
 import { type Message, msg } from '../../../text/index.js';
 import { isLoopback } from '../../../values/index.js';
 import { RESOLVED_PORTS } from '../desired/index.js';
-import { AGENT_DNS_PORT, HOST_ENDPOINT, resolverName } from '../desired/resolver.js';
+import { HOST_ENDPOINT, resolverName } from '../desired/resolver.js';
 import { INNER_ADDRESS } from '../document/inner-address.js';
 import { publishElsewhere } from './container-notes.js';
 import { engineFile, factsOf, optsIn } from './engine-need.js';

@@ -1,5 +1,6 @@
 /** What a plan says about the resolvers of a cluster. Pure. */
 
+import { AGENT_DNS_PORT } from '../../../consul/ports.js';
 import type { DesiredNode } from '../../../desired/types.js';
 import { type Draft, nodeWorkOf } from '../../../plan/draft.js';
 import { companionPullIssues } from '../../../plan/host/companion.js';
@@ -10,7 +11,7 @@ import { withRestartWarning } from '../../../text/docker-restart.js';
 import { msg, nameList, suggest } from '../../../text/index.js';
 import { isIpAddress } from '../../../values/index.js';
 import type { RemovalOptions } from '../../contract/plan.js';
-import { AGENT_DNS_PORT, resolverName } from '../desired/resolver.js';
+import { resolverName } from '../desired/resolver.js';
 import { loadsArchive } from './resolver-steps.js';
 
 /** Returns the note for a resolver that stays although the document or the cluster is gone. */
