@@ -1,4 +1,5 @@
 /** The READMEs' sections on the set-up scripts. */
+import { imageReferences } from '../../desired/capability-images.js';
 import type { DesiredNode } from '../../desired/types.js';
 import type { ExportInput } from '../nodes.js';
 import { firewallSection, nodeTable } from '../readme.js';
@@ -14,9 +15,14 @@ function steps({ topology, nodes: [first] }: ExportInput): string[] {
   const { secure, dns } = topology;
   const server = plainText(first?.host ?? '');
   const secrets = first?.secret === undefined ? '' : ` ${HOST_SECRETS}`;
+  const images = [topology.image, ...Object.values(imageReferences(topology))]
+    .map((image) => code(image))
+    .join(', ');
   return [
     'Copy each host’s directory of this export to that host, and run the commands there as root. Finish a step everywhere before you begin the next. Each step can be repeated.',
     '请把导出内容中各主机的目录复制到对应主机，并在该目录中以 root 身份执行命令。所有主机完成一步后再开始下一步；每一步都可以重复执行。',
+    `The steps pull these images if a host lacks them: ${images}. In a closed network, first bring them to each host with ${code('docker save')} and ${code('docker load')}.`,
+    `主机缺少以下镜像时会自动拉取：${images}。在封闭网络中，请先用 ${code('docker save')} 和 ${code('docker load')} 把它们导入各主机。`,
     ...(secrets === ''
       ? []
       : [
