@@ -3,6 +3,8 @@
  * npm run faults [-- --seed S] [--faults N] [--consul FILE] [--keep]: kills containers, registrars, agents and engines and reboots hosts
  * at random, on a secured cluster of two practice hosts. After every burst of one to four faults, the catalog must come to match the running
  * containers. A seed repeats the faults, though not their timing. Exit code 1 for a ghost or a missing service; the hosts are then kept.
+ *
+ * With `--events all` or `--events NAME,…`, it measures what applications notice of single events instead; events/main.ts has the options.
  */
 import { createHash, randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -10,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { runOnHosts } from '../../scripts/lib/host-run.mjs';
 import { heading, main, root, Stop } from '../../scripts/lib/run.mjs';
 import { setUp, systemPackages } from '../../scripts/lib/setup.mjs';
 import { Hosts, output } from './lib/hosts.mjs';
@@ -43,7 +46,7 @@ function options() {
     return { ...values, faults: Number(values.faults) };
   } catch (error) {
     throw new Stop(
-      `${error.message}\nUsage: npm run faults [-- --seed S] [--faults N] [--consul FILE] [--keep]`,
+      `${error.message}\nUsage: npm run faults [-- --seed S] [--faults N] [--consul FILE] [--keep]\n       npm run faults -- --events all`,
     );
   }
 }
@@ -181,7 +184,7 @@ async function runFaults(hosts, pick, total) {
   );
 }
 
-await main(async () => {
+async function randomFaults() {
   process.env.RAFTYARD_RANGE_STRICT = '1';
   const { seed, faults, consul, keep } = options();
   heading('Set-up');
@@ -204,4 +207,8 @@ await main(async () => {
   }
   if (keep !== true) await rangeDown(RANGE);
   return 0;
-});
+}
+
+if (process.argv.some((arg) => /^--events(=|$)/.test(arg)))
+  await runOnHosts('tests/bench/events/main.ts', 'events');
+else await main(randomFaults);

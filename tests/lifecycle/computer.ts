@@ -59,7 +59,7 @@ export class Computer {
   ) {
     this.home = join(workplace.folder, name);
     this.passphraseFile = workplace.passphraseFile;
-    mkdirSync(this.home, { mode: 0o700 });
+    mkdirSync(this.home, { mode: 0o700, recursive: true });
   }
 
   async #run(words: readonly string[], watch?: (child: ChildProcess) => void): Promise<Ended> {
@@ -67,8 +67,9 @@ export class Computer {
     const { signal } = this.workplace;
     const kernel = this.hasOwnKernel ? ['--import', rebooting(this.name)] : [];
     const program = [...kernel, '--import', renaming(this.name), PROGRAM, '--lang', 'en'];
-    const vault =
-      words[0] === 'pull' || words[0] === 'import' ? [] : ['--vault-passphrase-file', passphraseFile];
+    const vault = ['init', 'pull', 'import'].includes(words[0] ?? '')
+      ? []
+      : ['--vault-passphrase-file', passphraseFile];
     const argv = [...program, ...words, ...vault];
     const env = { ...process.env, RAFTYARD_HOME: this.home };
     const started = Date.now();

@@ -32,7 +32,10 @@ async function expired(pem: string, ca: string, caKey: string): Promise<string> 
 }
 
 /** Replaces the certificate of a server with an expired one, in the vault and on its host. The agent reads it at its next start. */
-export async function expireCertificate(operator: Operator, { name, machine }: Node): Promise<void> {
+export async function expireCertificate(
+  operator: Pick<Operator, 'secret' | 'replaceSecret'>,
+  { name, machine }: Pick<Node, 'name' | 'machine'>,
+): Promise<void> {
   const secret = `tls-cert/${name}`;
   const certificate = await expired(
     await operator.secret(secret),

@@ -111,6 +111,13 @@ export class Machine {
     await this.close();
   }
 
+  /** Lets systemd stop every service, as `poweroff` does. */
+  async shutDown(): Promise<void> {
+    this.#isReachable = false;
+    await this.close();
+    await this.#container.stop({ t: SCRIPT_SECONDS });
+  }
+
   /** Boots the host unless it runs, and waits for its services. */
   async powerOn(): Promise<void> {
     if (!(await this.#container.inspect()).State.Running) await this.#container.start();

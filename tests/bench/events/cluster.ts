@@ -1,0 +1,102 @@
+/** The cluster of `init --service-discovery`, operated through the command line. Its document and vault last as long as its range. */
+import { randomUUID } from 'node:crypto';
+import { appendFileSync, createReadStream, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import Docker from 'dockerode';
+import { parse } from 'yaml';
+import { clusterPrefix } from '../../../src/main/engine/secrets/index.js';
+import { execInHost } from '../../../src/main/range/exec.js';
+import { rangePath } from '../../../src/main/range/paths.js';
+import { Vault } from '../../../src/main/store/secrets/vault.js';
+import { Computer } from '../../lifecycle/computer.js';
+import { buildLookupArchive, IMPORT_LOOKUP_IMAGE } from '../../lookups/programs.mjs';
+import { createQuickVault } from '../../quick-vault.js';
+import { AGENT, RESOLVER } from './events.js';
+import type { Status } from './measure.js';
+import type { Stage } from './stage.js';
+import { CALLERS } from './traffic.js';
+
+export class DefaultCluster {
+  /** Has the document, the vault, and the output of every command in commands.log. */
+  readonly folder: string;
+  readonly #computer: Computer;
+  readonly #vault: string;
+
+  constructor(readonly stage: Stage) {
+    const folder = join(rangePath(stage.range.name), 'events');
+    this.folder = folder;
+    this.#computer = new Computer('laptop', join(folder, 'events.raftyard'), {
+      folder,
+      passphraseFile: join(folder, 'passphrase'),
+      signal: new AbortController().signal,
+      log: (text) => appendFileSync(join(folder, 'commands.log'), text),
+    });
+    this.#vault = join(this.#computer.home, 'vault.json');
+  }
+
+  /** Deploys the cluster, or brings a kept one up to date. */
+  async deploy(): Promise<void> {
+    if (!existsSync(this.#computer.file)) await this.#create();
+    await this.change(['apply'], '--accept-new-host-keys');
+  }
+
+  async #create(): Promise<void> {
+    const { range, machines, nameServers } = this.stage;
+    const { file, passphraseFile } = this.#computer;
+    await nameServers.replace();
+    const archive = await buildLookupArchive(this.folder, CALLERS);
+    const outer = new Docker({ socketPath: range.engine.socket });
+    for (const { host } of machines) {
+      const { code, stderr } = await execInHost(
+        outer.getContainer(host.container),
+        ['sh', '-c', IMPORT_LOOKUP_IMAGE],
+        createReadStream(archive),
+      );
+      if (code !== 0) throw new Error(`${host.name}: ${stderr}`);
+    }
+    const hosts = machines.map(({ address }) => `root@${address}:22`);
+    const options = ['--identity', range.identity, '--image', range.images[0] ?? '', '--out', file];
+    await this.#computer.expect(0, 'init', ...hosts, '--service-discovery', ...options);
+    const passphrase = randomUUID();
+    writeFileSync(passphraseFile, passphrase, { mode: 0o600 });
+    createQuickVault(this.#vault, passphrase);
+  }
+
+  async change(command: readonly string[], ...args: string[]): Promise<void> {
+    await this.#computer.expect(0, ...command, this.#computer.file, ...args, '--yes');
+  }
+
+  readonly status: Status = async () => {
+    const ended = await this.#computer.attempt('status', this.#computer.file, '--json');
+    const { problems } = JSON.parse(ended.stdout || '{}') as { problems?: { message: string }[] };
+    if (problems === undefined) throw this.#computer.failure(['status'], 'gave no verdict', ended);
+    return problems.map(({ message }) => message);
+  };
+
+  /** Returns the versions of Consul, CoreDNS and Docker that run. */
+  async versions(): Promise<string> {
+    const printed = await this.stage.client.run(`set -e
+      docker exec ${AGENT} consul version | head -n 1
+      docker exec ${RESOLVER} /coredns -version | head -n 1
+      docker version -f 'Docker {{.Server.Version}}'`);
+    return printed.replaceAll('\n', ', ');
+  }
+
+  async #entry(name: string): Promise<[Vault, string]> {
+    const { file, passphraseFile } = this.#computer;
+    const vault = await Vault.open(this.#vault, readFileSync(passphraseFile, 'utf8'));
+    return [vault, `${clusterPrefix(parse(readFileSync(file, 'utf8')).id)}${name}`];
+  }
+
+  async secret(name: string): Promise<string> {
+    const [vault, key] = await this.#entry(name);
+    const value = (await vault.read(key))[key];
+    if (value === undefined) throw new Error(`the vault has no ${name}`);
+    return value;
+  }
+
+  async replaceSecret(name: string, value: string): Promise<void> {
+    const [vault, key] = await this.#entry(name);
+    await vault.write({ [key]: value });
+  }
+}
