@@ -32,6 +32,7 @@ const LINUX = [
   'preflight/listeners',
   'probes/certificates',
   'probes/disks',
+  'probes/upstream',
   'range/archive',
   'range/entrypoints',
   'store/file-lock',
