@@ -6,7 +6,7 @@ export const OUTSIDE_NAME = 'outside.example';
 export const OUTSIDE_ADDRESS = '192.0.2.80';
 
 const PROGRAM = '/root/outside.py';
-const LOG = '/run/outside-dns.log';
+const LOG = '/var/log/outside-dns.log';
 
 const asArguments = (records) =>
   Object.entries(records)
