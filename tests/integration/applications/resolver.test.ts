@@ -27,6 +27,7 @@ import {
 import { changesLeft, kinds } from '../secured.js';
 import { more } from '../steps.js';
 import { type Applied, CONSUL, operationsOn, runChange, statusOf, until } from '../support.js';
+import { describeUnattended } from './unattended.js';
 
 const WEB = 'web.service.consul';
 /** The hosts of the service `web`. The service `solo` runs only on docker03. */
@@ -441,6 +442,8 @@ describe('a running resolver', { timeout: LONG_MS }, () => {
   });
 });
 
+describeUnattended(() => cluster);
+
 describe('removing the resolver', { timeout: LONG_MS }, () => {
   withResolver();
 
@@ -484,7 +487,8 @@ describe('removing the resolver', { timeout: LONG_MS }, () => {
 
   more.it('by switching DNS off keeps it for a container that live-restore keeps running', async () => {
     const on = cluster.topology;
-    const { dns: _, ...off } = on;
+    // With the new defaults and no `dns.restartDocker`, Docker would not restart.
+    const { dns: _, defaults: _defaults, ...off } = on;
     await cluster.setLiveRestore('docker01', true);
     await keptForContainer(
       'docker01',
