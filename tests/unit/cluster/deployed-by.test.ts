@@ -1,10 +1,12 @@
 /** Clusters that older versions of Raftyard raised: this one changes nothing of them. See docs/development/testing.md. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
+import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { withFormerImage } from '../plan/recorded.js';
@@ -13,6 +15,9 @@ const FOLDER = join(import.meta.dirname, '../../fixtures/deployed-by');
 
 /** Not adopted yet, so no plan may change it. */
 const IMPORTED = 'imported.json';
+
+/** The resolver reloads its settings, and keeps running. */
+const RESOLVER_UPDATE = [{ kind: 'resolver-run', cause: 'settings' }, { kind: 'resolver-watchdog' }];
 
 interface Recorded {
   readonly topology: Topology;
@@ -43,13 +48,21 @@ const secretsOf = ({ digests }: Recorded) => ({
 });
 
 describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
-  it.each(readdirSync(join(FOLDER, version)))('plans no changes: %s', (form) => {
-    const cluster = recorded(version, form);
-    const plan = planApply(cluster.topology, cluster.facts, { secrets: secretsOf(cluster) });
-    const obstacles = plan.issues.filter(({ severity }) => severity === 'blocker' || severity === 'conflict');
-    expect(obstacles.map(({ code }) => code)).toEqual(form === IMPORTED ? ['not-managed'] : []);
-    expect(changeCount(plan), JSON.stringify(plan.steps.map(({ title }) => title))).toBe(0);
-  });
+  it.each(readdirSync(join(FOLDER, version)))(
+    'plans no changes, except for updating its resolvers: %s',
+    (form) => {
+      const cluster = recorded(version, form);
+      const plan = planApply(cluster.topology, cluster.facts, { secrets: secretsOf(cluster) });
+      const obstacles = plan.issues.filter(
+        ({ severity }) => severity === 'blocker' || severity === 'conflict',
+      );
+      expect(obstacles.map(({ code }) => code)).toEqual(form === IMPORTED ? ['not-managed'] : []);
+      const { dns, hosts } = cluster.topology;
+      const updates = dns?.resolver ? hosts.flatMap(() => RESOLVER_UPDATE) : [];
+      expect(plan.steps.filter(changesHost).map(({ action }) => action)).toMatchObject(updates);
+      expect(changeCount(plan)).toBe(updates.length);
+    },
+  );
 
   it.each(readdirSync(join(FOLDER, version)).filter((form) => form !== IMPORTED))(
     'differs from a changed document: %s',
