@@ -289,13 +289,16 @@ describe.each([
   });
 
   it('keeps it while Docker names it in settings that Raftyard did not write', () => {
-    const facts = each(deployed(), ({ workdir: { state, ...workdir } }) => {
-      const { dns: _recorded, ...rest } = state ?? {};
-      return { workdir: { ...workdir, state: rest as NonNullable<typeof state> } };
-    });
+    const facts = each(
+      withResolver(deployed(), { users: [inherits] }),
+      ({ workdir: { state, ...workdir } }) => {
+        const { dns: _recorded, ...rest } = state ?? {};
+        return { workdir: { ...workdir, state: rest as NonNullable<typeof state> } };
+      },
+    );
     const plan = planFor(facts);
     expect(stepsOfKind(plan, 'resolver-remove')).toEqual([]);
-    expect(keptFor(plan)).toHaveLength(3);
+    expect(keptFor(plan)).toEqual(Array(3).fill(expect.stringContaining('Docker’s settings still give')));
   });
 });
 

@@ -85,8 +85,8 @@ export const hasResolver = (node: DesiredNode, facts: ReachableFacts): boolean =
   facts.workdir.files.some(({ path }) => path.startsWith(`${resolverPaths(node.clusterId).root}/`));
 
 /**
- * Returns the containers that will still send their queries to the resolver when the plan has run. The list is empty if only
- * Docker's settings still name it, and undefined if the resolver can be removed.
+ * Returns the containers that will still send their queries to the resolver when the plan has run. The list is empty if Docker
+ * still gives them its address, so that restarting them would not help, and undefined if the resolver can be removed.
  * @param plan.engineUndo the entries that it removes from Docker's settings
  * @param plan.removesOurs it removes the agent and its companions
  */
@@ -99,9 +99,10 @@ export function keepsResolverFor(
   if ((resolver?.containers.length ?? 0) === 0) return undefined;
   // An exported script may have added the address, which is then not Raftyard's to remove.
   const dropsAddress = !plan.withoutRestart && plan.engineUndo?.dns.includes(bridge?.address ?? '') === true;
+  if (isDefault(dns) && !dropsAddress) return [];
   const getNewSettings = dropsAddress && docker?.liveRestore !== true;
   const users = (resolver?.users ?? [])
     .filter(({ by, ours }) => !(by === 'engine' && getNewSettings) && !(ours && plan.removesOurs))
     .map(({ name }) => name);
-  return users.length > 0 || (isDefault(dns) && !dropsAddress) ? users : undefined;
+  return users.length > 0 ? users : undefined;
 }

@@ -30,7 +30,7 @@ export const keptIssue = (
   hint:
     users.length === 0
       ? withRestartWarning(
-          msg`Remove that address from Docker’s DNS settings and restart Docker. Then run this command again to remove the resolver.`,
+          msg`Remove that address from Docker’s DNS settings, unless consul-dns.sh --undo has done so. Restart Docker or wait for the next reboot. Then run this command again to remove the resolver.`,
         )
       : msg`Restart each of these containers. If one names the resolver in dns: or --dns, remove it or recreate it without that option. Then remove the resolver${suggest(command)}.`,
 });
