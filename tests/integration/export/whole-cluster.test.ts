@@ -41,9 +41,13 @@ const startWeb = () =>
     `docker run -d --name web --restart always --stop-timeout 0 -p 8080:80 -l SERVICE_NAME=web --entrypoint sh ${CONSUL} -c 'echo hello >/tmp/index.html; exec httpd -f -h /tmp'`,
   );
 
+/** In the stand-in image of Consul 1.8, only nslookup can resolve a name. */
+const FETCH =
+  'wget -qO- "http://$(nslookup -type=a web.service.consul | sed -n "/^Name:/{n;s/^Address: *//p}"):8080"';
+
 const reachesWeb = (withinMs = 30_000) =>
   until('a container to reach web by name', withinMs, async () => {
-    const request = `docker run --rm --entrypoint wget ${CONSUL} -qO- http://web.service.consul:8080`;
+    const request = `docker run --rm --entrypoint sh ${CONSUL} -c '${FETCH}'`;
     return (await on(FIRST, request)) === 'hello';
   });
 
@@ -130,24 +134,6 @@ it('deploys the default cluster with the scripts alone', async () => {
   for (const step of [1, 2, 3]) await refused(step, FIRST, 'These secrets are outdated');
 }, 840_000);
 
-more.it(
-  'leaves a cluster that survives a power cut, and that destroy removes',
-  async () => {
-    await withDiscovery(3);
-    await operator.export('scripts');
-    await operator.handOutSecrets();
-    await operator.follow([1, 2, 3, 4]);
-    await startWeb();
-    await survivesPowerCut();
-    await on(SECOND, 'docker rm -f web');
-    await everywhere(`sh ${ON_HOST}/consul-dns.sh --undo`);
-    await operator.must('destroy', operator.file, '--yes', '--no-snapshot');
-    const left = await everywhere("docker ps -aq; find /opt -mindepth 1; find /etc -name 'raftyard-*'");
-    expect(left).toEqual(['', '', '']);
-  },
-  840_000,
-);
-
 const COMPOSE_PACKAGES =
   `attr certifi chardet charset-normalizer distro distutils docker dockerpty docopt dotenv idna jsonschema lib2to3
   pkg-resources pyrsistent requests six texttable urllib3 websocket yaml`
@@ -155,7 +141,7 @@ const COMPOSE_PACKAGES =
     .map((name) => `python3-${name}`)
     .concat('libyaml-0-2', 'docker-compose');
 
-for (const format of ['compose', 'ansible'])
+for (const format of ['ansible', 'compose'])
   more.it(
     `deploys it with ${format}, with an application and a service on a busy client`,
     async () => {
@@ -190,6 +176,24 @@ for (const format of ['compose', 'ansible'])
     },
     840_000,
   );
+
+more.it(
+  'leaves a cluster that survives a power cut, and that destroy removes',
+  async () => {
+    await withDiscovery(3);
+    await operator.export('scripts');
+    await operator.handOutSecrets();
+    await operator.follow([1, 2, 3, 4]);
+    await startWeb();
+    await survivesPowerCut();
+    await on(SECOND, 'docker rm -f web');
+    await everywhere(`sh ${ON_HOST}/consul-dns.sh --undo`);
+    await operator.must('destroy', operator.file, '--yes', '--no-snapshot');
+    const left = await everywhere("docker ps -aq; find /opt -mindepth 1; find /etc -name 'raftyard-*'");
+    expect(left).toEqual(['', '', '']);
+  },
+  840_000,
+);
 
 it('lets Raftyard into a cluster that was started with its own gossip key', async () => {
   await (more.MORE ? operator.init(2, '--servers', '1') : operator.init(1));
