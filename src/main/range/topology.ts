@@ -42,7 +42,7 @@ export function rangeTopology(name = 'default', options: RangeTopologyOptions = 
     throw new RaftyardError(
       'usage',
       has === 1 ? msg`the range has 1 host, not ${count}` : msg`the range has ${has} hosts, not ${count}`,
-      { hint: msg`Run: raftyard range up --hosts ${count}` },
+      { hint: msg`Run: raftyard range up --name ${name} --hosts ${count}` },
     );
   }
   const unready = state.hosts.find((host, index) => index < count && host.hostKey === '');
