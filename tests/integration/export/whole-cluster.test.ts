@@ -189,7 +189,9 @@ more.it(
     await on(SECOND, 'docker rm -f web');
     await everywhere(`sh ${ON_HOST}/consul-dns.sh --undo`);
     await operator.must('destroy', operator.file, '--yes', '--no-snapshot');
-    const left = await everywhere("docker ps -aq; find /opt -mindepth 1; find /etc -name 'raftyard-*'");
+    const left = await everywhere(
+      `docker ps -aq; find /opt -mindepth 1; find /etc -name '*${operator.topology.id.slice(0, 8)}*'`,
+    );
     expect(left).toEqual(['', '', '']);
   },
   840_000,
