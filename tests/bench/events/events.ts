@@ -86,7 +86,12 @@ export function comparedEvents(stage: Stage, revive: Action) {
       end: revive,
       showsAfterMs: DETECTION_MS,
     },
-    'host-lost': { title: 'Client loses power', ...powerLoss([client]), restarts: client.name },
+    'host-lost': {
+      title: 'Client loses power',
+      ...powerLoss([client]),
+      restarts: client.name,
+      named: /docker04/,
+    },
     'client-partitioned': { title: 'Client partitioned', ...partition(stage, client) },
   } satisfies Record<string, Event>;
 }

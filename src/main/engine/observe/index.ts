@@ -1,6 +1,6 @@
 /** Reads the evidence of a cluster. `status` and the background watch read it once; the live view renews it with the same readers. */
 import PQueue from 'p-queue';
-import type { Evidence } from '../../../shared/live/evidence.js';
+import { type Evidence, failureOf } from '../../../shared/live/evidence.js';
 import type { Survey } from '../../../shared/live/survey.js';
 import { complete, mapReading } from '../../../shared/reading.js';
 import { ownSnapshots } from '../../../shared/snapshots/label.js';
@@ -61,6 +61,23 @@ export async function readSurvey(round: Round): Promise<Survey> {
   };
 }
 
+/** Gossip needs at least this long to declare a member failed. */
+const DETECTION_MS = 3000;
+
+/** Reads a datacenter again if a login to a client that was alive took long to fail. Consul may have noticed its loss meanwhile. */
+async function renewAfterLostHosts({ observer, selfOf, signal }: Round): Promise<void> {
+  const { hosts, datacenters, startedAt } = observer.evidence;
+  const lost = new Set(
+    hosts.flatMap(({ name, login }) => (failureOf(login) && login.at - startedAt > DETECTION_MS ? name : [])),
+  );
+  const outdated = datacenters.filter((seen) => {
+    const nodes = seen.planned?.filter(({ host }) => lost.has(host)) ?? [];
+    // A lost server is a problem already, and would cost another timeout.
+    return nodes.every(({ role }) => role === 'client') && nodes.some(({ name }) => aliveIn(seen)?.has(name));
+  });
+  await Promise.all(outdated.map(({ name }) => readDatacenter(observer, name, selfOf, signal)));
+}
+
 /**
  * Reads a cluster once. What fails to respond is recorded in the evidence.
  * @throws RaftyardError cancelled; auth-failed and io if the document's address may not be contacted
@@ -84,6 +101,7 @@ export async function observe(
       ...[...containerReaders(observer, round.containers).values()].map((read) => read(signal)),
     ]);
     const [survey] = await Promise.all([readSurvey({ ...round, ready }), ready]);
+    await renewAfterLostHosts(round);
     return { ...observer.evidence, survey };
   } finally {
     observer.close();
