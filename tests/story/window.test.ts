@@ -138,10 +138,17 @@ describe('the lifecycle of a cluster in the app', () => {
     await logs.line(/Consul agent|agent:/).waitFor({ timeout: 30_000 });
   });
 
-  it('has an Overview that offers what is still missing', async ({ page, main, overview }) => {
+  it('has an Overview that shows the first snapshot, and offers what is still missing', async ({
+    page,
+    main,
+    overview,
+  }) => {
     await main.health.click();
     await overview.tile('tolerance').getByText('1 server can fail').waitFor({ timeout: 60_000 });
-    await overview.tile('snapshot').getByText('None yet').waitFor();
+    await overview
+      .tile('snapshot')
+      .getByText(/Just now|ago/)
+      .waitFor();
     expect(await page.getByTestId('overview-nodes').getByText('Follower').count()).toBe(2);
     for (const action of ['Upgrade…', 'Back up…', 'Connect an application…'])
       expect(await overview.button(action).count(), action).toBe(1);
@@ -176,7 +183,11 @@ describe('the lifecycle of a cluster in the app', () => {
     const snapshot = overview.tile('snapshot');
     await count('back up', 'save-snapshot', overview.button('Back up…'));
     await page.getByTestId('save-snapshot').click();
-    await page.getByTestId('snapshot').first().waitFor({ timeout: 60_000 });
+    await page
+      .getByTestId('snapshot')
+      .filter({ hasText: 'this computer' })
+      .first()
+      .waitFor({ timeout: 60_000 });
     await count('restore', 'restore-name', snapshot.getByRole('button', { name: 'Restore…' }));
     await dismiss();
     await count('upgrade', 'upgrade-start', overview.button('Upgrade…'), 'upgrade-show');
