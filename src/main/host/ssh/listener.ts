@@ -5,6 +5,7 @@ import { connect, createSecureContext, type SecureContext } from 'node:tls';
 import { RaftyardError } from '../../../shared/errors.js';
 import { FOREIGN_LISTENER, REQUEST_LISTENER_CHECK } from '../../../shared/shell/listener.js';
 import { msg } from '../../../shared/text/index.js';
+import { sharedRuns } from '../../lib/shared-runs.js';
 import { dockerError } from '../docker/errors.js';
 import type { ExecOptions, ExecResult, ForwardOptions, HostConnection, Listener } from '../types.js';
 import { asSocket } from './agent.js';
@@ -88,15 +89,17 @@ export class VerifiedListeners {
   transportTo(port: number, listener: Listener): HttpTransport {
     const { connection } = this;
     const key = JSON.stringify([port, listener]);
+    const known = this.#transports.get(key);
+    if (known !== undefined) return known;
     const exec: HostConnection['exec'] = (argv, options = {}) =>
       verifiedEndpoint(connection, listener, port, argv, options);
-    const transport =
-      this.#transports.get(key) ??
-      new HttpTransport(
-        connection.host.name,
-        (options) => this.#open(port, listener, options),
-        (request) => curlRequest({ host: connection.host, exec }, request),
-      );
+    // One check covers all connections that are open when it begins. A dozen at once would time out on a busy host.
+    const verify = sharedRuns(() => verifiedEndpoint(connection, listener, port, [], {}));
+    const transport = new HttpTransport(
+      connection.host.name,
+      (options) => this.#open(port, listener, options, verify),
+      (request) => curlRequest({ host: connection.host, exec }, request),
+    );
     this.#transports.set(key, transport);
     return transport;
   }
@@ -119,14 +122,19 @@ export class VerifiedListeners {
     return socket;
   }
 
-  async #open(port: number, listener: Listener, options: ForwardOptions): Promise<Duplex> {
+  async #open(
+    port: number,
+    listener: Listener,
+    options: ForwardOptions,
+    verify: () => Promise<unknown>,
+  ): Promise<Duplex> {
     const { connection } = this;
     const socket = await this.#openTls(listener, options);
     if (socket !== null) return socket;
     // Connects first, then verifies: a program that takes the port in between does not get this connection.
     const channel = await connection.forward('127.0.0.1', port, options);
     try {
-      await verifiedEndpoint(connection, listener, port, [], {});
+      await verify();
       return channel;
     } catch (error) {
       channel.destroy();
