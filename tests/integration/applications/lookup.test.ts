@@ -228,9 +228,11 @@ describe('maintenance', () => {
       expect.stringContaining('it is in maintenance: disk change'),
     ]);
     const status = await statusOf(topology);
-    expect(status.notes.filter(({ code }) => code !== 'unchecked').map(({ message }) => message)).toEqual([
-      'web (web-1) on node1 is in maintenance: disk change',
-    ]);
+    expect(
+      status.notes
+        .filter(({ code }) => code !== 'unchecked' && code !== 'no-backups')
+        .map(({ message }) => message),
+    ).toEqual(['web (web-1) on node1 is in maintenance: disk change']);
     // Maintenance mode is not a problem; a failing check is.
     expect(status.problems.join('\n')).not.toContain('web-1');
     expect(status.problems.join('\n')).toContain('web-2');

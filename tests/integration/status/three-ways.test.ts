@@ -103,7 +103,9 @@ describe('a secured server and client', LONG, () => {
     vi.stubEnv('RAFTYARD_HOME', temporaryFolder('three-ways-'));
     onTestFinished(() => void vi.unstubAllEnvs());
     const [managed, , addressed] = await agreeOn(ways, 'healthy');
-    expect(managed?.live.problems.filter(({ code }) => code === 'unchecked')).toHaveLength(1);
+    expect(managed?.live.problems.filter(({ severity }) => severity === 'note')).toMatchObject([
+      { code: 'no-backups' },
+    ]);
     expect(addressed?.text).toMatch(/disks.*: no host login/);
   });
 
