@@ -217,7 +217,16 @@ async function recover(scene: Scene): Promise<void> {
   }
   await bringBack(scene, machines);
   await operator.expect(1, 'status', operator.file);
-  await operator.change('recover');
+  await operator.change('recover').catch(async (error: unknown) => {
+    // The returned servers can lose their own leader after the plan. The command must then delete nothing, and a new plan must succeed.
+    if (
+      !/failed: 0 changes.*no snapshot of dc1 could be saved.*(No cluster|have no) leader/s.test(
+        String(error),
+      )
+    )
+      throw error;
+    await operator.change('recover');
+  });
   await applyAfterwards(scene);
 }
 
