@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { sharedRuns } from '../../../src/main/lib/shared-runs.js';
+import { sharedRuns } from '../../../src/main/host/ssh/shared-runs.js';
 
 it('shares a run only among the calls that came before it began', async () => {
   let runs = 0;

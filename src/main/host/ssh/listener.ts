@@ -5,12 +5,12 @@ import { connect, createSecureContext, type SecureContext } from 'node:tls';
 import { RaftyardError } from '../../../shared/errors.js';
 import { FOREIGN_LISTENER, REQUEST_LISTENER_CHECK } from '../../../shared/shell/listener.js';
 import { msg } from '../../../shared/text/index.js';
-import { sharedRuns } from '../../lib/shared-runs.js';
 import { dockerError } from '../docker/errors.js';
 import type { ExecOptions, ExecResult, ForwardOptions, HostConnection, Listener } from '../types.js';
 import { asSocket } from './agent.js';
 import { curlRequest } from './curl.js';
 import { HttpTransport } from './http-transport.js';
+import { sharedRuns } from './shared-runs.js';
 
 /** Returns the host's PID of a container's first process. @throws RaftyardError docker-failed */
 async function processOf(connection: HostConnection, container: string): Promise<number> {
