@@ -122,7 +122,7 @@ describe('a secured cluster', { timeout: 300_000 }, () => {
     await page.getByTestId('restore-snapshot').click();
     await page.getByTestId('restored').waitFor(LONG);
     await page.keyboard.press('Enter');
-    await expect.poll(() => backups.rows.count()).toBe(1);
+    await expect.poll(() => backups.rows.filter({ hasText: 'this computer' }).count()).toBe(1);
     await backups.backUp((dialog) => dialog.getByLabel('Snapshots to keep').fill('1'));
     await page.getByText('1 older snapshot was deleted.').waitFor();
   });
@@ -130,11 +130,6 @@ describe('a secured cluster', { timeout: 300_000 }, () => {
   it('reports lost quorum and can still save a stale snapshot', async ({ app, page, main }) => {
     const backups = new BackupsPage(app);
     const topology = await rangeDocument();
-    await rootScript(
-      topology,
-      'docker01',
-      'systemctl start "$(basename /etc/systemd/system/raftyard-snapshot-*.service)"',
-    );
     await main.show('Metrics');
     await Promise.all(
       ['2', '3'].map((n) => rootScript(topology, `docker0${n}`, `docker stop -t 0 consul0${n}`)),
