@@ -122,9 +122,10 @@ describe('a secured cluster', { timeout: 300_000 }, () => {
     await page.getByTestId('restore-snapshot').click();
     await page.getByTestId('restored').waitFor(LONG);
     await page.keyboard.press('Enter');
-    await expect.poll(() => backups.rows.filter({ hasText: 'this computer' }).count()).toBe(1);
+    // One is from before the restore. The other is the copy of a host's snapshot that the dialog offered first.
+    await expect.poll(() => backups.rows.filter({ hasText: 'this computer' }).count()).toBe(2);
     await backups.backUp((dialog) => dialog.getByLabel('Snapshots to keep').fill('1'));
-    await page.getByText('1 older snapshot was deleted.').waitFor();
+    await page.getByText('2 older snapshots were deleted.').waitFor();
   });
 
   it('reports lost quorum and can still save a stale snapshot', async ({ app, page, main }) => {
