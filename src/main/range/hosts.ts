@@ -11,7 +11,7 @@ import type { ConsulArchive } from './consul-images.js';
 import { execInHost, execInHostOrThrow } from './exec.js';
 import { homeId } from './paths.js';
 import type { Credentials, RangeStateHost } from './state.js';
-import { STRICT_SYSCTLS, strictCommands } from './strict.js';
+import { STRICT_SYSCTLS, strictCommands, strictNameServer } from './strict.js';
 import { HOME_LABEL, RANGE_LABEL } from './types.js';
 
 /** Returns the name servers of a resolv.conf that other network namespaces can reach: none on loopback. */
@@ -282,13 +282,15 @@ cat >/etc/raftyard-resolv.conf
 export async function setUpHost(
   docker: Docker,
   host: RangeStateHost,
-  credentials: Credentials,
+  { credentials, strict }: HostPlan,
 ): Promise<string> {
   const container = docker.getContainer(host.container);
   const done = await execInHost(container, ['test', '-e', SETUP_MARK]);
   if (done.code !== 0) {
     const { stdout: resolver } = await execInHost(container, ['cat', '/etc/resolv.conf']);
-    const servers = (await nameservers()) || upstreamServers(resolver);
+    const servers = strict
+      ? `nameserver ${strictNameServer(host)}\n`
+      : (await nameservers()) || upstreamServers(resolver);
     const input = `${credentials.publicKey}\n${credentials.password}\n${servers}`;
     await execInHostOrThrow(host.name, msg`setting up the users`, container, ['sh', '-c', SETUP], input);
   }

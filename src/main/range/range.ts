@@ -233,7 +233,7 @@ async function boot(
     await startHost(docker, host, plan);
     const bare = state.bare === true && !(await hasDocker(docker, host));
     await waitForHost(docker, host, bare ? ['ssh', 'firewalld'] : ['ssh', 'docker', 'firewalld'], signal);
-    host.hostKey = await setUpHost(docker, host, plan.credentials);
+    host.hostKey = await setUpHost(docker, host, plan);
     await (bare ? leaveImages : sideLoad)(docker, host, archives);
     done++;
     emit({

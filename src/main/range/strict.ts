@@ -25,10 +25,15 @@ function onOneProcessor(container: string): string {
   return `taskset -pc $((${Number(range) + Number(host)} % $(nproc))) $$ >/dev/null 2>&1`;
 }
 
+/** Returns a strict host's name server: an unused address of the range, so that no query is meant for a real server. */
+export const strictNameServer = ({ address }: RangeStateHost): string => address.replace(/\d+$/, '253');
+
 /** Returns the commands that a strict host runs before systemd. The first host gets bash as `sh`, as on RHEL and Fedora. */
-export const strictCommands = ({ name, container }: RangeStateHost): string[] => [
-  ...(name === 'docker01' ? ['ln -sf bash /bin/sh'] : []),
+export const strictCommands = (host: RangeStateHost): string[] => [
+  ...(host.name === 'docker01' ? ['ln -sf bash /bin/sh'] : []),
   ...HOST_KEYS,
   LINGER,
-  onOneProcessor(container),
+  onOneProcessor(host.container),
+  // Queries then fail at once, instead of waiting for an answer to ARP.
+  `ip route add throw ${strictNameServer(host)}`,
 ];

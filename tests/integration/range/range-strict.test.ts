@@ -36,6 +36,12 @@ describe('a test range', () => {
         expect(answer).toContain('Network is unreachable');
   });
 
+  it('boots with an unreachable name server inside the range', async () => {
+    const server = range.hosts[0]?.address.replace(/\d+$/, '253');
+    expect(await onFirst('cat /etc/raftyard-resolv.conf')).toBe(`nameserver ${server}`);
+    expect(await onFirst(`ip route get ${server} 2>&1 || true`)).toContain('Network is unreachable');
+  });
+
   it('denies port 53 to Consul by default', async () => {
     expect(await onFirst(`timeout 50 docker run --net host ${AGENT} 2>&1 || true`)).toContain(
       '127.0.0.1:53: bind: permission denied',
