@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * npm test: set-up, lint and types, unit tests, and one story each on real hosts and in the window. npm run test:all (`--all`): also all
- * tests on hosts, in the window and of packages. npm run test:more (`--more`): also the repetitions and combinations that CI omits.
+ * npm test: set-up, lint and types, the quick unit tests, and one story each on real hosts and in the window. npm run test:all (`--all`): also all
+ * unit tests, and those on hosts, in the window and of packages. npm run test:more (`--more`): also the repetitions and combinations that CI omits.
  *
  *   --part NAME[,NAME…]  runs only these parts, and sets up only what they need
  *   --area NAME          runs only the host and app tests in the folders of this name; npm run test:area adds `--more`

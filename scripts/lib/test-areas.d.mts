@@ -2,3 +2,4 @@
 export function filesOfArea(project: string, area: string): string[];
 export function areasOf(projects: readonly string[]): string[];
 export function usesRange(files: readonly string[]): boolean;
+export function outsideCi(source: string): { line: number; text: string }[];

@@ -38,3 +38,15 @@ export function usesRange(files) {
   }
   return false;
 }
+
+/**
+ * Returns the places in a test's source that CI leaves out. Each has the title of its test or suite, or else its line of code, such as one
+ * that adds cases.
+ */
+export function outsideCi(source) {
+  const places = /\bmore\.(?:it|describe|MORE\)?)(?:(?:\.(?:each|for)\([^;]*?\))?\(\s*(['`])(.*?)\1)?/g;
+  return [...source.matchAll(places)].map(({ index, 2: title }) => {
+    const line = source.slice(0, index).split('\n').length;
+    return { line, text: title ?? source.split('\n')[line - 1].trim() };
+  });
+}

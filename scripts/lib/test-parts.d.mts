@@ -11,6 +11,8 @@ export interface Part {
   /** The project in vitest.config.ts; lint has none. */
   readonly project?: string;
   readonly files?: readonly string[];
+  /** Left out of a quick run. */
+  readonly slowFiles?: readonly string[];
   /** Set if it needs practice hosts. */
   readonly lanes?: number;
   /** Set if its files are in folders by area. */
@@ -25,6 +27,8 @@ export interface TestRun {
   readonly name: string;
   readonly parts: readonly Part[];
   readonly shard: string | undefined;
+  /** It is `npm test` without a choice of parts. */
+  readonly quick: boolean;
   readonly more: boolean;
   readonly retry: boolean;
   readonly consul: readonly string[];

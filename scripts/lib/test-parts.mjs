@@ -1,10 +1,16 @@
 /** The parts of a test run, and the options that select them. */
+import { readFileSync } from 'node:fs';
 import { filesOf } from './consul-files.mjs';
 import { Stop } from './run.mjs';
 import { areasOf, filesOfArea, usesRange } from './test-areas.mjs';
 
 /** The compilers of the programs in tests/lookups, with their Debian packages. */
 export const LOOKUP_COMPILERS = { gcc: 'gcc', 'musl-gcc': 'musl-tools', go: 'golang-go' };
+
+/** These files take most of the unit tests' time, so plain `npm test` leaves them out. */
+const SLOW_UNIT_FILES = JSON.parse(
+  readFileSync(new URL('../../tests/unit/slow-files.json', import.meta.url), 'utf8'),
+);
 
 /**
  * In running order. `lanes` is the number of files that run at a time, each on its own range. It is tuned for two cores: a host test waits
@@ -27,6 +33,7 @@ const PARTS = [
     title: 'Unit tests',
     suite: 'quick',
     project: 'unit',
+    slowFiles: SLOW_UNIT_FILES,
     programs: { ssh: 'openssh-client', shellcheck: 'shellcheck', fish: 'fish', tcsh: 'tcsh' },
   },
   {
@@ -162,6 +169,7 @@ export function selectRun(argv, env = process.env) {
     name: selection.length === 0 ? script : [script, '--', ...selection].join(' '),
     parts,
     shard,
+    quick: !all && !given.has('--part'),
     more,
     retry: retriesAreOn(env),
     consul: given.has('--consul') ? filesOf(['--consul', ...given.get('--consul')], '--consul') : [],
@@ -183,11 +191,18 @@ export function needsOf({ parts, more }) {
 }
 
 /** Returns Vitest's files, options and additional environment for one part of a run. */
-export function vitestOptions({ files = [], lanes }, { shard, more, retry }, env = process.env) {
+export function vitestOptions(
+  { files = [], slowFiles = [], lanes },
+  { shard, quick, more, retry },
+  env = process.env,
+) {
   return {
     files,
-    // A part can have fewer files than there are shards.
-    args: shard === undefined ? [] : [`--shard=${shard}`, '--passWithNoTests'],
+    args: [
+      // A part can have fewer files than there are shards.
+      ...(shard === undefined ? [] : [`--shard=${shard}`, '--passWithNoTests']),
+      ...(quick ? slowFiles.map((file) => `--exclude=${file}`) : []),
+    ],
     retry: retry && lanes !== undefined,
     env: {
       // Read by tests/integration/steps.ts.

@@ -3,7 +3,7 @@ import { describe, it, type RunnerTask, type TestContext } from 'vitest';
 
 /**
  * What CI leaves out: more cases of a kind that it has one of, more orders, more combinations. `npm run test:more` runs
- * them too; docs/development/testing.md lists them.
+ * them too, and `npm run test:outside-ci` lists them.
  */
 const MORE = process.env['RAFTYARD_TEST_MORE'] === '1';
 export const more = { it: it.runIf(MORE), describe: describe.runIf(MORE), MORE };

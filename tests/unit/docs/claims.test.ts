@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { outsideCi } from '../../../scripts/lib/test-areas.mjs';
 
 const read = (path: string): string => readFileSync(path, 'utf8');
 const all = (text: string, pattern: RegExp): string[] =>
@@ -36,7 +37,7 @@ const links = (page: string): { link: string; target: string; anchor: string | u
 function ciNote(file: string): string {
   if (!/^tests\/(unit|story|integration|e2e|packaging)\//.test(file)) return 'not in CI';
   const source = read(file);
-  if (!/\bmore\.(it|describe|MORE)\b/.test(source)) return '';
+  if (outsideCi(source).length === 0) return '';
   return /^(it|test|describe)\b/m.test(source) ? 'partly in CI' : 'not in CI';
 }
 

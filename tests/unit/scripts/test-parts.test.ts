@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Stop } from '../../../scripts/lib/run.mjs';
-import { usesRange } from '../../../scripts/lib/test-areas.mjs';
+import { outsideCi, usesRange } from '../../../scripts/lib/test-areas.mjs';
 import { needsOf, selectRun, vitestOptions } from '../../../scripts/lib/test-parts.mjs';
 import { unsupportedUnitTests } from '../../../scripts/lib/test-platform.mjs';
 
@@ -97,6 +97,32 @@ describe('a part', () => {
       },
     ]);
   });
+});
+
+describe('the slow unit tests', () => {
+  const excluded = (line: string) =>
+    options(line).flatMap(({ args }) => args.map((arg) => arg.replace('--exclude=', '')));
+
+  it('exist, and are left out of plain npm test only', () => {
+    expect(excluded('')).not.toEqual([]);
+    expect(excluded('').filter((file) => !existsSync(file))).toEqual([]);
+    expect(['--all', '--more', '--part unit'].flatMap(excluded)).toEqual([]);
+  });
+});
+
+it('lists the tests outside CI by title, and additional cases by their code', () => {
+  const source = `it('runs in CI', run);
+more.it(
+  'a test', run);
+more.describe.each(['a', 'b'])('a suite: %s', run);
+it.runIf(more.MORE)('a test of the app', run);
+const servers = more.MORE ? 3 : 1;`;
+  expect(outsideCi(source)).toEqual([
+    { line: 2, text: 'a test' },
+    { line: 4, text: 'a suite: %s' },
+    { line: 5, text: 'a test of the app' },
+    { line: 6, text: 'const servers = more.MORE ? 3 : 1;' },
+  ]);
 });
 
 describe('retries', () => {
