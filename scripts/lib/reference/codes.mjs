@@ -7,7 +7,9 @@ const PAGES = {
 
 Each finding of [\`raftyard doctor\`](../guide/en/when-it-breaks.md) has one of the codes on this page. Faults that can cause other
 faults are listed first. The column **Error text** quotes the messages that Consul, Docker or Linux prints when the problem occurs. The same message
-can appear under several codes, because it can have several causes. [中文](codes.zh.md)`,
+can appear under several codes, because it can have several causes.
+
+A fault marked with † is [only a risk](doctor.md#faults-and-risks) if \`doctor\` sees no harm from it. You can mute it in that case. [中文](codes.zh.md)`,
     sections: ['Faults', 'Risks', 'Notes'],
     head: ['Code', 'Meaning and next step', 'Error text'],
     stop: '. ',
@@ -16,7 +18,9 @@ can appear under several codes, because it can have several causes. [中文](cod
     path: 'docs/reference/codes.zh.md',
     intro: `# 诊断代码
 
-[\`raftyard doctor\`](../guide/zh/when-it-breaks.md) 的每项诊断结果都带有以下代码之一。故障按从根本到表面的顺序排列。最后一列是 Consul、Docker 或系统此时输出的报错，同一条报错可能有多种原因。[English](codes.md)`,
+[\`raftyard doctor\`](../guide/zh/when-it-breaks.md) 的每项诊断结果都带有以下代码之一。故障按从根本到表面的顺序排列。最后一列是 Consul、Docker 或系统此时输出的报错，同一条报错可能有多种原因。
+
+带 † 的故障在 \`doctor\` 未观察到实际影响时[只算风险](doctor.md#faults-and-risks)（英文），此时可以屏蔽。[English](codes.md)`,
     sections: ['故障', '风险', '提示'],
     head: ['代码', '含义与处理方法', '报错原文'],
     stop: '。',
@@ -35,8 +39,8 @@ export async function referenceOf(load) {
   return Object.fromEntries(
     Object.entries(PAGES).map(([language, { path, intro, sections, head, stop }]) => {
       const tables = [FAULT_CODES, RISK_CODES, NOTE_CODES].map((codes, at) => {
-        const rows = Object.entries(codes).map(([code, { title, next, errors }]) => [
-          `\`${code}\``,
+        const rows = Object.entries(codes).map(([code, { title, next, errors, canBeRisk }]) => [
+          `\`${code}\`${canBeRisk ? ' †' : ''}`,
           escaped(`${format(title, language)}${stop}${format(next, language)}`),
           errors.map((error) => `\`${error.replaceAll('|', '\\|')}\``).join('<br>'),
         ]);

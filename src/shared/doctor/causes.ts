@@ -1,7 +1,7 @@
 /** Runs rules, ranks their causes, and gives each problem of `status` to the first cause that explains it. Pure. */
 import { LEADERLESS } from '../live/status.js';
 import type { LiveProblem } from '../live/types.js';
-import { CODES, type FindingCode, severityOf } from './codes.js';
+import { CODES, type FindingCode, isFault } from './codes.js';
 import type { Cause, CauseRule, LiveCase } from './rules/case.js';
 
 export interface Explained {
@@ -25,7 +25,7 @@ export const isOutOfSight = ({ code, node }: Cause): boolean =>
 /** An outage comes before the fault of one agent, and that before one without any symptom yet. */
 function rankOf(cause: Cause, { problems, causes }: LiveCase, outages: readonly LiveProblem[]): number {
   const { code, explains = () => false } = cause;
-  if (severityOf(code) !== 'fault') return 5;
+  if (!isFault(cause)) return 5;
   if (isOutOfSight(cause)) return 4;
   // The lost quorum is the finding that has a repair.
   const isPart =

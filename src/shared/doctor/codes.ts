@@ -43,7 +43,7 @@ export const NOTE_CODES = {
   ...HISTORY_NOTES,
   'no-backups': entry(msg`The cluster has no backups`, msg`Save a snapshot.`),
   'member-left': entry(
-    msg`An agent has left the cluster on purpose`,
+    msg`An agent has left the cluster`,
     msg`If it should be a member, start it. Otherwise leave its host out of the diagnosis.`,
   ),
 } as const;
@@ -58,7 +58,21 @@ export const CODES: Readonly<Record<FindingCode, CodeEntry>> = {
   ...NOTE_CODES,
 };
 
-export function severityOf(code: FindingCode): 'fault' | 'risk' | 'note' {
-  if (Object.hasOwn(FAULT_CODES, code)) return 'fault';
+/** The codes that a document may mute. A mute applies only to findings that are risks. */
+export const MUTABLE_CODES: readonly string[] = Object.entries(CODES).flatMap(([code, { canBeRisk }]) =>
+  canBeRisk || Object.hasOwn(RISK_CODES, code) ? code : [],
+);
+
+/** What decides the severity of a finding. */
+export interface Weighed {
+  readonly code: FindingCode;
+  /** No harm was observed, so only a guess about intent would make this a fault. It counts for the codes that can be risks. */
+  readonly mayBeIntended?: boolean | undefined;
+}
+
+export function severityOf({ code, mayBeIntended }: Weighed): 'fault' | 'risk' | 'note' {
+  if (Object.hasOwn(FAULT_CODES, code)) return mayBeIntended && CODES[code].canBeRisk ? 'risk' : 'fault';
   return Object.hasOwn(RISK_CODES, code) ? 'risk' : 'note';
 }
+
+export const isFault = (cause: Weighed): boolean => severityOf(cause) === 'fault';

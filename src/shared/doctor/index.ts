@@ -8,7 +8,7 @@ import { gapOf, visibleIn } from '../reading.js';
 import { english } from '../text/index.js';
 import { defined } from '../values/defined.js';
 import { explain, isOutOfSight, withCauses } from './causes.js';
-import { CODES, NOTE_CODES, severityOf } from './codes.js';
+import { CODES, isFault, NOTE_CODES, severityOf } from './codes.js';
 import { historySummary } from './history/index.js';
 import { loadSummary } from './load/index.js';
 import { withCheckOfOthers } from './other-servers.js';
@@ -79,14 +79,14 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly MutedRisk[
   );
   const all = explain({ ...c, causes: [...c.causes, ...ofStatus] }).explained.map(
     ({ cause: found, symptoms }): Finding | Note => {
-      const { explains: _explains, shownBy: _shownBy, next, ...cause } = found;
+      const { explains: _explains, shownBy: _shownBy, mayBeIntended: _intended, next, ...cause } = found;
       const { hint } = withRunnableHints({ hint: next ?? CODES[cause.code].next }, evidence.offers);
       const advice = hint ?? CODES[cause.code].next;
       const guarded = withCheckOfOthers(c, found, advice);
       return {
         ...cause,
         ...(guarded && { unconfirmed: true }),
-        severity: severityOf(cause.code),
+        severity: severityOf(found),
         next: guarded ?? advice,
         symptoms: symptoms.filter(({ message }) => english(message) !== english(cause.message)),
       };
@@ -94,13 +94,14 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly MutedRisk[
   );
   const unmuted = all.filter((one) => one.severity !== 'note');
   const findings = unmuted.filter((finding) => !mutes.some(isMutedBy(finding)));
-  const faults = c.causes.filter(({ code }) => severityOf(code) === 'fault');
+  const faults = c.causes.filter(isFault);
   const isUnknown = faults.every((one) => isOutOfSight(one) || isOnlySilent(one, c));
   const hide = findingRedactor(evidence);
   return {
     cluster: evidence.name,
     asOf: new Date(c.at).toISOString(),
     health: faults.length === 0 ? 'healthy' : isUnknown ? 'unknown' : 'faulty',
+    ...(evidence.address !== undefined && { apiOnly: true }),
     findings: hide(findings),
     notes: hide(all.filter((one) => one.severity === 'note')),
     muted: unmuted.length - findings.length,

@@ -11,6 +11,8 @@ export interface DoctorResult {
   readonly asOf: string;
   /** `unknown`: no fault was seen, but the leader, voters, members or service health could not be read. */
   readonly health: 'healthy' | 'faulty' | 'unknown';
+  /** Present if the cluster was examined by its address, where many faults are not visible. */
+  readonly apiOnly?: true;
   /** Faults first, the most fundamental leading; then risks. */
   readonly findings: readonly Finding[];
   readonly notes: readonly Note[];

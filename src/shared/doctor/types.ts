@@ -26,7 +26,7 @@ export interface Observation {
 
 export interface Finding extends FindingPlace {
   readonly code: FindingCode;
-  /** `fault`: something does not work now. `risk`: it works, but can fail or be abused. */
+  /** `fault`: harm was observed, and it continues. `risk`: something can fail or be abused, or is wrong only if it is not intended. */
   readonly severity: 'fault' | 'risk';
   /** Present if the evidence suggests the cause, but does not prove it. */
   readonly likely?: true;

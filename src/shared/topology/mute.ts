@@ -1,6 +1,6 @@
 /** The document's `mute`: risks that `doctor` counts instead of listing. */
 import { z } from 'zod';
-import { FAULT_CODES, RISK_CODES } from '../doctor/codes.js';
+import { FAULT_CODES, MUTABLE_CODES } from '../doctor/codes.js';
 import { msg } from '../text/message.js';
 import type { Rule } from './fields.js';
 import { custom } from './setting-kinds.js';
@@ -8,10 +8,10 @@ import { show, suggest } from './text.js';
 import { text } from './text-shape.js';
 
 const riskCode: Rule = (code) => {
-  if (Object.hasOwn(RISK_CODES, code)) return undefined;
+  if (MUTABLE_CODES.includes(code)) return undefined;
   if (Object.hasOwn(FAULT_CODES, code))
     return { code: 'mute-fault', message: msg`${code} is a fault, and only risks can be muted` };
-  const meant = suggest(code, Object.keys(RISK_CODES));
+  const meant = suggest(code, MUTABLE_CODES);
   return {
     code: 'mute-unknown',
     message:
@@ -29,8 +29,8 @@ const place = (what: string) =>
 
 export const mutedRisk = z.strictObject({
   code: text(riskCode).meta({
-    description: "The risk's [code](codes.md#risks).",
-    examples: Object.keys(RISK_CODES),
+    description: "The risk's [code](codes.md). A fault with the same code is still reported.",
+    examples: [...MUTABLE_CODES],
   }),
   datacenter: place('datacenter'),
   node: place('node'),

@@ -67,14 +67,14 @@ export function Result({ diagnosis, ...actions }: ResultProps) {
 const ICONS = { healthy: CircleCheck, faulty: CircleAlert, unknown: CircleDashed };
 
 function Verdict({
-  diagnosis: { health, asOf },
+  diagnosis: { health, asOf, apiOnly },
   faults,
 }: Pick<ResultProps, 'diagnosis'> & { readonly faults: number }) {
   const say = useSay();
   const time = useTime();
   const Icon = ICONS[health];
   const words = {
-    healthy: msg`No fault found`,
+    healthy: apiOnly ? msg`No fault is visible through the API` : msg`No fault found`,
     faulty: plural(faults, msg`1 fault found`, msg`${faults} faults found`),
     unknown: msg`Health unknown`,
   };

@@ -3,7 +3,7 @@ import type { Skipped } from '../../live/rules/rule.js';
 import { gapOf, type Reading, unavailable } from '../../reading.js';
 import { type Message, msg } from '../../text/index.js';
 import { SERVICE_CODES } from '../codes/services.js';
-import { severityOf } from '../codes.js';
+import { isFault } from '../codes.js';
 import { type Case, type CauseRule, isBlamed } from '../rules/case.js';
 import { unusableAddresses } from './addresses.js';
 import { unreachableApis } from './api-access.js';
@@ -15,7 +15,7 @@ import { catalogsOf, ownServicesOf } from './view.js';
 /** Returns the agents that work. The fault of an agent itself also explains what it fails to register. */
 function registriesOf(c: Case): Registry[] {
   const catalogs = catalogsOf(c);
-  const ofAgents = c.causes.filter(({ code }) => severityOf(code) === 'fault' && !(code in SERVICE_CODES));
+  const ofAgents = c.causes.filter((one) => isFault(one) && !(one.code in SERVICE_CODES));
   return c.agents.flatMap((agent) => {
     const [own, catalog] = [ownServicesOf(c, agent), catalogs.find(({ name }) => name === agent.datacenter)];
     const isRenamed = c.problems.some(({ code, node }) => code === 'node-id-differs' && node === agent.node);

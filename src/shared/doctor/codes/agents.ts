@@ -1,6 +1,6 @@
 /** The codes of faults of agents and servers. */
 import { msg } from '../../text/index.js';
-import { entry } from './entry.js';
+import { entry, faultOrRisk } from './entry.js';
 
 /** Why an agent does not run. */
 export const START_CODES = {
@@ -91,7 +91,7 @@ export const START_CODES = {
     'dial tcp 127.0.0.1:8500: connect: connection refused',
   ),
   'host-unreachable': entry(msg`A host cannot be reached`, msg`Check its power, its network and sshd.`),
-  'no-agent': entry(
+  'no-agent': faultOrRisk(
     msg`A host has no Consul agent`,
     msg`Start its agent, or leave this host out of the diagnosis.`,
   ),
@@ -272,5 +272,9 @@ export const RAFT_CODES = {
     msg`If it is permanently gone, remove the peer. Without a leader, that takes a recovery with peers.json.`,
     'No cluster leader',
     'failed to make requestVote RPC',
+  ),
+  'server-missing': faultOrRisk(
+    msg`A datacenter has fewer servers than it had`,
+    msg`Diagnose the missing server’s host over SSH, or add another server. If you removed it on purpose, run consul force-leave -prune with its name.`,
   ),
 } as const;

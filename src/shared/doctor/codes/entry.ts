@@ -8,6 +8,8 @@ export interface CodeEntry {
   readonly next: Message;
   /** What Consul prints in this case. */
   readonly errors: readonly string[];
+  /** The rules may find this fault without evidence of harm. It is then a risk, which a document can mute. */
+  readonly canBeRisk?: true;
 }
 
 export const entry = (title: Message, next: Message, ...errors: string[]): CodeEntry => ({
@@ -15,5 +17,7 @@ export const entry = (title: Message, next: Message, ...errors: string[]): CodeE
   next,
   errors,
 });
+
+export const faultOrRisk: typeof entry = (...parts) => ({ ...entry(...parts), canBeRisk: true });
 
 export const APPLY = msg`Apply the document${suggest('apply')}.`;

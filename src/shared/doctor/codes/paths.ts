@@ -1,6 +1,6 @@
 /** The codes of findings about the path from an application to a service. */
 import { msg } from '../../text/index.js';
-import { entry } from './entry.js';
+import { entry, faultOrRisk } from './entry.js';
 
 export const PATH_FAULTS = {
   'dns-disabled': entry(
@@ -35,16 +35,16 @@ export const PATH_FAULTS = {
     msg`An application also queries a name server that cannot resolve Consul’s names`,
     msg`List only name servers that resolve Consul’s names, and let them forward all other names.`,
   ),
-  'dns-bypassed': entry(
+  'dns-bypassed': faultOrRisk(
     msg`An application’s name servers do not lead to Consul`,
     msg`Run a forwarder that sends Consul’s domain to the agent, and make it the only name server.`,
   ),
-  'dns-hidden': entry(
+  'dns-hidden': faultOrRisk(
     msg`ACLs hide a service from DNS`,
     msg`Grant node:read and service:read to the agent’s DNS token or, if it has none, to its default token or the anonymous token.`,
   ),
   'dns-failing': entry(msg`An agent fails DNS queries`, msg`Read the agent’s log.`),
-  'dns-alias-unresolved': entry(
+  'dns-alias-unresolved': faultOrRisk(
     msg`DNS answers with a host name that is not resolved`,
     msg`Register the instance with an IP address, or set recursors on the agents to servers that resolve its host name.`,
   ),
@@ -72,11 +72,11 @@ export const PATH_FAULTS = {
     msg`Consul returns an instance on whose port nothing listens`,
     msg`Start the application, correct the registered address and port, or deregister the instance. Give it a TCP or HTTP check on that address and port.`,
   ),
-  'instance-unroutable': entry(
+  'instance-unroutable': faultOrRisk(
     msg`Other hosts cannot reach an instance at its registered address`,
     msg`Register the host’s address, and a port that is published on it.`,
   ),
-  'instance-blocked': entry(
+  'instance-blocked': faultOrRisk(
     msg`Connections to a healthy instance are blocked`,
     msg`If applications on that host should reach the instance, allow the port in the firewalls of both hosts and between them, and check the route to the address.`,
   ),

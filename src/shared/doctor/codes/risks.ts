@@ -4,6 +4,16 @@ import { RPC_ISSUE } from '../../versions/rpc-issue.js';
 import { APPLY, entry } from './entry.js';
 
 export const CLUSTER_RISKS = {
+  'member-missing': entry(
+    msg`A member has failed, and Consul has since forgotten it`,
+    msg`If it should be a member, diagnose its host.`,
+    'EventMemberReap',
+  ),
+  'datacenter-missing': entry(
+    msg`The servers do not know a datacenter that they should have joined`,
+    msg`If it still exists, check its servers and port 8302, then run consul join -wan. Otherwise remove it from retry_join_wan.`,
+    'No path to datacenter',
+  ),
   'dns-denied': entry(
     msg`ACLs leave DNS answers empty`,
     msg`If applications use DNS, give the agents a default or DNS token that may read nodes and services.`,

@@ -1,10 +1,10 @@
 /** The codes of faults of services, their checks and their registration. */
 import { REGISTER_HOST_ADDRESS } from '../../live/confined-address.js';
 import { msg } from '../../text/index.js';
-import { APPLY, entry } from './entry.js';
+import { APPLY, entry, faultOrRisk } from './entry.js';
 
 const REGISTER_PORT = msg`Register the port that callers connect to. An application that chooses a free port must register after it has begun to listen.`;
-const END_EXCLUSION = msg`End the maintenance, or correct what the check warns of.`;
+export const END_MAINTENANCE = msg`If the maintenance is over, end it on that host with consul maint -disable, and add -service=ID for a single instance.`;
 
 /** Why a cluster with a leader fails its applications. */
 const READ_CONTAINER_LOG = msg`Read the container’s log, then start or remove the container.`;
@@ -50,7 +50,7 @@ export const SERVICE_CODES = {
     'rate limit exceeded',
   ),
   /** Target: the member's name. */
-  'node-renamed': entry(
+  'node-renamed': faultOrRisk(
     msg`An agent has a new name, and the old one remains`,
     msg`Remove the old name with consul force-leave. Set node_name, so that it does not follow the host’s name or a container’s ID.`,
     'Agent not live or unreachable',
@@ -67,7 +67,7 @@ export const SERVICE_CODES = {
     'Connection reset by peer',
     'Empty reply from server',
   ),
-  'registration-refused': entry(
+  'registration-refused': faultOrRisk(
     msg`An agent refuses to register a service`,
     msg`Correct the registration as the agent’s error says, then register the service again.`,
     'Missing service:write',
@@ -75,7 +75,7 @@ export const SERVICE_CODES = {
     'Request decode failed',
   ),
   /** Targets of this and the next three: service IDs. */
-  'catalog-registration-removed': entry(
+  'catalog-registration-removed': faultOrRisk(
     msg`An agent removes a service that only the catalog has`,
     msg`Register the service through the agent, with /v1/agent/service/register. Use /v1/catalog/register only with the name of a node that has no agent.`,
     'Deregistered service',
@@ -85,12 +85,12 @@ export const SERVICE_CODES = {
     msg`Look for sync errors in the agent’s log, and for a program that deregisters the service from the catalog.`,
     'Syncing service failed',
   ),
-  'service-reaped': entry(
+  'service-reaped': faultOrRisk(
     msg`An agent has deregistered a service that stayed critical`,
     msg`Repair the application or its check, then register the service again, usually by restarting the application.`,
     'Check for service has been critical for too long; deregistered service',
   ),
-  'definition-not-loaded': entry(
+  'definition-not-loaded': faultOrRisk(
     msg`An agent has not loaded a service definition`,
     msg`Put the file directly in a directory of -config-dir, with a name that ends in .json or .hcl. Check it with consul validate, then run consul reload.`,
     'extension must be .hcl or .json',
@@ -101,6 +101,11 @@ export const SERVICE_CODES = {
     'Unknown check ID',
     'does not have associated TTL',
   ),
+  /** Targets: service IDs. */
+  'service-gone': faultOrRisk(
+    msg`A service that an agent had is no longer registered`,
+    msg`If it is still needed, register it again: restart its application, or run consul reload if a file defines it.`,
+  ),
   'requests-refused': entry(
     msg`An agent keeps refusing an application’s requests`,
     msg`Correct the request or the agent’s settings, as the error says.`,
@@ -108,24 +113,24 @@ export const SERVICE_CODES = {
     'Unexpected response code: 403',
   ),
   /** Targets of this and the next four: service IDs. */
-  'instance-address-invalid': entry(
+  'instance-address-invalid': faultOrRisk(
     msg`The address of an instance is not valid`,
     msg`Register only an IP address or a host name as the address, without a scheme, a port or a path.`,
   ),
-  'instance-address-local': entry(msg`Only its own host can reach an instance`, REGISTER_HOST_ADDRESS),
+  'instance-address-local': faultOrRisk(msg`Only its own host can reach an instance`, REGISTER_HOST_ADDRESS),
   'instance-name-unresolved': entry(
     msg`The host name of an instance cannot be resolved`,
     msg`Register an IP address that other hosts can reach, or add the name to the DNS that they use.`,
     'UnknownHostException',
   ),
-  'instance-port-missing': entry(msg`An instance has no port`, REGISTER_PORT),
-  'service-unavailable': entry(
+  'instance-port-missing': faultOrRisk(msg`An instance has no port`, REGISTER_PORT),
+  'service-unavailable': faultOrRisk(
     msg`Maintenance or warnings leave a service without instances`,
-    END_EXCLUSION,
+    msg`End the maintenance, or correct what the check warns of.`,
     'No instances available',
   ),
   /** Targets of this and the codes of checks: service IDs. */
-  'zombie-instance': entry(
+  'zombie-instance': faultOrRisk(
     msg`Old instances of a service are still registered`,
     msg`Deregister them. Give the service a stable ID, or set deregister_critical_service_after.`,
   ),
@@ -156,6 +161,11 @@ export const SERVICE_CODES = {
     msg`An application sends no heartbeats`,
     msg`Start the application, or check its token and its agent’s address. If it is gone, deregister it.`,
     'TTL expired',
+  ),
+  'check-flapping': entry(
+    msg`A check keeps failing and recovering`,
+    msg`Find out why the application fails at times. If brief failures are acceptable, raise the check’s timeout or failures_before_critical.`,
+    'Check missed TTL, is now critical',
   ),
   'check-not-run': entry(
     msg`No agent runs the check of an external node`,
@@ -189,11 +199,14 @@ export const SERVICE_CODES = {
 } as const;
 
 export const SERVICE_RISKS = {
-  /** Targets of this and the next four: service IDs. */
-  'service-withheld': entry(
-    msg`Maintenance or warnings keep a service out of lookups for now`,
-    END_EXCLUSION,
+  /** Targets: service IDs. */
+  'check-missing': entry(
+    msg`An instance no longer has a health check`,
+    msg`Register the service again with its check, or run consul reload if a file defines it.`,
+    'Deregistered check',
   ),
+  /** Targets of this and the next four: service IDs. */
+  'service-withheld': entry(msg`Maintenance keeps a service out of lookups for now`, END_MAINTENANCE),
   'service-name-invalid': entry(
     msg`DNS cannot look up the name of a service`,
     msg`If applications use DNS, register the service under a name of letters, digits and hyphens.`,
@@ -210,6 +223,11 @@ export const SERVICE_RISKS = {
   'service-port-missing': entry(
     msg`A service has no port`,
     msg`If applications connect to it, register it with the port on which it listens.`,
+  ),
+  /** Targets: service IDs. */
+  'instance-idle': entry(
+    msg`A check is critical, but its instance does not seem meant to serve now`,
+    msg`If the instance should be serving, read the output of its check.`,
   ),
   /** Targets: accessor IDs. */
   'token-reads-no-node': entry(

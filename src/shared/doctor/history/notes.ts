@@ -3,7 +3,7 @@ import { groupBy } from '../../group-by.js';
 import type { LogEntry } from '../../live/inspection.js';
 import { visibleIn } from '../../reading.js';
 import { english, msg, namesOr } from '../../text/index.js';
-import { severityOf } from '../codes.js';
+import { isFault } from '../codes.js';
 import { type Agent, type Case, type Cause, observed, placeOfAgent, SLACK_MS } from '../rules/case.js';
 import { equalErrors, isWarning, lineKey } from './equal-lines.js';
 import { REPEATED } from './errors.js';
@@ -44,7 +44,7 @@ export function repeatingErrors(c: Case): Cause[] {
     .flatMap(({ message, evidence }) => [message, ...evidence.map(({ text }) => text)])
     .map(english);
   const [quoted, meanings] = [texts.map(lineKey), new Set(texts.map(meaningOf))];
-  const hasFault = c.causes.some(({ code }) => severityOf(code) === 'fault');
+  const hasFault = c.causes.some(isFault);
   // Checks have findings of their own, and a fault has its symptoms.
   const isNews = (text: string): boolean => {
     const kind = signOf(text)?.kind;

@@ -2,7 +2,7 @@
 import { groupBy } from '../../group-by.js';
 import { visibleIn } from '../../reading.js';
 import { durationText, msg } from '../../text/index.js';
-import { severityOf } from '../codes.js';
+import { isFault } from '../codes.js';
 import {
   type Case,
   type Cause,
@@ -118,7 +118,7 @@ const isExplained = (c: Case, datacenter: string): boolean =>
     (agent) =>
       agent.isServer &&
       agent.datacenter === datacenter &&
-      isBlamed({ ...c, causes: c.causes.filter(({ code }) => severityOf(code) === 'fault') }, agent.node),
+      isBlamed({ ...c, causes: c.causes.filter(isFault) }, agent.node),
   );
 
 const unexplained = (c: Case): Loaded[] => {

@@ -9,7 +9,7 @@ import { english, type Message, msg } from '../../text/index.js';
 import { JOIN_CODES, START_CODES } from '../codes/agents.js';
 import { LOAD_FAULTS } from '../codes/load.js';
 import type { PathCode } from '../codes/paths.js';
-import { severityOf } from '../codes.js';
+import { isFault } from '../codes.js';
 import { type Agent, type Case, type Cause, type CauseRule, hasOutage, observed } from '../rules/case.js';
 import { NOT_TRIED, OUTSIDE } from './dns.js';
 import type { PathsEvidence, Trip } from './evidence.js';
@@ -49,9 +49,9 @@ function isExcused(c: Case, host: string | undefined): boolean {
   const isAt = ({ node, nodes, ...place }: Cause): boolean =>
     place.host === host || agents.some((agent) => agent.node === node || nodes?.includes(agent.node));
   // A fault of one application, such as a refused request, leaves the host's paths as they are.
-  const isOfAgent = ({ code, service, explains }: Cause): boolean =>
-    code in AGENT_FAULTS ||
-    (severityOf(code) === 'fault' && service === undefined && c.problems.some((one) => explains?.(one)));
+  const isOfAgent = (cause: Cause): boolean =>
+    cause.code in AGENT_FAULTS ||
+    (isFault(cause) && cause.service === undefined && c.problems.some((one) => cause.explains?.(one)));
   return (
     agents.some(({ leader }) => !leader) ||
     c.causes.some((cause) => isOfAgent(cause) && isAt(cause)) ||
@@ -71,9 +71,7 @@ function problemsOf(c: Case, { trip, service, hops }: Walked): PathHop[] {
   if (hasOutage(c, trip.datacenter) || isExcused(c, trip.host)) return [];
   const dns = hops.filter(({ kind }) => kind !== 'instance');
   const broken = firstBroken(dns);
-  const hasCause = c.causes.some(
-    (one) => service !== undefined && one.service === service && severityOf(one.code) === 'fault',
-  );
+  const hasCause = c.causes.some((one) => service !== undefined && one.service === service && isFault(one));
   return [
     ...(broken ? [broken] : trip.dns === 'nearby' ? [] : dns),
     ...hops.filter(({ kind }) => kind === 'instance'),

@@ -15,6 +15,7 @@ import type { LiveDatacenter, LiveProblem, LiveProblemCode } from '../../live/ty
 import { type Gap, visibleIn } from '../../reading.js';
 import { english, type Message, type Text } from '../../text/index.js';
 import { sameAddress } from '../../values/index.js';
+import type { Weighed } from '../codes.js';
 import type { Finding, FindingPlace, InspectedEvidence, Observation } from '../types.js';
 
 /** An inspected agent. What could not be read is undefined. */
@@ -41,7 +42,7 @@ export interface Agent {
 
 export type Configured = Agent & { readonly settings: AgentSettings };
 
-export interface Cause extends Omit<Finding, 'severity' | 'symptoms' | 'next' | 'unconfirmed'> {
+export interface Cause extends Omit<Finding, 'severity' | 'symptoms' | 'next' | 'unconfirmed'>, Weighed {
   readonly next?: Message | undefined;
   /** The problem of `status` that shows the cause, if one does. */
   readonly shownBy?: LiveProblem;
