@@ -161,10 +161,14 @@ describe('a reboot of all hosts', () => {
     await bareHosts(topology);
   });
 
-  it('ends with a leader and the data intact, in any boot order', async () => {
+  it('is deployed with a minimum quorum', async () => {
     const { summary } = await applyTo(topology);
     expect(summary.failed).toEqual([]);
     expect(await autopilot()).toMatchObject({ MinQuorum: 3, MaxTrailingLogs: 250 });
+  });
+
+  // In CI, the resolver's tests cut the power of all hosts.
+  more.it('ends with a leader and the data intact, in any boot order', async () => {
     await rootScript(
       topology,
       'docker01',
@@ -174,7 +178,7 @@ describe('a reboot of all hosts', () => {
       ['docker03', 'docker02', 'docker01'],
       ['docker02', 'docker01', 'docker03'],
     ];
-    for (const order of more.MORE ? orders : orders.slice(0, 1)) {
+    for (const order of orders) {
       await Promise.all(
         order.map((name, index) => new Promise((r) => setTimeout(r, index * 400)).then(() => reboot(name))),
       );

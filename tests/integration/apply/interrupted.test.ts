@@ -20,10 +20,10 @@ beforeEach(async () => {
 describe('an interrupted apply', () => {
   // With these seeds the fault comes in the middle of the run.
   it.each([
-    ['engine-killed', 11],
     ['connection-cut', 13],
     ...(more.MORE
       ? ([
+          ['engine-killed', 11],
           ['second-computer', 15],
           ['other-document', 20],
         ] as const)

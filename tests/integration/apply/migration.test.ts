@@ -1,4 +1,4 @@
-/** A sole server moves to another host and nodes are renamed, while an application writes. lifecycle.test.ts migrates a secured cluster. */
+/** A sole server moves to another host and nodes are renamed, while an application writes. lifecycle.test.ts migrates to new names. */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
@@ -44,22 +44,17 @@ describe('a cluster without security', () => {
   beforeAll(async () => {
     base = await rangeDocument(SHORT_TIMERS);
     await bareHosts(base);
-    expect((await applyTo(cluster(node('old', 1), node('client', 3, 'client')))).summary.result).toBe('done');
+    expect((await applyTo(cluster(node('new', 2), node('client', 3, 'client')))).summary.result).toBe('done');
   });
   afterAll(async () => {
     await bareHosts(base);
   });
 
-  it('moves its only server to another host', async () => {
-    await applyWithoutLoss(cluster(node('new', 2), node('client', 3, 'client')), 3);
-    expect(await rootScript(base, 'docker01', 'docker ps -aq; docker volume ls -q')).toBe('');
-    const outdated = { ...cluster(node('old', 1)), hosts: base.hosts.slice(0, 1) };
-    expect((await planFor(outdated)).issues.map(({ code }) => code)).toContain('old-servers-unavailable');
-  });
-
   it('moves its only server and keeps its name', async () => {
     await applyWithoutLoss(cluster(node('new', 1), node('client', 3, 'client')), 3);
     expect(await rootScript(base, 'docker02', 'docker ps -aq; docker volume ls -q')).toBe('');
+    const outdated = { ...cluster(node('new', 2)), hosts: base.hosts.slice(1, 2) };
+    expect((await planFor(outdated)).issues.map(({ code }) => code)).toContain('old-servers-unavailable');
   });
 
   it('renames its only server on its host', async () => {

@@ -42,7 +42,8 @@ function withNodes(
   return { ...topology, datacenters: made, hosts: topology.hosts.filter((host) => used.has(host.name)) };
 }
 
-describe('one server', () => {
+// In CI, migration.test.ts and secure-wan.test.ts add and remove servers.
+more.describe('one server', () => {
   it('elects itself, grows to three servers with its data, and shrinks back without losing a write', async () => {
     const three = await rangeDocument(SHORT_TIMERS);
     const one = withNodes(three, { dc1: [{}] });

@@ -6,6 +6,7 @@ import { trialText } from '../../incidents/results.js';
 import { INCIDENTS } from '../../incidents/table/index.js';
 import { hasPassed, tryIncident } from '../../incidents/trial.js';
 import { hostsOf } from '../../incidents/types.js';
+import { more } from '../steps.js';
 import { range } from '../support.js';
 
 const machines = machinesOf(range);
@@ -13,14 +14,20 @@ const machines = machinesOf(range);
 beforeAll(() => Promise.all(machines.map(clearHost)));
 afterAll(() => Promise.all(machines.map((machine) => machine.close())));
 
-it.for([
-  ['f08-stale-peer', 'unit', 'commands'],
+const CASES = [
   ['f15-gossip-key-differs', 'container', 'commands'],
   ['f20-zombie-instances', 'unit', 'fix'],
-] as const)('diagnoses %s (%s), and repairs it by %s', async ([name, form, means], { signal }) => {
-  const incident = INCIDENTS.find((one) => one.name === name);
-  if (incident === undefined) throw new Error(`no incident is named ${name}`);
-  const trial = await tryIncident(incident, form, machines.slice(0, hostsOf(incident.shape)), { signal });
-  expect(hasPassed(trial), `${trialText(trial)}\n${trial.transcript}`).toBe(true);
-  expect(trial.means).toEqual([means]);
-});
+  ['f08-stale-peer', 'unit', 'commands'],
+] as const;
+
+// In CI, doctor-fix.test.ts covers `--fix` and the printed steps for Raft.
+it.for(more.MORE ? CASES : CASES.slice(0, 1))(
+  'diagnoses %s (%s), and repairs it by %s',
+  async ([name, form, means], { signal }) => {
+    const incident = INCIDENTS.find((one) => one.name === name);
+    if (incident === undefined) throw new Error(`no incident is named ${name}`);
+    const trial = await tryIncident(incident, form, machines.slice(0, hostsOf(incident.shape)), { signal });
+    expect(hasPassed(trial), `${trialText(trial)}\n${trial.transcript}`).toBe(true);
+    expect(trial.means).toEqual([means]);
+  },
+);
