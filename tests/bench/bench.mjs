@@ -5,24 +5,23 @@
  * Five rounds or more write docs/benchmarks.md, unless --sizes replaces the numbers of hosts of `planning` or `fleet`.
  * Targets, ratios and breakdowns are printed to the terminal only. Exit code 1 when one is missed.
  */
+import { randomUUID } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { heading, main, root, Stop } from '../../scripts/lib/run.mjs';
 import { setUp, systemPackages } from '../../scripts/lib/setup.mjs';
 import { backgroundPart } from './lib/background.mjs';
 import { firstCheckPart } from './lib/first-check.mjs';
 import { FLEET_SIZES, fleetPart, measureFleet } from './lib/fleet.mjs';
-import { Hosts, output } from './lib/hosts.mjs';
+import { Hosts } from './lib/hosts.mjs';
 import { latencyPart } from './lib/latency.mjs';
 import { leaderPart } from './lib/live.mjs';
-import { ansible, apply, baseline, classicScript, scripts } from './lib/methods.mjs';
 import { partName } from './lib/part-names.mjs';
-import { PHASES } from './lib/phases.mjs';
-import { registrarPart } from './lib/registrar.mjs';
-import { deploySection, median, spread, withRange, withSection } from './lib/report.mjs';
+import { quorumPart } from './lib/quorum.mjs';
+import { registrarCostPart, registrarPart } from './lib/registrar.mjs';
+import { idlePercent, withResult } from './lib/report.mjs';
 import { startPart } from './lib/starts.mjs';
 
 /** Can be overridden so that two runs share a computer. */
@@ -74,103 +73,18 @@ const modernImage = (hosts) =>
 const givenImage = (hosts) =>
   hosts.range.images.find((name) => /^hashicorp\/consul:(?!1\.8\.7$)/.test(name)) ?? modernImage(hosts);
 
-async function measure(hosts, method) {
-  await hosts.bare();
-  await method.prepare?.();
-  await sleep(1000); // let background work of the previous round finish
-  const observer = hosts.observe();
-  const began = performance.timeOrigin + performance.now();
-  try {
-    const [agreed, own] = await Promise.all([observer.agreed, method.run()]);
-    const created = await hosts.firstCreated();
-    return { quorum: agreed - created, whole: agreed - began, own };
-  } finally {
-    observer.stop();
-  }
-}
-
-async function versionsOf(hosts) {
-  const [host] = hosts.list;
-  const docker = await hosts.ssh(host, "docker version -f '{{.Server.Version}}'", { shared: true });
-  const text = await output('ansible-playbook', ['--version'], {
-    env: { ...process.env, LC_ALL: 'C.UTF-8' },
-  });
-  return {
-    docker: docker.trim(),
-    ansible: /core (\d[\w.]*)/.exec(text)?.[1] ?? 'unknown',
-    consul: await hosts.consulVersion(),
-  };
-}
-
-async function compare(hosts, folder, rounds, rangeTopology) {
-  const image = (family) => {
-    const found = hosts.range.images.find((name) => name.startsWith(family));
-    if (found === undefined) throw new Stop(`The range has no ${family} image.`);
-    return found;
-  };
-  const document = join(folder, 'bench.raftyard');
-  writeFileSync(document, rangeTopology(RANGE, { firewall: 'leave', image: modernImage(hosts) }));
-  await hosts.bare();
-  const start = await baseline(hosts, document);
-  const methods = {
-    scripts: {
-      title: 'classic start scripts over SSH, one host at a time',
-      run: scripts(hosts, image('progrium/consul')),
-    },
-    ansible: {
-      title: 'the same scripts by Ansible, all hosts at once',
-      run: ansible(
-        hosts,
-        hosts.list.map((_, index) => classicScript(hosts.list, index, image('progrium/consul'))),
-        folder,
-      ),
-    },
-    baseline: { title: 'Raftyard’s `docker run` lines in parallel, over open connections', ...start },
-    apply: { title: '**`raftyard apply`**', run: apply(document) },
-  };
-  const names = Object.keys(methods);
-  const results = Object.fromEntries(
-    names.map((name) => [name, { title: methods[name].title, quorum: [], whole: [], own: [] }]),
-  );
-  let versions;
-  for (let round = 0; round < rounds; round++) {
-    heading(`Round ${round + 1} of ${rounds}`);
-    for (let turn = 0; turn < names.length; turn++) {
-      const name = names[(round + turn) % names.length];
-      const { quorum, whole, own } = await measure(hosts, methods[name]);
-      results[name].quorum.push(quorum);
-      results[name].whole.push(whole);
-      if (typeof own === 'number') results[name].own.push(own);
-      console.log(
-        `${name.padEnd(8)} ${(quorum / 1000).toFixed(2).padStart(6)} s  (whole ${(whole / 1000).toFixed(2)} s)`,
-      );
-    }
-    versions ??= await versionsOf(hosts);
-  }
-  return { rounds, results, versions };
-}
-
-/** Each part returns its targets, its section of docs/benchmarks.md, and perhaps pictures by their path in docs. */
+/** Each part returns its targets, and its section or row of docs/benchmarks.md. */
 const PARTS = {
   startup: (_hostsOf, folder, rounds) => startPart(folder, rounds),
-  async deploy(hostsOf, folder, rounds, rangeTopology) {
+  async deploy(hostsOf, _folder, rounds, rangeTopology) {
     const hosts = await hostsOf(3);
-    heading('Raftyard’s own time');
-    const modern = modernImage(hosts);
-    const document = join(folder, 'speed.raftyard');
-    writeFileSync(document, rangeTopology(RANGE, { firewall: 'open', image: modern }));
+    const text = rangeTopology(RANGE, { firewall: 'open', image: modernImage(hosts) });
     // Imported late: it needs npm packages, which the set-up installs.
-    const { measureSpeed } = await import('./lib/speed.mjs');
-    const speed = await measureSpeed(hosts, folder, rounds, { document, image: modern });
-    const run = await compare(hosts, folder, rounds, rangeTopology);
-    heading('Medians');
-    for (const { title, quorum } of Object.values(run.results))
-      console.log(`${(median(quorum) / 1000).toFixed(2).padStart(6)} s  (${spread(quorum)})  ${title}`);
-    console.log(`Raftyard’s own quorumMs: ${withRange(run.results.apply.own)} s`);
-    heading('Phases of the first apply, which overlap between hosts');
-    for (const [name, { title }] of Object.entries(PHASES))
-      console.log(`${withRange(speed.phases.map((each) => each[name]))} s  ${title}`);
-    return deploySection(run, speed);
+    return (await import('./lib/speed.mjs')).deployPart(hosts, text, rounds);
+  },
+  async quorum(hostsOf, _folder, rounds, rangeTopology) {
+    const hosts = await hostsOf(3);
+    return quorumPart(hosts, rangeTopology(RANGE, { firewall: 'leave', image: modernImage(hosts) }), rounds);
   },
   async latency(hostsOf, _folder, rounds, rangeTopology) {
     const hosts = await hostsOf(3);
@@ -228,15 +142,17 @@ const PARTS = {
     const hosts = await hostsOf(1);
     return (await import('./lib/load.mjs')).loadPart(hosts, givenImage(hosts), rounds);
   },
-  async rolling(hostsOf, folder, rounds, rangeTopology) {
-    const { CLIENTS, measureRolling, rollingSection } = await import('./lib/rolling.mjs');
-    const hosts = await hostsOf(3 + CLIENTS);
-    heading('Rolling changes');
-    const measured = await measureRolling(hosts, folder, rounds, (clients) =>
-      rangeTopology(RANGE, { firewall: 'leave', clients }),
-    );
-    return rollingSection(measured);
+  async rolling(hostsOf, _folder, rounds, rangeTopology) {
+    const { rollingPart } = await import('./lib/rolling.mjs');
+    return rollingPart(await hostsOf(3), rangeTopology(RANGE, { firewall: 'leave' }), rounds);
   },
+  async 'rolling-clients'(hostsOf, _folder, rounds, rangeTopology) {
+    const { CLIENTS, rollingClientsPart } = await import('./lib/rolling.mjs');
+    const hosts = await hostsOf(3 + CLIENTS);
+    return rollingClientsPart(hosts, rangeTopology(RANGE, { firewall: 'leave', clients: CLIENTS }), rounds);
+  },
+  'registrar-cost': async (hostsOf, _folder, rounds, rangeTopology) =>
+    registrarCostPart(await hostsOf(2), rounds, rangeTopology),
   registrar: async (hostsOf, _folder, rounds, rangeTopology, { registrator }) =>
     registrarPart(await hostsOf(2), rounds, rangeTopology, registrator),
   'first-check': async (hostsOf, _folder, rounds, rangeTopology, { registrator }) =>
@@ -260,30 +176,30 @@ await main(async () => {
       consul,
       onProgress: ({ title }) => console.log(`${title}`),
     });
-    hosts = new Hosts({ ...range, hosts: range.hosts.slice(0, count) }, folder);
+    hosts = new Hosts({ ...range, hosts: range.hosts.slice(0, count) }, mkdtempSync(join(folder, 'part-')));
     await hosts.open();
+    await hosts.wipe();
     return hosts;
   };
   try {
     let missed = false;
     for (const part of only === undefined ? Object.values(PARTS) : [PARTS[only]]) {
-      const {
-        verdicts,
-        text,
-        pictures = {},
-      } = await part(hostsOf, folder, rounds, rangeTopology, { registrator, sizes });
+      const idle = await idlePercent();
+      // Each part has its own cluster, so that this computer's records of the previous one do not apply.
+      const id = randomUUID();
+      const topology = (name, settings) => rangeTopology(name, { id, ...settings });
+      const result = await part(hostsOf, folder, rounds, topology, { registrator, sizes });
+      const { verdicts, text } = result;
+      console.log(`\n${text('')}`);
       for (const { what, ratio, target, met } of verdicts)
         console.log(`${String(ratio).padStart(6)}    ${what}: ${target}, ${met ? 'met' : 'MISSED'}`);
       missed ||= verdicts.some(({ met }) => !met);
       if (rounds >= MINIMUM && sizes === undefined) {
         const path = join(root, 'docs', 'benchmarks.md');
-        writeFileSync(path, withSection(readFileSync(path, 'utf8'), text));
-        for (const [name, svg] of Object.entries(pictures)) writeFileSync(join(root, 'docs', name), svg);
+        writeFileSync(path, withResult(readFileSync(path, 'utf8'), result, idle));
         console.log('\nWrote docs/benchmarks.md.');
       } else
-        console.log(
-          `\n${text}\nFewer than ${MINIMUM} rounds, or other sizes: docs/benchmarks.md is left as it is.`,
-        );
+        console.log(`\nFewer than ${MINIMUM} rounds, or other sizes: docs/benchmarks.md is left as it is.`);
     }
     return missed ? 1 : 0;
   } finally {

@@ -1,7 +1,6 @@
 /** Measures commands on a real Consul that is connected by address, beside Consul's own. */
 import { randomUUID } from 'node:crypto';
 import { statSync, writeFileSync } from 'node:fs';
-import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { root, Stop } from '../../../scripts/lib/run.mjs';
 import { output } from './hosts.mjs';
@@ -57,25 +56,17 @@ export const addressCommandsPart = (hosts, image, rounds) =>
         await consul('watch', '-type=checks');
       },
     );
-    const body = `This benchmark compares two Raftyard commands with Consul's own CLI. Both programs connect to the HTTP address of one Consul ${version} server, which runs
-on the same computer without ACLs. The server's KV store holds small JSON values, and its snapshot is ${Math.round(statSync(path('consul.snap')).size / 1000)} kB in size. Each service in its catalog has
-one health check.
-
-The benchmark compares \`raftyard status\` with three Consul commands that it runs one after another: \`consul members\`,
-\`consul operator raft list-peers\` and \`consul watch -type=checks\`. Raftyard and Consul's CLI are measured alternately, ${rounds} times each, and the times
-include each program's startup. The load average was ${loadavg()[0].toFixed(1)} at the end.
+    const verdicts = [
+      atMost('`snapshot save` ÷ Consul’s', ...save, 1.5),
+      atMost('`status` ÷ Consul’s three commands', ...status, 1.5),
+    ];
+    const body = `Raftyard and Consul's own CLI take ${rounds} turns against one local Consul ${version} server without ACLs. The times include each program's startup.
+The snapshot has ${Math.round(statSync(path('consul.snap')).size / 1000)} kB, and each service has one check. In place of \`status\`, Consul runs \`members\`, \`operator raft list-peers\` and
+\`watch -type=checks\`, one after another.
 
 | Median, ms | Raftyard | Consul |
 |---|---|---|
 | \`snapshot save\`, ${KEYS.toLocaleString('en')} keys | ${save.map(Math.round).join(' | ')} |
 | \`status\`, ${SERVICES.toLocaleString('en')} services | ${status.map(Math.round).join(' | ')} |`;
-    return section(
-      'address-commands',
-      'Commands by address',
-      [
-        atMost('`snapshot save` ÷ Consul’s', ...save, 1.5),
-        atMost('`status` ÷ Consul’s three commands', ...status, 1.5),
-      ],
-      body,
-    );
+    return section('address-commands --consul FILE', 'Commands by address', verdicts, body);
   });

@@ -1,9 +1,8 @@
 /** Measures the window on a large cluster that is connected by address, beside a small one. */
-import { loadavg } from 'node:os';
 import { withConnected } from './connected.mjs';
 import { electron } from './electron.mjs';
 import { INSTANCES_PER_SERVICE, largeCluster, RECORDED } from './large-cluster.mjs';
-import { atMost, median, section, within } from './report.mjs';
+import { atMost, median, row, series, within } from './report.mjs';
 
 const SIZES = { small: [10, 100], large: [1000, 10_000] };
 const STAY_MS = 4000;
@@ -67,34 +66,19 @@ export async function addressPart(folder, rounds) {
       runs[name].push(await measure(withApp, folder, size));
     }
   const both = (of) => [runs.large, runs.small].map((all) => median(all.map(of)));
-  const row = (title, of) => `| ${title} | ${both(of).map(Math.round).join(' | ')} |`;
+  const figures = (of) => series(both(of), Math.round);
   const pages = Object.keys(PAGES);
   const sum = (what) => (run) => pages.reduce((total, page) => total + run[page][what], 0);
   for (const page of pages)
-    console.log(row(`${page}: longest time between frames`, (run) => run[page].longest));
+    console.log(`${page}: at most ${figures((run) => run[page].longest)} ms between frames`);
   const connections = Math.max(...runs.large.map((run) => run.connections));
-  const body = `This benchmark connects the app to a mock, a local HTTP server that imitates a cluster with responses recorded from Consul ${RECORDED}. Each service has ${INSTANCES_PER_SERVICE}
-instances, and each instance has one health check. Every second, the mock changes the status of one check in the whole cluster.
-
-The benchmark connects the app (Electron ${version}) to a simulated Consul cluster, and shows the app's Topology, Services and Overview pages for ${STAY_MS / 1000} s
-each. It then makes a health check fail, and measures how soon the Overview page lists that failure. It does this ${rounds} times each for a cluster of
-1,000 nodes and a cluster of 10, alternating between them. The app never had more than ${connections} HTTP connections open to the large cluster. The load
-average was ${loadavg()[0].toFixed(1)} at the end.
-
-| Time, ms | 1,000 nodes, 10,000 instances | 10 nodes, 100 instances |
-|---|---|---|
-${[
-  row('from a failing check to its event', (run) => run.delay),
-  row('from a click until Topology is painted', (run) => run.Topology.open),
-].join('\n')}`;
-  return section(
-    'address',
-    'A cluster of 1,000 nodes, connected by address',
-    [
-      atMost('opening the pages, large ÷ small', ...both(sum('open')), 3),
-      atMost('mean time between frames, large ÷ small', ...both(sum('frame')), 1.5),
-      within('most open at once', connections, 16, 'connections'),
-    ],
-    body,
-  );
+  const verdicts = [
+    atMost('opening the pages, large ÷ small', ...both(sum('open')), 3),
+    atMost('mean time between frames, large ÷ small', ...both(sum('frame')), 1.5),
+    within('most open at once', connections, 16, 'connections'),
+  ];
+  return row('address', 'Watching by address', verdicts, {
+    result: `1,000 / 10 nodes: a failing check shows after ${figures((run) => run.delay)} ms; Topology opens in ${figures((run) => run.Topology.open)} ms; at most ${connections} connections`,
+    method: `Electron ${version} watches a mock of Consul ${RECORDED} with ten instances a node, in which one check changes every second.`,
+  });
 }

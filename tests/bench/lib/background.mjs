@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { root, Stop } from '../../../scripts/lib/run.mjs';
 import { homeFor, withCluster } from './cluster.mjs';
 import { electron } from './electron.mjs';
-import { section, within } from './report.mjs';
+import { row, series, within } from './report.mjs';
 
 const COUNTS = [0, 1, 9];
 /** Five rounds include one full check of all hosts, which runs every ten minutes. */
@@ -60,19 +60,8 @@ export async function backgroundPart(hosts, text, rounds) {
     within(`share of a core for each of ${many.count} clusters`, each('percent'), 1, '%', 2),
     within(`memory for each of ${many.count} clusters`, each('mb'), 15, 'MB', 1),
   ];
-  const lines = rows.map(
-    ({ count, percent, mb }) => `| ${count} | ${percent.toFixed(2)} | ${mb.toFixed(0)} |`,
-  );
-  const body = `The *background watch* lets the app monitor clusters from the system tray. In this benchmark, three instances of the app (Electron ${version}) run at the
-same time, and each watches a different number of clusters. To simulate several clusters, an instance watches copies of one document, which describes
-a healthy cluster of three servers.
-
-The benchmark starts three instances of the Raftyard app, waits one minute, and then measures their CPU use for ${ms / 60_000} minutes. The column "Memory"
-shows how much memory each instance uses after those ${ms / 60_000} minutes. Memory that several processes share is split evenly among them. Watching the first
-cluster costs more memory than each further one, because the app must first load its tray icon and its code for connecting to hosts.
-
-| Clusters | Share of a core, % | Memory, MB |
-|---|---|---|
-${lines.join('\n')}`;
-  return section('background', 'Background watch', verdicts, body);
+  return row('background', 'Background watch', verdicts, {
+    result: `${COUNTS.join(' / ')} clusters: ${series(rows, ({ percent }) => percent.toFixed(2))}% of a core, ${series(rows, ({ mb }) => mb.toFixed(0))} MB`,
+    method: `Three apps on Electron ${version} watch copies of a three-server document for ${ms / 60_000} minutes. The first cluster also loads the tray icon and the SSH code.`,
+  });
 }

@@ -1,11 +1,10 @@
 /** Measures the time from Connect to the Overview of a large cluster, beside plain requests for the same responses. */
-import { loadavg } from 'node:os';
 import { Stop } from '../../../scripts/lib/run.mjs';
 import { withConnected } from './connected.mjs';
 import { electron } from './electron.mjs';
 import { INSTANCES_PER_SERVICE, largeCluster, RECORDED } from './large-cluster.mjs';
 import { transact, withServer } from './local-server.mjs';
-import { atMost, median, section } from './report.mjs';
+import { atMost, median, row, series } from './report.mjs';
 
 const NODES = 1000;
 const INSTANCES = 10_000;
@@ -95,25 +94,12 @@ export async function connectPart(hosts, image, rounds) {
   });
   const cluster = await largeCluster(NODES, INSTANCES);
   const mock = await measure(withApp, hosts.folder, cluster.url, rounds).finally(cluster.close);
-  const body = `This benchmark measures the time from a click on the app's Connect button until its Overview page shows that a large cluster has ${SERVICES} services. The
-app (Electron ${version}) is started anew for each of ${rounds} rounds. The column "Baseline" shows how long a plain Node program takes to fetch and parse the
-same data from Consul.
-
-The benchmark connects the app first to a real Consul server, and then to a mock that imitates Consul's API. Both run on the same computer as the app,
-and hold a catalog of made-up nodes. No agents run for those nodes, so the real server does not list them as cluster members. The mock does list them
-as members, as a real cluster would. The load average was ${loadavg()[0].toFixed(1)} at the end.
-
-| 1,000 nodes, 10,000 instances | Overview, ms | Baseline, ms |
-|---|---|---|
-| Consul ${consul} | ${real.map(Math.round).join(' | ')} |
-| a mock of Consul ${RECORDED} | ${mock.map(Math.round).join(' | ')} |`;
-  return section(
-    'connect',
-    'From Connect to the Overview',
-    [
-      atMost('Connect to Overview ÷ fetching the same responses', ...real, 3),
-      atMost('the same with the mock’s 1,000 members', ...mock, 3),
-    ],
-    body,
-  );
+  const verdicts = [
+    atMost('Connect to Overview ÷ fetching the same responses', ...real, 3),
+    atMost('the same with the mock’s 1,000 members', ...mock, 3),
+  ];
+  return row('connect', 'From Connect to the Overview', verdicts, {
+    result: `the app / plain requests for the same data: ${series(real, Math.round)} ms on Consul ${consul}, ${series(mock, Math.round)} ms on a mock of ${RECORDED}`,
+    method: `Electron ${version} reads 1,000 made-up nodes with 10,000 instances. Only the mock lists them as members.`,
+  });
 }

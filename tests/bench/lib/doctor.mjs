@@ -1,12 +1,11 @@
 /** Measures `doctor` on five hosts: beside `status` while they are healthy, and while two of them are silent. */
 import { writeFileSync } from 'node:fs';
-import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import Docker from 'dockerode';
 import { parse, stringify } from 'yaml';
 import { raftyard } from './methods.mjs';
 import { waitFor } from './registering.mjs';
-import { atMost, s, section, within } from './report.mjs';
+import { atMost, row, s, series, within } from './report.mjs';
 import { compare } from './turns.mjs';
 
 /** Freezes hosts while `work` runs. Their connections then hang, as with a machine that lost its network. */
@@ -55,21 +54,12 @@ export async function doctorPart(hosts, text, rounds) {
   const silent = await whileSilent(hosts.range, hosts.list.slice(2, 4), () =>
     compare(rounds, run('doctor', 1), run('status', 1)),
   );
-  const body = `This benchmark runs \`raftyard doctor\` and \`raftyard status\` on a Consul ${version} cluster with three servers, two clients and ${5 * SERVICES_PER_NODE} services. The two
-commands take turns for ${rounds} rounds, and the times include each command's startup. For the second row, the benchmark freezes the hosts of one server and
-one client, so that connections to them hang without an answer. The load average was ${loadavg()[0].toFixed(1)} at the end.
-
-| Median, s | \`doctor\` | \`status\` |
-|---|---|---|
-| five healthy hosts | ${healthy.map(s).join(' | ')} |
-| two of five silent | ${silent.map(s).join(' | ')} |`;
-  return section(
-    'doctor',
-    'Diagnosing five hosts',
-    [
-      atMost('`doctor` ÷ `status`, healthy', ...healthy, 3),
-      within('`doctor` with two silent hosts', silent[0] / 1000, 20, 's', 1),
-    ],
-    body,
-  );
+  const verdicts = [
+    atMost('`doctor` ÷ `status`, healthy', ...healthy, 3),
+    within('`doctor` with two silent hosts', silent[0] / 1000, 20, 's', 1),
+  ];
+  return row('doctor', 'Diagnosing five hosts', verdicts, {
+    result: `\`doctor\` / \`status\`: ${series(healthy, s)} s; with two silent hosts ${series(silent, s)} s`,
+    method: `Consul ${version} has ${5 * SERVICES_PER_NODE} services. The silent hosts, of a server and a client, are frozen.`,
+  });
 }

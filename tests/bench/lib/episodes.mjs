@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { root } from '../../../scripts/lib/run.mjs';
 import { output } from './hosts.mjs';
-import { atMost, median, s, section, within } from './report.mjs';
+import { atMost, median, row, s, series, within } from './report.mjs';
 
 const FOLDER = '/opt/consul';
 const SIZES = [
@@ -80,32 +80,13 @@ export async function episodesPart(hosts, rounds) {
     await run(`kill -9 "$(cat ${FOLDER}/pid)"; rm -rf ${FOLDER}`);
   }
   const [small, large] = rows;
-  const cells = ({ size, plain, day }) => [
-    size,
-    s(plain.ms),
-    s(day.ms),
-    day.mib.toFixed(0),
-    (day.skipped / 1e6).toFixed(0),
+  const verdicts = [
+    within('`doctor --since 24h` with 1 GB', large.day.ms / 1000, 20, 's', 1),
+    atMost('its peak memory, 1 GB ÷ 100 kB', large.day.mib, small.day.mib, 1.5),
+    atMost('plain `doctor`, 1 GB ÷ 100 kB', large.plain.ms, small.plain.ms, 1.5),
   ];
-  const body = `This benchmark runs \`raftyard doctor\` on one server whose log file consists of error lines from the last 23 hours. \`doctor\` normally discards
-irrelevant lines on the host, before it transfers a log. In this log it can discard none, so it has to examine every line that it reads and count the
-repeated ones.
-
-The figures are medians of ${rounds} rounds, and the times include the command's startup. The table's last three columns are for \`doctor --since 24h\`,
-which examines the last 24 hours of the log. That command stops reading when it reaches a time or size limit, and reports how much of the log it has
-skipped.
-
-| Log | \`doctor\`, s | \`doctor --since 24h\`, s | Its peak memory, MiB | Reported as skipped, MB |
-|---|---|---|---|---|
-${rows.map((row) => `| ${cells(row).join(' | ')} |`).join('\n')}`;
-  return section(
-    'episodes',
-    'Reading a large log',
-    [
-      within('`doctor --since 24h` with 1 GB', large.day.ms / 1000, 20, 's', 1),
-      atMost('its peak memory, 1 GB ÷ 100 kB', large.day.mib, small.day.mib, 1.5),
-      atMost('plain `doctor`, 1 GB ÷ 100 kB', large.plain.ms, small.plain.ms, 1.5),
-    ],
-    body,
-  );
+  return row('episodes', 'Reading a large log', verdicts, {
+    result: `${series(rows, ({ size }) => size)}: \`doctor\` ${series(rows, ({ plain }) => s(plain.ms))} s; with \`--since 24h\` ${series(rows, ({ day }) => s(day.ms))} s and ${series(rows, ({ day }) => day.mib.toFixed(0))} MiB`,
+    method: `The log has only errors, so the host filters nothing out. Reading stops at a time or size limit, and reports ${(large.day.skipped / 1e6).toFixed(0)} MB as skipped.`,
+  });
 }

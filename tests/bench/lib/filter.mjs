@@ -1,10 +1,9 @@
 /** Measures the pauses of the window while the services of a large cluster are filtered. */
-import { loadavg } from 'node:os';
 import { withConnected } from './connected.mjs';
 import { electron, painted } from './electron.mjs';
 import { INSTANCES_PER_SERVICE, largeCluster, RECORDED } from './large-cluster.mjs';
 import { addPauseMeter } from './pauses.mjs';
-import { median, section, within } from './report.mjs';
+import { median, row, within } from './report.mjs';
 
 const NODES = 1000;
 const INSTANCES = 10_000;
@@ -75,21 +74,12 @@ export async function filterPart(folder, rounds) {
   } finally {
     cluster.close();
   }
-  const body = `This benchmark types three searches into the app's Services page, and measures the longest time for which the window does not respond. The app
-(Electron ${version}) is started anew for each of ${rounds} rounds, and is connected to a mock of Consul ${RECORDED} with 1,000 nodes. For the first row, nothing
-changes in the cluster. For the second row, the mock changes the status of one health check every second. The load average was ${loadavg()[0].toFixed(1)} at the end.
-
-| Longest pause, median in ms | Page | Page or main process |
-|---|---|---|
-| no changes | ${quiet.join(' | ')} |
-| a check changes every second | ${changing.join(' | ')} |`;
-  return section(
-    'filter',
-    'Filtering 10,000 instances',
-    [
-      within('window blocked by filtering 10,000 instances', quiet[1], 100, 'ms'),
-      within('the same while checks change', changing[1], 100, 'ms'),
-    ],
-    body,
-  );
+  const verdicts = [
+    within('window blocked by filtering 10,000 instances', quiet[1], 100, 'ms'),
+    within('the same while checks change', changing[1], 100, 'ms'),
+  ];
+  return row('filter', 'Filtering 10,000 instances', verdicts, {
+    result: `longest pause ${quiet[1]} ms, or ${changing[1]} ms while a check changes every second; of the page alone ${quiet[0]} and ${changing[0]} ms`,
+    method: `Three searches are typed into Services, on Electron ${version} and a mock of Consul ${RECORDED}.`,
+  });
 }

@@ -1,6 +1,5 @@
 /** Measures how long a container that is ready waits to be resolved, compared with registrator or a plain registration. */
 import { connect } from 'node:net';
-import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { heading, root, Stop } from '../../../scripts/lib/run.mjs';
 import { AGENT, applyRegisteringCluster, REGISTRAR_FOLDER, waitFor } from './registering.mjs';
@@ -83,29 +82,24 @@ async function measure(hosts, resolve, name, count, isPlain) {
   return ports.map((port, index) => resolvedAt.get(port) - readyAt[index]);
 }
 
-function report([registrar, other], version, loads) {
+function report([registrar, other], version) {
   const verdicts = [
     within('port answering until another host resolves it, p95', p95(registrar.times) / 1000, 2, 's', 2),
     atMost(`the same ÷ that of ${other.title}`, p95(registrar.times), p95(other.times), 0.2),
   ];
-  const row = ({ title, times }) =>
+  const line = ({ title, times }) =>
     `| ${title} | ${[median(times), p95(times), Math.max(...times)].map(s).join(' | ')} |`;
-  const body = `This benchmark measures how soon other hosts can find a new container in DNS. The time begins when the container's port starts to answer, and ends
-when the agent on another host returns the container in a DNS answer. The benchmark queries that agent every ${POLL_MS} ms.
-
-For each row of the table, ${registrar.times.length} containers are registered with a Consul ${version} client in a secured cluster, each with an HTTP check that runs every ${INTERVAL_SECONDS}
-s. To simulate a slow start, each container waits 2 to ${2 + INTERVAL_SECONDS} s before it opens its port; the measured time does not include that wait. By default, the
-benchmark compares Raftyard's registrar with registering the containers directly through Consul's API. To compare it with the similar tool
-gliderlabs/registrator instead, pass that tool's binary with \`--registrator FILE\`. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)} after it.
+  const body = `The time begins when a new container's port answers, and ends when the agent on another host, asked every ${POLL_MS} ms, returns it in DNS.
+Each row covers ${registrar.times.length} containers in a secured Consul ${version} cluster. They open their ports after 2 to ${2 + INTERVAL_SECONDS} s, and have an HTTP check
+every ${INTERVAL_SECONDS} s. With \`--registrator FILE\`, the second row measures gliderlabs/registrator.
 
 | Registered by | Median, s | p95 | Maximum |
 |---|---|---|---|
-${[registrar, other].map(row).join('\n')}`;
-  return section('first-check', 'From ready to resolved', verdicts, body);
+${[registrar, other].map(line).join('\n')}`;
+  return section('first-check --consul FILE', 'From ready to resolved', verdicts, body);
 }
 
 export async function firstCheckPart(hosts, rounds, rangeTopology, registrator) {
-  const [load] = loadavg();
   try {
     await applyRegisteringCluster(hosts, rangeTopology);
     const version = /Consul v(\S+)/.exec(await client(hosts, `docker exec ${AGENT} consul version`))?.[1];
@@ -123,7 +117,7 @@ export async function firstCheckPart(hosts, rounds, rangeTopology, registrator) 
     const compared = await (other === undefined
       ? sample('a plain registration through the agent’s API', 'plain', true)
       : sample(other.title, 'registrator', false).finally(other.off));
-    return report([own, compared], version, [load, loadavg()[0]]);
+    return report([own, compared], version);
   } finally {
     await hosts.bare();
   }

@@ -1,15 +1,13 @@
 /** Measures a real apply by the number of hosts, beside the exported playbook, and the cost of one more client. */
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { plot } from '../plot.mjs';
 import { output } from './hosts.mjs';
 import { ansibleIn, raftyard } from './methods.mjs';
-import { atMost, s, section } from './report.mjs';
+import { atMost, row, s, series } from './report.mjs';
 
 export const FLEET_SIZES = [8, 16, 48];
 const SERVERS = 3;
 const FORKS = 50;
-const PICTURE = 'images/apply-by-hosts.svg';
 
 /** Leaves firewalld running, without the rules of an earlier round. */
 const WALLED = `systemctl start firewalld
@@ -79,31 +77,8 @@ export function fleetPart({ applies, plan, add, playbook }) {
     atMost(`\`apply\` on ${most} hosts ÷ the exported playbook`, last.time, playbook, 0.5),
     atMost(`adding a client to ${most - 1} nodes ÷ their \`plan\``, add, plan, 1.5),
   ];
-  const row = (title, size, time) => `| ${title} | ${size} | ${s(time)} |`;
-  const title = 'Time to deploy a cluster';
-  const body = `This benchmark deploys clusters without gossip encryption, TLS or ACLs. In each cluster, three hosts run servers and the others run clients. The hosts
-run firewalld and already have the Consul image. The document lists the hosts' subnet under \`networks\`, so each firewall allows that subnet instead of
-each host. For comparison, Ansible deploys the largest cluster with the playbook that \`raftyard export\` writes.
-
-Each command is measured once. The ${most} test hosts are containers on the computer that runs the command, so they compete with it for CPU time. All of
-them keep running even while the benchmark deploys a smaller cluster.
-
-| Command | Hosts | Time, s |
-|---|---|---|
-${[
-  ...applies.map(({ size, time }) => row('**`raftyard apply`**', size, time)),
-  row(`the exported playbook, ${FORKS} forks`, most, playbook),
-  row('`raftyard plan` of the running cluster', most - 1, plan),
-  row('**`raftyard apply`** that adds a client', most, add),
-].join('\n')}
-
-![${title}](${PICTURE})`;
-  const series = [
-    { name: 'raftyard apply', points: applies.map(({ size, time }) => [size, time / 1000]) },
-    { name: 'exported playbook', points: [[most, playbook / 1000]] },
-  ];
-  return {
-    ...section('fleet', 'Deploying up to 48 hosts', verdicts, body),
-    pictures: { [PICTURE]: plot({ title, x: 'practice hosts', y: 'seconds', series }) },
-  };
+  return row('fleet', 'Deploying many hosts', verdicts, {
+    result: `${series(applies, ({ size }) => size)} hosts: ${series(applies, ({ time }) => s(time))} s; the exported playbook on ${most}: ${s(playbook)} s; \`plan\` of ${most - 1}: ${s(plan)} s; one more client: ${s(add)} s`,
+    method: `Each runs once, with firewalld, \`networks\` and no security, while all ${most} hosts share the cores. Ansible has ${FORKS} forks.`,
+  });
 }

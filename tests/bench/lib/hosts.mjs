@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Stop } from '../../../scripts/lib/run.mjs';
+import { root, Stop } from '../../../scripts/lib/run.mjs';
 
 const POLL_MS = 20;
 const GIVE_UP_MS = 180_000;
@@ -153,6 +153,13 @@ export class Hosts {
 
   close() {
     for (const { child } of this.#forwards) child.kill();
+  }
+
+  /** Removes what an earlier part left, including the units and Docker settings that the quicker {@link bare} keeps. */
+  async wipe() {
+    const { runnerImport } = await import('vite');
+    const { wipeScript } = (await runnerImport(join(root, 'tests/integration/wipe.ts'))).module;
+    await Promise.all(this.list.map((host) => this.ssh(host, wipeScript(), { shared: true })));
   }
 
   async bare() {

@@ -1,14 +1,13 @@
 /** Measures the key/value page on a real Consul with 100,000 keys, beside plain requests for the same data. */
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, writeFileSync } from 'node:fs';
-import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { root, Stop } from '../../../scripts/lib/run.mjs';
 import { withCluster } from './cluster.mjs';
 import { electron, painted } from './electron.mjs';
 import { transact } from './local-server.mjs';
 import { addPauseMeter } from './pauses.mjs';
-import { atMost, median, section, within } from './report.mjs';
+import { atMost, median, row, series, within } from './report.mjs';
 
 const KEYS = 100_000;
 const FOLDERS = 100;
@@ -163,42 +162,17 @@ export async function keysPart(hosts, text, rounds) {
     return await hosts.consulVersion();
   });
   const of = (what) => median(runs.map((run) => run[what]));
-  const rows = {
-    tree: 'from the click until the folders are painted',
-    names: 'baseline: reading all names',
-    search: 'from typing until the matching values are painted, with a pause for more typing',
-    values: 'baseline: reading and searching all values',
-    blocked: 'longest pause of the page or the main process',
-    parsing: 'baseline: parsing and searching all values in one piece',
-    move: 'from the click until the review of a move of all keys is painted',
-    moveBlocked: 'longest pause while that move is planned',
-    listBlocked: 'longest pause while a search lists all keys',
-    selectBlocked: 'longest pause while they are selected',
-  };
-  const body = `This benchmark measures the app's Key/value page on a Consul ${consul} server that stores ${KEYS.toLocaleString('en')} small JSON values in ${FOLDERS} folders. The app (Electron
-${version}) connects to Consul's HTTP address through an SSH tunnel to a practice host, and is started anew for each of ${rounds} rounds. In each round, the
-benchmark opens the page, previews moving all keys to another folder, searches the values, and then lists and selects all keys.
-
-For comparison, the rows marked "baseline" show how long a minimal Node program takes to read or search the same keys, also through an SSH tunnel. The
-app starts a search only after you have stopped typing for a moment, and its search time includes that delay. The row "longest pause of the page or
-the main process" shows how long the app's window freezes during that search. The load average was ${loadavg()[0].toFixed(1)} at the end.
-
-| Median | ms |
-|---|---|
-${Object.entries(rows)
-  .map(([what, title]) => `| ${title} | ${Math.round(of(what))} |`)
-  .join('\n')}`;
-  return section(
-    'keys',
-    '100,000 keys',
-    [
-      within('until the folders are painted', of('tree'), 1000, 'ms'),
-      atMost('until the folders are painted ÷ reading all names', of('tree'), of('names'), 2),
-      atMost('search ÷ reading and searching all values', of('search'), of('values'), 3),
-      atMost('longest pause ÷ searching in one piece', of('blocked'), of('parsing'), 0.5),
-      within('longest pause while a move is planned', of('moveBlocked'), 100, 'ms'),
-      within('longest pause while all keys are selected', of('selectBlocked'), 100, 'ms'),
-    ],
-    body,
-  );
+  const verdicts = [
+    within('until the folders are painted', of('tree'), 1000, 'ms'),
+    atMost('until the folders are painted ÷ reading all names', of('tree'), of('names'), 2),
+    atMost('search ÷ reading and searching all values', of('search'), of('values'), 3),
+    atMost('longest pause ÷ searching in one piece', of('blocked'), of('parsing'), 0.5),
+    within('longest pause while a move is planned', of('moveBlocked'), 100, 'ms'),
+    within('longest pause while all keys are selected', of('selectBlocked'), 100, 'ms'),
+  ];
+  const ms = (what) => Math.round(of(what));
+  return row('keys', '100,000 keys', verdicts, {
+    result: `folders ${ms('tree')} ms (plain Node: ${ms('names')}); searching values ${ms('search')} ms (${ms('values')}), with a pause of ${ms('blocked')} ms (${ms('parsing')}); reviewing a move of all ${ms('move')} ms; pauses to move / list / select all: ${series(['moveBlocked', 'listBlocked', 'selectBlocked'], ms)} ms`,
+    method: `Electron ${version} reads small JSON values in ${FOLDERS} folders from Consul ${consul} through an SSH tunnel. A search includes the wait for more typing.`,
+  });
 }

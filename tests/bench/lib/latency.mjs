@@ -85,19 +85,15 @@ export async function latencyPart(hosts, text, rounds) {
       trips: Math.round((delayed - without) / ROUND_TRIP_MS),
     };
   });
-  const body = `This benchmark measures how much longer the commands take when the hosts are far away. A relay in front of the hosts' SSH ports adds ${ROUND_TRIP_MS} ms to each
-network round trip, except to the TCP handshake. The cluster has three servers with gossip encryption, TLS and ACLs, on hosts that run firewalld.
-Raftyard logs in as root with a key file, and each command is measured in ${rounds} rounds. The time of \`destroy\` includes the snapshot that it saves first.
-
-For comparison, the Ansible playbook from \`raftyard export\` deploys three servers without encryption or ACLs. The playbook runs once with a simulated
-network delay of ${ROUND_TRIP_MS} ms, and once without. The table's last column estimates each command's network round trips, by dividing the extra time that the
-command took by ${ROUND_TRIP_MS} ms. The estimate misses round trips that happen while the command does other work.
+  const verdicts = rows.flatMap(({ title, trips, most }) =>
+    most === undefined ? [] : within(title, trips, most, 'round trips'),
+  );
+  const body = `A relay adds ${ROUND_TRIP_MS} ms to each round trip of SSH, except the TCP handshake. Raftyard logs in as root with a key, and manages three secured servers
+with firewalld for ${rounds} rounds; \`destroy\` saves a snapshot first. The Ansible playbook from \`raftyard export\` runs once, without security.
+The last column is the extra time divided by the delay, so it misses round trips that overlap with other work.
 
 | Command | Without latency, s | At ${ROUND_TRIP_MS} ms, s | Round trips |
 |---|---|---|---|
 ${rows.map(({ title, without, delayed, trips }) => `| ${title} | ${s(without)} | ${s(delayed)} | ${trips} |`).join('\n')}`;
-  const verdicts = rows.flatMap(({ title, trips, most }) =>
-    most === undefined ? [] : within(title, trips, most, 'round trips'),
-  );
   return section('latency', 'Distant hosts', verdicts, body);
 }

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { root, Stop } from '../../../scripts/lib/run.mjs';
 import { homeFor, withCluster } from './cluster.mjs';
 import { electron, painted } from './electron.mjs';
-import { section, within } from './report.mjs';
+import { row, within } from './report.mjs';
 
 const POLL_MS = 20;
 const TARGET_MS = 100;
@@ -197,11 +197,8 @@ export async function leaderPart(hosts, text, rounds) {
   const verdicts = [
     within('killed leader on the screen, 95th percentile', at('shown', 0.95), TARGET_MS, 'ms'),
   ];
-  const body = `This benchmark measures how soon the app shows that a cluster has lost its leader. It kills the leader's container ${kills} times, with Consul ${consul} and
-Electron ${version}. The measured time begins when the first surviving server notices the loss. To find that moment, a separate program asks each server for
-its leader every ${POLL_MS} ms, and uses the last time at which that first server still named the old leader. The benchmark does not measure the case in which
-the leader's whole host goes silent, as in a power failure.
-
-The app's diagram of the cluster shows the loss of the leader a median of ${at('shown', 0.5)} ms after a server notices it, and within ${at('shown', 0.95)} ms in 95% of the cases.`;
-  return section('leader', 'Showing a lost leader', verdicts, body);
+  return row('leader', 'Showing a lost leader', verdicts, {
+    result: `${at('shown', 0.5)} ms, p95 ${at('shown', 0.95)} ms`,
+    method: `The Consul ${consul} leader is killed ${kills} times. The time runs from the first server noticing until Electron ${version} draws it. A silent host is not measured.`,
+  });
 }

@@ -2,9 +2,8 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { Agent, get } from 'node:http';
-import { loadavg } from 'node:os';
 import { withServer } from './local-server.mjs';
-import { atMost, median, section } from './report.mjs';
+import { atMost, median, row, series } from './report.mjs';
 
 const CALLERS = 8;
 const TURN_MS = 1500;
@@ -57,21 +56,13 @@ async function compareTurns(server, rounds) {
 export const loadPart = (hosts, image, rounds) =>
   withServer(hosts, image, async (server) => {
     const [alone, heard] = await compareTurns(server, rounds);
-    const body = `\`raftyard doctor --load\` finds out what overloads a Consul agent by listening to the agent's debug log. This benchmark measures how much that
-listening slows the agent down. One Consul ${server.version} server runs on the same computer as ${CALLERS} HTTP clients, which request the health of a service as fast
-as the server answers. In each of ${rounds} rounds, the HTTP clients run for ${TURN_MS / 1000} s while a program listens to the log, and for ${TURN_MS / 1000} s while none does. The load average was ${loadavg()[0].toFixed(1)} at the end.
-
-| Listener | Requests per second | The agent’s CPU time per request, µs |
-|---|---|---|
-| none | ${Math.round(alone.perS)} | ${Math.round(alone.cpuUs)} |
-| one, as in \`doctor --load\` | ${Math.round(heard.perS)} | ${Math.round(heard.cpuUs)} |`;
-    return section(
-      'load',
-      'What listening costs a busy agent',
-      [
-        atMost('requests per second, without ÷ with a listener', alone.perS, heard.perS, 1.5),
-        atMost('CPU time per request, with ÷ without a listener', heard.cpuUs, alone.cpuUs, 1.5),
-      ],
-      body,
-    );
+    const verdicts = [
+      atMost('requests per second, without ÷ with a listener', alone.perS, heard.perS, 1.5),
+      atMost('CPU time per request, with ÷ without a listener', heard.cpuUs, alone.cpuUs, 1.5),
+    ];
+    const both = (what) => series([alone, heard], (one) => Math.round(one[what]));
+    return row('load --consul FILE', 'What `doctor --load` costs an agent', verdicts, {
+      result: `without / with a listener on its debug log: ${both('perS')} requests a second, at ${both('cpuUs')} µs of CPU time each`,
+      method: `A local Consul ${server.version} server answers ${CALLERS} clients as fast as it can, in turns of ${TURN_MS / 1000} s.`,
+    });
   });

@@ -2,13 +2,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runnerImport } from 'vite';
-import { root, Stop } from '../../../scripts/lib/run.mjs';
-import { plot } from '../plot.mjs';
+import { root } from '../../../scripts/lib/run.mjs';
 import { documentOf } from './documents.mjs';
 import { EDITS, editRaftyard } from './editing.mjs';
 import { electron } from './electron.mjs';
 import { FRAMES, openRaftyard, panRaftyard, panVis, VIS } from './panning.mjs';
-import { atMost, median, section, within } from './report.mjs';
+import { atMost, median, row, series, within } from './report.mjs';
 
 const built = (folder) => import(join(root, 'dist', 'shared', folder, 'index.js'));
 const source = async (path) => (await runnerImport(join(root, path))).module;
@@ -16,13 +15,9 @@ const { readModel } = await built('topology');
 const { arrange } = await source('src/renderer/features/topology/canvas/arrange.ts');
 
 const SIZES = [1, 10, 100, 300, 1000, 5000];
-/** The largest plans that are measured, with and without a firewall on the hosts. */
-const PLANNED = { walled: 300, plain: 1000 };
 const VIEWS = { near: 'as it opens', whole: 'everything in view' };
-const PICTURE = 'images/growth-by-nodes.svg';
 
-const ms = (value) => value?.toLocaleString('en-US', { maximumFractionDigits: value < 100 ? 1 : 0 }) ?? '–';
-const row = (cells) => `| ${cells.join(' | ')} |`;
+const ms = (value) => value.toLocaleString('en-US', { maximumFractionDigits: value < 100 ? 1 : 0 });
 
 function written(folder, size) {
   const [file, text] = [join(folder, `${size}.raftyard`), documentOf(size)];
@@ -69,50 +64,20 @@ export async function canvasPart(folder, rounds) {
     console.log(
       `CPU time per frame, ${title}: ${[own, vis].map((runs) => ms(median(of(runs, view, 'cpu')))).join(' ms, vis-network ')} ms`,
     );
-  const rows = Object.entries(VIEWS).map(([view, title]) =>
-    row([title, ...[own, vis].map((runs) => ms(median(of(runs, view))))]),
-  );
-  const body = `The *canvas* is the app's diagram of a cluster. This benchmark opens a cluster of 1,000 nodes in one datacenter, drags the diagram around, and
-measures how long the app takes to draw each frame. The drag follows a figure eight of 700 by 400 pixels. That path stays within the part of the
-diagram that the app has already prepared, so the times do not include preparing new parts. The drag lasts ${FRAMES} frames in Electron ${version}, with the
-frame rate limit turned off.
-
-For comparison, the benchmark draws the same nodes as labeled boxes with vis-network ${VIS}, a JavaScript library for diagrams. The library draws no
-connecting lines, and its automatic layout (physics) is off. Both programs are measured twice: at Raftyard's initial zoom level, and zoomed out to
-show all nodes.
-
-| Frame, 95th percentile, ms | Raftyard | vis-network |
-|---|---|---|
-${rows.join('\n')}`;
-  return section('canvas', 'A canvas of 1,000 nodes', verdicts, body);
+  const frames = (runs) => series(Object.keys(VIEWS), (view) => ms(median(of(runs, view))));
+  return row('canvas', 'Dragging 1,000 nodes', verdicts, {
+    result: `p95 of a frame, as opened / zoomed out: ${frames(own)} ms; vis-network ${VIS}: ${frames(vis)} ms`,
+    method: `Electron ${version} draws ${FRAMES} frames without a rate limit, within the part of the diagram that is already prepared. vis-network has no links or physics.`,
+  });
 }
 
-const COSTS = {
-  validate: 'validate',
-  layout: 'layout',
-  plain: 'plan',
-  walled: 'plan with firewalld',
-  open: 'open',
-  pan: 'frame of a pan',
-};
-
-/** The part `nodes` of the bench. */
+/** The part `large-documents` of the bench. */
 export async function nodesPart(folder, rounds) {
-  const [{ planApply }, { bareFacts }] = [await built('plan'), await source('tests/unit/plan/fixture.ts')];
-  const planned = (topology, active) => {
-    const facts = bareFacts(topology);
-    for (const { firewall } of Object.values(facts))
-      Object.assign(firewall, { active, enabledAtBoot: active });
-    return timed(rounds, () => {
-      if (planApply(topology, facts).steps.length < topology.hosts.length)
-        throw new Stop('The plan leaves hosts out.');
-    });
-  };
   const { withApp, home } = await warmed(folder);
   const rows = [];
   for (const size of SIZES) {
     console.log(`${size} nodes`);
-    const { file, text, draft, topology } = written(folder, size);
+    const { file, text } = written(folder, size);
     const open = await openRaftyard(withApp, home, file);
     const { near, whole } = await panRaftyard(withApp, home, file);
     rows.push({
@@ -121,46 +86,21 @@ export async function nodesPart(folder, rounds) {
       pan: Math.max(near.p95, whole.p95),
       // The same text would not be parsed again.
       validate: timed(rounds, (round) => readModel(`${text}# ${round}`)),
-      layout: timed(rounds, () => arrange(draft, {})),
-      plain: size <= PLANNED.plain ? planned(topology, false) : undefined,
-      walled: size <= PLANNED.walled ? planned(topology, true) : undefined,
     });
   }
   const edits = [];
   const { file: largest } = written(folder, SIZES.at(-1));
   for (let round = 0; round < rounds; round++) edits.push(await editRaftyard(withApp, home, largest));
   const blocked = Object.entries(EDITS).map(([kind, name]) => [name, median(edits.map((run) => run[kind]))]);
-  const title = 'Cost by the number of nodes';
-  const series = Object.entries(COSTS).map(([cost, name]) => ({
-    name,
-    points: rows.filter((one) => one[cost] !== undefined).map((one) => [one.size, one[cost]]),
-  }));
   for (const [name, time] of blocked) console.log(`${name}: blocked for ${ms(time)} ms`);
-  const shown = ['validate', 'open', 'pan'];
   const longest = Math.max(...blocked.map(([, time]) => time));
-  const body = `This benchmark measures how Raftyard slows down as a document gets more nodes. All times are in milliseconds. The column "validate" shows how long
-Raftyard takes to read and check the document's text. The column "open" shows the time from starting the app until it displays the nodes, measured
-once. The column "frame of a pan" shows how long the app takes to draw one frame while its diagram is dragged (95th percentile). Dragging is measured
-at two zoom levels, and the column shows the slower result.
-
-The chart below also shows how long Raftyard takes to arrange the nodes in the app's diagram, and to compute a plan. It has no planning times for the
-largest documents. Validation, layout and planning are each measured in up to ${rounds} rounds. These times include only computation, because the benchmark
-uses made-up host data instead of connecting to hosts.
-
-${row(['nodes', ...shown.map((cost) => COSTS[cost])])}
-|---|${'---|'.repeat(shown.length)}
-${rows.map((one) => row(['size', ...shown].map((column) => ms(one[column])))).join('\n')}
-
-![${title}](${PICTURE})
-
-The benchmark also makes ${blocked.length} kinds of edit, such as renaming a node, in the document with 5,000 nodes. The slowest kind keeps the window from
-responding for ${ms(longest)} ms. That figure is the longest single freeze in the four seconds after the edit.`;
   const verdicts = [
     within('frame of 5,000 nodes, 95th percentile', rows.at(-1).pan, 50, 'ms', 1),
     within('window blocked by an edit of 5,000 nodes', longest, 100, 'ms'),
   ];
-  return {
-    ...section('large-documents', 'Documents of up to 5,000 nodes', verdicts, body),
-    pictures: { [PICTURE]: plot({ title, x: 'nodes', y: 'milliseconds', series }) },
-  };
+  const all = (what) => series(rows, (one) => ms(one[what]));
+  return row('large-documents', 'Large documents', verdicts, {
+    result: `${all('size')} nodes: validating ${all('validate')} ms; opening ${all('open')} ms; p95 of a frame at most ${ms(Math.max(...rows.map(({ pan }) => pan)))} ms; an edit pauses for ${ms(longest)} ms`,
+    method: `Opening includes the app’s start, and runs once. The edit is the slowest of ${blocked.length} kinds, in the largest document.`,
+  });
 }

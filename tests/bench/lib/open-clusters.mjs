@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { root } from '../../../scripts/lib/run.mjs';
 import { electron } from './electron.mjs';
 import { largeCluster, RECORDED } from './large-cluster.mjs';
-import { median, section, within } from './report.mjs';
+import { median, row, series, within } from './report.mjs';
 
 /** Nodes and instances. The first cluster is the one that is shown. */
 const SIZES = [[1000, 10_000], ...Array(4).fill([10, 100])];
@@ -113,22 +113,9 @@ export async function openClustersPart(folder, rounds) {
   const of = (what) => switches.map((one) => Math.round(one[what]));
   for (const what of ['ms', 'pause', 'mainPause']) console.log(`${what}: ${of(what).join(' ')}`);
   const pause = Math.max(...of('pause'), ...of('mainPause'));
-  const body = `This benchmark compares the app (Electron ${version}) with one cluster open and with five. Each cluster is simulated with responses recorded from Consul
-${RECORDED}. The app shows the Services page of a cluster with 1,000 nodes and 10,000 service instances, and the other four clusters have 10 nodes each. The
-table shows the app's CPU use during one minute without input, and the total memory of its processes at the end of that minute. Memory that processes
-share counts only once (PSS).
-
-| Open clusters | Share of a core, % | Memory, MB |
-|---|---|---|
-${rows.map(({ count, percent, mb }) => `| ${count} | ${percent.toFixed(1)} | ${mb.toFixed(0)} |`).join('\n')}
-
-With five clusters open in the app, the benchmark also switched from one cluster to another ${switches.length} times. From the click until the app drew the chosen
-cluster, a switch took a median of ${median(of('ms'))} ms, and at most ${Math.max(...of('ms'))} ms. In the ${STAY_MS / 1000} s after each switch, the app's window never froze for longer than ${pause}
-ms.`;
-  return section(
-    'open-clusters',
-    'Five open clusters',
-    [within('window blocked by switching', pause, 100, 'ms')],
-    body,
-  );
+  const verdicts = [within('window blocked by switching', pause, 100, 'ms')];
+  return row('open-clusters', 'Open clusters', verdicts, {
+    result: `${series(rows, ({ count }) => count)} clusters: ${series(rows, ({ percent }) => percent.toFixed(1))}% of a core, ${series(rows, ({ mb }) => mb.toFixed(0))} MB; a switch takes ${median(of('ms'))} ms, at most ${Math.max(...of('ms'))}, and pauses for at most ${pause} ms`,
+    method: `Electron ${version} rests for a minute on a mock of Consul ${RECORDED} with 1,000 nodes, then switches ${switches.length} times. The other mocks have 10 nodes.`,
+  });
 }

@@ -4,9 +4,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runnerImport } from 'vite';
 import { root, Stop } from '../../../scripts/lib/run.mjs';
-import { plot } from '../plot.mjs';
 import { output } from './hosts.mjs';
-import { atMost, median, s, section, within } from './report.mjs';
+import { atMost, median, row, s, series, within } from './report.mjs';
 
 const { fleet, fleetFacts, NETWORKS } = (await runnerImport(join(root, 'tests/unit/plan/fleet.ts'))).module;
 
@@ -18,7 +17,6 @@ const WAYS = {
   networks: { name: 'networks', change: { networks: NETWORKS }, most: Number.POSITIVE_INFINITY },
   peers: { name: 'rules for each host', change: {}, most: GOAL },
 };
-const PICTURES = { ms: 'images/planning-time.svg', mb: 'images/planning-memory.svg' };
 
 async function measure(folder, size, change, rounds) {
   const topology = fleet(size, { ...change, secure: { gossip: true, tls: true, acl: true } });
@@ -32,7 +30,7 @@ async function measure(folder, size, change, rounds) {
 }
 
 function judge(rows) {
-  const at = (way, size) => rows.find((row) => row.way === way && row.size === size);
+  const at = (way, size) => rows.find((one) => one.way === way && one.size === size);
   const [small, large, peers] = [at('networks', GOAL), at('networks', 5 * GOAL), at('peers', GOAL)];
   if ([small, large, peers].includes(undefined)) return [];
   return [
@@ -52,36 +50,14 @@ export async function planningPart(folder, rounds, sizes = SIZES) {
       console.log(`${size} hosts, ${name}`);
       rows.push({ way, name, size, ...(await measure(folder, size, change, rounds)) });
     }
-  const chart = (what, title, y) =>
-    plot({
-      title,
-      x: 'hosts',
-      y,
-      series: Object.values(WAYS).map(({ name }) => ({
-        name,
-        points: rows.filter((row) => row.name === name).map((row) => [row.size, row[what]]),
-      })),
-    });
   for (const { name, size, cpu } of rows) console.log(`${name}, ${size} hosts: ${s(cpu)} s of CPU time`);
-  const body = `This benchmark computes the plan for deploying a new cluster with gossip encryption, TLS and ACLs on hosts that run firewalld. It uses made-up host
-data instead of connecting to hosts. The measured time covers checking the made-up hosts for problems, computing the plan, and preparing it for
-display. Each of the ${rounds} rounds runs in a new process, and the table shows that process's peak memory.
-
-In the table's rows marked "networks", the document lists the cluster's subnets under its \`networks\` key, so each host's firewall needs rules only for
-those subnets. In the other rows, each firewall needs rules for every other host of the cluster.
-
-| Firewall | Hosts | Time, s | Memory, MB |
-|---|---|---|---|
-${rows.map(({ name, size, ms, mb }) => `| ${name} | ${size} | ${s(ms)} | ${mb.toFixed(0)} |`).join('\n')}
-
-![Time to plan](${PICTURES.ms})
-
-![Memory to plan](${PICTURES.mb})`;
-  return {
-    ...section('planning', 'Planning up to 5,000 hosts', judge(rows), body),
-    pictures: {
-      [PICTURES.ms]: chart('ms', 'Time to plan', 'milliseconds'),
-      [PICTURES.mb]: chart('mb', 'Memory to plan', 'MB'),
-    },
+  const figures = (way) => {
+    const own = rows.filter((one) => one.way === way);
+    return `${series(own, ({ size }) => size)} hosts: ${series(own, ({ ms }) => s(ms))} s, ${series(own, ({ mb }) => mb.toFixed(0))} MB`;
   };
+  return row('planning', 'Computing a large plan', judge(rows), {
+    result: `with \`networks\`, ${figures('networks')}; without, ${figures('peers')}`,
+    method:
+      'A new process plans a secured cluster on made-up hosts. Without `networks`, each firewall needs rules for every other host.',
+  });
 }

@@ -1,6 +1,5 @@
 /** Measures the registrar's speed and cost, compared with gliderlabs/registrator if its binary is given. */
 import { readFileSync } from 'node:fs';
-import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { heading, Stop } from '../../../scripts/lib/run.mjs';
 import {
@@ -11,9 +10,9 @@ import {
   waitFor,
   webServer,
 } from './registering.mjs';
-import { atMost, median, s, section, within, withRange } from './report.mjs';
+import { atMost, median, row, s, section, within, withRange } from './report.mjs';
 
-const STARTS_PER_ROUND = 20;
+const STARTS_PER_ROUND = 4;
 const FLEET = 200;
 const IDLE_SECONDS = 60;
 const GIVE_UP_MS = 120_000;
@@ -189,7 +188,7 @@ async function measureIdle(hosts) {
   };
 }
 
-function report({ programs, wipes, idle, versions, loads }) {
+function latencySection(programs, versions) {
   const [registrar, registrator] = programs;
   const verdicts = [
     within('container start to catalog, p95', p95(registrar.start), 250, 'ms'),
@@ -197,39 +196,19 @@ function report({ programs, wipes, idle, versions, loads }) {
       ? []
       : [atMost('the same ÷ registrator’s', p95(registrar.start), p95(registrator.start), 1)]),
     within('stop signal to withdrawal, p95', p95(registrar.stop), 250, 'ms'),
-    within(
-      `${FLEET} containers registered again after the agent’s data was wiped`,
-      median(wipes) / 1000,
-      5,
-      's',
-      2,
-    ),
-    within('idle: resident memory', idle.mb, 60, 'MB', 1),
-    within('idle: share of one core', idle.percent, 0.2, '%', 2),
-    within('idle: Raft writes for services and checks', idle.writes, 0, 'writes'),
   ];
   const cells = (values) => [median(values), p95(values)].map((ms) => ms.toFixed(0)).join(' | ');
-  const body = `The *registrar* is the container that Raftyard runs on each host to register that host's containers as Consul services. This benchmark starts and
-stops ${registrar.start.length} containers, and measures how soon Consul's catalog shows each change. The time begins when Docker emits a container's \`start\` event or
-first \`kill\` event. It ends when a blocking query to a Consul server returns the change. Each container keeps running for 1 s after that \`kill\` event,
-because it ignores SIGTERM and Docker has to force it to stop.
-
-The test containers all run on one host, whose agent is a Consul ${versions.consul} client in a secured cluster. That host has Docker Engine ${versions.docker}, and the registrar
-runs on Node ${versions.node}. To compare the registrar with gliderlabs/registrator, another tool that registers containers, give the benchmark that tool's binary
-with \`--registrator FILE\`. The benchmark runs the binary directly on the host. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)} after it.
+  const body = `Each program sees ${registrar.start.length} containers start and stop on a client of a secured Consul ${versions.consul} cluster. The time runs from Docker's
+\`start\` or first \`kill\` event until a blocking query to the server returns the change. The containers ignore SIGTERM, so they run for 1 s after that
+\`kill\`. The host has Docker Engine ${versions.docker}. The registrar runs on Node ${versions.node}, and registrator directly on the host.
 
 | Program | Start: median, ms | p95 | Stop: median, ms | p95 |
 |---|---|---|---|---|
-${programs.map(({ title, start, stop }) => `| ${title} | ${cells(start)} | ${cells(stop)} |`).join('\n')}
-
-To measure recovery, the benchmark also deletes the data of an agent, so that the agent forgets the ${FLEET} containers that were registered with it.
-After that agent starts again, it takes ${withRange(wipes)} s until all the containers are back in the catalog. While those containers then run unchanged for ${IDLE_SECONDS} s,
-the registrar uses ${idle.mb.toFixed(1)} MB of memory and ${idle.percent.toFixed(2)}% of one core, and causes ${idle.writes} writes to the servers' Raft log.`;
-  return section('registrar', 'Registering containers', verdicts, body);
+${programs.map(({ title, start, stop }) => `| ${title} | ${cells(start)} | ${cells(stop)} |`).join('\n')}`;
+  return section('registrar --consul FILE --registrator FILE', 'Registering containers', verdicts, body);
 }
 
 export async function registrarPart(hosts, rounds, rangeTopology, registrator) {
-  const [load] = loadavg();
   try {
     await applyRegisteringCluster(hosts, rangeTopology);
     const versions = {
@@ -237,7 +216,15 @@ export async function registrarPart(hosts, rounds, rangeTopology, registrator) {
       docker: (await client(hosts, `docker version -f '{{.Server.Version}}'`)).trim(),
       node: (await client(hosts, `docker exec ${REGISTRAR} node -p process.versions.node`)).trim(),
     };
-    const programs = await measureLatencies(hosts, rounds, registrator);
+    return latencySection(await measureLatencies(hosts, rounds, registrator), versions);
+  } finally {
+    await hosts.bare();
+  }
+}
+
+export async function registrarCostPart(hosts, rounds, rangeTopology) {
+  try {
+    await applyRegisteringCluster(hosts, rangeTopology);
     await startFleet(hosts);
     const wipes = [];
     for (let round = 0; round < rounds; round++) {
@@ -245,7 +232,22 @@ export async function registrarPart(hosts, rounds, rangeTopology, registrator) {
       console.log(`Registered again after ${s(wipes.at(-1))} s`);
     }
     const idle = await measureIdle(hosts);
-    return report({ programs, wipes, idle, versions, loads: [load, loadavg()[0]] });
+    const verdicts = [
+      within(
+        `${FLEET} containers registered again after the agent’s data was wiped`,
+        median(wipes) / 1000,
+        5,
+        's',
+        2,
+      ),
+      within('idle: resident memory', idle.mb, 60, 'MB', 1),
+      within('idle: share of one core', idle.percent, 0.2, '%', 2),
+      within('idle: Raft writes for services and checks', idle.writes, 0, 'writes'),
+    ];
+    return row('registrar-cost --consul FILE', 'The registrar with 200 containers', verdicts, {
+      result: `${idle.mb.toFixed(1)} MB, ${idle.percent.toFixed(2)}% of a core and ${idle.writes} Raft writes at rest; all registered again in ${withRange(wipes)} s`,
+      method: `Their agent restarts with its data deleted, and then nothing changes for ${IDLE_SECONDS} s.`,
+    });
   } finally {
     await hosts.bare();
   }

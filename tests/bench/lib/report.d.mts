@@ -5,10 +5,17 @@ interface Verdict {
   readonly target: string;
   readonly met: boolean;
 }
-export function section(
+interface Result {
+  readonly verdicts: readonly Verdict[];
+  readonly start: string;
+  readonly end: string;
+  readonly text: (conditions: string) => string;
+}
+export function section(part: string, title: string, verdicts: readonly Verdict[], body: string): Result;
+export function row(
   part: string,
   title: string,
   verdicts: readonly Verdict[],
-  body: string,
-): { verdicts: readonly Verdict[]; text: string };
-export function withSection(page: string, text: string, measuredOn?: string): string;
+  cells: { result: string; method: string },
+): Result;
+export function withResult(page: string, result: Result, idle: number, measuredOn?: string): string;

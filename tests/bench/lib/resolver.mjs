@@ -1,7 +1,6 @@
 /** Measures what the resolver adds to a lookup, and the lookups that a rolling update fails with and without it. */
 import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { heading, Stop } from '../../../scripts/lib/run.mjs';
@@ -34,7 +33,7 @@ const RESOLVER = '$(docker ps -q --filter label=raftyard.resolver)';
 const PATHS = [
   { title: 'the agent directly', query: `${WEB}.@127.0.0.1:8600` },
   { title: '**the resolver**', query: `${WEB}.@172.17.0.1:53` },
-  { title: 'the resolver, for the short name `web`', query: 'web.@172.17.0.1:53' },
+  { title: 'the resolver, for `web` with `dns.shortNames`', query: 'web.@172.17.0.1:53' },
 ];
 
 const on = (hosts, nth, command, input) =>
@@ -103,7 +102,7 @@ async function resolverFacts(hosts) {
   };
 }
 
-function report({ paths, without, withResolver, updates, resolver, consul, loads }) {
+function report({ paths, without, withResolver, updates, resolver, consul }) {
   const [direct, full] = paths;
   const failures = failedLookups(withResolver.flat()).length;
   const verdicts = [
@@ -114,33 +113,25 @@ function report({ paths, without, withResolver, updates, resolver, consul, loads
     `| ${title} | ${median(times).toFixed(2)} | ${p95(times).toFixed(2)} |`;
   const failureRow = (title, byLibrary) =>
     `| ${title} | ${byLibrary.map((lookups) => `${failedLookups(lookups).length} of ${lookups.length}`).join(' | ')} |`;
-  const body = `The *resolver* is a CoreDNS container that Raftyard can run on each host to answer the DNS queries of that host's containers. This benchmark uses
-CoreDNS ${resolver.version}, and a Consul ${consul} cluster of three servers and one client without security. One of the hosts also runs the upstream name server,
-which gets the queries for names outside Consul. A service named \`web\` has healthy instances on two hosts.
-
-On a host that runs a Consul client, a Go program looks up the A and AAAA records of a service named \`web\`. The program alternates between three kinds
-of lookup, and makes each ${direct.times.length} times. It asks the Consul agent directly, asks Raftyard's DNS resolver for the service's full name, and asks the
-resolver for just \`web\`. After these lookups, the resolver uses ${resolver.mb.toFixed(0)} MB of resident memory. The load average was ${loads[0].toFixed(1)} before the benchmark and ${loads[1].toFixed(1)}
-after it.
-
-| Asking | Median, ms | p95 |
-|---|---|---|
-${paths.map(timeRow).join('\n')}
-
-The second table counts the lookups that fail while \`raftyard apply\` replaces the container of every agent. The benchmark runs that update ${updates === 1 ? 'once' : `${updates} times`}
-without Raftyard's DNS resolver and ${updates === 1 ? 'once' : `${updates} times`} with it. Meanwhile, containers on each host's default Docker bridge look up \`${WEB}\` every
-100 ms, using \`getaddrinfo\` from either glibc or musl (Alpine's C library). Without the resolver, musl's lookups often fail even when no agent is
-restarting. musl queries Consul and the ordinary name server at the same time, and uses whichever answer arrives first.
+  const body = `Three servers and a client run Consul ${consul} without security, and a service has instances on two hosts. Containers on every host look it up
+every 100 ms, while \`raftyard apply\` replaces every agent ${updates === 1 ? 'once' : `${updates} times`}. Without the resolver, musl (Alpine's C library) often fails even when no agent
+restarts, because it asks Consul and the ordinary name server at once and takes the first answer.
 
 | Failed lookups | ${WATCHED_LIBRARIES.join(' | ')} |
 |---|---|---|
 ${failureRow('`dns.containers` alone', without)}
-${failureRow('**with `dns.resolver`**', withResolver)}`;
+${failureRow('**with `dns.resolver`**', withResolver)}
+
+A Go program on the client then asks for the A and AAAA records in three ways in turn, ${direct.times.length} times each. Afterwards the resolver,
+CoreDNS ${resolver.version}, uses ${resolver.mb.toFixed(0)} MB of resident memory.
+
+| Asking | Median, ms | p95 |
+|---|---|---|
+${paths.map(timeRow).join('\n')}`;
   return section('resolver --consul FILE', 'Lookups through the resolver', verdicts, body);
 }
 
 export async function resolverPart(hosts, rounds, rangeTopology) {
-  const [load] = loadavg();
   const updates = Math.ceil(rounds / 5);
   const document = join(hosts.folder, 'resolver.raftyard');
   const topology = parse(rangeTopology(hosts.range.name, { firewall: 'leave', clients: 1 }));
@@ -165,17 +156,7 @@ export async function resolverPart(hosts, rounds, rangeTopology) {
     heading('Lookup times');
     const paths = await measureLatency(hosts, rounds);
     const measured = { resolver: await resolverFacts(hosts), consul: await hosts.consulVersion() };
-    const result = report({
-      paths,
-      without,
-      withResolver,
-      updates,
-      ...measured,
-      loads: [load, loadavg()[0]],
-    });
-    // Later parts need Docker's original DNS settings.
-    await raftyard(['destroy', document, '--yes']);
-    return result;
+    return report({ paths, without, withResolver, updates, ...measured });
   } finally {
     await hosts.ssh(hosts.list[0], STOP_OUTSIDE, { shared: true });
     await hosts.bare();

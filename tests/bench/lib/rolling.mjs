@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parse, stringify } from 'yaml';
 import { Stop } from '../../../scripts/lib/run.mjs';
 import { ansible, raftyard } from './methods.mjs';
-import { atMost, median, s, section, withRange } from './report.mjs';
+import { atMost, median, row, s, section, series, withRange } from './report.mjs';
 
 const SERVERS = 3;
 export const CLIENTS = 4;
@@ -134,7 +134,8 @@ async function noticed(hosts, clients, change) {
 }
 
 /** Deploys a document with a service on each client, and measures each method for the given number of rounds. */
-async function measureForm(hosts, folder, text, rounds) {
+async function measureForm(hosts, text, rounds) {
+  const { folder } = hosts;
   const topology = parse(text);
   const [{ nodes }] = topology.datacenters;
   const clients = nodes.slice(SERVERS);
@@ -208,39 +209,26 @@ async function measureForm(hosts, folder, text, rounds) {
   return results;
 }
 
-/** Measures both forms. @param documentWith returns the range's document with a number of clients */
-export async function measureRolling(hosts, folder, rounds, documentWith) {
-  const few = Math.ceil(rounds / 2);
-  const servers = await measureForm(hosts, folder, documentWith(0), {
-    election: 2 * rounds,
-    raftyard: 2 * rounds,
-    hand: few,
-    ansible: few,
-  });
-  const all = await measureForm(hosts, folder, documentWith(CLIENTS), {
-    raftyard: few,
-    hand: few,
-    ansible: few,
-  });
-  return { servers, all, consul: await hosts.consulVersion() };
-}
-
 const each = (runs, key) => runs.map((run) => run[key]);
 const total = (runs, key) => runs.reduce((sum, run) => sum + run[key], 0);
 const none = (what, count) => ({ what, ratio: count, target: 'none', met: count === 0 });
 
-/** The targets. */
-function judgeRolling({ servers, all }) {
-  const of = (method, key) => median(each(servers[method], key));
-  return [
-    none('acknowledged writes lost', total([...servers.raftyard, ...all.raftyard], 'lost')),
-    none('locks lost', total(all.raftyard, 'lostLocks')),
-    atMost(
-      'time with clients, without waiting for checks ÷ Ansible',
-      median(each(all.raftyard, 'working')),
-      median(each(all.ansible, 'whole')),
-      1,
-    ),
+const losses = (results, key) => total(Object.values(results).flat(), key);
+const medians = (results, key) => series(Object.values(results), (runs) => s(median(each(runs, key))));
+
+/** The part `rolling` of the bench. A Consul that cannot transfer its leadership gets a row instead of the section. */
+export async function rollingPart(hosts, text, rounds) {
+  const few = Math.ceil(rounds / 2);
+  const results = await measureForm(hosts, text, {
+    election: rounds,
+    raftyard: rounds,
+    hand: few,
+    ansible: few,
+  });
+  const consul = await hosts.consulVersion();
+  const of = (method, key) => median(each(results[method], key));
+  const verdicts = [
+    none('acknowledged writes lost', total(results.raftyard, 'lost')),
     atMost(
       'longest pause of writes ÷ an election',
       of('raftyard', 'longest'),
@@ -249,29 +237,46 @@ function judgeRolling({ servers, all }) {
     ),
     atMost('sum of the pauses ÷ plain Docker', of('raftyard', 'sum'), of('hand', 'sum'), 0.2),
     atMost('sum of the pauses ÷ Ansible', of('raftyard', 'sum'), of('ansible', 'sum'), 0.2),
-    none('responses that lack the service of a running client', total(all.raftyard, 'untimely')),
   ];
+  if (consul.localeCompare('1.15', 'en', { numeric: true }) < 0)
+    return row('rolling', 'Rolling updates before Consul 1.15', verdicts, {
+      result: `an election / Raftyard / Docker / Ansible: longest pause ${medians(results, 'longest')} s, total ${medians(results, 'whole')} s; ${losses(results, 'lost')} writes lost`,
+      method: `The [rolling update](#rolling-updates) runs on Consul ${consul}.`,
+    });
+  const lines = Object.entries(results).map(
+    ([method, runs]) =>
+      `| ${TITLES[method]} | ${runs.length} | ${withRange(each(runs, 'longest'))} | ${s(of(method, 'whole'))} |`,
+  );
+  const body = `The containers of three Consul ${consul} servers are replaced while a program writes a key every ${EVERY_MS} ms. After an error, or two seconds without an
+answer, it switches to the next server. The *longest pause* is the longest time between two acknowledged writes.
+
+| Method | Runs | Longest pause, s | Total, s |
+|---|---|---|---|
+${lines.join('\n')}
+
+In all runs, ${losses(results, 'lost')} acknowledged writes were lost. Raftyard moves the leadership before it stops the leader. Before Consul 1.15 it cannot, so
+[writes pause for an election](#other-figures).`;
+  return section('rolling --consul FILE', 'Rolling updates', verdicts, body);
 }
 
-/** The section of docs/benchmarks.md for one version of Consul. */
-export function rollingSection(measured) {
-  const rows = (results, clients) =>
-    Object.entries(results).map(([method, runs]) => {
-      const cells = [withRange(each(runs, 'longest')), s(median(each(runs, 'whole')))];
-      return `| ${[TITLES[method], clients, runs.length, ...cells].join(' | ')} |`;
-    });
-  const runs = [measured.servers, measured.all].flatMap((results) => Object.values(results).flat());
-  const own = measured.all.raftyard;
-  const body = `| Method | Clients | Runs | Longest pause, s | Total, s |
-|---|---|---|---|---|
-${[...rows(measured.servers, 0), ...rows(measured.all, CLIENTS)].join('\n')}
-
-Across all runs of all methods, ${total(runs, 'lost')} writes were lost after Consul had acknowledged them. When Raftyard also replaced the client agents, ${total(own, 'lostLocks')} of the
-Consul locks held through those agents were lost. In those runs, Raftyard spent ${s(median(each(own, 'waited')))} s waiting for the clients' services to become healthy again.`;
-  return section(
-    'rolling --consul FILE',
-    `Rolling updates on Consul ${measured.consul}`,
-    judgeRolling(measured),
-    body,
-  );
+/** The part `rolling-clients` of the bench. */
+export async function rollingClientsPart(hosts, text, rounds) {
+  const few = Math.ceil(rounds / 2);
+  const results = await measureForm(hosts, text, { raftyard: few, hand: few, ansible: few });
+  const own = results.raftyard;
+  const verdicts = [
+    none('acknowledged writes lost', total(own, 'lost')),
+    none('locks lost', total(own, 'lostLocks')),
+    atMost(
+      'time without waiting for checks ÷ Ansible',
+      median(each(own, 'working')),
+      median(each(results.ansible, 'whole')),
+      1,
+    ),
+    none('responses that lack the service of a running client', total(own, 'untimely')),
+  ];
+  return row('rolling-clients --consul FILE', 'Rolling updates with four clients', verdicts, {
+    result: `Raftyard / Docker / Ansible: longest pause ${medians(results, 'longest')} s, total ${medians(results, 'whole')} s; ${losses(results, 'lost')} writes lost, and ${total(own, 'lostLocks')} locks with Raftyard`,
+    method: `Each Consul ${await hosts.consulVersion()} client has a lock, and a check every 5 s. Only Raftyard waits for the checks, for ${s(median(each(own, 'waited')))} s of its total.`,
+  });
 }

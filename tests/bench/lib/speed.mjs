@@ -3,13 +3,12 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parse, stringify } from 'yaml';
-import { root, Stop } from '../../../scripts/lib/run.mjs';
+import { heading, root, Stop } from '../../../scripts/lib/run.mjs';
 import { output } from './hosts.mjs';
 import { ansibleIn, baseline } from './methods.mjs';
-import { phasesOf } from './phases.mjs';
+import { PHASES, phasesOf } from './phases.mjs';
+import { atMost, median, section, withRange } from './report.mjs';
 
-/** Numbers of addresses to inspect, all on the range's three hosts. */
-export const SIZES = [3, 16, 64];
 /** Last part of the first address that the bench adds to a host. */
 const FIRST = 120;
 /** As many addresses as fit into the range's network; further hosts have the same ones with a second port of sshd. */
@@ -198,6 +197,7 @@ async function life(hosts, document, start, folder) {
   const began = Date.now();
   const apply = await run('apply', document, '--yes', '--json');
   const phases = phasesOf(await journalOf(document), began, Date.now());
+  const consul = await hosts.consulVersion();
   const plan = await run('plan', document, '--json');
   const again = await run('apply', document, '--yes', '--json');
   const stop = await timed(() => everywhere(hosts, 'docker stop $(docker ps -q) >/dev/null'));
@@ -205,28 +205,53 @@ async function life(hosts, document, start, folder) {
   const back = hosts.observe();
   await back.agreed;
   const destroy = await run('destroy', document, '--yes', '--no-snapshot', '--json');
-  return { times: { baseline: baselineMs, apply, plan, again, stop, destroy }, phases };
+  return { times: { baseline: baselineMs, apply, plan, again, stop, destroy }, phases, consul };
 }
 
-/**
- * @param document three servers on the range, firewalld opened by Raftyard
- * @returns {Promise<{ looks: object[], lives: object[], phases: object[] }>} milliseconds, and MiB of memory; `phases` of each apply
- */
-export async function measureSpeed(hosts, folder, rounds, { document, image }) {
-  const looks = await measurePreflight(hosts, folder, image, SIZES, () => rounds);
+/** The measured operations on a three-server cluster, in order. */
+const LIFE = {
+  baseline: 'parallel `docker run` over new SSH connections, until a leader',
+  apply: '**`raftyard apply --yes`** until exit',
+  plan: '`raftyard plan` of the running cluster',
+  again: '**`raftyard apply --yes`** again, without changes',
+  stop: 'parallel `docker stop` over new SSH connections',
+  destroy: '**`raftyard destroy --yes`** until exit',
+};
+
+/** The part `deploy` of the bench. @param text a document of three servers, whose ports Raftyard opens in firewalld */
+export async function deployPart(hosts, text, rounds) {
+  const { folder } = hosts;
+  const document = join(folder, 'speed.raftyard');
+  writeFileSync(document, text);
   await walled(hosts, false);
   const start = await baseline(hosts, document, { shared: false });
   const lives = [];
-  const phases = [];
   for (let round = 0; round < rounds; round++) {
     const result = await life(hosts, document, start, folder);
     if (Object.values(result.times).some((time) => !(time > 0))) throw new Stop('A time is missing.');
-    lives.push(result.times);
-    phases.push(result.phases);
+    lives.push(result);
     for (const times of [result.times, result.phases]) {
       const words = Object.entries(times).map(([what, time]) => `${what} ${(time / 1000).toFixed(2)}`);
       console.log(`${words.join(', ')} s`);
     }
   }
-  return { looks, lives, phases };
+  heading('Phases of the first apply, which overlap between hosts');
+  for (const [name, { title }] of Object.entries(PHASES))
+    console.log(`${withRange(lives.map(({ phases }) => phases[name]))} s  ${title}`);
+  const all = (what) => lives.map(({ times }) => times[what]);
+  const of = (what) => median(all(what));
+  const verdicts = [
+    atMost('`apply` until exit ÷ `docker run` over new SSH connections', of('apply'), of('baseline'), 1.25),
+    atMost('`apply` again ÷ `plan`', of('again'), of('plan'), 1.2),
+    atMost('`destroy` ÷ (`docker stop` + `plan`)', of('destroy'), of('stop') + of('plan'), 1.5),
+  ];
+  const docker = await hosts.ssh(hosts.list[0], "docker version -f '{{.Server.Version}}'", { shared: true });
+  const lines = Object.entries(LIFE).map(([what, title]) => `| ${title} | ${withRange(all(what))} |`);
+  const body = `The hosts have Docker Engine ${docker.trim()}, firewalld and the image of Consul ${lives[0].consul}. In each of ${rounds} rounds, plain Docker and Raftyard start
+and stop the same containers. The time of \`apply\` includes opening Consul's ports, which are already open for \`docker run\`.
+
+| Whole command | Time, s |
+|---|---|
+${lines.join('\n')}`;
+  return section('deploy', 'Deploying three servers', verdicts, body);
 }

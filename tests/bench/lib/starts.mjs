@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { root } from '../../../scripts/lib/run.mjs';
 import { electron, painted } from './electron.mjs';
 import { output } from './hosts.mjs';
-import { atMost, median, s, section, within } from './report.mjs';
+import { atMost, median, row, s, series, within } from './report.mjs';
 
 /** Chromium writes its code cache over the first starts. */
 const UNCACHED = 3;
@@ -15,13 +15,12 @@ const example = join(root, 'assets', 'examples', 'three-servers.raftyard');
 
 /** What is started, with its arguments for Node. */
 const STARTS = {
-  node: { title: 'Node with an empty program', args: ['-e', '0'] },
-  version: { title: '**`raftyard --version`**', args: [raftyard, '--version'] },
+  node: { args: ['-e', '0'] },
+  version: { args: [raftyard, '--version'] },
   libraries: {
-    title: 'Node with a program that imports zod and yaml',
     args: ['--input-type=module', '-e', "import 'zod'; import 'yaml';"],
   },
-  validate: { title: '**`raftyard validate`** of three servers', args: [raftyard, 'validate', example] },
+  validate: { args: [raftyard, 'validate', example] },
 };
 
 /** @returns {Promise<Record<keyof STARTS, number[]>>} milliseconds from the start of each to its end */
@@ -41,13 +40,11 @@ async function measureCommands(count) {
 
 const WINDOWS = {
   bare: {
-    title: 'an empty Electron window',
     args: [join(root, 'tests', 'bench', 'lib', 'bare-window.mjs')],
     shows: 'main button',
   },
-  welcome: { title: '**Raftyard, first screen**', args: [root], shows: 'main button' },
+  welcome: { args: [root], shows: 'main button' },
   document: {
-    title: '**Raftyard with a document** of three servers',
     args: [root, example],
     shows: '.react-flow__node',
   },
@@ -84,26 +81,10 @@ export async function startPart(folder, rounds) {
     within('memory over an empty window', median(welcome.mb) - median(bare.mb), 80, 'MB'),
   ];
   for (const [name, { first }] of Object.entries(windows)) console.log(`${name}: first start ${s(first)} s`);
-  const commandRows = Object.entries(commands).map(
-    ([name, times]) => `| ${STARTS[name].title} | ${median(times).toFixed(0)} |`,
-  );
-  const windowRows = Object.entries(windows).map(
-    ([name, { times, mb }]) => `| ${WINDOWS[name].title} | ${s(median(times))} | ${median(mb).toFixed(0)} |`,
-  );
-  const body = `The first table shows how long two Raftyard commands take from start to exit, as the median of ${count} runs. For comparison, it also times two Node
-programs: an empty one, and one that only loads the two libraries that \`raftyard validate\` needs. The benchmark unsets the environment variable
-\`NODE_EXTRA_CA_CERTS\`, because loading extra CA certificates would more than double Node's startup time.
-
-| Command | Time, ms |
-|---|---|
-${commandRows.join('\n')}
-
-The second table shows the time from the start of the desktop app until its window has drawn its content. The app runs from a clone of the repository,
-on Electron ${version}. For each row, the benchmark starts the app ${UNCACHED} times to warm up its caches, and then measures ${count} more starts. The column "Memory"
-shows how much memory all the app's processes use together, one second after the content appears. Memory that processes share counts only once (PSS).
-
-| Window | Time, s | Memory, MB |
-|---|---|---|
-${windowRows.join('\n')}`;
-  return section('startup', 'Startup', verdicts, body);
+  const ms = (name) => median(commands[name]).toFixed(0);
+  const shown = [bare, welcome, document];
+  return row('startup', 'Startup', verdicts, {
+    result: `\`--version\` ${ms('version')} ms (empty Node: ${ms('node')}); \`validate\` ${ms('validate')} ms (its libraries: ${ms('libraries')}); an empty window / the app / with a document: ${series(shown, ({ times }) => s(median(times)))} s, ${series(shown, ({ mb }) => median(mb).toFixed(0))} MB`,
+    method: `Each starts ${count} times with warm caches, the app from a clone on Electron ${version}. \`NODE_EXTRA_CA_CERTS\` is unset, because it more than doubles Node’s startup time.`,
+  });
 }
