@@ -73,12 +73,12 @@ export class Doctor {
     const failure = (what: string): Error =>
       workstation.computer.failure([`doctor (${access})`], what, ended);
     if (!existsSync(file)) throw failure('wrote no report');
-    const { health, findings }: Diagnosis = JSON.parse(ended.stdout);
+    const { health, apiOnly, findings }: Diagnosis = JSON.parse(ended.stdout);
     if (ended.code !== (health === 'healthy' ? 0 : 1))
       throw failure(`is ${health}, but exited with ${ended.code}`);
     const report = readFileSync(file, 'utf8');
     if (secrets.some((secret) => `${report}${ended.stdout}${ended.stderr}`.includes(secret)))
       throw failure('revealed a secret');
-    return { health, findings, report };
+    return { health, ...(apiOnly && { apiOnly }), findings, report };
   }
 }

@@ -22,6 +22,8 @@ export interface Cause {
   readonly code: FindingCode | readonly FindingCode[];
   /** 1 for node1, and so on. Absent if the cause is not on one node. */
   readonly node?: number;
+  /** The code is that of a fault, but no harm shows: in any view, or by address. */
+  readonly onlyRisk?: true | 'by address';
 }
 
 /** The operator's part of a repair. */

@@ -6,7 +6,7 @@ import type { Cause, Incident } from './types.js';
 
 /** What is compared, which is the same in a result and in its JSON. */
 export type Named = Pick<Finding, 'code' | 'severity' | 'node' | 'nodes' | 'host' | 'links'>;
-export type Judged = Pick<DoctorResult, 'health'> & { readonly findings: readonly Named[] };
+export type Judged = Pick<DoctorResult, 'health' | 'apiOnly'> & { readonly findings: readonly Named[] };
 
 /** `incomplete`: the first finding is a cause, but another cause is missing. */
 export type Verdict = 'right' | 'incomplete' | 'wrong';
@@ -25,7 +25,8 @@ export const faultsOf = <T extends Named>({ findings }: { readonly findings: rea
 
 const codesOf = ({ code }: Cause): readonly string[] => [code].flat();
 
-export const isRisk = (cause: Cause): boolean => codesOf(cause).every((code) => code in RISK_CODES);
+export const isRisk = (cause: Cause): boolean =>
+  cause.onlyRisk === true || codesOf(cause).every((code) => code in RISK_CODES);
 
 function placesOf({ node, nodes = [], host, links = [] }: Named): string[] {
   const all = [node, ...nodes, host, ...links.flatMap(({ from, to }) => [from, to])];
@@ -43,7 +44,8 @@ export const names = (finding: Named, cause: Cause): boolean =>
 function verdictOf(result: Judged, causes: readonly Cause[]): Verdict {
   const [first] = faultsOf(result);
   const isComplete = causes.every((cause) => result.findings.some((finding) => names(finding, cause)));
-  if (causes.every(isRisk)) return result.health === 'healthy' && isComplete ? 'right' : 'wrong';
+  if (causes.every((one) => isRisk(one) || (one.onlyRisk && result.apiOnly)))
+    return result.health === 'healthy' && isComplete ? 'right' : 'wrong';
   if (first === undefined || !causes.some((cause) => names(first, cause))) return 'wrong';
   return isComplete ? 'right' : 'incomplete';
 }

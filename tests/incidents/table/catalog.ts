@@ -56,6 +56,53 @@ export const CATALOG: readonly Incident[] = [
   ),
   wrongAddress('catalog-unknown-host-name', 'instance-name-unresolved', async () => '3f9a1c77b2d4', 1),
   {
+    name: 'catalog-firewall-between-tiers',
+    shape: WITH_CLIENT,
+    forms: ['unit'],
+    causes: [{ code: 'instance-blocked', node: 2, onlyRisk: true }],
+    async produce(scene, _, client) {
+      await Promise.all([scene.up(), serve(client)]);
+      await client.filter('INPUT', `-p tcp --dport ${WEB_PORT} -j DROP`);
+      await register(client);
+      await inCatalog(client, 'web');
+      return { first: () => client.unfilter() };
+    },
+  },
+  {
+    name: 'catalog-node-warning',
+    shape: ONE_SERVER,
+    forms: ['unit'],
+    causes: [{ code: 'service-unavailable', node: 1 }],
+    address: 1,
+    async produce(scene, server) {
+      await Promise.all([scene.up(), serve(server)]);
+      await register(server);
+      await inCatalog(server, 'web');
+      await server.api.put('agent/check/register', { Name: 'memory', TTL: '1h', Status: 'warning' });
+      await inCatalog(server, 'web', 0);
+      return { first: () => server.api.put('agent/check/pass/memory', {}) };
+    },
+  },
+  {
+    name: 'catalog-service-and-check-gone',
+    shape: ONE_SERVER,
+    forms: ['unit'],
+    causes: [
+      { code: 'service-gone', node: 1, onlyRisk: true },
+      { code: 'check-missing', node: 1 },
+    ],
+    async produce(scene, server) {
+      const check = { ttl: '1h', status: 'passing' };
+      const services = ['web', 'shop'].map((name) => ({ name, port: WEB_PORT, check }));
+      await server.write('services.json', JSON.stringify({ services }));
+      await Promise.all([scene.up(), serve(server)]);
+      await inCatalog(server, 'shop');
+      await server.api.put('agent/service/deregister/shop', {});
+      await server.api.put('agent/check/deregister/service:web', {});
+      return { first: () => server.api.put('agent/reload', {}).then(() => inCatalog(server, 'shop')) };
+    },
+  },
+  {
     name: 'catalog-only-registration',
     shape: ONE_SERVER,
     forms: ['unit'],
@@ -101,7 +148,7 @@ export const CATALOG: readonly Incident[] = [
     name: 'catalog-definition-skipped',
     shape: ONE_SERVER,
     forms: ['container'],
-    causes: [{ code: 'definition-not-loaded', node: 1 }],
+    causes: [{ code: 'definition-not-loaded', node: 1, onlyRisk: true }],
     async produce(scene, server) {
       const definition = JSON.stringify({ service: { name: 'web', port: WEB_PORT } }, null, 2);
       await server.write('web.conf', definition);

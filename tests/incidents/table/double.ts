@@ -47,7 +47,7 @@ export const DOUBLE: readonly Incident[] = [
     shape: WITH_CLIENT,
     causes: [
       { code: 'rpc-blocked', node: 2 },
-      { code: 'zombie-instance', node: 1 },
+      { code: 'zombie-instance', node: 1, onlyRisk: true },
     ],
     gone: true,
     async produce(scene, server, client) {

@@ -164,6 +164,20 @@ export const RAFT: readonly Incident[] = [
     },
   },
   {
+    name: 'dead-server-removed-by-autopilot',
+    shape: THREE_SERVERS,
+    forms: ['unit'],
+    causes: [{ code: 'server-missing', node: 3, onlyRisk: 'by address' }],
+    address: 1,
+    async produce(scene, first, _, third) {
+      await scene.up();
+      await third.vanish();
+      await first.sees(1, 'left');
+      await scene.healthy();
+      return { first: () => third.start() };
+    },
+  },
+  {
     name: 'dead-server-still-votes',
     shape: THREE_SERVERS,
     causes: [{ code: ['stale-peer', 'member-failed'] }],

@@ -92,7 +92,7 @@ export const SERVICES: readonly Incident[] = [
     name: 'f20-zombie-instances',
     shape: ONE_SERVER,
     forms: FORMS,
-    causes: [{ code: 'zombie-instance', node: 1 }],
+    causes: [{ code: 'zombie-instance', node: 1, onlyRisk: true }],
     address: 1,
     gone: true,
     produce: (scene, server) => scene.up().then(() => leaveZombies(server)),
@@ -144,6 +144,43 @@ export const SERVICES: readonly Incident[] = [
     /503/,
   ),
   failingCheck('heartbeats-stopped', 'check-ttl-expired', () => ({ TTL: '1s' }), /TTL expired/),
+  {
+    name: 'heartbeats-too-slow',
+    shape: ONE_SERVER,
+    forms: ['unit'],
+    causes: [{ code: ['check-flapping', 'check-ttl-expired'], node: 1 }],
+    async produce(scene, server) {
+      await Promise.all([scene.up(), serve(server)]);
+      await register(server, { TTL: '9s', Status: 'passing' });
+      await server.runProgram(
+        'heartbeats',
+        `import os, time
+while True:
+    os.system('curl -s -X PUT 127.0.0.1:8500/v1/agent/check/pass/service:web-1')
+    time.sleep(10)`,
+      );
+      await server.logs(/(missed TTL.*){3}/s);
+      // A restart ends the series of failures at once.
+      return { first: () => register(server, { TTL: '10m', Status: 'passing' }).then(() => server.start()) };
+    },
+  },
+  {
+    name: 'standby-roles',
+    shape: WITH_CLIENT,
+    forms: ['unit'],
+    causes: [{ code: 'instance-idle' }],
+    address: 1,
+    async produce(scene, server, client) {
+      await Promise.all([scene.up(), serve(server), serve(client)]);
+      const offer = (node: Node, role: string, path?: string) =>
+        register(node, { HTTP: urlOf(node, path) }, { ID: `pg-${role}`, Name: 'pg', Tags: [role] });
+      const others = (path?: string) =>
+        Promise.all([offer(server, 'replica', path), offer(client, 'primary', path)]);
+      await Promise.all([offer(server, 'primary'), offer(client, 'replica'), others('/status/503')]);
+      await Promise.all([server, client].map((node) => reported(node, /200 OK|503 Service/, 2)));
+      return { first: () => others() };
+    },
+  },
   {
     name: 'service-stopped',
     shape: ONE_SERVER,

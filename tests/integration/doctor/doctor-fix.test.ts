@@ -101,7 +101,7 @@ describe('by address', LONG, () => {
     expect((await findingOf('zombie-instance', ...target)).repair?.gone).toEqual(['web-old']);
 
     expect(await fix(target, '--gone', 'web-new')).toMatchObject({
-      code: 1,
+      code: 0,
       text: expect.stringMatching(/use --fix --gone web-old.*--gone web-new had no effect/s),
     });
     expect((await fix(target, '--gone', 'web-old', '--dry-run')).text).toContain('Nothing was changed');

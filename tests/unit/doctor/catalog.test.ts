@@ -104,6 +104,30 @@ const onlyPassing: Change = (evidence) => {
   agentOf(evidence).settings.value.dns.onlyPassing = true;
 };
 
+/** An application uses the name of `shop`, and gets no answer. */
+const inUse: Change = (evidence) => {
+  const at = evidence.inspection.at;
+  const name = { name: 'shop.service.consul', datacenter: 'dc1' };
+  evidence.paths = {
+    at,
+    dialsOutside: false,
+    hosts: [],
+    agents: [],
+    catalogs: [],
+    probes: [],
+    trips: [{ ...name, host: 'host2', written: name.name, dns: 'named' }],
+    targets: [{ ...name, service: 'shop', instances: { state: 'complete', at, value: [] } }],
+  };
+};
+
+const parked: Change = (evidence) =>
+  ownOf(evidence).definitions.value.skipped.push({ service: 'shop', file: '/etc/consul.d/retired/shop.hcl' });
+
+const MISSED = '[WARN]  agent: Check missed TTL, is now critical: check=service:shop';
+const CRITICAL = '[WARN]  agent: Check is now critical: check=service:shop';
+const SYNCED = '[INFO]  agent: Synced check: check=service:shop';
+const ADDED = '[INFO]  agent: Synced service: service=shop';
+const RESTORED = '[INFO]  agent.server.raft: restored user snapshot: index=40';
 const REGISTER = 'PUT /v1/agent/service/register';
 const NO_WRITE = 'Permission denied: Missing service:write on shop';
 const NO_READ = String.raw`Permission denied: anonymous token lacks permission 'key:read' on \"config/shop\".`;
@@ -157,7 +181,7 @@ describe.each<[string, [string, Change[], ...string[]][]]>([
       [
         'no port and a heartbeat, beside an instance with a port',
         [instance({ port: 0 }), check('passing'), instance({ id: 'shop2' })],
-        'likely fault instance-port-missing',
+        'likely risk instance-port-missing',
       ],
       [
         'no port, unlike another instance',
@@ -173,8 +197,43 @@ describe.each<[string, [string, Change[], ...string[]][]]>([
       ['a name with an underscore', [instance({ service: 'shop_v1' })]],
       ['two tags in one', [instance({ tags: ['primary,v1'] })], 'note service-tag-invalid'],
       ['a new maintenance', [...PAUSED, logged(ENTERED, 60)], 'risk service-withheld'],
-      ['an old maintenance', [...PAUSED, logged(ENTERED, 3600)], 'fault service-unavailable'],
-      ['a warning', [instance(), WARNING], 'risk service-withheld'],
+      ['an old maintenance', [...PAUSED, logged(ENTERED, 3600)], 'risk service-unavailable'],
+      [
+        'a maintenance of a service in use',
+        [...PAUSED, logged(ENTERED, 60), inUse],
+        'fault service-unavailable',
+      ],
+      [
+        'an old maintenance of the node',
+        [check('critical', { id: '_node_maintenance', serviceId: '', service: '' }), logged(ENTERED, 3600)],
+        'fault service-unavailable',
+      ],
+      [
+        'a program that is stopped for its maintenance',
+        [...PAUSED, check('critical', { output: 'connection refused' })],
+        'risk instance-idle',
+      ],
+      [
+        'a TTL that keeps expiring',
+        [instance(), check('passing'), logged(MISSED, 5, 15, 25)],
+        'fault check-flapping',
+      ],
+      ['a TTL that no longer expires', [instance(), check('passing'), logged(MISSED, 45, 55, 65)]],
+      [
+        'a check that keeps failing',
+        [
+          instance(),
+          check('passing'),
+          logged(CRITICAL, 10, 30, 50),
+          logged(SYNCED, 5, 9.9, 25, 29.9, 45, 49.9, 99),
+        ],
+        'fault check-flapping',
+      ],
+      [
+        'a check that failed once',
+        [instance(), check('passing'), logged(CRITICAL, 10, 30, 50), logged(SYNCED, 5, 49.9, 99)],
+      ],
+      ['a warning', [instance(), WARNING], 'fault service-unavailable'],
       ['a warning with only_passing', [instance(), WARNING, onlyPassing], 'fault service-unavailable'],
       [
         'a warning beside a healthy instance',
@@ -201,6 +260,28 @@ describe.each<[string, [string, Change[], ...string[]][]]>([
         'likely fault catalog-registration-removed',
       ],
       ['a removal through the API', [logged(REMOVED, 60), storedAgo(60)]],
+      ['a removal after a restore', [logged(REMOVED, 60), storedAgo(600), logged(RESTORED, 120)]],
+      [
+        'an instance that has moved',
+        [logged(`${REMOVED}-1`, 60), storedAgo(600), instance({ node: 'node1' })],
+        'likely risk catalog-registration-removed',
+      ],
+      ['a removal of a service in use', [logged(REMOVED, 60), storedAgo(60), inUse], 'fault service-gone'],
+      [
+        'a service that a restart lost',
+        [
+          logged(ADDED, 8000),
+          (evidence) => {
+            agentOf(evidence).runtime.value.changedAt = 0;
+          },
+        ],
+        'risk service-gone',
+      ],
+      ['a file that was removed before a restart', [logged(ADDED, 8000)]],
+      ['a check that is gone', [instance(), logged(SYNCED, 60)], 'risk check-missing'],
+      ['a parked file', [parked], 'likely risk definition-not-loaded'],
+      ['a parked file of a service in use', [parked, inUse], 'likely fault definition-not-loaded'],
+      ['an instance that was reaped long ago', [logged(`${REAPED}shop-1`, 3600)], 'risk service-reaped'],
       ['an old removal', [logged(REMOVED, 3600), storedAgo(7000)]],
       ['a service that has returned', [logged(REMOVED, 60), storedAgo(600), instance()]],
       [
@@ -275,7 +356,7 @@ describe.each<[string, [string, Change[], ...string[]][]]>([
 
 it('states no guess as a fact by address', () => {
   expect(found([instance({ address: '172.17.0.2' })], 'address')).toEqual([
-    'likely fault instance-address-local',
+    'likely risk instance-address-local',
   ]);
   const unsynced: Change = (evidence) =>
     ownOf(evidence).unsynced.value.onlyAtAgent.push({ id: 'shop', service: 'shop' });

@@ -33,6 +33,10 @@ describe.each([
     expect(read(serialiseTopology(topology)).mute).toEqual(topology.mute);
   });
 
+  it('accepts the code of a fault that can be a risk', () => {
+    expect(read(`${text}mute: [{ code: instance-blocked }]\n`).mute).toEqual([{ code: 'instance-blocked' }]);
+  });
+
   it.each([
     ['{ code: disk-full }', 'disk-full is a fault, and only risks can be muted'],
     ['{ code: api_opn }', 'did you mean api-open?'],

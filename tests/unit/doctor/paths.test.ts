@@ -45,7 +45,6 @@ it.each([
   ['unbound-localhost', 'forwarder-failing', 'do-not-query-localhost: no'],
   ['nameserver-order', 'nameserver-order', 'before 172.17.0.1'],
   ['other-dns', 'dns-bypassed', 'created with --dns'],
-  ['resolv-conf-overwritten', 'dns-bypassed', 'bypasses dnsmasq'],
   ['cname', 'dns-alias-unresolved', 'no recursors'],
   ['acl', 'dns-hidden', 'the token with which node2 answers DNS'],
   ['dns-disabled', 'dns-disabled', 'ports.dns'],
@@ -54,6 +53,12 @@ it.each([
   const faults = faultsOf(evaluate(evidenceOf(name)));
   expect(faults).toMatchObject([{ code, node: 'node2' }]);
   expect(faults.map(({ message, next }) => `${english(message)} ${english(next)}`).join()).toContain(words);
+});
+
+it('names a forwarder that its host bypasses first, as a risk while no application uses a name', () => {
+  const [first] = evaluate(evidenceOf('resolv-conf-overwritten')).findings;
+  expect(first).toMatchObject({ code: 'dns-bypassed', node: 'node2', severity: 'risk' });
+  expect(english(first?.message ?? '')).toContain('bypasses dnsmasq');
 });
 
 it('tells why each instance cannot be reached', () => {
@@ -66,7 +71,7 @@ it('tells why each instance cannot be reached', () => {
     'api instance-bound-elsewhere fault',
     'shop instance-not-published fault',
     'dead instance-not-listening fault',
-    'web2 instance-blocked fault',
+    'web2 instance-blocked risk',
     'old instance-unverified risk',
   ]);
 });
@@ -75,6 +80,18 @@ it('does not state as fact that a firewall rule is a mistake', () => {
   const blocked = evaluate(evidenceOf('instances')).findings.find(({ code }) => code === 'instance-blocked');
   expect(english(blocked?.message ?? '')).toContain('a firewall rule blocks it');
   expect(blocked?.likely).toBe(true);
+});
+
+it('mutes a blocked instance only while no application is known to need it', () => {
+  const { paths, ...rest } = evidenceOf('instances');
+  const blocked = (trips: PathsEvidence['trips']) =>
+    evaluate({ ...rest, paths: { ...paths, trips } }, [{ code: 'instance-blocked' }]).findings.filter(
+      ({ code }) => code === 'instance-blocked',
+    );
+  expect(blocked(paths.trips)).toEqual([]);
+  expect(blocked(paths.trips.map((trip) => ({ ...trip, dns: 'named' })))).toMatchObject([
+    { severity: 'fault' },
+  ]);
 });
 
 it.each([

@@ -54,6 +54,16 @@ function confinementsIn(c: Case, catalog: Catalog): (instance: Instance) => Conf
   };
 }
 
+/** Returns whether a service seems to be only for its own host: all instances name loopback, and this one is not known to listen beyond it. */
+function isForOwnHost(c: Case, { node, port }: Instance, siblings: readonly Instance[]): boolean {
+  const { setup } = c.evidence.paths?.hosts.find(({ name }) => name === hostOf(c, node)) ?? {};
+  const listeners = (setup && visibleIn(setup)?.listeners) ?? [];
+  return (
+    siblings.every(({ address }) => ['127.0.0.1', '::1', 'localhost'].includes(address)) &&
+    listeners.every((one) => one.port !== port || isLoopback(one.address))
+  );
+}
+
 function confinedFlaw(instance: Instance, confinement: Confinement, isEverywhere: boolean): Flaw {
   const { id, address } = instance;
   const evidence = msg`${id}: ${confinementText(address, confinement)}`;
@@ -139,6 +149,7 @@ function portFlaw(instance: Instance, siblings: readonly Instance[]): Flaw {
     return {
       code: 'instance-port-missing',
       likely,
+      mayBeIntended: likely,
       message: (service, nodes) =>
         msg`${service} on ${nodes} is registered without a port, unlike its other instances`,
       evidence,
@@ -172,6 +183,8 @@ function causesIn(c: Case, catalog: Catalog) {
       return {
         code: 'instance-address-invalid',
         likely: true,
+        // Without a port, the address may be a URL for a monitor to probe.
+        mayBeIntended: port === 0,
         message: (name, nodes) =>
           msg`${name} on ${nodes} is registered with the address ${address}, which is neither an IP address nor a host name`,
         evidence: msg`${id}: callers are given ${`${address}:${port}`}`,
@@ -189,7 +202,9 @@ function causesIn(c: Case, catalog: Catalog) {
     const isEverywhere =
       callers.length > 1 &&
       callers.every(({ name }) => siblings.some((one) => one.node === name && isSame(one)));
-    return isSpread ? confinedFlaw(instance, confined, isEverywhere) : undefined;
+    // The rules on paths report the fault if a caller is known.
+    const mayBeIntended = confined.likely || isForOwnHost(c, instance, siblings);
+    return isSpread ? { ...confinedFlaw(instance, confined, isEverywhere), mayBeIntended } : undefined;
   });
 }
 

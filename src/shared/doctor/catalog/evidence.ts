@@ -31,7 +31,7 @@ const services = list(z.object({ id: name, service: name }), MAX_ITEMS);
 
 const definitions = z.object({
   /** The services in the configuration files that it would load now. */
-  defined: list(z.object({ id: name, file: name }), MAX_ITEMS),
+  defined: list(z.object({ id: name, file: name, hasCheck: flag.exactOptional() }), MAX_ITEMS),
   /** The files beside those that define a service, and that it does not load. */
   skipped: list(z.object({ service: name, file: name }), MAX_ITEMS),
   /** When it last stored or removed a service of its API; 0 if it never has. Absent if that is unknown. */

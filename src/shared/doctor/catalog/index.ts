@@ -8,6 +8,7 @@ import { type Case, type CauseRule, isBlamed } from '../rules/case.js';
 import { unusableAddresses } from './addresses.js';
 import { unreachableApis } from './api-access.js';
 import { emptyLookups } from './lookups.js';
+import { MISSING_REGISTRATION_RULES } from './missing.js';
 import { refusals } from './refusals.js';
 import { REGISTRATION_RULES, type Registry } from './registrations.js';
 import { catalogsOf, ownServicesOf } from './view.js';
@@ -32,6 +33,7 @@ export const CATALOG_RULES: readonly CauseRule[] = [
       ...REGISTRATION_RULES.map((rule) => rule(c, registry)),
       ...refusals(c, registry),
     ]),
+  (c) => registriesOf(c).flatMap((registry) => MISSING_REGISTRATION_RULES.map((rule) => rule(c, registry))),
   unusableAddresses,
   emptyLookups,
 ];

@@ -4,7 +4,9 @@ import { isResolvableLabel } from '../../live/lookup-name.js';
 import { isMaintenanceCheck, maintenanceOf } from '../../live/maintenance.js';
 import { visibleIn } from '../../reading.js';
 import { because, firstOf, msg } from '../../text/index.js';
+import { END_MAINTENANCE } from '../codes/services.js';
 import { type Case, type Cause, type CauseRule, observed, running, SLACK_MS } from '../rules/case.js';
+import { isMissed } from './callers.js';
 import {
   type Catalog,
   catalogsOf,
@@ -41,22 +43,25 @@ function withheld(c: Case, instance: Instance, siblings: readonly Instance[]): F
   if (!siblings.every((one) => isCritical(one) || warningOf(one))) return undefined;
   if (isPaused(instance) && siblings.every(isCritical)) {
     const isOfNode = checks.some((check) => isMaintenanceCheck(check.id) && check.serviceId === '');
+    const hasCaller = isMissed(c, [instance.service]);
     return {
-      code: isLeftOn(c, node) ? 'service-unavailable' : 'service-withheld',
+      code: hasCaller || isLeftOn(c, node) ? 'service-unavailable' : 'service-withheld',
+      // Whoever puts a service itself into maintenance means to withhold it.
+      mayBeIntended: !hasCaller && !isOfNode,
       message: (service, nodes) =>
         msg`lookups find no instance of ${service}: maintenance mode is on at ${nodes}`,
       evidence: because(
         isOfNode ? msg`${node} is in maintenance` : msg`${id} on ${node} is in maintenance`,
         maintenanceOf(checks) ?? '',
       ),
-      next: msg`If the maintenance is over, end it on that host with consul maint -disable, and add -service=ID for a single instance.`,
+      next: END_MAINTENANCE,
     };
   }
   const warning = warningOf(instance);
   if (warning === undefined || isCritical(instance)) return undefined;
   const isStrict = running(c).some(({ settings }) => settings.dns?.onlyPassing);
   return {
-    code: isStrict ? 'service-unavailable' : 'service-withheld',
+    code: 'service-unavailable',
     message: (service, nodes) =>
       isStrict
         ? msg`DNS finds no instance of ${service}: the check “${warning.name}” warns on ${nodes}, and dns_config.only_passing is on`

@@ -2,13 +2,15 @@
 import { groupBy } from '../../group-by.js';
 import type { LogEntry } from '../../live/inspection.js';
 import { checksOf } from '../../live/sight.js';
+import type { LiveProblem } from '../../live/types.js';
 import { visibleIn } from '../../reading.js';
 import { firstOf, msg } from '../../text/index.js';
 import { type Agent, type Case, type Cause, observed, placeOfAgent, quoted, saw } from '../rules/case.js';
+import { isIdOf, isMissed } from './callers.js';
 import type { CatalogAgent } from './evidence.js';
 import type { Catalog } from './view.js';
 
-/** A removal is a fault for this long, unless the service returns. */
+/** A removal is a fault for this long, unless the service returns. Later, only a caller that misses the service makes it one. */
 const REMOVAL_MS = 15 * 60_000;
 /** An agent compares itself with the catalog this soon after its start. */
 const FIRST_SYNC_MS = 15_000;
@@ -25,7 +27,7 @@ export interface Registry {
   readonly catalog: Catalog;
 }
 
-type Rule = (c: Case, registry: Registry) => Cause | undefined;
+export type Rule = (c: Case, registry: Registry) => Cause | undefined;
 
 /** Returns the lines of a log that are about a service, with its ID. */
 export const serviceLines = ({ seen }: Agent, pattern: RegExp) =>
@@ -34,18 +36,35 @@ export const serviceLines = ({ seen }: Agent, pattern: RegExp) =>
     return id ? { ...line, id } : [];
   });
 
-const quote = ({ host }: Agent, { at, text }: LogEntry) => observed(host, at, text);
+export const quote = ({ host }: Agent, { at, text }: LogEntry) => observed(host, at, text);
+
+const ofUnsynced =
+  (agent: Agent) =>
+  ({ node, code }: LiveProblem): boolean =>
+    node === agent.node && code === 'checks-unsynced';
 
 function about({ agent }: Registry, ids: readonly string[], cause: Omit<Cause, 'datacenter'>): Cause {
   return {
     ...placeOfAgent(agent),
     targets: ids,
-    explains: ({ node, code }) => node === agent.node && code === 'checks-unsynced',
+    ...(!cause.mayBeIntended && { explains: ofUnsynced(agent) }),
     ...cause,
   };
 }
 
-const onlyInCatalog: Rule = (_, registry) => {
+/** Returns whether a snapshot was restored shortly before a time. It brings back old instances, which their agents then remove. */
+function followsRestore({ evidence: { history }, agents }: Case, at: number): boolean {
+  const lines = [
+    ...agents.flatMap(({ seen }) => visibleIn(seen.log) ?? []),
+    ...(history?.agents ?? []).flatMap((log) => log.lines.map(({ first, text }) => ({ at: first, text }))),
+  ];
+  return [
+    ...lines.flatMap((line) => (line.text.includes('restored user snapshot') ? line.at : [])),
+    ...(history?.runs ?? []).flatMap(({ operation, first }) => (operation.includes('restore') ? first : [])),
+  ].some((restored) => restored <= at + REACTION_MS && restored > at - REMOVAL_MS);
+}
+
+const onlyInCatalog: Rule = (c, registry) => {
   const { agent, own } = registry;
   const ids = visibleIn(own.unsynced)?.onlyInCatalog.map(({ id }) => id) ?? [];
   if (ids.length === 0) return undefined;
@@ -63,6 +82,8 @@ const onlyInCatalog: Rule = (_, registry) => {
         }
       : {
           code: 'catalog-registration-removed',
+          mayBeIntended: followsRestore(c, c.at),
+          explains: ofUnsynced(agent),
           // Without its log, an agent that may not deregister the service looks the same.
           ...(agent.seen.log.state === 'unavailable' &&
             agent.settings?.acl.enabled !== false && { likely: true }),
@@ -97,22 +118,20 @@ const onlyAtAgent: Rule = (c, registry) => {
   );
 };
 
-/** Returns the services that an agent has lately removed from the catalog, and that have not returned to any node. */
-function removals(c: Case, { agent, catalog }: Registry, pattern: RegExp) {
+/** Returns the services that an agent has removed from the catalog, and that have not returned to any node. */
+function removals({ agent, catalog }: Registry, pattern: RegExp) {
   const lines = catalog.isWhole ? serviceLines(agent, pattern) : [];
   return [...groupBy(lines, ({ id }) => id).values()].flatMap((group) => {
     const last = group.at(-1) ?? group[0];
     const isBack = catalog.instances.some(({ id }) => id === last.id);
-    return isBack || last.at < c.at - REMOVAL_MS || last.id.startsWith('raftyard-check-')
-      ? []
-      : { ...last, count: group.length };
+    return isBack || last.id.startsWith('raftyard-check-') ? [] : { ...last, count: group.length };
   });
 }
 
 const reaped: Rule = (c, registry) => {
   const { agent } = registry;
   // That is also how a service sheds a dead instance. The log has only the ID, which usually contains the service's name.
-  const lines = removals(c, registry, REAPED).filter(
+  const lines = removals(registry, REAPED).filter(
     ({ id }) => !registry.catalog.instances.some(({ service }) => id.includes(service)),
   );
   const ids = lines.map(({ id }) => id);
@@ -122,6 +141,7 @@ const reaped: Rule = (c, registry) => {
   );
   return about(registry, ids, {
     code: 'service-reaped',
+    mayBeIntended: lines.every(({ at }) => at < c.at - REMOVAL_MS) && !isMissed(c, ids),
     message: msg`${agent.node} has deregistered ${firstOf(ids)}, because its check stayed critical for longer than deregister_critical_service_after`,
     evidence: [...(failure ? [failure] : []), ...lines.slice(0, SHOWN)].map((line) => quote(agent, line)),
   });
@@ -135,7 +155,9 @@ const removedBySync: Rule = (c, registry) => {
   const { agent, own } = registry;
   const { startedAt = 0, changedAt = 0, dataDir } = agent.runtime ?? {};
   const { storedAt } = (own.definitions && visibleIn(own.definitions)) ?? {};
-  const known = new Set(serviceLines(agent, /Synced service|blocked by ACLs/).map(({ id }) => id));
+  const known = new Set(
+    [/Synced service|blocked by ACLs/, REAPED].flatMap((one) => serviceLines(agent, one)).map(({ id }) => id),
+  );
   const refusals = (visibleIn(agent.seen.log) ?? []).filter(({ text }) =>
     text.includes('/v1/agent/service/register'),
   );
@@ -144,10 +166,12 @@ const removedBySync: Rule = (c, registry) => {
   );
   const startEnds = Math.min(startedAt + FIRST_SYNC_MS, (firstSync?.at ?? c.at) + 1000);
   const isAtStart = (at: number): boolean => at < startEnds;
-  const lines = removals(c, registry, /: Deregistered service/).filter(({ id, at, count }) => {
+  const lines = removals(registry, /: Deregistered service/).filter(({ id, at, count }) => {
+    if (at < c.at - REMOVAL_MS && !isMissed(c, [id])) return false;
     // Without a data directory, an agent forgets the services of its API.
     if (isAtStart(at))
       return at >= startedAt && agent.runtime?.container !== undefined && dataDir === undefined;
+    if (followsRestore(c, at)) return false;
     if (known.has(id) || refusals.some((line) => Math.abs(line.at - at) < REACTION_MS)) return false;
     const isAfterReload = changedAt > startedAt && changedAt > at - RELOAD_MS;
     return count > 1 || (storedAt !== undefined && storedAt < at - REACTION_MS && !isAfterReload);
@@ -168,6 +192,11 @@ const removedBySync: Rule = (c, registry) => {
       : {
           code: 'catalog-registration-removed',
           likely: true,
+          // An instance that has moved leaves the same line, but only once.
+          mayBeIntended: lines.every(
+            ({ id, count }) =>
+              count === 1 && registry.catalog.instances.some(({ service }) => isIdOf(id, service)),
+          ),
           message: msg`the agent of ${agent.node} has removed ${firstOf(ids)}, which was registered only in the catalog`,
           evidence,
         },
@@ -204,6 +233,8 @@ const notLoaded: Rule = (c, registry) => {
     ...placeOfAgent(agent),
     code: 'definition-not-loaded',
     ...(unloaded.length === 0 && { likely: true }),
+    // A file that Consul skips may have been set aside.
+    mayBeIntended: unloaded.length === 0 && !isMissed(c, ids),
     targets: ids,
     message: msg`${agent.node} has not loaded the definition of ${firstOf(ids)} in ${firstOf(files)}`,
     evidence: [
@@ -218,7 +249,8 @@ const notLoaded: Rule = (c, registry) => {
 };
 
 export const REGISTRATION_RULES: readonly Rule[] = [
-  (c, registry) => onlyInCatalog(c, registry) ?? reaped(c, registry) ?? removedBySync(c, registry),
+  (c, registry) => onlyInCatalog(c, registry) ?? removedBySync(c, registry),
+  reaped,
   onlyAtAgent,
   notLoaded,
 ];

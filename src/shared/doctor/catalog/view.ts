@@ -4,11 +4,12 @@ import type { ObservedCheck } from '../../live/observations.js';
 import { checksOf } from '../../live/sight.js';
 import { visibleIn } from '../../reading.js';
 import { firstOf, type Message, moreSimilar, msg, type Text } from '../../text/index.js';
+import { severityOf } from '../codes.js';
 import { type Agent, type Case, type Cause, hasOutage, observed } from '../rules/case.js';
 import type { CatalogAgent, CatalogDatacenter, CatalogInstance } from './evidence.js';
 
 const SHOWN = 3;
-/** The findings with one code in a datacenter. The last one counts the rest. */
+/** The findings with one code and severity in a datacenter. The last one counts the rest. */
 const MAX_FINDINGS = 5;
 
 export interface Instance extends CatalogInstance {
@@ -60,7 +61,7 @@ export const hostOf = ({ agents }: Case, node: string): string =>
   agents.find((one) => one.node === node)?.host ?? node;
 
 /** What is wrong with an instance. */
-export interface Flaw extends Pick<Cause, 'code' | 'next'> {
+export interface Flaw extends Pick<Cause, 'code' | 'next' | 'mayBeIntended'> {
   readonly likely?: boolean;
   readonly message: (service: string, nodes: readonly Text[]) => Message;
   readonly evidence: Text;
@@ -88,6 +89,7 @@ export function findingsOf(
         service,
         ...(nodes.length === 1 ? { node } : { nodes }),
         ...(group.every((one) => one.flaw.likely) && { likely: true }),
+        mayBeIntended: group.every((one) => one.flaw.mayBeIntended),
         message: flaw.message(service, firstOf(nodes)),
         targets: [...new Set(group.map(({ id }) => id))],
         evidence: group
@@ -97,7 +99,7 @@ export function findingsOf(
       };
     },
   );
-  return [...groupBy(causes, ({ code }) => code).values()].flatMap((alike) => {
+  return [...groupBy(causes, (one) => `${one.code} ${severityOf(one)}`).values()].flatMap((alike) => {
     const more = alike.length - MAX_FINDINGS;
     return alike
       .slice(0, MAX_FINDINGS)

@@ -67,7 +67,7 @@ export const SERVICE_CODES = {
     'Connection reset by peer',
     'Empty reply from server',
   ),
-  'registration-refused': faultOrRisk(
+  'registration-refused': entry(
     msg`An agent refuses to register a service`,
     msg`Correct the registration as the agent’s error says, then register the service again.`,
     'Missing service:write',

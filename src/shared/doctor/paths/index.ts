@@ -21,6 +21,7 @@ interface Walked {
   readonly service: string | undefined;
   readonly hops: readonly PathHop[];
   readonly isCutOff: boolean;
+  readonly hasIgnoredLine: boolean;
 }
 
 const walkAll = oncePer((evidence: PathsEvidence): Walked[] => {
@@ -30,6 +31,7 @@ const walkAll = oncePer((evidence: PathsEvidence): Walked[] => {
     service: net.target(trip.name, trip.datacenter)?.service,
     hops: walk(net, trip),
     isCutOff: net.origin(trip)?.container?.isCutOff === true,
+    hasIgnoredLine: Boolean(net.origin(trip)?.resolver?.ignored?.length),
   }));
 });
 
@@ -92,6 +94,21 @@ function messageOf({ trip, service }: Walked, { kind, state, message }: PathHop)
 /** Unless an application is known to use the name, nothing proves that it should use a forwarder, or get through a firewall. */
 const MAY_BE_INTENDED: readonly PathHop['code'][] = ['dns-bypassed', 'instance-blocked'];
 
+/** Returns whether a path may be closed on purpose, because no application is known to need it. */
+function mayBeClosed(c: Case, { trip, service, hasIgnoredLine }: Walked, { code }: PathHop): boolean {
+  if (trip.dns === 'named') return false;
+  if (code === 'dns-bypassed') return !hasIgnoredLine;
+  if (code === 'dns-alias-unresolved')
+    return c.causes.some((one) => one.code === 'recursors-missing' && one.service === service);
+  // ACLs that hide only some services were written to do so.
+  if (code === 'dns-hidden')
+    return walked(c).some(
+      (one) =>
+        one.trip.dns && one.trip.host === trip.host && one.service !== 'consul' && !firstBroken(one.hops),
+    );
+  return true;
+}
+
 const pathCauses: CauseRule = (c) => {
   const at = c.evidence.paths?.at ?? c.at;
   const all = walked(c).flatMap((path) => problemsOf(c, path).map((hop) => ({ path, hop })));
@@ -146,6 +163,7 @@ const pathCauses: CauseRule = (c) => {
         hop.code?.endsWith('-blocked') && { links: [{ from: sender.node, to: agent.node }] }),
       ...(isOfService(hop) && service !== undefined && { service }),
       ...((hop.likely || (MAY_BE_INTENDED.includes(hop.code) && trip.dns !== 'named')) && { likely: true }),
+      mayBeIntended: mayBeClosed(c, path, hop),
       message: messageOf(path, hop),
       evidence: [
         ...shown

@@ -5,10 +5,11 @@ import { isMaintenanceCheck } from '../../live/maintenance.js';
 import { visibleIn } from '../../reading.js';
 import { firstOf, type Message, msg } from '../../text/index.js';
 import { addressOf, endpoint, isLoopback, parseEndpoint, sameAddress } from '../../values/index.js';
-import type { FaultCode } from '../codes.js';
+import type { FindingCode } from '../codes.js';
 import { listeningElsewhere } from '../paths/connect.js';
 import { Network } from '../paths/network.js';
 import { type Case, type Cause, type CauseRule, observed } from './case.js';
+import { whyIdle } from './idle.js';
 
 const SHOWN = 3;
 /** A UUID, or another random part. */
@@ -18,7 +19,8 @@ const REFUSED = /dial tcp (\S+:\d+): connect: connection refused/;
 const UNANSWERED = /^$|^TTL expired|dial tcp|deadline exceeded/;
 
 interface Verdict {
-  readonly code: FaultCode;
+  readonly code: FindingCode;
+  readonly mayBeIntended?: true;
   readonly likely?: true;
   readonly message: (what: string, nodes: readonly string[]) => Message;
   /** Replaces `message` for a check of the whole node, which has a name but no service. */
@@ -96,6 +98,8 @@ const UNHEALTHY: Verdict = {
 };
 const ZOMBIE: Verdict = {
   code: 'zombie-instance',
+  // Lookups of healthy instances leave them out, and find their successor.
+  mayBeIntended: true,
   message: (what, nodes) =>
     msg`old registrations of ${what} remain on ${nodes}, beside a healthy one with the same address`,
 };
@@ -114,6 +118,8 @@ const AT_LOOPBACK: Verdict = {
   ofNode: (name, nodes) =>
     msg`the check “${name}” on ${nodes} asks the agent’s own loopback address, not the service’s`,
 };
+
+const asIdle = (message: Verdict['message']): Verdict => ({ code: 'instance-idle', message });
 
 /** Returns whether a check connects to loopback, while its service is somewhere else. */
 function asksLoopback(
@@ -182,6 +188,7 @@ function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[],
     !failing.has(`${node} ${id}`) && !failing.has(`${node} `);
   const down = new Set(critical.flatMap(({ id, node }) => (id === SERF ? node : [])));
   const withAgent = new Set(checks.flatMap(({ id, node }) => (id === SERF ? node : [])));
+  const around = { checks: critical, healthy: [...instances.values()].flat().filter(isHealthy) };
   const judged = critical
     .filter(({ id, node }) => !down.has(node) && !isMaintenanceCheck(id))
     .map((check) => withLatestOutput(c, datacenter, check))
@@ -197,6 +204,10 @@ function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[],
           )
         : [];
       if (check.output === '' && !withAgent.has(check.node)) return { check, instance, verdict: NOT_RUN };
+      const idle = twins.some(({ port }) => port === instance?.port)
+        ? undefined
+        : whyIdle(check, instance, around);
+      if (idle) return { check, instance, verdict: asIdle(idle) };
       const verdict = twins.some(({ port }) => port === instance?.port)
         ? ZOMBIE
         : asksLoopback(c, check, instance)

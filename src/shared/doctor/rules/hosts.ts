@@ -95,6 +95,12 @@ function hostCause(c: Case, host: InspectedHost): Cause | undefined {
   return {
     ...common,
     code: 'no-agent',
+    // A client that has left, and whose agent is gone from its host, may have been retired.
+    mayBeIntended:
+      c.evidence.inspection.target === 'hosts' &&
+      c.datacenters.some(({ nodes }) =>
+        nodes.some((one) => one.name === place.node && one.role === 'client' && one.status === 'left'),
+      ),
     message: msg`${name} has no Consul agent`,
     evidence: [observed(name, facts.at, msg`no process, container or systemd service of an agent was found`)],
     next: openProblems(c).find(({ node, code }) => node === place.node && code === 'container-not-running')

@@ -10,10 +10,12 @@ import type { ReadingName } from '../readings.js';
 import { ACL_RULES } from './acl.js';
 import type { CauseRule } from './case.js';
 import { CHECK_RULES } from './checks.js';
+import { flappingChecks } from './flapping.js';
 import { HOST_RULES } from './hosts.js';
 import { IDENTITY_RULES } from './identity.js';
 import { DOWN_RULES, FAILING_RULES, SYNC_RULES } from './live.js';
 import { LEFT_RULES, MEMBER_RULES, RENAME_RULES, RETURNED_RULES } from './members.js';
+import { MISSING_RULES } from './missing.js';
 import { JOIN_RULES, PORT_RULES, WAN_RULES } from './network.js';
 import { RAFT_RULES, SPLIT_RULES } from './raft.js';
 import { RISK_RULES } from './risks.js';
@@ -58,9 +60,11 @@ export const RULES: readonly DeclaredRules[] = [
   reading(FAILING_RULES),
   reading(CATALOG_RULES, 'settings', 'log', 'catalog'),
   reading(PATH_RULES, 'settings', 'paths'),
+  reading(MISSING_RULES, 'settings', 'log'),
   reading(RISK_RULES, 'settings', 'data', 'certificates', 'ports', 'locks'),
   reading(RPC_ISSUE_RULES, 'log'),
   reading(LOAD_RISK_RULES, 'settings', 'log', 'load'),
+  reading([flappingChecks], 'log'),
   reading([leftovers], 'log'),
   reading(HISTORY_RULES, 'log', 'history'),
 ];

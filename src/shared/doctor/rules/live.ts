@@ -31,7 +31,7 @@ function shownIn(c: LiveCase, problems: readonly [LiveProblem, ...LiveProblem[]]
   };
 }
 
-const placeOf = ([node, ...more]: readonly string[]): Pick<Cause, 'node' | 'nodes'> =>
+export const placeOfNodes = ([node, ...more]: readonly string[]): Pick<Cause, 'node' | 'nodes'> =>
   node === undefined ? {} : more.length === 0 ? { node } : { nodes: [node, ...more] };
 
 const namesOf = (down: readonly Down[]): string[] => down.map(({ node }) => node.name);
@@ -90,7 +90,7 @@ const failures: CauseRule<LiveCase> = (c) =>
       (code !== 'member-failed' || shownBy.hint !== undefined);
     return {
       ...shownIn(c, [shownBy, ...others.map((one) => one.shownBy)]),
-      ...placeOf(namesOf(down)),
+      ...placeOfNodes(namesOf(down)),
       ...(others.length === 0 && shownBy.host !== undefined && { host: shownBy.host }),
       code,
       message: hasOwnWords ? shownBy.message : downText(down),
@@ -129,7 +129,7 @@ const failingChecks: CauseRule<LiveCase> = (c) => {
     const where = namesOr(nodes, msg`${nodes.length} nodes`);
     return {
       ...shownIn(c, checks),
-      ...placeOf(nodes),
+      ...placeOfNodes(nodes),
       ...(service !== undefined && { service }),
       code: 'service-down',
       message:

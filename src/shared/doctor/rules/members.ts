@@ -1,5 +1,6 @@
 import { PENDING } from '../../live/evidence.js';
 import { mergedMembers } from '../../live/merge.js';
+import type { ObservedCheck } from '../../live/observations.js';
 import { goneServers } from '../../live/rules/split.js';
 import { placeOf, serverAt } from '../../live/server-place.js';
 import { hasReturned, WIPE_HINT } from '../../plan/cluster/gone.js';
@@ -21,6 +22,7 @@ import {
   saw,
   sees,
 } from './case.js';
+import { departuresIn } from './departures.js';
 import { peersOf } from './raft.js';
 
 /** With a leader, a dead peer stops nothing yet. */
@@ -45,6 +47,8 @@ const stalePeers: CauseRule = (c) =>
     };
   });
 
+const hasEndedCleanly = ({ runtime }: Pick<Agent, 'runtime'>): boolean => (runtime?.exit?.code ?? 0) === 0;
+
 /** Returns whether an agent ended by `consul leave`, which sends it no signal. */
 function wasToldToLeave({ runtime, seen }: Agent): boolean {
   const log = visibleIn(seen.log) ?? [];
@@ -55,7 +59,7 @@ function wasToldToLeave({ runtime, seen }: Agent): boolean {
     ),
   );
   return (
-    (runtime?.exit?.code ?? 0) === 0 &&
+    hasEndedCleanly({ runtime }) &&
     lastRun.some(({ text }) => /(client|server) starting leave/.test(text)) &&
     !lastRun.some(({ text }) => /Caught:? ?signal/.test(text))
   );
@@ -67,16 +71,26 @@ const leftOnPurpose: CauseRule = (c) =>
     const { node, runtime, settings } = agent;
     if (c.evidence.inspection.target === 'document' || runtime?.state !== 'stopped') return undefined;
     const name = settings?.nodeName ?? node;
+    // Consul forgets a member some time after it has left.
     const witness = c.agents.find(
-      ({ leader, members }) => leader && members?.some((one) => one.name === name && one.status === 'left'),
+      ({ leader, members, seen, datacenter }) =>
+        leader &&
+        (members?.some((one) => one.name === name && one.status === 'left') ||
+          (datacenter === agent.datacenter &&
+            seen.members.state === 'complete' &&
+            members?.length &&
+            hasEndedCleanly(agent) &&
+            members.every((one) => one.name !== name))),
     );
-    if (witness === undefined || !(runtime.isDisabled || wasToldToLeave(agent))) return undefined;
+    if (witness === undefined) return undefined;
+    const isRemoved = departuresIn(c, agent.datacenter, 'lan').get(name)?.how === 'removed';
+    if (!(runtime.isDisabled || isRemoved || wasToldToLeave(agent))) return undefined;
     return atAgent(c, agent, {
       code: 'member-left',
       message: runtime.isDisabled
         ? msg`${node} has left the cluster, and its unit is disabled`
         : msg`${node} was told to leave the cluster, and has left`,
-      evidence: [saw(witness, msg`${name} has the status left`)],
+      evidence: [saw(witness, msg`${name} is no longer a member`)],
       explains: (problem) => problem.node === node,
     });
   });
@@ -141,6 +155,12 @@ const leftOut: CauseRule = (c) =>
     }),
   );
 
+/** Returns whether the catalog has a node under its new name, with each service that it had under the old one. */
+function isReplaced(checks: readonly ObservedCheck[], old: string, now: string): boolean {
+  const served = new Set(checks.flatMap(({ node, service }) => (node === now ? service : [])));
+  return served.size > 0 && checks.every(({ node, service }) => node !== old || served.has(service));
+}
+
 /** Gossip keeps an agent's old name as a failed member with the same address. */
 const renamed: CauseRule = (c) =>
   c.evidence.datacenters.flatMap((seen) => {
@@ -161,6 +181,11 @@ const renamed: CauseRule = (c) =>
       const host = (c.agents.find((one) => one.node === now.name) ?? c.agents[0])?.host ?? '';
       return {
         code: 'node-renamed',
+        mayBeIntended:
+          !old.server &&
+          now.id !== old.id &&
+          !openProblems(c).some(ofNodes(c, datacenter, [now.name])) &&
+          isReplaced(visibleIn(seen.checks) ?? [], node, now.name),
         // Two agents on one host have different IDs too.
         ...(now.id !== old.id && { likely: true }),
         datacenter,

@@ -83,7 +83,9 @@ function definitionsOf({ files }: FoundAgent, index: number, all: Sections, { fa
     defined: files.flatMap(({ name: file, config }) =>
       list([config['service'], config['services']].flat()).flatMap((one) => {
         const id = text(fields(one)['id']) || text(fields(one)['name']);
-        return id ? { id, file } : [];
+        const checks = [fields(one)['check'], fields(one)['checks']].flat();
+        const hasCheck = checks.some((check) => Object.keys(fields(check)).length > 0);
+        return id ? { id, file, ...(hasCheck && { hasCheck }) } : [];
       }),
     ),
     skipped: (all.get(`file${index}`) ?? []).flatMap((line) => {

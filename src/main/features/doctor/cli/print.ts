@@ -1,9 +1,10 @@
 /** Formats the result of `doctor`: each cause with its evidence, next step and symptoms; then the risks and the gaps. */
 import { oneLine } from '../../../../shared/clean.js';
+import { FAULT_CODES, type FindingCode } from '../../../../shared/doctor/codes.js';
 import type { DoctorResult } from '../../../../shared/doctor/result.js';
 import type { Finding, Note, Observation } from '../../../../shared/doctor/types.js';
 import { groupBy } from '../../../../shared/group-by.js';
-import { exactTimeText, msg, plural, timeText } from '../../../../shared/text/index.js';
+import { exactTimeText, moreSimilar, msg, plural, timeText } from '../../../../shared/text/index.js';
 import type { Style } from '../../../cli/print/style.js';
 import { notCheckedLines } from '../../status/cli/not-checked.js';
 import { healthText } from '../../status/cli/print.js';
@@ -18,7 +19,14 @@ export interface PrintOptions {
 }
 
 /** Without `--verbose`. */
-const SHOWN = { evidence: 4, symptoms: 3, risks: 3, characters: 300 };
+const SHOWN = { evidence: 4, symptoms: 3, remarks: 5, characters: 300 };
+/** The risks that cannot wait are the first to get a line. */
+const PRESSING: readonly FindingCode[] = [
+  'run-unfinished',
+  'adoption-unfinished',
+  'certificate-ends',
+  'disk-filling',
+];
 const DAY_MS = 86_400_000;
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
@@ -68,32 +76,60 @@ function findingLines(finding: Finding | Note, asOf: string, style: Style, optio
   ];
 }
 
-/** Returns the risks or notes of one code, with each next step once. */
-function riskLines(risks: readonly (Finding | Note)[], style: Style, options: PrintOptions): string[] {
-  const headings = risks.map((risk) => heading(risk, style));
-  const steps = new Set(risks.slice(0, SHOWN.risks + 1).map(({ next }) => style.say(next)));
-  return [...folded(headings, SHOWN.risks, style, options), ...indented([...steps])];
+/** Returns a line for each code of the risks and notes, and the next steps for which there is room. The last line names the codes that do not fit. */
+function riskLines(risks: readonly (Finding | Note)[], room: number, style: Style): string[] {
+  const sorted = risks.toSorted(
+    (a, b) => Number(PRESSING.includes(b.code)) - Number(PRESSING.includes(a.code)),
+  );
+  const kinds = [...groupBy(sorted, ({ code }) => code).values()].map(([first, ...others]) =>
+    others.length === 0
+      ? first
+      : { ...first, message: msg`${first.message} (${moreSimilar(others.length)})` },
+  );
+  // What would be a fault unless it is intended may be the reason for the diagnosis, so it keeps its next step.
+  const steps = Math.max(room - kinds.length, room > 2 && (kinds[0]?.code ?? '') in FAULT_CODES ? 1 : 0);
+  const shown = kinds.length + steps > room ? kinds.slice(0, room - steps - 1) : kinds;
+  const rest = kinds.slice(shown.length).map(({ code }) => code);
+  return [
+    ...shown.flatMap((risk, index) => [
+      heading(risk, style),
+      ...indented(index < steps ? [style.say(risk.next)] : []),
+    ]),
+    ...(rest.length === 0 ? [] : [style.say(msg`Further risks and notes: ${rest} (see --verbose)`)]),
+  ];
 }
 
 export function resultLines(result: DoctorResult, style: Style, options: PrintOptions): string[] {
-  const { cluster, asOf, health, muted, unchecked } = result;
+  const { cluster, asOf, health, apiOnly, muted, unchecked } = result;
+  const { verbose } = options;
   const findings = [...result.findings, ...result.notes];
-  const { say } = style;
-  const inFull = findings.filter(({ severity }) => severity === 'fault' || options.verbose);
-  const brief = groupBy(
-    findings.filter((finding) => !inFull.includes(finding)),
-    ({ code }) => code,
-  );
-  const verdict = healthText(health === 'healthy', health === 'unknown', style);
+  const inFull = findings.filter(({ severity }) => severity === 'fault' || verbose);
+  const verdict =
+    apiOnly && health === 'healthy'
+      ? style('green', msg`no fault is visible through the API`)
+      : healthText(health === 'healthy', health === 'unknown', style);
+  const history = historyLines(result, style, verbose);
+  const closing = [
+    ...(muted === 0
+      ? []
+      : [style.say(plural(muted, msg`The document mutes 1 risk.`, msg`The document mutes ${muted} risks.`))]),
+    ...notCheckedLines(unchecked, style, verbose),
+  ];
+  // Whatever is neither a fault nor was asked for shares a few lines.
+  const room = SHOWN.remarks - closing.length - (result.history?.asked ? 0 : history.length);
+  const risks = verbose
+    ? []
+    : riskLines(
+        findings.filter((one) => !inFull.includes(one)),
+        room,
+        style,
+      );
   const paragraphs = [
     [`${oneLine(cluster)}: ${verdict}  ${style('dim', exactTimeText(asOf, style.language))}`],
     ...inFull.map((finding) => findingLines(finding, asOf, style, options)),
-    ...[historyLines, loadLines, pathsLines].map((lines) => lines(result, style, options.verbose)),
-    [...brief.values()].flatMap((risks) => riskLines(risks, style, options)),
-    muted === 0
-      ? []
-      : [say(plural(muted, msg`The document mutes 1 risk.`, msg`The document mutes ${muted} risks.`))],
-    notCheckedLines(unchecked, style, options.verbose),
+    history,
+    loadLines(result, style, verbose),
+    [...risks, ...(verbose || risks.length < room ? pathsLines(result, style, verbose) : []), ...closing],
   ];
   // A message may quote a log or a check, whose second line could imitate a step.
   return paragraphs
