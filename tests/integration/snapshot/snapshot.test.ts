@@ -93,7 +93,7 @@ describe('a cluster without ACLs', () => {
     // The snapshot lacks this service. It has no check, so `status` cannot see that the catalog has lost it.
     await onFirst('docker exec consul01 consul services register -name fresh -address 192.0.2.7 -port 80');
     const { before, found, pending } = await restore(topology, saved);
-    expect({ keys: found?.keys, pending }).toEqual({ keys: 1, pending: undefined });
+    expect({ ...found, pending }).toEqual({ keys: 1, services: ['consul', 'fresh'], pending: undefined });
     await asking(topology, 'docker01', null, async (api, connection) => {
       const { dns } = await api.self();
       const resolve = async (service: string) =>

@@ -10,6 +10,7 @@ import { accessorOf } from '../../../src/main/engine/secrets/tokens.js';
 import type { UseCaseContext } from '../../../src/main/engine/types.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
 import { planRestore } from '../../../src/main/operations/snapshot/restore.js';
+import { withSettledServices } from '../../../src/main/operations/snapshot/restore-report.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { readSnapshot } from '../../../src/main/store/snapshots/index.js';
 import { agentToken, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
@@ -253,6 +254,19 @@ describe('a restore', () => {
     expect(hosts.sent).toEqual([]);
     vi.stubEnv('RAFTYARD_HOME', temporaryFolder('raftyard-restore-'));
     expect(await run('archive')).toMatchObject({ found: { keys: 1 } });
+  });
+
+  it('lists the services after the wait, even a stopped one, or says that it could not', async () => {
+    const early = { ...(await restore()), found: { keys: 7, services: ['early'] } };
+    const context = { ...hosts.context(plain), signal: AbortSignal.abort() };
+    const settled = () => withSettledServices(early, 'dc1', { topology: plain, context, secrets: undefined });
+    expect((await settled()).found).toEqual({ keys: 7, services: expect.arrayContaining(['web']) });
+    hosts.failing = /catalog\/services/;
+    const { found, notes } = await settled();
+    expect([found, english(notes.at(-1))]).toEqual([
+      null,
+      expect.stringMatching(/^Could not read the services/),
+    ]);
   });
 
   const restoreSecured = async (secrets: ClusterSecrets) =>

@@ -103,5 +103,10 @@ export interface Operation<Prepared, Result> {
   /** Describes a result for the history. By default, a run that returns is done and has made one change. */
   outcome?(result: Result, prepared: Prepared): Outcome;
   /** Completes the result once it is recorded. `pending` lists the conditions that were not met in time. */
-  finish?(result: Result, pending: readonly Pending[], prepared: Prepared, site: RunSite): Result;
+  finish?(
+    result: Result,
+    pending: readonly Pending[],
+    prepared: Prepared,
+    site: RunSite,
+  ): Result | Promise<Result>;
 }

@@ -82,7 +82,7 @@ async function runRecorded<Prepared, Result>(
   await record.end(outcome, settling);
   if (closes === undefined) report();
   const pending = (await settling) ?? [];
-  return operation.finish === undefined ? result : operation.finish(result, pending, prepared, site);
+  return operation.finish === undefined ? result : await operation.finish(result, pending, prepared, site);
 }
 
 /**

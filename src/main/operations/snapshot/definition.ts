@@ -10,6 +10,7 @@ import type { Operation } from '../../engine/runner/operation.js';
 import { keysIfUnlocked } from './operations.js';
 import { type RestoreOptions, restoreSnapshot } from './restore.js';
 import { packRecord, unfinishedRestore } from './restore-record.js';
+import { withSettledServices } from './restore-report.js';
 
 interface RestoreRequest extends Omit<RestoreOptions, 'keys'> {
   /** The front ends ask for the name of every cluster, so the runner does not ask again. */
@@ -84,10 +85,9 @@ export function define(
           unchanged: () => history.unchanged(),
         },
       ),
-    finish: (restored, pending) => ({
-      ...restored,
-      notes: [...gaps, ...restored.notes],
-      ...(pending.length > 0 && { pending }),
-    }),
+    finish: async (result, pending, _prepared, site) => {
+      const restored = skipWait ? result : await withSettledServices(result, agreed.datacenter, site);
+      return { ...restored, notes: [...gaps, ...restored.notes], ...(pending.length > 0 && { pending }) };
+    },
   };
 }

@@ -17,7 +17,6 @@ import { upgradeProblem } from '../../../shared/versions/index.js';
 import { type ConsulApi, consulApi } from '../../consul/client.js';
 import { attempt } from '../../consul/reading.js';
 import { NotSent, UnknownToken } from '../../consul/refusals.js';
-import { readListed } from '../../engine/access/filtering.js';
 import { type ManagementAccess, type Manager, openManagement } from '../../engine/access/management.js';
 import { compareOrigin } from '../../engine/access/snapshot-origin.js';
 import { type RevivedToken, revokedAgainNotes, uncheckedRevocations } from '../../engine/acl/revived.js';
@@ -35,6 +34,7 @@ import { readPresentSettings, readPresentTokens, recordedAclsFor } from './resto
 import { refuseUnknownHost } from './restore-receiver.js';
 import { previewOpenWork, type RestoreRecord, unfinishedRestore } from './restore-record.js';
 import { mayHaveForeignTokens, repairAgents, repairTokens } from './restore-repair.js';
+import { readData } from './restore-report.js';
 
 /** After a restore, the leader needs up to a minute. */
 const FOR_LEADER = { everyMs: 500, withinMs: 120_000 };
@@ -182,24 +182,6 @@ const isTokenLost = (api: ConsulApi): Promise<boolean> =>
       throw error;
     },
   );
-
-/** Reads Consul's data for the report. @throws RaftyardError, also if the token may not read all of it */
-const readData = (cluster: ManagementAccess, datacenter: string): Promise<Restored['found']> =>
-  cluster.query({ datacenter }, async (agent) => {
-    const whole = async <T>(of: 'keys' | 'services', read: (api: ConsulApi) => Promise<T>): Promise<T> => {
-      const list = await readListed(cluster, agent, { of, datacenter }, read);
-      if (list.state === 'complete') return list.value;
-      const { cause, reason, hint = reason } = list.gap;
-      // The report sets the number beside the snapshot's, which reveals a deny rule that Consul does not.
-      if (cause === 'unsupported') return list.visible;
-      throw new RaftyardError('blocked', cause === 'failed' ? hint : reason);
-    };
-    const keys = await whole('keys', (api) => api.countKeys());
-    return {
-      services: Object.keys((await whole('services', (api) => api.catalogServices())).value).sort(),
-      keys,
-    };
-  });
 
 /**
  * Replaces the state of a datacenter with that of an archive, after a snapshot of the present one. Where there are hosts, it then repairs
