@@ -25,7 +25,7 @@ describe('the lifecycle of a cluster in the app', () => {
     await plan.make();
     const checks = page.getByTestId('checks');
     await checks.waitFor({ timeout: 60_000 });
-    expect(await checks.getByRole('row').count()).toBe(4);
+    expect(await checks.getByRole('row', { includeHidden: true }).count()).toBe(4);
     expect(await rootScript(await rangeDocument(), 'docker01', 'docker ps -aq; ls /opt')).not.toContain(
       'consul',
     );

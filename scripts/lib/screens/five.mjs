@@ -88,7 +88,7 @@ async function deploy(ui, shoot, hosts, topology) {
 async function watch(ui, shoot, hosts) {
   await hosts[0].run(`docker exec consul-node1 consul kv put checkout '{"currency": "EUR", "retries": 3}'`);
   await ui.menu('view-services');
-  await ui.part('service-web').click();
+  await ui.part('service-web').locator('strong').click();
   await ui.part('instance-lookup').getByRole('listitem').waitFor();
   await shoot('services');
   await ui.menu('view-kv');
@@ -142,7 +142,7 @@ async function keep(ui, shoot, topology) {
   await ui.page.getByRole('alert').waitFor({ state: 'detached' });
   await shoot('snapshots');
   await ui.menu('view-overview');
-  await ui.part('overview-services').getByText('web').waitFor();
+  await ui.part('overview-services').getByText('web', { exact: true }).waitFor();
   await shoot('overview');
   await ui.menu('find');
   await ui.part('palette-input').fill('backup');

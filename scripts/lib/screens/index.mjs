@@ -6,6 +6,7 @@ import { display, hasDisplay } from '../display.mjs';
 import { electronRuntime } from '../electron.mjs';
 import { installElectronPackages } from '../electron-packages.mjs';
 import { heading } from '../run.mjs';
+import { discovery } from './discovery.mjs';
 import { doctor } from './doctor.mjs';
 import { five, healthy } from './five.mjs';
 import { removeHosts, startHosts } from './hosts.mjs';
@@ -19,6 +20,7 @@ export const STORIES = {
   one: { hosts: 1, play: one },
   five: { hosts: 5, play: five },
   healthy: { hosts: 3, play: healthy },
+  discovery: { hosts: 3, play: discovery },
   adopt: { hosts: 3, play: adopt },
   doctor: { hosts: 3, play: doctor },
   keys: { hosts: 1, play: keys },

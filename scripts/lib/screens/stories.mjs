@@ -27,6 +27,26 @@ export async function empty(ui, shoot) {
     await ui.menu(`view-${view}`);
     await shoot(view);
   }
+  await ui.open({
+    ...topologyOn('shop', IMAGE, deadHosts(3)),
+    defaults: 2,
+    secure: { gossip: true, tls: true, acl: true },
+    registerContainers: true,
+    dns: { containers: true, resolver: true },
+  });
+  for (const [section, field] of Object.entries({
+    dns: 'dns.watchdog',
+    security: 'longCertificates',
+    containers: 'registerContainers.fastChecks',
+  })) {
+    await ui.toggleSection(section);
+    await shoot(`switches-${section}`, async () => {
+      await ui.showInspector();
+      await ui.page
+        .locator(`[data-field="${field}"]`)
+        .evaluate((element) => element.scrollIntoView({ block: 'center' }));
+    });
+  }
 }
 
 /** One server, from deployment to removal. */

@@ -31,9 +31,9 @@ function add(toast: Omit<Toast, 'id'>): number {
   return id;
 }
 
-/** Shows a success notification that disappears automatically. */
-export function notify(text: Text): void {
-  const id = add({ kind: 'done', text: sayNow(text) });
+/** Shows a notification that disappears automatically: of a success, or of a gesture that had no effect. */
+export function notify(text: Text, kind: 'done' | 'warning' = 'done'): void {
+  const id = add({ kind, text: sayNow(text) });
   setTimeout(() => dismissToast(id), SHOWN_MS);
 }
 

@@ -31,6 +31,8 @@ interface PagesStore {
   readonly servicesTab: 'services' | 'nodes' | 'containers' | 'look-up';
   /** The service to open. Without a datacenter: the first of that name. */
   readonly service: { readonly name: string; readonly datacenter?: string | undefined } | null;
+  /** Where a lookup begins. Without a container: in the preferred one; null: on the host itself. */
+  readonly lookupFrom: { readonly host: string; readonly container?: string | null } | null;
   readonly kv: { readonly prefix: string; readonly key: string | null };
   readonly accessTab: 'applications' | 'keys';
   /** Nodes whose logs are merged; empty: all. */
@@ -42,6 +44,7 @@ const INITIAL: PagesStore = {
   application: null,
   servicesTab: 'services',
   service: null,
+  lookupFrom: null,
   kv: { prefix: '', key: null },
   accessTab: 'applications',
   logNodes: [],

@@ -4,7 +4,7 @@ import { type ProblemRows, problemRows } from '../../shared/doctor/overview.js';
 import type { Edits, LiveProblemCode, LiveState } from '../../shared/live/index.js';
 import type { HostCheck } from '../../shared/plan/checks/index.js';
 import { causeOf, groupSimilar } from '../../shared/text/index.js';
-import type { Finding, Topology } from '../../shared/topology/index.js';
+import type { DocumentModel, Finding, Topology } from '../../shared/topology/index.js';
 import { editedNodes } from '../lib/pending-changes.js';
 import { useApplied } from './applied.js';
 import { openClusterId } from './cluster-id.js';
@@ -87,11 +87,22 @@ export const groupFindings = (findings: readonly Finding[]): Groups<Finding> =>
     ({ code, path, message }) => `${code}/${path.at(-1)}/${message.template}`,
   );
 
+/** Returns whether no node has been drawn yet. */
+export const isBlank = ({ draft: { datacenters } }: DocumentModel): boolean =>
+  datacenters.length > 0 && datacenters.every(({ nodes }) => nodes.length === 0);
+
+const isAboutBlank = ({ code, path }: Finding): boolean =>
+  code === 'unused-host' || (code === 'empty' && (path.at(-1) === 'nodes' || path.join() === 'hosts'));
+
+/** Leaves out the findings that only say that the canvas is still empty. */
+export const findingsToShow = (model: DocumentModel): readonly Finding[] =>
+  isBlank(model) ? model.findings.filter((one) => !isAboutBlank(one)) : model.findings;
+
 /** Returns the problems of the cluster, the failed host checks and the findings in the document. */
 export function useProblems(): Problems {
   const diagnosis = useDiagnosis();
   const failedChecks = groupSimilar(useFailedChecks(), causeOf);
-  const findings = groupFindings(useDocument((state) => state.model.findings));
+  const findings = groupFindings(findingsToShow(useDocument((state) => state.model)));
   // What a token cannot see makes the health unknown, but is no fault of the cluster.
   const problems = diagnosis.problems.map((one) =>
     one.code === 'access-limited' ? { ...one, severity: 'note' as const, remedies: [] } : one,

@@ -8,7 +8,7 @@ interface FoldProps {
   readonly title: Message;
   /** Opens the section, because the user should see something in it. */
   readonly needed: boolean;
-  readonly className: string | undefined;
+  readonly className?: string | undefined;
   readonly children: ReactNode;
 }
 

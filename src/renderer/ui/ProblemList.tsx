@@ -65,9 +65,9 @@ export function ProblemList({ urgent = false }: { readonly urgent?: boolean }) {
   );
 }
 
-/** Counts what could not be checked, and lists it on demand. It is no problem, and leaves the health alone. */
-export function NotChecked() {
-  const { unchecked } = useProblems();
+/** Counts what could not be checked, and lists it on demand. It is no problem, and leaves the health alone. @param except what the page says elsewhere */
+export function NotChecked({ except }: { except?(gap: LiveProblem): boolean }) {
+  const unchecked = useProblems().unchecked.filter((gap) => !except?.(gap));
   const gaps = [...new Map(unchecked.map((one) => [english(one.message), one])).values()];
   if (gaps.length === 0) return null;
   return (
@@ -162,14 +162,14 @@ function TextRow({ summary, advice, remedies, details, ...row }: TextRowProps) {
 }
 
 function LiveRow({ diagnosis }: { readonly diagnosis: ProblemRow }) {
-  const { code, severity, summary, remedies, manual, problems } = diagnosis;
+  const { code, severity, serviceDown, summary, remedies, manual, problems } = diagnosis;
   const details = problems.map(({ message, hint }, index) => ({
     message,
     hint: manual === undefined || index > 0 ? hint : msg`${manual} ${hint ?? ''}`,
   }));
   return (
     <TextRow
-      kind={severity}
+      kind={serviceDown ? 'error' : severity}
       testId={`problem-${code}`}
       summary={summary}
       advice={

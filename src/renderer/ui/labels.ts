@@ -41,7 +41,7 @@ export const CHECK_NAMES = {
   image: msg`Image`,
   ports: msg`Ports`,
   firewall: msg`Firewall`,
-  dns: msg`DNS`,
+  dns: msg`DNS settings`,
   address: msg`Address`,
   source: msg`Source`,
   disk: msg`Disk`,

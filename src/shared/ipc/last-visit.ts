@@ -36,6 +36,13 @@ const outlineSchema: z.ZodType<Outline> = z.object({
       warning: count.default(0),
       unchecked: count.default(0),
       checksUnread: z.literal(true).exactOptional(),
+      address: z
+        .object({
+          text: name.nullable(),
+          ports: list(z.number()).exactOptional(),
+          assumed: z.literal(true).exactOptional(),
+        })
+        .exactOptional(),
     }),
   ),
 });

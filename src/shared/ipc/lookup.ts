@@ -1,6 +1,7 @@
 /** Channels for name lookups. */
 import { z } from 'zod';
 import type { LookupResult } from '../live/lookup.js';
+import type { OriginChoices } from '../live/lookup-path.js';
 import { ask } from './channel.js';
 import { name, task } from './fields.js';
 
@@ -16,5 +17,5 @@ export const lookupChannels = {
     }),
   ).answers<LookupResult>(),
   /** Returns the running containers of a host, from which a lookup can begin. */
-  'live:lookup-containers': ask(z.strictObject({ task, host: name })).answers<string[]>(),
+  'live:lookup-containers': ask(z.strictObject({ task, host: name })).answers<OriginChoices>(),
 };

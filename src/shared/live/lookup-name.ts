@@ -82,6 +82,13 @@ export function parseLookup(text: string, domain = 'consul'): ParsedName {
   }
 }
 
+const IN_URL = /^[a-z][a-z\d+.:-]*:\/\/(?:[^/?#]*@)?([^/?#:]+)(?::\d*)?(?:[/?#].*)?$/i;
+const BEFORE_PORT = /^([^/?#:]+):\d+(?:[/?#].*)?$/;
+
+/** Returns the host name of a URL or of `NAME:PORT`; any other text as it is. */
+export const hostNameIn = (text: string): string =>
+  (IN_URL.exec(text.trim()) ?? BEFORE_PORT.exec(text.trim()))?.[1] ?? text;
+
 /** Returns whether resolvers accept a service's name as one label. They tolerate underscores, which host names do not allow. */
 export const isResolvableLabel = (name: string): boolean => /^[\w-]{1,63}$/.test(name);
 

@@ -7,6 +7,13 @@ export interface PathOrigin {
   readonly container?: string | undefined;
 }
 
+/** The running containers of a host. */
+export interface OriginChoices {
+  readonly names: readonly string[];
+  /** The one that stands best for the host's applications; undefined if it runs none. */
+  readonly preferred: string | undefined;
+}
+
 export interface PathHop {
   /** `resolver` is the application's resolv.conf. */
   readonly kind: 'resolver' | 'forwarder' | 'agent' | 'catalog' | 'instance';

@@ -54,6 +54,8 @@ export const self = z.object({
   /** The agent's node ID. */
   id: name.optional(),
   datacenter: name.exactOptional(),
+  /** Its DNS domain. */
+  domain: name.exactOptional(),
   stats: z
     .object({
       lastContactMs: number.exactOptional(),

@@ -3,6 +3,7 @@
 import { type Quorum, quorumOf } from '../values/index.js';
 import { isStopped, isUndeployed } from './deployed.js';
 import { quorumAfterLosing } from './quorum.js';
+import { type ServiceAddress, serviceAddress } from './service-address.js';
 import { byHealth, serviceTally, withoutChecks } from './service-health.js';
 import { isHealthUnknown } from './status.js';
 import type { LiveDatacenter, LiveNode, LiveService, LiveState } from './types.js';
@@ -49,8 +50,8 @@ export interface Outline {
   readonly nodes: readonly NodeOutline[];
   /** null if the catalog could not be read. */
   readonly serviceCount: number | null;
-  /** The first few, worst first, without Consul's own. */
-  readonly services: readonly ReturnType<typeof serviceOutline>[];
+  /** The first few, worst first, without Consul's own. An outline that an earlier version stored has no addresses. */
+  readonly services: readonly (ReturnType<typeof serviceOutline> & { readonly address?: ServiceAddress })[];
 }
 
 /** Returns the state of a node, as every page of the window shows it. */
@@ -155,9 +156,7 @@ export function outlineOf(liveState: LiveState, degraded: boolean): Outline | nu
     .flatMap((one) => currentQuorum(liveState, one) ?? [])
     .sort((a, b) => a.alive - a.needed - (b.alive - b.needed));
   const unread = withoutChecks(liveState);
-  const services = liveState.services
-    .filter(({ name }) => name !== 'consul')
-    .map((service) => serviceOutline(service, unread));
+  const services = liveState.services.filter(({ name }) => name !== 'consul');
   const servers = members.filter(({ role }) => role === 'server').length;
   return {
     at: asOf,
@@ -173,6 +172,12 @@ export function outlineOf(liveState: LiveState, degraded: boolean): Outline | nu
     nodes: chosenNodes(nodeOutlines(datacenters)),
     // The catalog always has the service `consul`.
     serviceCount: liveState.services.length === 0 ? null : services.length,
-    services: services.sort(byHealth).slice(0, MAX_SERVICES),
+    services: services
+      .sort((a, b) => byHealth(serviceTally(a), serviceTally(b)))
+      .slice(0, MAX_SERVICES)
+      .map((service) => ({
+        ...serviceOutline(service, unread),
+        address: serviceAddress(service, liveState),
+      })),
   };
 }

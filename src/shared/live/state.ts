@@ -77,6 +77,9 @@ export function* liveStateSteps(
     const address = containerDns && lastKnown(containerDns)?.optIn;
     return address === undefined ? [] : { host, address };
   });
+  const [domain = previous?.domain] = evidence.datacenters.flatMap(({ servers }) =>
+    servers.flatMap(({ self }) => lastKnown(self)?.domain ?? []),
+  );
   const liveState: LiveState = {
     ...(connection === undefined ? {} : { connection }),
     cluster: evidence.name,
@@ -92,6 +95,7 @@ export function* liveStateSteps(
     wan: wanLinks(evidence),
     services,
     problems,
+    ...(domain !== undefined && { domain }),
     ...(optInHosts.length > 0 && { optInHosts }),
   };
   yield;

@@ -286,6 +286,8 @@ export interface LiveState {
   readonly wan: readonly LiveWanLink[];
   readonly services: readonly LiveService[];
   readonly problems: readonly LiveProblem[];
+  /** The DNS domain; absent until an agent has reported it. */
+  readonly domain?: string;
   readonly optInHosts?: readonly OptInHost[];
 }
 

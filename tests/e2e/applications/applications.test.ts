@@ -99,6 +99,20 @@ it('lists each container with its service, or the reason it has none', async ({ 
   await page.getByTestId('service-web').getByText('No check', { exact: true }).waitFor();
   expect(await services.review('web', 'deregister')).toContain('The registrar would register it again');
   await page.keyboard.press('Escape');
+  await (await services.open('web')).getByText('web.service.consul:8080').waitFor();
+  expect(await page.getByTestId('instance-node1-node1:web:80').textContent()).toMatch(
+    /^web[\d.]+:8080 · docker01/,
+  );
+  await page.getByTestId('add-service').click();
+  await page.getByRole('textbox', { name: 'Name' }).fill('pay');
+  await page.getByTestId('labels-run').getByText('SERVICE_NAME=pay').waitFor();
+  await page.getByTestId('without-labels').click();
+  await page.locator('input[inputmode="numeric"]:focus').waitFor();
+  await page.keyboard.press('Escape');
+  await services.tab('Look up');
+  await services.choose('From host', 'docker01');
+  await expect.poll(() => page.getByRole('combobox', { name: 'From container' }).inputValue()).toBe('bad');
+  expect(await page.getByTestId('place-agent').count()).toBe(0);
   await services.tab('Containers');
 });
 

@@ -49,6 +49,7 @@ describe('another datacenter', () => {
     await path.waitFor({ timeout: 60_000 });
     expect((await path.textContent()) ?? '').toMatch(/node1 in dc1.*a server of east.*node3, leader of east/);
     const shell = await services.open('shell');
+    await shell.getByText('shell.service.east.consul:22').waitFor();
     await shell.getByText('node3', { exact: true }).first().waitFor();
     await services.choose('Agent queried', 'node3');
     await page.locator('[data-testid="path"][data-forwarded="true"]').waitFor({ state: 'detached' });
@@ -65,7 +66,7 @@ describe('a lookup', () => {
     await detail.getByText('node1', { exact: true }).first().waitFor();
     await services.tab('Look up');
     await services.choose('Agent queried', 'node1');
-    await services.lookUp('shell');
+    await services.lookUp('http://shell.service.consul:22/');
     const answer = page.getByTestId('lookup-answer');
     await answer.getByText('shell.service.consul', { exact: true }).waitFor();
     const topology = await rangeDocument();
@@ -182,6 +183,7 @@ describe('a lookup', () => {
           'hop-instance ok',
         ]);
         expect(await path.textContent()).toContain('The path works.');
+        expect(await page.getByTestId('lookup-dns').isVisible()).toBe(false);
       } finally {
         await rootScript(topology, host, `docker rm -f app-bridge app-host; iptables -t nat -D ${redirect}`);
       }

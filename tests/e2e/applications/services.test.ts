@@ -20,10 +20,10 @@ describe('a service', () => {
     const section = sectionOf(page);
     await canvas.node('node1').click();
     await section.getByRole('button', { name: 'Add a service' }).click();
-    const mark = page.getByTestId('node-services-node1');
+    const mark = page.getByTestId('node-service-names-node1');
     await mark.waitFor();
-    expect(await mark.textContent()).toBe('1');
     await section.getByLabel('Name', { exact: true }).fill('shell');
+    await expect.poll(() => mark.textContent()).toBe('shell');
     await section.getByLabel('Port', { exact: true }).fill('22');
     await section.getByRole('button', { name: 'Add a check' }).click();
     await section.getByRole('combobox', { name: 'Kind' }).click();
@@ -63,11 +63,11 @@ describe('a service', () => {
     await plan.make();
     expect(await plan.apply()).toBe('done');
     await main.show('Topology');
-    const mark = page.getByTestId('node-services-node1');
+    const mark = page.getByTestId('node-service-names-node1');
     await page
-      .locator('[data-testid="node-services-node1"][data-health="passing"]')
+      .locator('[data-testid="node-service-names-node1"][data-health="passing"]')
       .waitFor({ timeout: 60_000 });
-    expect(await mark.getAttribute('aria-label')).toBe('1 service, all checks passing');
+    expect(await mark.getAttribute('title')).toBe('1 service, all checks passing\nshell');
     await main.show('Services');
     const detail = await services.open('shell');
     await detail.getByText('TCP 127.0.0.1:22').waitFor();
@@ -88,7 +88,7 @@ describe('a service', () => {
     'is restored if an edit breaks its check, until the user continues past that',
     async ({ page, main, canvas, plan }) => {
       await main.show('Topology');
-      await page.locator('[data-testid="node-services-node1"][data-health="passing"]').waitFor();
+      await page.locator('[data-testid="node-service-names-node1"][data-health="passing"]').waitFor();
       await canvas.node('node1').click();
       await sectionOf(page).getByLabel('Address and port').fill('127.0.0.1:9');
       await plan.make();

@@ -24,7 +24,8 @@ it('starts a stopped agent, and drops a mark when its fault ends', async ({ app,
   const episode = doctor.part('episode-restart').first();
   expect(await episode.textContent()).toMatch(/node3 was stopped/);
   expect(await doctor.part('doctor-operation').textContent()).toContain('Raftyard’s apply');
-  expect(await doctor.part('doctor-reach').count()).toBe(3);
+  expect(await doctor.part('doctor-reach').textContent()).toMatch(/node1.*node2.*node3/);
+  expect(await episode.textContent()).not.toContain('· 1×');
   expect(await findings(page)).toEqual([]);
   await stopped.getByTestId('doctor-repair').click();
   await doctor.part('repair-run').click();

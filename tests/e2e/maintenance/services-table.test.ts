@@ -12,7 +12,13 @@ let own: PlainConsul;
 let other: PlainConsul;
 
 async function register(agent: PlainConsul, Name: string, ID: string, failure?: string): Promise<void> {
-  const service = { Name, ID, Port: 80, Tags: [Name === 'cart' ? 'v2' : 'v1'], Meta: { team: 'shop' } };
+  const service = {
+    Name,
+    ID,
+    Port: ID === 'cart-3' ? 81 : 80,
+    Tags: [Name === 'cart' ? 'v2' : 'v1'],
+    Meta: { team: 'shop' },
+  };
   // An agent sends new output to the servers at once only if the status changes too.
   const Check = { TTL: '1h', Status: failure ? 'passing' : 'critical' };
   await agent.http('PUT', 'agent/service/register', JSON.stringify({ ...service, Check }));
@@ -23,7 +29,7 @@ const idsAt = async (agent: PlainConsul) =>
   Object.keys(JSON.parse(await agent.http('GET', 'agent/services')));
 
 const it = appOn(async () => {
-  own = await plainConsul();
+  own = await plainConsul({ config: { domain: 'shop.test' } });
   other = await plainConsul({ join: own, config: { server: false, node_name: 'node2' } });
   await register(own, 'cart', 'cart-1');
   await register(own, 'cart', 'cart-2', 'timeout');
@@ -47,7 +53,15 @@ it('puts a service without a healthy instance first, and opens an instance by ke
   const first = part('problems').getByRole('listitem').first();
   await first.getByText('Service payments has no healthy instance').waitFor(SOON);
   await part('overview-health').getByText('1 service down · Consul is healthy').waitFor(SOON);
-  await part('overview-services').getByText('cart').waitFor(SOON);
+  await part('overview-services').getByText('Ports differ: none, 80, 81').waitFor(SOON);
+  expect(await first.getAttribute('data-severity')).toBe('error');
+  await page.getByRole('button', { name: 'Copy payments.service.shop.test:80' }).click();
+  await expect
+    .poll(() => app.electron.evaluate(({ clipboard }) => clipboard.readText()))
+    .toBe('payments.service.shop.test:80');
+  await part('not-checked').getByRole('button', { name: 'Details' }).click();
+  expect(await part('not-checked').textContent()).not.toContain('has saved none');
+  await part('not-checked').getByRole('button', { name: 'Details' }).click();
   await app.resize(1280, 800);
   for (const id of ['overview-health', 'problems', 'overview-services']) {
     const { y = -1, height = 0 } = (await part(id).boundingBox()) ?? {};
@@ -57,7 +71,7 @@ it('puts a service without a healthy instance first, and opens an instance by ke
   await part('service-details').getByText('database refused', { exact: true }).waitFor();
   await part('service-cart').getByText('3 of 4').waitFor(SOON);
   expect(await part('services-table').getByRole('row').nth(1).textContent()).toBe(
-    'payments 0 of 1database refusedv1node1',
+    'paymentspayments.service.shop.test:80 0 of 1database refusedv1node1',
   );
 
   await new Keyboard(app).tabTo(part('services-table'));

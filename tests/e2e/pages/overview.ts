@@ -31,7 +31,10 @@ export class OverviewPage extends Screen {
   /** Returns the clicks until the plan that adds a service can be applied. */
   clicksToAddService(service: string, port: number): Promise<number> {
     return this.clicksToApply('Add service…', service, async (dialog) => {
-      await dialog.getByRole('textbox', { name: 'Port', exact: true }).click();
+      const field = dialog.getByRole('textbox', { name: 'Port', exact: true });
+      // Where containers register themselves, the dialog begins with their labels.
+      await dialog.getByTestId('without-labels').or(field).click();
+      await field.and(this.page.locator(':focus')).waitFor();
       await this.page.keyboard.type(String(port));
     });
   }

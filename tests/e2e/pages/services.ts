@@ -20,7 +20,7 @@ export class ServicesPage extends Screen {
 
   /** Opens a service; gives the details of its worst instance. */
   async open(name: string): Promise<Locator> {
-    await this.page.getByTestId(`service-${name}`).click();
+    await this.page.getByTestId(`service-${name}`).locator('[data-column="name"]').click();
     return this.page.getByRole('region', { name });
   }
 

@@ -85,6 +85,8 @@ describe('hosts and the bootstrap flag', () => {
     await drop('host-docker05', 'client2');
     await canvas.node('client2').getByText('docker05').waitFor();
     expect(placed(await saved(app, file))).toEqual([...SERVERS, 'docker05 client']);
+    expect(await page.getByTestId('legend').textContent()).toMatch(/^LAN gossip.*Bootstrap/);
+    await page.getByText('Only a server can have the bootstrap flag.').waitFor({ state: 'detached' });
   });
 
   it('are placed by keyboard', async ({ app, file, page, canvas }) => {

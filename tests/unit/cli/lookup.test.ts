@@ -72,6 +72,12 @@ it.each([
   expect(await lookup(args)).toMatchObject({ code: 64, stderr: expect.stringContaining(reason) });
 });
 
+it('looks up the name in a URL, and does not print its password', async () => {
+  const { code, stdout, stderr } = await lookup('http://me:hunter2@web.service.consul:8080/ --min-healthy 1');
+  expect([code, stdout]).toEqual([0, expect.stringContaining('web-1')]);
+  expect(stdout + stderr).not.toContain('hunter2');
+});
+
 describe('lookup --min-healthy', () => {
   it('waits through an empty answer and a failed read', async () => {
     const { code, stdout } = await lookup('web --min-healthy 1', {

@@ -6,6 +6,7 @@ import {
   type Evidence,
   endpointText,
   explain,
+  hostNameIn,
   instanceKey,
   isForwarded,
   type LiveCheck,
@@ -55,6 +56,14 @@ describe('a name', () => {
     expect(question('v1.web')).toEqual(service('web', { tag: 'v1' }));
     expect(question('web.service')).toEqual(service('web'));
     expect(question('service')).toEqual(service('service'));
+  });
+
+  it('is taken from a URL, or from before a port', () => {
+    const name = 'web.service.consul';
+    for (const text of [name, `${name}:8080`, ` http://${name}:8080/a?b=c@d `, `jdbc:mysql://u:p@${name}/db`])
+      expect(hostNameIn(text)).toBe(name);
+    for (const text of ['http://', 'http://[::1]:80', 'node1:web1:80', 'web:http', 'http://a b/'])
+      expect(problem(hostNameIn(text))).toBe('bad-form');
   });
 
   it('may be of another domain', () => {

@@ -62,6 +62,7 @@ export async function noteSelf(
     self: mapReading(self, (own) => ({
       id: own.tags['id'],
       datacenter: own.datacenter,
+      domain: own.dns.domain,
       ...(own.raft && {
         stats: Object.fromEntries(Object.entries(own.raft).filter(([, value]) => value !== null)),
       }),

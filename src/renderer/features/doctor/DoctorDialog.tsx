@@ -29,6 +29,7 @@ export function DoctorDialog({ onClose, ...subject }: Subject & { onClose(): voi
         msg`Wrote ${saved.path}. It has names, addresses and log lines, so read it before you share it.`,
       );
   });
+  const hasDocument = subject.entered === undefined;
   const { diagnosis, outcome } = shown ?? {};
   // A new diagnosis ends the choice.
   const repairing =
@@ -68,7 +69,8 @@ export function DoctorDialog({ onClose, ...subject }: Subject & { onClose(): voi
   return (
     <Dialog
       size={780}
-      title={diagnosis === undefined ? msg`Diagnosis` : msg`Diagnosis of ${diagnosis.cluster}`}
+      withoutCluster={!hasDocument}
+      title={hasDocument || diagnosis === undefined ? msg`Diagnosis` : msg`Diagnosis of ${diagnosis.cluster}`}
       closeOnEscape={!asking}
       closeOnClickOutside={false}
       onClose={running && shown !== null ? cancel : onClose}
@@ -94,7 +96,7 @@ export function DoctorDialog({ onClose, ...subject }: Subject & { onClose(): voi
           {diagnosis !== undefined && (
             <div className={styles.scrolling}>
               {outcome !== undefined && <Outcome outcome={outcome} />}
-              <Result diagnosis={diagnosis} hasDocument={subject.entered === undefined} onRepair={choose} />
+              <Result diagnosis={diagnosis} hasDocument={hasDocument} onRepair={choose} />
             </div>
           )}
           <div className={styles.foot}>

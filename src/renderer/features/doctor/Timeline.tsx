@@ -2,7 +2,7 @@ import { ChevronRight } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { Episode } from '../../../shared/doctor/history/episodes.js';
 import type { HistorySummary } from '../../../shared/doctor/history/index.js';
-import { operationLabel, quietText, reachText } from '../../../shared/doctor/history/texts.js';
+import { operationLabel, quietText, reachTexts } from '../../../shared/doctor/history/texts.js';
 import { dateTimeText, exactTimeText, msg, shortTimeText, timeText } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { Paged } from '../../ui/Paged.js';
@@ -27,7 +27,7 @@ function axisOf({ since, asOf, episodes, operations, logs }: HistorySummary): re
   return [Math.max(earliest, Date.parse(since)), end];
 }
 
-/** Shows the episodes of the last day, Raftyard's own operations and the reach of each log, on one axis. */
+/** Shows the episodes of the last day and Raftyard's own operations on one axis. */
 export function Timeline({ history }: { readonly history: HistorySummary }) {
   const say = useSay();
   const language = useLanguage();
@@ -39,7 +39,7 @@ export function Timeline({ history }: { readonly history: HistorySummary }) {
   const tickOf = (at: number): string => (isToday(at) ? shortTimeText : dateTimeText)(at, language);
   const percent = (at: string): number =>
     Math.min(100, Math.max(0, (100 * (Date.parse(at) - start)) / (end - start)));
-  const track = (mark: 'episode' | 'own' | 'log', { first, last }: Span): ReactNode => (
+  const track = (mark: 'episode' | 'own', { first, last }: Span): ReactNode => (
     <span className={own.track} aria-hidden>
       <span
         className={own.mark}
@@ -54,13 +54,15 @@ export function Timeline({ history }: { readonly history: HistorySummary }) {
       {episodes.length === 0 && <p data-testid="doctor-quiet">{say(quietText(history))}</p>}
       {logs.length > 0 && (
         <div>
-          <p className={own.row} aria-hidden>
-            <span />
-            <span className={own.axis}>
-              <span>{tickOf(start)}</span>
-              <span>{tickOf(end)}</span>
-            </span>
-          </p>
+          {episodes.length + operations.length > 0 && (
+            <p className={own.row} aria-hidden>
+              <span />
+              <span className={own.axis}>
+                <span>{tickOf(start)}</span>
+                <span>{tickOf(end)}</span>
+              </span>
+            </p>
+          )}
           <ul>
             <Paged items={episodes} step={ROWS_PER_PAGE} as="li">
               {(episode) => (
@@ -79,15 +81,17 @@ export function Timeline({ history }: { readonly history: HistorySummary }) {
                 </li>
               )}
             </Paged>
-            <Paged items={logs} step={ROWS_PER_PAGE} as="li">
-              {(log) => (
-                <li key={log.node} className={own.row} data-testid="doctor-reach">
-                  <span className={own.minor}>{say(reachText([log], timeOf))}</span>
-                  {track('log', { first: log.from, last: asOf })}
-                </li>
-              )}
-            </Paged>
           </ul>
+          <details
+            className={styles.folded}
+            open={logs.some(({ endedBy }) => endedBy === 'failure')}
+            data-testid="doctor-reach"
+          >
+            <summary className="muted">
+              <ChevronRight size={14} aria-hidden /> {say(msg`How far back the logs were read`)}
+            </summary>
+            <Sentences texts={reachTexts(history, timeOf)} muted />
+          </details>
         </div>
       )}
     </section>
@@ -109,7 +113,8 @@ function EpisodeRow({ episode, timeOf, children }: EpisodeRowProps) {
       <div className={own.episode}>
         <p className={own.minor}>
           <strong>{node}</strong> · <time dateTime={first}>{timeOf(first)}</time>
-          {until !== timeOf(first) && `–${until}`} · {count}×
+          {until !== timeOf(first) && `–${until}`}
+          {count > 1 && ` · ${count}×`}
           {operation !== undefined && <span className={own.label}>{say(operationLabel(operation))}</span>}
         </p>
         <p>

@@ -10,6 +10,7 @@ import { useSay, useTime } from '../../i18n/index.js';
 import { useCan, useUnavailable } from '../../stores/connection.js';
 import { useLive } from '../../stores/live.js';
 import { useUi } from '../../stores/ui.js';
+import { Address } from '../../ui/Address.js';
 import { EventText, eventLine } from '../../ui/events.js';
 import { NodeActions } from '../../ui/NodeActions.js';
 import { useLeaderless } from '../../ui/NoLeader.js';
@@ -142,13 +143,14 @@ export function Services({
         </p>
       )}
       <ul className={styles.rows}>
-        {services.map(({ name, datacenter, checksUnread, ...tally }) => (
+        {services.map(({ name, datacenter, checksUnread, address, ...tally }) => (
           <li key={`${datacenter}/${name}`}>
             <Dot tone={current && !leaderless.includes(datacenter) ? serviceTone(tally) : 'muted'} />
-            <button type="button" className={styles.link} onClick={() => openService(name, datacenter)}>
+            <button type="button" className={styles.service} onClick={() => openService(name, datacenter)}>
               {name}
             </button>
             {datacenters > 1 && <span className="muted">{datacenter}</span>}
+            {address && <Address {...address} />}
             <span className={styles.end}>
               {(checksUnread ? [msg`Unknown`] : tallyTexts(tally)).map(say).join(' · ')}
             </span>

@@ -32,7 +32,7 @@ export function toleranceFact({ weakest, datacenters }: Outline): Fact {
   if (alive < needed) return { value: msg`Quorum lost`, note, tone: 'bad' };
   if (tolerates > 0)
     return { value: plural(tolerates, msg`1 server can fail`, msg`${tolerates} servers can fail`), note };
-  return { value: msg`No server can fail`, note, tone: 'warn' };
+  return { value: msg`No redundancy`, note, tone: 'warn' };
 }
 
 /** Returns the running versions, and whether an upgrade is due. */

@@ -1,5 +1,6 @@
 import { CircleAlert, CircleCheck, CircleDashed, History, TriangleAlert } from 'lucide-react';
 import type { Outline } from '../../../shared/live/outline.js';
+import { isLackOfSnapshots } from '../../../shared/live/rules/backups.js';
 import { dateTimeText, msg, plural, serversIn } from '../../../shared/text/index.js';
 import { diagnose } from '../../commands/doctor.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
@@ -47,6 +48,9 @@ function Running({ state, current }: { readonly state: Outline; readonly current
   const topics = useTopics(state, current);
   const { problems } = useProblems();
   const offered = offeredBy(problems);
+  // A missing snapshot is reported once: by its problem if it has one, and otherwise by its tile.
+  const lacking = topics.find(({ lacksSnapshot }) => lacksSnapshot);
+  const covered = problems.some(({ code }) => code === 'no-backups') ? lacking : undefined;
   const urgent = current && problems.some(({ severity }) => severity === 'error');
   return (
     <div className={styles.page} data-testid="overview" data-current={current}>
@@ -55,7 +59,7 @@ function Running({ state, current }: { readonly state: Outline; readonly current
         <div className={styles.stack}>
           {managed && current && !offered.has('rotate-all') && <Replacement />}
           <Problems urgent={urgent} />
-          {current && <NotChecked />}
+          {current && <NotChecked except={(gap) => lacking !== undefined && isLackOfSnapshots(gap)} />}
           <Adoption />
           <div className={styles.pair}>
             <Services state={state} current={current && state.health !== 'no-response'} />
@@ -64,7 +68,11 @@ function Running({ state, current }: { readonly state: Outline; readonly current
           <Limits />
         </div>
         <div className={styles.stack}>
-          <Tiles topics={topics} offered={offered} quiet={urgent || !current} />
+          <Tiles
+            topics={topics.filter((topic) => topic !== covered)}
+            offered={offered}
+            quiet={urgent || !current}
+          />
           <Events current={current} />
         </div>
       </div>

@@ -58,6 +58,8 @@ export interface Topic {
   readonly icon: LucideIcon;
   readonly title: Message;
   readonly fact: Fact;
+  /** Its fact says that there is no snapshot. */
+  readonly lacksSnapshot?: boolean;
   /** The first one resolves a fact that needs attention. */
   readonly actions: readonly TopicAction[];
 }
@@ -95,6 +97,7 @@ export function useTopics(state: Outline, current: boolean): Topic[] {
       id: 'snapshot',
       icon: DatabaseBackup,
       title: msg`Last snapshot`,
+      lacksSnapshot: backups.own.length === 0,
       fact: noSnapshots && backups.own.length === 0 ? unavailable(noSnapshots) : snapshot,
       actions: [
         { task: 'back-up', label: msg`Back up…`, disabled, run: backUp },

@@ -8,6 +8,7 @@ import { english, type HintAction, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { fieldOfCheck } from '../../stores/host-problems.js';
 import { ActionButton } from '../../ui/buttons.js';
+import { Fold } from '../../ui/Fold.js';
 import { RemedyButtons } from '../../ui/HintButtons.js';
 import { CHECK_NAMES } from '../../ui/labels.js';
 import { SimilarFindings } from '../../ui/SimilarFindings.js';
@@ -33,7 +34,7 @@ interface ChecksProps {
   readonly planned: boolean;
 }
 
-/** Shows the preflight results: a table of hosts × checks, then every finding that needs attention, with its remedy. */
+/** Shows the preflight results: a table of hosts × checks, folded if all pass, then each finding with its remedy. */
 export function Checks({ checks, planned }: ChecksProps) {
   const say = useSay();
   const [apart, setApart] = useState(false);
@@ -44,9 +45,9 @@ export function Checks({ checks, planned }: ChecksProps) {
   // The plan's conflict has the Adopt button.
   const isOffered = ({ action }: { readonly action: HintAction }): boolean =>
     !planned || action !== 'adoption';
-  return (
-    <div className={styles.checks}>
-      <table className={styles.matrix} data-testid="checks">
+  const matrix = (
+    <>
+      <table className={styles.matrix}>
         <thead>
           <tr>
             <th scope="col">{say(msg`Host`)}</th>
@@ -89,10 +90,16 @@ export function Checks({ checks, planned }: ChecksProps) {
           onClick={() => setLimit(limit + ROWS_AT_ONCE)}
         />
       )}
-      {found.length === 0 && !planned && (
-        <p className={styles.allGood}>
-          <Check size={16} aria-hidden /> {say(msg`No problems on any host.`)}
-        </p>
+    </>
+  );
+  return (
+    <div className={styles.checks} data-testid="checks">
+      {found.length > 0 ? (
+        matrix
+      ) : (
+        <Fold title={msg`All host checks passed`} needed={false} className={styles.checks}>
+          {matrix}
+        </Fold>
       )}
       {found.length > 0 && (
         <ul className={styles.issues} aria-label={say(msg`Findings`)}>

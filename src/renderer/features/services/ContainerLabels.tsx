@@ -48,24 +48,34 @@ export function ContainerLabels({ container }: { readonly container: ListedConta
                   : msg`Without a check, DNS returns this instance even if its program hangs. Create the container again with this label.`,
               )}
             </p>
-            <CopyableCode
-              title="docker run"
-              text={labels.map((label) => `-l ${label}`).join(' ')}
-              testId="labels-run"
-            />
-            <CopyableCode
-              title="compose.yaml"
-              text={`labels:\n${labels.map((label) => `  - ${label}\n`).join('')}`}
-              testId="labels-compose"
-            />
-            <p className="muted">
-              {say(
-                msg`Replace / with a path that returns status 200 while the application is healthy. If it does not use HTTP, set SERVICE_CHECK_TCP=true instead.`,
-              )}
-            </p>
+            <Labels labels={labels} />
           </div>
         </Dialog>
       )}
+    </>
+  );
+}
+
+/** Shows labels in the forms of `docker run` and of Compose. */
+export function Labels({ labels }: { readonly labels: readonly string[] }) {
+  const say = useSay();
+  return (
+    <>
+      <CopyableCode
+        title="docker run"
+        text={labels.map((label) => `-l ${label}`).join(' ')}
+        testId="labels-run"
+      />
+      <CopyableCode
+        title="compose.yaml"
+        text={`labels:\n${labels.map((label) => `  - ${label}\n`).join('')}`}
+        testId="labels-compose"
+      />
+      <p className="muted">
+        {say(
+          msg`Replace / with a path that returns status 200 while the application is healthy. If it does not use HTTP, set SERVICE_CHECK_TCP=true instead.`,
+        )}
+      </p>
     </>
   );
 }

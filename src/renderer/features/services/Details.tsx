@@ -1,22 +1,27 @@
 /** The checks, metadata and lookup of an instance, and the checks of a node. */
+
 import { X } from 'lucide-react';
 import { Fragment } from 'react';
 import {
   checkKey,
-  endpointText,
+  isResolvableLabel,
   type LiveCheck,
-  type LiveDatacenter,
+  type LiveState,
   maintenanceOf,
 } from '../../../shared/live/index.js';
+import { instanceLabel } from '../../../shared/live/instance-label.js';
+import { serviceAddress } from '../../../shared/live/service-address.js';
 import { NO_CHECK } from '../../../shared/live/service-health.js';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
+import { Address } from '../../ui/Address.js';
 import { IconButton } from '../../ui/buttons.js';
 import { Maintenance } from '../../ui/NodeActions.js';
 import { Changes, CheckRow } from './Checks.js';
 import { DefinitionList, useDefinitions } from './Definitions.js';
+import { Endpoint } from './Endpoint.js';
 import { LookedUpInstance } from './Lookup.js';
 import type { GroupRow, InstanceRow } from './rows.js';
 import styles from './services.module.css';
@@ -28,13 +33,14 @@ interface DetailsProps {
   readonly group: GroupRow;
   /** Without one, a service shows its worst instance, and a node itself. */
   readonly instanceKey: string | undefined;
-  readonly datacenters: readonly LiveDatacenter[];
+  readonly datacenters: LiveState['datacenters'];
+  readonly cluster: LiveState;
   /** The datacenters whose checks are unknown. */
   readonly unread: ReadonlySet<string>;
   onClose(): void;
 }
 
-export function Details({ group, instanceKey, datacenters, unread, onClose }: DetailsProps) {
+export function Details({ group, instanceKey, datacenters, cluster, unread, onClose }: DetailsProps) {
   const say = useSay();
   const row =
     group.instances.find(({ key }) => key === instanceKey) ??
@@ -58,17 +64,18 @@ export function Details({ group, instanceKey, datacenters, unread, onClose }: De
     >
       <header>
         <h2>{title}</h2>
-        {row && (
-          <>
-            <span>{node}</span>
-            {row.name.id !== title && <span className="mono muted">{row.name.id}</span>}
-            <span className="mono muted">{endpointText(row.instance)}</span>
-          </>
-        )}
+        {group.kind === 'service' && <Address {...serviceAddress(group.service, cluster)} />}
         <IconButton label={msg`Close`} ml="auto" onClick={onClose}>
           <X size={15} />
         </IconButton>
       </header>
+      {row && (
+        <p className={styles.instance}>
+          {row.name.id !== title && <strong>{instanceLabel(row.name)}</strong>}
+          <span>{node}</span>
+          <Endpoint instance={row.instance} />
+        </p>
+      )}
       <DefinitionList definitions={definitions} />
       <div className={styles.parts}>
         {row && (
@@ -115,7 +122,9 @@ function Metadata({ row: { key, name: instance } }: { readonly row: InstanceRow 
   const entries = Object.entries(data ?? {});
   return (
     <div data-testid="instance-meta">
-      <h3>{say(msg`Metadata`)}</h3>
+      <h3>
+        {say(msg`Metadata`)} <span className="mono">{instance.id}</span>
+      </h3>
       {error !== null ? (
         <p className="bad">{say(error.message)}</p>
       ) : entries.length === 0 ? (
@@ -146,7 +155,7 @@ function Lookup({ row: { name, health } }: { readonly row: InstanceRow }) {
   const say = useSay();
   const { service, datacenter: about } = name;
   // A dot would be read as the end of a tag.
-  const enabled = /^[\w-]+$/.test(service);
+  const enabled = isResolvableLabel(service);
   const { data, error } = useRead(
     ['instance-lookup', about, service, health],
     (task) => call('live:look-up', { task, name: service, about }),

@@ -4,6 +4,7 @@ import { useEffect, useState } from 'react';
 import {
   type ExplainedInstance,
   endpointText,
+  hostNameIn,
   type LiveState,
   type LookupResult,
   NAME_PROBLEMS,
@@ -12,7 +13,7 @@ import {
   parseLookup,
   reasonsOf,
 } from '../../../shared/live/index.js';
-import type { PathOrigin } from '../../../shared/live/lookup-path.js';
+import { instanceLabel } from '../../../shared/live/instance-label.js';
 import { english, msg } from '../../../shared/text/index.js';
 import { copyText } from '../../commands/notify.js';
 import { useSay, useTime } from '../../i18n/index.js';
@@ -23,9 +24,11 @@ import { agentOf, useDatacenter } from '../../stores/datacenter.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { PathLine } from '../../ui/DatacenterBar.js';
 import { Form } from '../../ui/dialogs.js';
+import { Fold } from '../../ui/Fold.js';
 import { Paged } from '../../ui/Paged.js';
 import { EmptyState, ErrorNote } from '../../ui/parts.js';
-import { OriginFields, PathPicture } from './LookupPath.js';
+import { OriginFields, useOrigin } from './LookupOrigin.js';
+import { PathPicture } from './LookupPath.js';
 import styles from './lookup.module.css';
 
 /** Keeps the name while other tabs are open. */
@@ -37,27 +40,27 @@ export function LookupPanel({ liveState }: { readonly liveState: LiveState }) {
   const { datacenter, agent } = useDatacenter();
   const asked = agentOf(liveState, agent)?.node ?? null;
   const about = datacenter === '' ? liveState.datacenters[0]?.name : datacenter;
-  const [name, setName] = useState(lastName);
-  const [from, setFrom] = useState<PathOrigin>();
+  const [written, setWritten] = useState(lastName);
+  const name = hostNameIn(written);
+  const origin = useOrigin();
+  const { from } = origin;
   const hasHosts = useCan('lookup --from');
   const [result, setResult] = useState<LookupResult | null>(null);
   const { running, error, run, cancel } = useTask('look-up');
   const problem = name.trim() === '' ? undefined : parseLookup(name).problem;
   const wrong = problem !== undefined && problem !== 'no-kind';
+  const ready = name.trim() !== '' && !wrong && !origin.undecided;
   useEffect(() => {
-    lastName = name;
-  }, [name]);
+    lastName = written;
+  }, [written]);
   // Leaving the view cancels the lookup.
   useEffect(() => cancel, [cancel]);
   const go = async (): Promise<void> => {
-    if (name.trim() === '' || wrong) return;
     const found = await run((task) =>
       call('live:look-up', {
         task,
         name,
-        ...(asked === null ? {} : { node: asked }),
-        ...(about === undefined ? {} : { about }),
-        ...(from === undefined || !hasHosts ? {} : { from }),
+        ...(from === undefined ? { node: asked ?? undefined, about } : { from }),
       }),
     );
     // A cancelled or failed lookup keeps the previous result.
@@ -65,33 +68,30 @@ export function LookupPanel({ liveState }: { readonly liveState: LiveState }) {
   };
   return (
     <section className={styles.panel} aria-label={say(msg`Look up`)}>
-      <Form className={styles.form} onSubmit={() => void go()}>
+      <Form ready={ready} className={styles.form} onSubmit={() => void go()}>
         <TextInput
           className={styles.name}
           aria-label={say(msg`Name to look up`)}
           placeholder={say(msg`web · v1.web.service.consul · node2.node.consul`)}
-          value={name}
+          value={written}
           autoFocus
           error={wrong && problem !== undefined ? say(NAME_PROBLEMS[problem]) : undefined}
-          onChange={(event) => setName(event.currentTarget.value)}
+          onChange={(event) => setWritten(event.currentTarget.value)}
           data-testid="lookup-name"
         />
-        {hasHosts && <OriginFields value={from} onChange={setFrom} />}
-        <Button
-          type="submit"
-          loading={running}
-          disabled={name.trim() === '' || wrong}
-          data-testid="lookup-go"
-        >
+        {hasHosts && <OriginFields {...origin} />}
+        <Button type="submit" loading={running} disabled={!ready} data-testid="lookup-go">
           {say(msg`Look up`)}
         </Button>
         {running && <ActionButton label={msg`Cancel`} onClick={cancel} data-testid="lookup-cancel" />}
       </Form>
       <p className={styles.asking} role="status">
         {running &&
-          (asked === null
-            ? say(msg`Querying a server of ${about ?? ''}…`)
-            : say(msg`Querying the agent of ${asked}…`))}
+          (from !== undefined
+            ? say(msg`Following the path from ${from.host}…`)
+            : asked === null
+              ? say(msg`Querying a server of ${about ?? ''}…`)
+              : say(msg`Querying the agent of ${asked}…`))}
       </p>
       {error !== null ? (
         <ErrorNote error={error} />
@@ -112,23 +112,44 @@ export function LookupPanel({ liveState }: { readonly liveState: LiveState }) {
   );
 }
 
-/**
- * Shows the DNS and HTTP answers, the registered instances that are missing from them with the reason, and the commands for a manual
- * lookup.
- */
+/** Shows the path of a lookup that has one, with the agent's answers folded below it; otherwise those answers. */
 function Answer({ result }: { readonly result: LookupResult }) {
   const say = useSay();
   const time = useTime();
-  const { dns, http, instances, notes } = result;
-  const records = dns.replies.flatMap(({ answers }) => answers);
-  const statuses = [...new Set(dns.replies.map(({ status }) => status))].join(', ');
+  const { name, at, path, notes } = result;
   return (
     <div className={styles.answer} data-testid="lookup-answer">
       <h2>
-        <span className="mono">{result.name}</span>{' '}
-        <span className="muted">{say(msg`at ${time(result.at)}`)}</span>
+        <span className="mono">{name}</span> <span className="muted">{say(msg`at ${time(at)}`)}</span>
       </h2>
-      {result.path !== undefined && <PathPicture path={result.path} />}
+      {path !== undefined && <PathPicture path={path} />}
+      {notes.map((note) => (
+        <p key={english(noteText(note))} className={styles.note} data-testid={`note-${note.code}`}>
+          {say(noteText(note))}
+        </p>
+      ))}
+      {path === undefined ? (
+        <AgentAnswers result={result} />
+      ) : (
+        <Fold
+          title={msg`Consul’s answers and commands`}
+          needed={path.hops.some(({ kind, state }) => kind === 'catalog' && state === 'broken')}
+        >
+          <AgentAnswers result={result} />
+        </Fold>
+      )}
+    </div>
+  );
+}
+
+/** Shows the DNS and HTTP answers, why registered instances are missing from them, and the commands for a manual lookup. */
+function AgentAnswers({ result }: { readonly result: LookupResult }) {
+  const say = useSay();
+  const { dns, http, instances } = result;
+  const records = dns.replies.flatMap(({ answers }) => answers);
+  const statuses = [...new Set(dns.replies.map(({ status }) => status))].join(', ');
+  return (
+    <div>
       <div className={styles.two}>
         <section aria-label="DNS" className={styles.box} data-testid="lookup-dns">
           <h3>DNS</h3>
@@ -190,11 +211,6 @@ function Answer({ result }: { readonly result: LookupResult }) {
           </ul>
         </section>
       )}
-      {notes.map((note) => (
-        <p key={english(noteText(note))} className={styles.note} data-testid={`note-${note.code}`}>
-          {say(noteText(note))}
-        </p>
-      ))}
       <section aria-label={say(msg`Equivalent command`)}>
         <h3 className={styles.heading}>
           {say(dns.unavailable ? msg`Equivalent command` : msg`Equivalent command on ${result.asked.host}`)}
@@ -233,7 +249,7 @@ export function LookedUpInstance({
     >
       <div className={styles.head}>
         <strong>{node}</strong>
-        {id !== '' && <span className="muted">{id}</span>}
+        {id !== '' && <span className="muted">{instanceLabel(instance)}</span>}
         <span className="mono">{endpointText(instance)}</span>
         {tags.map((tag) => (
           <Badge key={tag} size="sm" variant="default" tt="none">

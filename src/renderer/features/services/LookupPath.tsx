@@ -1,80 +1,17 @@
-/** Chooses where a lookup begins, and draws its path. */
-import { Select } from '@mantine/core';
+/** Draws the path of a lookup. */
 import { Check, CircleHelp, TriangleAlert, X } from 'lucide-react';
-import { useState } from 'react';
 import {
   firstBroken,
   HOP_KINDS,
   originText,
   type PathHop,
-  type PathOrigin,
   pathVerdict,
   type TracedPath,
 } from '../../../shared/live/lookup-path.js';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
-import { call } from '../../lib/ipc.js';
-import { useTask } from '../../lib/tasks.js';
-import { useDocument, validTopology } from '../../stores/document.js';
+import { HintButtons } from '../../ui/HintButtons.js';
 import styles from './lookup-path.module.css';
-
-interface OriginFieldsProps {
-  readonly value: PathOrigin | undefined;
-  readonly onChange: (origin: PathOrigin | undefined) => void;
-}
-
-export function OriginFields({ value, onChange }: OriginFieldsProps) {
-  const say = useSay();
-  const hosts = useDocument(validTopology)?.hosts ?? [];
-  return (
-    <div className={styles.origin}>
-      <span aria-hidden>{say(msg`From{#origin}`)}</span>
-      <Select
-        aria-label={say(msg`From host`)}
-        placeholder={say(msg`Host (optional)`)}
-        w={160}
-        searchable
-        clearable
-        clearButtonProps={{ 'aria-label': say(msg`Clear`) }}
-        value={value?.host ?? null}
-        data={hosts.map(({ name }) => name)}
-        onChange={(host) => onChange(host === null ? undefined : { host })}
-      />
-      {value !== undefined && <ContainerField key={value.host} value={value} onChange={onChange} />}
-    </div>
-  );
-}
-
-/** Reads the host's containers whenever the list is opened, because they come and go. */
-function ContainerField({
-  value: { host, container },
-  onChange,
-}: OriginFieldsProps & { readonly value: PathOrigin }) {
-  const say = useSay();
-  const [names, setNames] = useState<readonly string[]>([]);
-  const { running, error, run } = useTask('lookup-containers');
-  const read = async (): Promise<void> => {
-    const found = await run((task) => call('live:lookup-containers', { task, host }));
-    if (found !== null) setNames(found);
-  };
-  return (
-    <Select
-      aria-label={say(msg`From container`)}
-      placeholder={say(msg`The host itself`)}
-      w={180}
-      searchable
-      clearable
-      clearButtonProps={{ 'aria-label': say(msg`Clear`) }}
-      value={container ?? null}
-      data={[...new Set([...names, ...(container === undefined ? [] : [container])])]}
-      nothingFoundMessage={say(
-        running ? msg`Loading…` : (error?.message ?? msg`No running container matches.`),
-      )}
-      onDropdownOpen={() => void read()}
-      onChange={(name) => onChange(name === null ? { host } : { host, container: name })}
-    />
-  );
-}
 
 const MARKS = {
   ok: { Icon: Check, label: msg`works` },
@@ -101,6 +38,7 @@ function Hop({ hop, isCause }: { readonly hop: PathHop; readonly isCause: boolea
         <strong className="mono">{hop.subject}</strong>
         <p>{say(hop.message)}</p>
         {hop.next !== undefined && <p className={styles.next}>{say(msg`Next: ${hop.next}`)}</p>}
+        <HintButtons of={{ message: hop.message, hint: hop.next }} />
       </div>
     </li>
   );

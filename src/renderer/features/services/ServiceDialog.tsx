@@ -25,11 +25,13 @@ interface ServiceDialogProps {
   readonly topology: Topology;
   /** Absent: a new service. */
   readonly definition?: Definition;
+  /** The name of a new service, if it has been entered already. */
+  readonly name?: string;
   onClose(): void;
 }
 
 /** Adds a service to the document or edits one, and opens the plan. */
-export function ServiceDialog({ topology, definition, onClose }: ServiceDialogProps) {
+export function ServiceDialog({ topology, definition, name: entered = '', onClose }: ServiceDialogProps) {
   const say = useSay();
   const nodes = allNodes(topology).map(({ node }) => node);
   const first = nodes.find(({ role }) => role === 'client') ?? nodes[0];
@@ -37,7 +39,7 @@ export function ServiceDialog({ topology, definition, onClose }: ServiceDialogPr
   const { keys = [], checks = [] } = definition ? hiddenParts(definition) : {};
   const [form, setForm] = useState<ServiceForm>(
     before ?? {
-      name: '',
+      name: entered,
       port: '',
       nodes: first === undefined ? [] : [first.name],
       tags: [],
@@ -79,9 +81,14 @@ export function ServiceDialog({ topology, definition, onClose }: ServiceDialogPr
     >
       <Form onSubmit={() => attempt(submit)}>
         <Stack gap="sm">
+          {!definition && topology.registerContainers === undefined && (
+            <span className="muted">
+              {say(msg`With service discovery, containers register themselves through labels instead.`)}
+            </span>
+          )}
           <Group gap="sm" align="start" wrap="nowrap">
             <TextInput
-              data-autofocus
+              data-autofocus={entered === '' || undefined}
               flex={1}
               label={say(msg`Name`)}
               placeholder="web"
@@ -90,6 +97,7 @@ export function ServiceDialog({ topology, definition, onClose }: ServiceDialogPr
               onChange={(event) => change({ name: event.currentTarget.value })}
             />
             <TextInput
+              data-autofocus={entered !== '' || undefined}
               w={130}
               inputMode="numeric"
               label={say(msg`Port`)}

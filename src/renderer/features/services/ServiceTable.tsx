@@ -46,10 +46,12 @@ interface Opened {
 interface ServiceTableProps {
   /** Limited to the selected datacenter. */
   readonly liveState: LiveState;
+  /** With all datacenters. */
+  readonly cluster: LiveState;
   readonly byNode: boolean;
 }
 
-export function ServiceTable({ liveState, byNode }: ServiceTableProps) {
+export function ServiceTable({ liveState, cluster, byNode }: ServiceTableProps) {
   const { services, datacenters } = liveState;
   const [filter, setFilter] = useState(NO_FILTER);
   const nodes = byNode ? datacenters : null;
@@ -60,7 +62,7 @@ export function ServiceTable({ liveState, byNode }: ServiceTableProps) {
   return (
     <div className={styles.catalog}>
       <Filters groups={all} byNode={byNode} filter={filter} onChange={setFilter} />
-      <Results {...{ liveState, byNode, all, setFilter }} applied={useDeferredValue(filter)} />
+      <Results {...{ liveState, cluster, byNode, all, setFilter }} applied={useDeferredValue(filter)} />
     </div>
   );
 }
@@ -72,7 +74,7 @@ interface ResultsProps extends ServiceTableProps {
 }
 
 /** Memoized, so that a key press renders only the filters at once. */
-const Results = memo(function Results({ liveState, byNode, all, applied, setFilter }: ResultsProps) {
+const Results = memo(function Results({ liveState, cluster, byNode, all, applied, setFilter }: ResultsProps) {
   const say = useSay();
   const { services, datacenters, problems } = liveState;
   const frame = useRef<HTMLDivElement>(null);
@@ -165,7 +167,10 @@ const Results = memo(function Results({ liveState, byNode, all, applied, setFilt
           <VirtualTable
             label={say(byNode ? msg`Nodes` : msg`Services`)}
             rows={rows}
-            columns={columnsOf({ byNode, expanded, unread, showsDatacenter: datacenters.length > 1 }, say)}
+            columns={columnsOf(
+              { cluster, byNode, expanded, unread, showsDatacenter: datacenters.length > 1 },
+              say,
+            )}
             rowKey={rowKey}
             parentKey={groupOf}
             selection={selection}
@@ -198,6 +203,7 @@ const Results = memo(function Results({ liveState, byNode, all, applied, setFilt
           group={group}
           instanceKey={opened?.instance}
           datacenters={datacenters}
+          cluster={cluster}
           unread={unread}
           onClose={close}
         />

@@ -1,18 +1,23 @@
 /** The cells of the services table. */
+
 import { ChevronDown, ChevronRight } from 'lucide-react';
 import {
-  endpointText,
   healthyIn,
   isMaintenanceCheck,
+  type LiveState,
   NO_CHECK,
   serviceState,
 } from '../../../shared/live/index.js';
+import { instanceLabel } from '../../../shared/live/instance-label.js';
+import { serviceAddress } from '../../../shared/live/service-address.js';
 import { msg } from '../../../shared/text/index.js';
 import { type Say, useSay } from '../../i18n/index.js';
+import { Address } from '../../ui/Address.js';
 import { Dot } from '../../ui/parts.js';
 import { hasNoCheck, serviceTone, tallyTexts, uncheckedText } from '../../ui/service-states.js';
 import type { Column } from '../../ui/VirtualTable.js';
 import { Flaps } from './Checks.js';
+import { Endpoint } from './Endpoint.js';
 import { HEALTH_LABELS, HEALTH_TONES } from './health.js';
 import { type Row, tagsOf } from './rows.js';
 import styles from './services.module.css';
@@ -23,17 +28,19 @@ const MAX_NAMES = 12;
 interface Layout {
   readonly byNode: boolean;
   readonly showsDatacenter: boolean;
+  /** With all of its datacenters, whichever is selected. */
+  readonly cluster: LiveState;
   readonly expanded: ReadonlySet<string>;
   /** The datacenters whose checks are unknown. */
   readonly unread: ReadonlySet<string>;
 }
 
-function Name({ row, byNode, showsDatacenter, expanded }: Layout & { readonly row: Row }) {
+function Name({ row, showsDatacenter, expanded }: Layout & { readonly row: Row }) {
   const say = useSay();
   if (row.kind === 'instance')
     return (
       <span className={styles.instanceName} title={row.name.id}>
-        {row.name.id === row.name.service && !byNode ? endpointText(row.instance) : row.name.id}
+        {instanceLabel(row.name)}
       </span>
     );
   const isOpen = expanded.has(row.key);
@@ -111,8 +118,19 @@ export function columnsOf(layout: Layout, say: Say): Column<Row>[] {
     {
       id: 'name',
       header: say(layout.byNode ? msg`Node` : msg`Service`),
-      width: 'minmax(0, 3fr)',
+      width: 'minmax(130px, 2.5fr)',
       cell: (row) => <Name row={row} {...layout} />,
+    },
+    {
+      id: 'address',
+      header: say(msg`Address`),
+      width: 'minmax(280px, 4fr)',
+      cell: (row) =>
+        row.kind === 'instance' ? (
+          <Endpoint instance={row.instance} />
+        ) : (
+          row.kind === 'service' && <Address {...serviceAddress(row.service, layout.cluster)} inTable />
+        ),
     },
     {
       id: 'healthy',
@@ -123,13 +141,13 @@ export function columnsOf(layout: Layout, say: Say): Column<Row>[] {
     {
       id: 'failing',
       header: say(msg`Failing check`),
-      width: 'minmax(0, 5fr)',
+      width: 'minmax(0, 4fr)',
       cell: (row) => <Failing row={row} {...layout} />,
     },
     {
       id: 'tags',
       header: say(msg`Tags`),
-      width: 'minmax(0, 2fr)',
+      width: 'minmax(0, 1.5fr)',
       cell: (row) => <Names names={row.kind === 'instance' ? row.instance.tags : tagsOf(row)} />,
     },
     {

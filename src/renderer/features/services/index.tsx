@@ -17,9 +17,11 @@ import { DatacenterBar, PathLine } from '../../ui/DatacenterBar.js';
 import { NoLeader, useLeaderless } from '../../ui/NoLeader.js';
 import { PageBar } from '../../ui/PageBar.js';
 import { ErrorNote, NotWatching, Stale } from '../../ui/parts.js';
+import { AddService } from './AddService.js';
 import { Containers } from './Containers.js';
 import { RemoveServiceDialog, Unlisted, useDefinitions } from './Definitions.js';
 import { LookupPanel } from './Lookup.js';
+import { useChosenOrigin } from './LookupOrigin.js';
 import { useReading, withReading } from './reading.js';
 import { ServiceDialog } from './ServiceDialog.js';
 import { ServiceTable } from './ServiceTable.js';
@@ -42,6 +44,7 @@ export function ServicesView() {
     servicesTab === 'containers' && !hasContainers ? 'services' : servicesTab,
   );
   const managed = useCan('apply');
+  const hasOrigin = useChosenOrigin() !== null;
   const leaderless = useLeaderless();
   const adding = usePageDialog('add-service', ({ model }) => model.topology !== undefined) !== null;
   return (
@@ -51,7 +54,7 @@ export function ServicesView() {
         title={msg`Services`}
         actions={
           <>
-            {live !== null && tab !== 'containers' && (
+            {live !== null && tab !== 'containers' && !(tab === 'look-up' && hasOrigin) && (
               <DatacenterBar liveState={live} all={tab !== 'look-up'} asks={tab === 'look-up'} />
             )}
             {managed && (
@@ -92,7 +95,7 @@ export function ServicesView() {
         shown && <Catalog live={shown} byNode={tab === 'nodes'} />
       )}
       <ChangeDialog />
-      {adding && topology !== undefined && <ServiceDialog topology={topology} onClose={closeDialog} />}
+      {adding && topology !== undefined && <AddService topology={topology} onClose={closeDialog} />}
     </div>
   );
 }
@@ -145,7 +148,7 @@ const Catalog = memo(function Catalog({
       {reading?.missing && (
         <ErrorNote error={{ code: 'blocked', message: reading.missing, retryable: false }} />
       )}
-      <ServiceTable key={document} liveState={liveState} byNode={byNode} />
+      <ServiceTable key={document} liveState={liveState} cluster={live} byNode={byNode} />
     </>
   );
 });

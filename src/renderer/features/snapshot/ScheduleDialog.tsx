@@ -2,7 +2,7 @@ import { Button, Checkbox, NumberInput, Stack, Switch } from '@mantine/core';
 import { useState } from 'react';
 import { savesDaily } from '../../../shared/desired/index.js';
 import { msg } from '../../../shared/text/index.js';
-import { defaultAt } from '../../../shared/topology/defaults.js';
+import { defaultAt, NEW_DEFAULTS } from '../../../shared/topology/defaults.js';
 import { SETTINGS, setField, type Topology } from '../../../shared/topology/index.js';
 import { showPlan } from '../../commands/commands.js';
 import { attempt } from '../../commands/notify.js';
@@ -10,7 +10,7 @@ import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
 import { DialogButtons, Form, FormDialog } from '../../ui/dialogs.js';
 
-const WEEK = 7;
+const USUALLY_KEPT = Number(defaultAt({ defaults: NEW_DEFAULTS }, ['dailySnapshots']));
 
 function range(key: 'dailySnapshots' | 'snapshotDays') {
   const { field } = SETTINGS[key];
@@ -23,7 +23,7 @@ export function ScheduleDialog({ topology, onClose }: { readonly topology: Topol
   const say = useSay();
   const { acl } = topology.secure;
   const [on, setOn] = useState(true);
-  const [keep, setKeep] = useState<number | string>(topology.dailySnapshots ?? WEEK);
+  const [keep, setKeep] = useState<number | string>(topology.dailySnapshots ?? USUALLY_KEPT);
   const [days, setDays] = useState<number | string>(topology.snapshotDays ?? '');
   const [token, setToken] = useState(topology.snapshotToken === true);
   const ready = on ? Number(keep) >= 1 && (token || !acl) : savesDaily(topology);

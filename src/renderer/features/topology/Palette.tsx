@@ -29,7 +29,7 @@ import { RoleMark, ShortName } from './canvas/NodeCard.js';
 import styles from './topology.module.css';
 
 const PALETTE_HELP = {
-  bootstrap: msg`Marks the server that starts first in the classic style. Drop it on a server, or select a server and click here`,
+  bootstrap: msg`Marks the server through which the agents first meet. Drop it on a server, or select a server and click here`,
   server: msg`Stores the cluster’s state and votes in Raft`,
   client: msg`Runs next to services and forwards requests to the servers`,
   datacenter: msg`A network with its own servers and leader`,

@@ -34,7 +34,9 @@ export function Welcome() {
           <div>
             <h1 className={styles.title}>Raftyard</h1>
             <p className={styles.lead}>
-              {say(msg`Draw a Consul cluster, deploy it to your Docker hosts, and watch it live.`)}
+              {say(
+                msg`Deploy Consul to your Docker hosts, so that their containers find each other by name.`,
+              )}
             </p>
           </div>
           <ActionIcon

@@ -2,8 +2,10 @@
 import { mapReading, unavailable, visibleIn } from '../../reading.js';
 import { isTooOld } from '../../snapshots/index.js';
 import { msg } from '../../text/index.js';
+import { isEqual } from '../merge.js';
 import { problem } from '../problems.js';
 import type { Survey } from '../survey.js';
+import type { LiveProblem } from '../types.js';
 import { type Cluster, eachDatacenter, eachHost, rule } from './rule.js';
 
 /** Returns the time of the last good snapshot on these hosts or on this computer, ISO 8601. */
@@ -26,6 +28,12 @@ const withBackups = (cluster: Cluster) =>
     ),
   }));
 
+const noneSaved = (datacenter: string) => msg`this computer has saved none of ${datacenter}`;
+
+/** Returns whether a note on what was not checked says only that this computer has no snapshot. */
+export const isLackOfSnapshots = ({ message, datacenter }: LiveProblem): boolean =>
+  isEqual(message.values.at(-1), noneSaved(datacenter));
+
 /** A cluster that Raftyard does not manage may have backups of its own. */
 const noneHere = (datacenter: string, automatic: readonly unknown[] = []) =>
   unavailable(
@@ -33,7 +41,7 @@ const noneHere = (datacenter: string, automatic: readonly unknown[] = []) =>
       cause: 'no-access',
       reason:
         automatic.length === 0
-          ? msg`this computer has saved none of ${datacenter}`
+          ? noneSaved(datacenter)
           : msg`this computer has no backup of ${datacenter}; snapshots that were saved automatically before a change do not count`,
     },
     0,

@@ -5,7 +5,7 @@ import {
   type Milestone,
   milestonesBetween,
 } from '../../../../src/renderer/features/topology/drawer/events.js';
-import { groupFindings } from '../../../../src/renderer/stores/problems.js';
+import { findingsToShow, groupFindings } from '../../../../src/renderer/stores/problems.js';
 import type { RunState } from '../../../../src/renderer/stores/run.js';
 import { findingText, pathLabel } from '../../../../src/renderer/ui/problem-text.js';
 import type { LiveEvent } from '../../../../src/shared/live/index.js';
@@ -61,6 +61,17 @@ describe('the list of problems', () => {
     expect(order.map(([{ code }]) => code)).toEqual(['b', 'd', 'a', 'c']);
   });
 });
+
+it.each([[[]], [['192.0.2.1', '192.0.2.2']]])(
+  'shows only real mistakes of an empty canvas with the hosts %j',
+  (addresses) => {
+    const blank = fromTemplate('empty', { name: 'x', addresses });
+    expect(findingsToShow(readModel(blank))).toEqual([]);
+    expect(findingsToShow(readModel(setField(blank, ['image'], 'not an image')))).toMatchObject([
+      { path: ['image'] },
+    ]);
+  },
+);
 
 describe('the timeline', () => {
   const event = (at: string): LiveEvent => ({ at, kind: 'fresh', datacenter: 'dc1' });

@@ -17,7 +17,7 @@ const shown = ({ value, tone }: Fact) => [english(value), tone];
 
 it.each([
   [5, 5, '2 servers can fail', undefined],
-  [3, 2, 'No server can fail', 'warn'],
+  [3, 2, 'No redundancy', 'warn'],
   [3, 1, 'Quorum lost', 'bad'],
 ])('states the tolerance of %i voters with %i alive', (voters, alive, ...expected) => {
   expect(shown(toleranceFact(outline({ weakest: { name: 'dc1', ...quorumOf(voters, alive) } })))).toEqual(

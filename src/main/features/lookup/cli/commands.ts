@@ -1,4 +1,5 @@
 import { RaftyardError } from '../../../../shared/errors.js';
+import { hostNameIn } from '../../../../shared/live/lookup-name.js';
 import type { PathOrigin } from '../../../../shared/live/lookup-path.js';
 import { msg } from '../../../../shared/text/index.js';
 import { durationMs } from '../../../../shared/values/index.js';
@@ -52,9 +53,10 @@ function originOf({ from, minHealthy }: LookupCommandOptions): PathOrigin | unde
 export async function lookup(
   app: App,
   file: string,
-  name: string,
+  written: string,
   options: LookupCommandOptions,
 ): Promise<number> {
+  const name = hostNameIn(written);
   const goal = goalOf(options);
   const from = originOf(options);
   const topology = await loadTopology(file);

@@ -14,7 +14,7 @@ export function addLookupCommand(program: Command, act: Act): void {
     .addArgument(documentArgument())
     .argument(
       '<name>',
-      'web, v1.web.service.east.consul, _web._tcp.service.consul, node2.node.consul, nearest.query.consul',
+      'web, http://web.service.consul:8080, v1.web.service.east.consul, _web._tcp.service.consul, node2.node.consul, nearest.query.consul',
     )
     .option(
       '--from <host[/container]>',

@@ -4,7 +4,8 @@ import type { Topology } from '../../../../shared/topology/types.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
 import type { ClusterOperations } from '../../../operations/cluster.js';
-import { containersOn, lookUpFrom } from '../path/trace.js';
+import { containersOn } from '../path/origins.js';
+import { lookUpFrom } from '../path/trace.js';
 
 export function lookupHandlers(cluster: ClusterOperations, tasks: Tasks, watched: () => Topology) {
   return {

@@ -49,6 +49,7 @@ import { hasMinimap, leastZoom, MINIMAP, READABLE } from './fit.js';
 import type { AreaNode, FlowNode, LinkEdge as LinkEdgeType } from './flow.js';
 import { useRequestedItem } from './focus.js';
 import { arc, type Box, GRID, straight } from './geometry.js';
+import { Legend, LINK_TERMS } from './Legend.js';
 import { type Direction, labelOf } from './links.js';
 import { NodeCard } from './NodeCard.js';
 import { PaintedCards, Painting } from './Painting.js';
@@ -204,6 +205,7 @@ export function Canvas({ tools }: { readonly tools: boolean }) {
         </ReactFlow>
       </PaintedCards>
       {tools && <CanvasControls />}
+      {tools && <Legend edges={edges} />}
       <Announcer />
       <ContextMenu place={menu} onClose={() => setMenu(null)} />
     </section>
@@ -312,6 +314,7 @@ function boxOf(node: InternalNode | undefined): Box | null {
 
 /** Draws a link: LAN gossip thin, WAN gossip thick and dashed, client RPC dotted; the label shows the round-trip time. */
 function LinkEdge({ id, source, target, data }: EdgeProps<LinkEdgeType>) {
+  const say = useSay();
   const a = boxOf(useInternalNode(source));
   const b = boxOf(useInternalNode(target));
   if (a === null || b === null || data === undefined) return null;
@@ -330,11 +333,15 @@ function LinkEdge({ id, source, target, data }: EdgeProps<LinkEdgeType>) {
     );
   return (
     <>
-      <BaseEdge
-        id={id}
-        path={path}
-        className={`${styles.link} ${styles[link.kind]} ${link.broken ? styles.broken : ''}`}
-      />
+      <g className={styles.named}>
+        <title>{say(LINK_TERMS[link.kind].title)}</title>
+        <BaseEdge
+          id={id}
+          interactionWidth={8}
+          path={path}
+          className={`${styles.link} ${styles[link.kind]} ${link.broken ? styles.broken : ''}`}
+        />
+      </g>
       {text !== '' && (
         <EdgeLabelRenderer>
           <span

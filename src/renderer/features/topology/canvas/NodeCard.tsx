@@ -1,10 +1,11 @@
 import { Handle, type NodeProps, Position } from '@xyflow/react';
-import { CircleAlert, Crown as CrownIcon, Eye, Flag, Layers, Stethoscope, TriangleAlert } from 'lucide-react';
+import { CircleAlert, Crown as CrownIcon, Eye, Flag, Stethoscope, TriangleAlert } from 'lucide-react';
 import { type DragEvent, memo, useLayoutEffect, useRef } from 'react';
 import { msg } from '../../../../shared/text/index.js';
 import { diagnose } from '../../../commands/doctor.js';
 import { useSay } from '../../../i18n/index.js';
 import { Dot } from '../../../ui/parts.js';
+import { useBootstrapHelp } from '../bootstrap-help.js';
 import styles from './card.module.css';
 import { placeOf, servicesText, splitName, statusLine } from './card-text.js';
 import { type Cause, causeText } from './causes.js';
@@ -72,7 +73,6 @@ export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
                     <title>{say(msg`Not adopted yet`)}</title>
                   </Eye>
                 )}
-                {data.services > 0 && <ServicesMark data={data} />}
                 {data.flag && <BootstrapFlag data={data} />}
               </div>
               <span className={styles.cardAddress} title={where}>
@@ -86,14 +86,8 @@ export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
               <Dot tone={data.stale ? 'muted' : tone} />
               <span title={words}>{words}</span>
             </div>
-            {data.serviceNames !== '' && tone === 'good' && (
-              <span
-                className={styles.serviceNames}
-                title={data.serviceNames}
-                data-testid={`node-service-names-${data.name}`}
-              >
-                {data.serviceNames}
-              </span>
+            {data.serviceNames !== '' && (tone === 'good' || tone === 'muted') && (
+              <ServiceNames data={data} />
             )}
           </div>
         </>
@@ -178,6 +172,7 @@ export function RoleMark({ role }: { readonly role: CardData['role'] }) {
 /** Renders the bootstrap flag, which can be dragged to another server. */
 function BootstrapFlag({ data }: { readonly data: CardData }) {
   const say = useSay();
+  const help = useBootstrapHelp();
   const start = (event: DragEvent): void =>
     beginDrag(event.dataTransfer, { kind: 'flag', ref: { ...data.ref } });
   return (
@@ -187,7 +182,7 @@ function BootstrapFlag({ data }: { readonly data: CardData }) {
       draggable
       onDragStart={start}
       onDragEnd={endDrag}
-      title={say(msg`Bootstrap server. Drag the flag onto another server to change it.`)}
+      title={`${say(help)}\n${say(msg`Drag the flag onto another server to move it.`)}`}
       data-testid={`flag-${data.name}`}
     >
       <Flag size={15} fill="currentColor" role="img" aria-label={say(msg`bootstrap server`)} />
@@ -225,28 +220,23 @@ function Crown({ datacenter, x, y }: { readonly datacenter: number } & Point) {
   return (
     <span ref={ref} className={styles.crown}>
       <CrownIcon size={13} fill="currentColor" role="img" aria-label={say(msg`leader`)} />
-      <span aria-hidden>{say(msg`Leader`)}</span>
     </span>
   );
 }
 
-/** Shows the number of services on a node. The status line counts the critical checks. */
-function ServicesMark({ data }: { readonly data: CardData }) {
+/** Names the services on a node. The status line names those that are critical. */
+function ServiceNames({ data }: { readonly data: CardData }) {
   const say = useSay();
   const health = data.stale ? null : data.servicesHealth;
-  const words = servicesText(data, say);
   return (
     <span
-      className={styles.services}
+      className={styles.serviceNames}
       data-health={health ?? 'none'}
-      role="img"
-      aria-label={words}
-      title={`${words}\n${data.serviceNames}`}
-      data-testid={`node-services-${data.name}`}
+      title={`${servicesText(data, say)}\n${data.serviceNames}`}
+      data-testid={`node-service-names-${data.name}`}
     >
-      <Layers size={14} aria-hidden />
-      {data.services}
-      {health === 'warning' && <TriangleAlert size={14} color="var(--ry-warn)" aria-hidden />}
+      {health === 'warning' && <TriangleAlert size={12} aria-hidden />}
+      {data.serviceNames}
     </span>
   );
 }

@@ -8,7 +8,7 @@ import {
   type NodeRef,
   setBootstrap,
 } from '../../../../shared/topology/index.js';
-import { attempt, notifyWarning } from '../../../commands/notify.js';
+import { attempt, notify } from '../../../commands/notify.js';
 import { useUi } from '../../../stores/ui.js';
 import { areaIds, areaNear, cardAt, pinned, snap } from './arrange.js';
 import { type Dragged, type PaletteItem, receivingCard } from './drag.js';
@@ -87,7 +87,7 @@ export function placeHost(host: string, at?: Position, role: 'server' | 'client'
 /** Makes a server the bootstrap server of its datacenter. */
 export function makeBootstrap(ref: NodeRef): void {
   const node = doc().model.draft.datacenters[ref.datacenter]?.nodes[ref.node];
-  if (node?.role === 'client') notifyWarning(msg`Only a server can have the bootstrap flag.`);
+  if (node?.role === 'client') notify(msg`Only a server can have the bootstrap flag.`, 'warning');
   else if (node?.role === 'server' && !node.bootstrap)
     attempt(() => doc().edit((text) => setBootstrap(text, ref)));
 }

@@ -80,13 +80,17 @@ export interface Drawn {
   readonly label: Point;
 }
 
-/** Returns a straight line between two boxes. */
+/** The size of a link's label, with some space around it. */
+const LABEL = { width: 60, height: 28 };
+
+/** Returns a straight line between two boxes. Its label is above it if it would cover most of it. */
 export function straight(a: Box, b: Box): Drawn {
   const from = border(a, centre(b));
   const to = border(b, centre(a));
+  const isShort = Math.abs(to.x - from.x) < 2 * LABEL.width && Math.abs(to.y - from.y) < LABEL.height;
   return {
     path: `M ${from.x} ${from.y} L ${to.x} ${to.y}`,
-    label: { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 },
+    label: { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 - (isShort ? LABEL.height / 2 : 0) },
   };
 }
 

@@ -3,8 +3,9 @@ import { ChevronDown, ChevronUp } from 'lucide-react';
 import { lazy, Suspense } from 'react';
 import { msg } from '../../../../shared/text/index.js';
 import { useSay, useTime } from '../../../i18n/index.js';
+import { useDocument } from '../../../stores/document.js';
 import { useLive } from '../../../stores/live.js';
-import { useProblems } from '../../../stores/problems.js';
+import { isBlank, useProblems } from '../../../stores/problems.js';
 import { type DrawerTab, useUi } from '../../../stores/ui.js';
 import { IconButton } from '../../../ui/buttons.js';
 import { EventText, eventLine, RichText } from '../../../ui/events.js';
@@ -73,11 +74,16 @@ export function Drawer() {
 function Problems() {
   const say = useSay();
   const { count, problems, pending } = useProblems();
+  const blank = useDocument(({ model }) => isBlank(model));
   if (count + problems.length + pending.length === 0)
     return (
       <EmptyState
-        title={say(msg`No problems`)}
-        text={say(msg`The document is valid, and no other problems were found.`)}
+        title={say(blank ? msg`No nodes yet` : msg`No problems`)}
+        text={say(
+          blank
+            ? msg`Drag hosts or servers onto the canvas. Three servers tolerate one failure.`
+            : msg`The document is valid, and no other problems were found.`,
+        )}
       >
         <NotChecked />
       </EmptyState>

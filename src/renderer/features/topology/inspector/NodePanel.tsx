@@ -19,6 +19,7 @@ import { offers, unmanagedAgentOf } from '../../../stores/connection.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { ActionButton, IconButton } from '../../../ui/buttons.js';
+import { useBootstrapHelp } from '../bootstrap-help.js';
 import { AddressField } from './AddressField.js';
 import { agentCommand } from './agent-command.js';
 import { ConfigField } from './ConfigFields.js';
@@ -49,11 +50,6 @@ const kindLabels = (name: string) => ({
   unclear: msg`${name} · unknown role`,
 });
 
-const BOOTSTRAP_HELP = {
-  robust: msg`The server that starts first in the classic style. In the robust style, every server gets the same flags, so any boot order works.`,
-  classic: msg`The only server with -bootstrap-expect; the others join it. A new cluster cannot form while it is down.`,
-};
-
 /** Shows one agent: its host, role, start options and current state. */
 export function NodePanel({ at }: { readonly at: NodeRef }) {
   const say = useSay();
@@ -63,11 +59,11 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
   const agent = useDocument((state) =>
     offers().agents ? undefined : unmanagedAgentOf(node?.name ?? '', state),
   );
+  const bootstrapHelp = useBootstrapHelp();
   const configured = useWritten([...(node?.path ?? []), 'config']) !== undefined;
   if (datacenter === undefined || node === undefined) return null;
   const path = (field: (typeof FIELDS)[number]): DocumentPath => [...node.path, field];
   const name = node.name === undefined || node.name === '' ? say(msg`unnamed`) : node.name;
-  const style = draft.bootstrap === 'classic' ? 'classic' : 'robust';
   // The bootstrap flag can only be moved to another server, not removed, unless several servers have it.
   const keeps =
     node.bootstrap &&
@@ -100,9 +96,7 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
         path={path('bootstrap')}
         label={msg`Bootstrap server`}
         term="bootstrap-expect"
-        help={
-          node.role === 'client' ? msg`Only servers take part in the first election.` : BOOTSTRAP_HELP[style]
-        }
+        help={node.role === 'client' ? msg`Only servers take part in the first election.` : bootstrapHelp}
         hint={keeps ? say(msg`To change this, make another server the bootstrap server.`) : undefined}
         checked={node.bootstrap}
         disabled={keeps || (node.role !== 'server' && !node.bootstrap)}
@@ -123,7 +117,7 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
         label={msg`Extra agent options`}
         help={msg`One per line, such as -log-level=debug.`}
       />
-      {(style === 'robust' || configured) && (
+      {(draft.bootstrap !== 'classic' || configured) && (
         <ConfigField
           path={path('config')}
           label={msg`Configuration`}

@@ -35,7 +35,7 @@ export const GLOSSARY = {
   'bootstrap-expect': {
     title: msg`bootstrap-expect`,
     text: msg`The number of servers that must join before the first election. It prevents parts of a new cluster from each electing a leader. It is ignored once the cluster has state.`,
-    here: msg`The flag icon. In the robust style every server has the same number; in the classic style only the flagged server has one.`,
+    here: msg`By default, every server has the same number. In the classic style, only the server with the flag has one.`,
   },
   'retry-join': {
     title: msg`retry-join`,

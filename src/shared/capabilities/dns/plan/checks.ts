@@ -21,7 +21,7 @@ export function dnsChecks(node: DesiredNode | undefined, facts: ReachableFacts, 
     'dns',
     'ok',
     node.dns.resolver !== undefined
-      ? msg`The resolver answers containers on ${at.address}:${at.port}; ${upstream} resolves other names`
-      : msg`Consul answers DNS queries on ${at.address}:${at.port}; ${upstream} resolves other names`,
+      ? msg`The resolver can listen on ${at.address}:${at.port}; ${upstream} resolves other names`
+      : msg`Consul’s DNS can listen on ${at.address}:${at.port}; ${upstream} resolves other names`,
   );
 }

@@ -1,0 +1,49 @@
+import { TextInput } from '@mantine/core';
+import { useState } from 'react';
+import { containerExample } from '../../../shared/capabilities/registrar/labels/example.js';
+import { isResolvableLabel } from '../../../shared/live/index.js';
+import { msg, nameList } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/index.js';
+import { useSay } from '../../i18n/index.js';
+import { ActionButton } from '../../ui/buttons.js';
+import { FormDialog } from '../../ui/dialogs.js';
+import { Labels } from './ContainerLabels.js';
+import styles from './containers.module.css';
+import { ServiceDialog } from './ServiceDialog.js';
+
+/** Shows the labels of a new service if containers register themselves; otherwise, or on request, the form that adds one to the document. */
+export function AddService({ topology, onClose }: { readonly topology: Topology; onClose(): void }) {
+  const say = useSay();
+  const [name, setName] = useState('');
+  const [isContainer, setContainer] = useState(topology.registerContainers !== undefined);
+  if (!isContainer) return <ServiceDialog topology={topology} name={name} onClose={onClose} />;
+  const allowed = topology.registerContainers?.services;
+  const example = allowed?.[0] ?? 'web';
+  const isValid = isResolvableLabel(name);
+  return (
+    <FormDialog title={msg`Add a service`} onClose={onClose}>
+      <div className={styles.labels}>
+        <p>{say(msg`Start a container with these labels and a published port, and it registers itself.`)}</p>
+        <TextInput
+          data-autofocus
+          label={say(msg`Name`)}
+          description={allowed && say(msg`The document allows only these names: ${nameList(allowed)}.`)}
+          placeholder={example}
+          value={name}
+          error={name !== '' && !isValid && say(msg`The service’s name is not valid in DNS.`)}
+          onChange={(event) => setName(event.currentTarget.value.trim())}
+        />
+        <Labels labels={containerExample(isValid ? name : example).labels} />
+      </div>
+      <div className="dialog-buttons">
+        <ActionButton
+          label={msg`Add without labels…`}
+          className="first-button"
+          onClick={() => setContainer(false)}
+          data-testid="without-labels"
+        />
+        <ActionButton label={msg`Close`} onClick={onClose} />
+      </div>
+    </FormDialog>
+  );
+}
