@@ -1,6 +1,5 @@
 /** Follows a name from one host or container, for `lookup --from` and the window. Changes nothing. */
 
-import { offersOf, requireOffered } from '../../../../shared/availability.js';
 import type { HostSetup, Target } from '../../../../shared/doctor/paths/evidence.js';
 import { Network } from '../../../../shared/doctor/paths/network.js';
 import { domainOf, walk } from '../../../../shared/doctor/paths/walk.js';
@@ -14,12 +13,13 @@ import { sameAddress } from '../../../../shared/values/index.js';
 import { consulApi } from '../../../consul/client.js';
 import { attempt } from '../../../consul/reading.js';
 import type { ClusterAccess } from '../../../engine/access/index.js';
-import { type ConnectionOf, withHost, withHosts } from '../../../host/with-host.js';
+import { type ConnectionOf, withHosts } from '../../../host/with-host.js';
 import { inTime } from '../../../lib/wait.js';
 import { readWorkloads } from '../../../probes/workloads.js';
 import { agentOfNode, readMachine } from '../../doctor/inspect/machine.js';
 import { type LookupOptions, lookUp } from '../resolve.js';
 import { readDnsAgent, readTarget } from './consul.js';
+import { containersOn, hostNamed } from './origins.js';
 import { withFirewallRules } from './own-host.js';
 import { beginEvidence, isSameMachine, surveyed, tryPaths } from './run.js';
 import { surveyHost } from './survey.js';
@@ -27,23 +27,6 @@ import { surveyHost } from './survey.js';
 /** Other hosts are read only to explain a hop, so neither their number nor a dead one may delay the result. */
 const OTHERS = { most: 8, withinMs: 15_000 };
 const AGENT_MS = 4000;
-
-/** @throws RaftyardError blocked by address, usage if the document has no such host */
-function hostNamed({ topology }: ClusterAccess, name: string): Host {
-  requireOffered('lookup --from', offersOf(topology));
-  const host = topology.hosts.find((one) => one.name === name);
-  if (host !== undefined) return host;
-  throw new RaftyardError('usage', msg`no host ${name} in the document`, {
-    hint: msg`Its hosts are ${topology.hosts.slice(0, 20).map((one) => one.name)}.`,
-  });
-}
-
-/** Returns the names of a host's running containers. @throws RaftyardError usage, and errors of the connection and of Docker */
-export const containersOn = (access: ClusterAccess, host: string): Promise<string[]> =>
-  withHost(hostNamed(access, host), access.context, async (connection) => {
-    const listed = await (await connection.docker()).listContainers();
-    return listed.flatMap(({ Names }) => Names.slice(0, 1).map((name) => name.slice(1))).sort();
-  });
 
 /** Returns the agents of a machine, that of this host entry first. */
 async function agentsOn(
@@ -91,7 +74,7 @@ async function trace(
       agentsOn(access, connectionOf, host),
     ]);
     if (from.container !== undefined && !survey.pids.has(from.container)) {
-      const running = await containersOn(access, from.host);
+      const { names: running } = await containersOn(access, from.host);
       throw new RaftyardError('usage', msg`no container ${from.container} is running on ${from.host}`, {
         hint: running.length === 0 ? undefined : msg`These are running: ${running.slice(0, 20)}.`,
       });
