@@ -8,17 +8,19 @@ import { rangeUp } from '../../../src/main/range/index.js';
 import { machinesOf } from '../../foreign/hosts.js';
 import { consulOf } from '../../lifecycle/life.js';
 import { type Job, runOnPool } from '../pool.js';
+import { hostsOf } from '../types.js';
+import { recordSetUp } from '../untidy/recordings.js';
 import { clearBlindHost } from './hosts.js';
 import { type Measurement, measure, sectionOf } from './measure.js';
-import { type BlindIncident, MOST_HOSTS } from './types.js';
+import { type BlindCase, MOST_HOSTS } from './types.js';
 
 const SETS = fileURLToPath(new URL('sets', import.meta.url));
 
 /** A set is a file of `sets`. Nothing else names it, so it can stay out of the repository until it is measured. */
-async function loadSet(name: string): Promise<readonly BlindIncident[]> {
+async function loadSet(name: string): Promise<readonly BlindCase[]> {
   const names = readdirSync(SETS).map((file) => basename(file, '.ts'));
   if (!names.includes(name)) throw new Error(`--blind takes ${names.join(', ')}.`);
-  const { module } = await runnerImport<{ INCIDENTS: BlindIncident[] }>(join(SETS, `${name}.ts`));
+  const { module } = await runnerImport<{ INCIDENTS: BlindCase[] }>(join(SETS, `${name}.ts`));
   return module.INCIDENTS;
 }
 
@@ -32,11 +34,14 @@ export async function readBlindOptions(args: string[]) {
       only: { type: 'string', multiple: true, default: [] },
       out: { type: 'string' },
       lanes: { type: 'string', default: '1' },
+      record: { type: 'boolean', default: false },
       'without-doctor': { type: 'boolean', default: false },
     },
   });
   if (values.only.length === 0 && positionals.length > 0) throw new Error(`Unexpected ${positionals[0]}.`);
   if (!/^[1-9]$/.test(values.lanes)) throw new Error('--lanes takes a number from 1 to 9.');
+  if (values.record && (values.blind !== 'untidy' || values['without-doctor']))
+    throw new Error('--record needs the set untidy, and does not work with --without-doctor.');
   const consul = values.consul === undefined ? [] : [resolve(values.consul)];
   if (!consul.every(existsSync)) throw new Error(`${consul} does not exist.`);
   const all = await loadSet(values.blind);
@@ -49,13 +54,14 @@ export async function readBlindOptions(args: string[]) {
     consul,
     lanes: Number(values.lanes),
     out: resolve(values.out ?? `test-results/blind-${values.blind}`),
+    record: values.record,
     withoutDoctor: values['without-doctor'],
   };
 }
 
 /** Returns whether every incident was produced. */
 export async function runBlind(
-  { set, chosen, consul, lanes, out, withoutDoctor }: Awaited<ReturnType<typeof readBlindOptions>>,
+  { set, chosen, consul, lanes, out, record, withoutDoctor }: Awaited<ReturnType<typeof readBlindOptions>>,
   name: string,
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -64,15 +70,16 @@ export async function runBlind(
   const range = await rangeUp({ name, hosts, consul, pull: false, signal });
   const title = `# The blind set ${set} on Consul ${consulOf(range).version}\n`;
   const machines = machinesOf(range).slice(0, hosts);
-  const done = new Map<BlindIncident, Measurement>();
+  const done = new Map<BlindCase, Measurement>();
   const jobs = chosen.map(
     (incident): Job => ({
-      hosts: MOST_HOSTS,
+      hosts: incident.kind === 'healthy' ? hostsOf(incident.shape) : MOST_HOSTS,
       async run(taken) {
         const measurement = await measure(incident, taken, { out, withoutDoctor, signal });
         done.set(incident, measurement);
         const { seconds, failure } = measurement;
         console.log(`${incident.name} (${seconds} s): ${failure ?? 'produced'}`);
+        if (record && failure === undefined) recordSetUp(incident.name, join(out, incident.name));
         const sections = chosen.flatMap((each) => done.get(each) ?? []).map(sectionOf);
         writeFileSync(join(out, 'summary.md'), [title, ...sections].join('\n'));
       },

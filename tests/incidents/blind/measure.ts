@@ -11,11 +11,13 @@ import { hostsOf } from '../types.js';
 import { Workstation } from '../workstation.js';
 import { clearBlindHost } from './hosts.js';
 import { withLease } from './programs.js';
-import type { BlindIncident } from './types.js';
+import type { BlindCase } from './types.js';
 
-const OPTIONS = { application: [], load: ['--load'], ended: ['--since', '24h'] };
+const OPTIONS = { application: [], load: ['--load'], ended: ['--since', '24h'], healthy: [] };
 /** How long ago an ended incident has ended when the doctor runs. */
 const ENDED_MS = 60_000;
+/** How long a healthy set-up has worked by then, so that its checks have run and its log has their warnings. */
+const WORKED_MS = 30_000;
 const SUMMARY_LINES = 25;
 
 interface Run {
@@ -26,7 +28,7 @@ interface Run {
 }
 
 export interface Measurement {
-  readonly incident: BlindIncident;
+  readonly incident: BlindCase;
   readonly runs: Run[];
   seconds: number;
   observed?: string;
@@ -60,9 +62,15 @@ async function consult(scene: Scene, { incident, runs }: Measurement, folder: st
   }
 }
 
+function factsOf(incident: BlindCase): Record<string, string | undefined> {
+  if (incident.kind === 'healthy') return { Sources: incident.sources.join(', '), Untidy: incident.untidy };
+  const { source, symptom, cause, adapted } = incident;
+  return { Source: source, Symptom: symptom, Cause: cause, Adapted: adapted };
+}
+
 function declarationOf({ incident, observed, failure }: Measurement): string[] {
-  const { name, kind, form, source, symptom, cause, adapted } = incident;
-  const facts = { Source: source, Symptom: symptom, Cause: cause, Adapted: adapted, Observed: observed };
+  const { name, kind, form } = incident;
+  const facts = { ...factsOf(incident), Observed: observed };
   return [
     `## ${name} (${kind}, ${form})`,
     '',
@@ -88,7 +96,7 @@ export function sectionOf(measurement: Measurement): string {
 
 /** Needs empty machines, and leaves them empty. */
 export async function measure(
-  incident: BlindIncident,
+  incident: BlindCase,
   machines: readonly Machine[],
   { out, withoutDoctor, signal }: MeasureOptions,
 ): Promise<Measurement> {
@@ -110,6 +118,7 @@ export async function measure(
       measurement.observed = observed;
       if (withoutDoctor) return;
       if (incident.kind === 'ended') await sleep(ENDED_MS, undefined, { signal });
+      if (incident.kind === 'healthy') await sleep(WORKED_MS, undefined, { signal });
       await consult(scene, measurement, folder);
     });
   } catch (error) {

@@ -25,6 +25,17 @@ export interface BlindIncident {
   produce(scene: Scene, ...nodes: [Node, Node, Node]): Promise<string>;
 }
 
+/** A cluster that works, in the shape of public files, and also chosen without sight of the rules. `produce` proves that it works. */
+export interface UntidySetUp extends Pick<BlindIncident, 'name' | 'affected' | 'shape' | 'form' | 'produce'> {
+  readonly kind: 'healthy';
+  /** The files that gave it its shape. Its applications, leftovers and history are invented. */
+  readonly sources: readonly string[];
+  /** What its owner lives with. */
+  readonly untidy: string;
+}
+
+export type BlindCase = BlindIncident | UntidySetUp;
+
 /** The most hosts that an incident may need. */
 export const MOST_HOSTS = 3;
 
