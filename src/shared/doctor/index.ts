@@ -1,6 +1,5 @@
 /** Finds the causes of a cluster's problems in its evidence. Pure. */
 
-import { withRunnableHints } from '../availability.js';
 import { buildLiveState } from '../live/state.js';
 import { showsNoFailure } from '../live/status.js';
 import type { LiveProblem } from '../live/types.js';
@@ -8,9 +7,10 @@ import { gapOf, visibleIn } from '../reading.js';
 import { english } from '../text/index.js';
 import { defined } from '../values/defined.js';
 import { explain, isOutOfSight, withCauses } from './causes.js';
-import { CODES, isFault, NOTE_CODES, severityOf } from './codes.js';
+import { isFault, NOTE_CODES, severityOf } from './codes.js';
 import { historySummary } from './history/index.js';
 import { loadSummary } from './load/index.js';
+import { adviceFor, offersFor } from './managed-advice.js';
 import { withCheckOfOthers } from './other-servers.js';
 import { pathsSummary } from './paths/index.js';
 import { uncheckedIn } from './readings.js';
@@ -80,8 +80,7 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly MutedRisk[
   const all = explain({ ...c, causes: [...c.causes, ...ofStatus] }).explained.map(
     ({ cause: found, symptoms }): Finding | Note => {
       const { explains: _explains, shownBy: _shownBy, mayBeIntended: _intended, next, ...cause } = found;
-      const { hint } = withRunnableHints({ hint: next ?? CODES[cause.code].next }, evidence.offers);
-      const advice = hint ?? CODES[cause.code].next;
+      const advice = adviceFor(cause.code, next, offersFor(evidence));
       const guarded = withCheckOfOthers(c, found, advice);
       return {
         ...cause,

@@ -2,10 +2,12 @@
  * Decides whether advice that bootstraps, removes a peer or moves data has evidence from the other servers. One server cannot tell a new
  * cluster from one that it has not joined, or lost servers from servers that it cannot reach.
  */
+import { runnableHint } from '../availability.js';
 import { visibleIn } from '../reading.js';
-import { type Message, msg } from '../text/index.js';
+import { ifManaged, type Message, msg } from '../text/index.js';
 import { addressOf, sameAddress } from '../values/index.js';
 import type { FindingCode } from './codes.js';
+import { offersFor } from './managed-advice.js';
 import { type Agent, type Case, type Cause, isOnHost } from './rules/case.js';
 import { peersOf, serversOf } from './rules/raft.js';
 
@@ -30,7 +32,10 @@ const LIST_PEERS = 'consul operator raft list-peers -stale';
 
 const WITH_CHECK: Readonly<Record<Hazard, (next: Message) => Message>> = {
   bootstrap: (next) =>
-    msg`First check whether another server has data: diagnose the hosts of all servers, or run ${LIST_PEERS} on each. If one has, join it with retry_join, and do not lower bootstrap_expect, which can start a second, empty cluster. If none has, continue. ${next}`,
+    ifManaged(
+      msg`First check whether another server has data: diagnose the hosts of all servers, or run ${LIST_PEERS} on each. If one has, keep it in the document, and start it first. ${next}`,
+      msg`First check whether another server has data: diagnose the hosts of all servers, or run ${LIST_PEERS} on each. If one has, join it with retry_join, and do not lower bootstrap_expect, which can start a second, empty cluster. If none has, continue. ${next}`,
+    ),
   peers: (next) =>
     msg`First check the other servers: diagnose their hosts, or run ${LIST_PEERS} on each. If they run, they may have a leader, and removing them would split the cluster. ${next}`,
   data: (next) =>
@@ -100,5 +105,7 @@ function isConfirmed(c: Case, hazard: Hazard, { code, datacenter, node, targets 
 /** Returns a next step that begins with how to check the other servers; undefined if it needs no such check. */
 export function withCheckOfOthers(c: Case, cause: Cause, next: Message): Message | undefined {
   const hazard = HAZARDS[cause.code];
-  return hazard === undefined || isConfirmed(c, hazard, cause) ? undefined : WITH_CHECK[hazard](next);
+  return hazard === undefined || isConfirmed(c, hazard, cause)
+    ? undefined
+    : runnableHint(WITH_CHECK[hazard](next), offersFor(c.evidence));
 }

@@ -19,7 +19,7 @@ const runtime = z.object({
   pid: number.optional(),
   startedAt: time.optional(),
   /** How the agent last ended. A signal counts as 128 plus its number. */
-  exit: z.object({ code: number, outOfMemory: flag }).optional(),
+  exit: z.object({ code: number, outOfMemory: flag, at: time.optional() }).optional(),
   /** systemd waits, with a time limit, for the agent to report its start (`Type=notify`), or has given up. */
   isAwaited: flag.optional(),
   /** The agent's unit is disabled or masked, so it does not start at boot. */
@@ -45,6 +45,8 @@ const runtime = z.object({
   configDir: z.object({ name, path: name.optional() }).optional(),
   /** Stopping the container removes it (`--rm`). */
   temporary: flag.optional(),
+  /** The names of the variables that give the agent a proxy, and its `NO_PROXY`. A proxy's URL is left out, because it can have a password. */
+  proxy: z.object({ variables: names, exempt: names }).optional(),
 });
 
 /** Where one of an agent's interfaces listens. An interface that is turned off has no address. */
@@ -70,7 +72,7 @@ const settings = z.object({
   apiOutward: flag,
   /** The reports of earlier releases lack this and `dns`. */
   http: listeners.optional(),
-  dns: listeners.extend({ onlyPassing: flag, hasRecursors: flag }).optional(),
+  dns: listeners.extend({ onlyPassing: flag, hasRecursors: flag, recursors: names.optional() }).optional(),
   encrypted: flag,
   /** The agent rejects gossip that is not encrypted. */
   requiresEncryption: flag,

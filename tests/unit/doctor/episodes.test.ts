@@ -67,7 +67,7 @@ const STEPS: readonly (readonly [string, string, RegExp])[] = [
     'the leader',
     /(was paused|froze) for 2\d s.*had no leader for \d+ s, until node\d was elected/,
   ],
-  ['flapping-check', 'node2', /service:web of web on node2 flapped: it failed 2 times/],
+  ['flapping-check', 'node2', /^the check of web on node2 flapped: it failed 2 times/],
   ['crash-leader', 'the leader', /killed.*had no leader/],
   ['partition', 'node3', /node3 was cut off .*firewall dropped its packets/],
   ['kill-container', 'node2', /killed, and was down for 1\d s/],
@@ -78,7 +78,7 @@ const STEPS: readonly (readonly [string, string, RegExp])[] = [
   ['reboot', 'node2', /because its host rebooted/],
   ['oom-unit', 'node3', /ran out of memory/],
   ['oom-container', 'node2', /ran out of memory/],
-  ['ttl', 'node1', /service:job .* failed for 1\d s, because its TTL was not renewed/],
+  ['ttl', 'node1', /the check of job on node1 failed for 1\d s, because its TTL was not renewed/],
   ['pause-container', 'node2', /node2 was paused for 1\d s/],
   ['unknown-error', 'node1', /logged an error 6 times: .*check\/pass\/nothing/],
   ['freeze-leader', 'the leader', /froze for 12 s/],
@@ -170,8 +170,8 @@ describe('with changed evidence', () => {
     expect(`${text}${reportText(changed)}`).not.toContain('hunter2');
   });
 
-  /** Returns the episodes after node1 has logged each line 70 times, in the last minute but one. */
-  function episodesAfter(...texts: string[]): string[] {
+  /** Returns the result after node1 has logged each line 70 times, in the last minute but one. */
+  function resultAfter(...texts: string[]): DoctorResult {
     const first = quiet.history.at + 600_000;
     const added = texts.map((text, index) => ({
       first: first + index,
@@ -182,8 +182,10 @@ describe('with changed evidence', () => {
     const agents = quiet.history.agents.map((agent, index) =>
       index === 0 ? { ...agent, lines: [...agent.lines, ...added] } : agent,
     );
-    return messagesOf(evaluate({ ...quiet, history: { ...quiet.history, at: first + 120_000, agents } }));
+    return evaluate({ ...quiet, history: { ...quiet.history, at: first + 120_000, agents } });
   }
+
+  const episodesAfter = (...texts: string[]): string[] => messagesOf(resultAfter(...texts));
 
   const refusal = (request: string, from: string, error: string): string[] => [
     `[ERROR] agent.client: RPC failed to server: method=KVS.Apply server=192.0.2.1:8300 error="rpc error making call: ${error}"`,
@@ -215,10 +217,25 @@ describe('with changed evidence', () => {
   it('says that the reason of an ended failure is unknown, unless the log has it', () => {
     const critical = '[WARN] agent: Check is now critical: check=service:shop';
     const reason = '[WARN] agent: Check TCP connection failed: check=service:shop error="connection refused"';
-    expect(episodesAfter(critical)).toEqual([
-      expect.stringMatching(/failed for 60 s; the reason is unknown/),
+    const said = (...texts: string[]) =>
+      resultAfter(...texts).history?.episodes.map(({ message, details }) =>
+        [message, ...details].map(english),
+      );
+    const failed = 'the check of shop on node1 failed for 60 s';
+    expect(said(critical)).toEqual([[failed, expect.stringMatching(/^the reason is unknown/)]]);
+    expect(said(reason, critical)).toEqual([[failed]]);
+  });
+
+  it('names the container of a check that the catalog no longer has', () => {
+    expect(episodesAfter('[WARN] agent: Check is now critical: check=service:node1:api:80')).toEqual([
+      'the check of api on node1 failed for 60 s',
     ]);
-    expect(episodesAfter(reason, critical)).toEqual([expect.stringMatching(/failed for 60 s$/)]);
+  });
+
+  it('reports a rate limit that rejected requests', () => {
+    expect(episodesAfter(...refusal('GET url=/v1/kv/a', '172.17.0.2', 'RPC rate limit exceeded'))).toEqual([
+      expect.stringContaining('a rate limit was reached'),
+    ]);
   });
 
   it('does not blame a boot that preceded the log', () => {

@@ -31,6 +31,7 @@ it.for([
     'leaked-connections',
     /^fault connection-limit node2: .*python3 \(gen-leak.service\) on node2 holds \d{3} connections/,
   ],
+  ['large-watches', /^risk caller-busy node1: .*incident-watcher.service.*GET \/v1\/kv\/tree\//],
   ['own-recursor', /^fault dns-loop node2: .*127.0.0.1:8600 is the agent itself/],
   ['large-writes', /^risk caller-busy node2: python3 .*PUT \/v1\/kv\/app\/blob.*log grows by 444 kB/],
   ['registration-loop', /^risk caller-busy node2: gen-register.service .*PUT \/v1\/agent\/service\/register/],

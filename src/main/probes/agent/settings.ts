@@ -61,6 +61,7 @@ export function settingsOf(found: RunningAgent | undefined, reported: ReportedCo
     found?.nodeName ?? '',
   );
   const expect = Number(value('bootstrap_expect') ?? 0);
+  const recursors = list(value('recursors')).flatMap((one) => text(one) ?? []);
   const enabled = is('acl.enabled');
   return {
     nodeName,
@@ -84,7 +85,8 @@ export function settingsOf(found: RunningAgent | undefined, reported: ReportedCo
     dns: {
       ...listenersOf('dns', 8600),
       onlyPassing: is('dns_config.only_passing'),
-      hasRecursors: list(value('recursors')).length > 0,
+      hasRecursors: recursors.length > 0,
+      ...(recursors.length > 0 && { recursors }),
     },
     encrypted: is('encrypt'),
     requiresEncryption: is('encrypt') && value('encrypt_verify_incoming') !== false,

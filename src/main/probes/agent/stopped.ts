@@ -17,7 +17,8 @@ export const UNITS_SCRIPT = `names=$({
   grep -lsE '^ExecStart=.*consul' /etc/systemd/system/*.service /run/systemd/system/*.service /usr/lib/systemd/system/*.service /lib/systemd/system/*.service
 } | sed -e 's|.*/||' -e '/@[.]service$/d' | sort -u)
 [ ! -d /run/systemd/system ] || systemctl show -p Id -p ExecStart -p ActiveState -p SubState -p Result -p MainPID -p User -p ExecMainCode \\
-  -p Type -p UnitFileState -p TimeoutStartUSec -p ExecMainStatus -p ExecMainStartTimestampMonotonic -- '*consul*.service' $names 2>/dev/null </dev/null | sed 's/^/unit=/'`;
+  -p Type -p UnitFileState -p TimeoutStartUSec -p ExecMainStatus -p ExecMainStartTimestampMonotonic -p ExecMainExitTimestampMonotonic \\
+  -- '*consul*.service' $names 2>/dev/null </dev/null | sed 's/^/unit=/'`;
 
 /** A service's properties, by systemd's names. */
 export type UnitState = Readonly<Record<string, string>>;

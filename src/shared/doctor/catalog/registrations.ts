@@ -1,10 +1,12 @@
 /** Services on which an agent, its files and the catalog disagree, or that were removed without their application. */
+
 import { groupBy } from '../../group-by.js';
 import type { LogEntry } from '../../live/inspection.js';
 import { checksOf } from '../../live/sight.js';
 import type { LiveProblem } from '../../live/types.js';
 import { visibleIn } from '../../reading.js';
-import { firstOf, msg } from '../../text/index.js';
+import { firstOf, ifManaged, msg } from '../../text/index.js';
+import { RESTORE_TOKEN } from '../managed-advice.js';
 import { type Agent, type Case, type Cause, observed, placeOfAgent, quoted, saw } from '../rules/case.js';
 import { isIdOf, isMissed } from './callers.js';
 import type { CatalogAgent } from './evidence.js';
@@ -78,7 +80,10 @@ const onlyInCatalog: Rule = (c, registry) => {
           code: 'service-token-denied',
           message: msg`${agent.node} cannot remove ${firstOf(ids)} from the catalog: ACLs deny its token`,
           evidence: [...evidence, quote(agent, denied)],
-          next: msg`Give the agent a token with node:write for its node, or deregister the instance through /v1/catalog/deregister.`,
+          next: ifManaged(
+            RESTORE_TOKEN,
+            msg`Give the agent a token with node:write for its node, or deregister the instance through /v1/catalog/deregister.`,
+          ),
         }
       : {
           code: 'catalog-registration-removed',

@@ -1,12 +1,16 @@
 /** Merges the logs, the restarts and Raftyard's own runs into episodes. */
+
 import { groupBy } from '../../group-by.js';
 import { type Message, msg } from '../../text/index.js';
 import type { Case } from '../rules/case.js';
 import type { Observation } from '../types.js';
+import { companionEpisodesIn } from './companions.js';
 import { withErrors } from './errors.js';
 import {
+  AFTER_RUN_MS,
   type Draft,
   type EpisodeKind,
+  isApartFrom,
   isWithin,
   overlap,
   type Past,
@@ -24,7 +28,7 @@ import { serviceEpisodesIn } from './services.js';
 
 /** Related events of the past, led by their origin. */
 export interface Episode {
-  /** `restart`: an agent's process ended. `member`: the others missed an agent. `service`: one was deregistered or in maintenance. */
+  /** `restart`: an agent's process ended. `member`: the others missed an agent. `service`: one was deregistered or in maintenance, or a resolver or registrar was down. */
   readonly kind: EpisodeKind;
   readonly datacenter: string;
   /** Where it began. */
@@ -50,8 +54,6 @@ export interface Episode {
 
 /** An episode recurs if the same happens again within this time. */
 const RECURS_MS = 900_000;
-/** Agents settle within this time after a run. */
-const AFTER_RUN_MS = 10_000;
 const MAX_QUOTES = 8;
 
 type Placed = Draft & { readonly datacenter: string; readonly run?: OwnRun | undefined };
@@ -112,6 +114,7 @@ function draftsIn(past: Past): Draft[] {
   return [
     ...withErrors(past, [...outages, ...restores]),
     ...serviceEpisodesIn(past).filter((one) => !follows(one)),
+    ...companionEpisodesIn(past),
   ];
 }
 
@@ -121,7 +124,9 @@ export function episodesOf(c: Case, history: HistoryEvidence): Episode[] {
     history.runs.findLast((run) => {
       const span = spanOfRun(run, history.at);
       // An error or a failing check that outlasts a run is a matter of its own.
-      const outlasts = ['error', 'check'].includes(draft.kind) && draft.last > span.last + 3 * AFTER_RUN_MS;
+      const outlasts = ['error', 'check'].includes(draft.kind)
+        ? draft.last > span.last + 3 * AFTER_RUN_MS
+        : isApartFrom([span], draft);
       return (
         !draft.isAccident &&
         !outlasts &&

@@ -1,5 +1,7 @@
 /** What happened in a datacenter, as the logs and hosts of its agents recorded it. */
+
 import { groupBy } from '../../group-by.js';
+import { instanceLabel } from '../../live/instance-label.js';
 import { visibleIn } from '../../reading.js';
 import { type Message, msg } from '../../text/index.js';
 import { addressOf, sameAddress } from '../../values/index.js';
@@ -40,8 +42,10 @@ export interface Past {
   serverAt(endpoint: string): string | undefined;
   /** Returns the agents that a line about gossip, Raft or RPC names, by their names or addresses. */
   peersIn(text: string): string[];
-  /** Returns the name of the service that a check belongs to. */
-  serviceOf(node: string, check: string): string | undefined;
+  /** Returns the ID of the instance that a check belongs to. */
+  instanceOf(node: string, check: string): string | undefined;
+  /** Returns what people call an instance: its service, and the container if the registrar registered one of another name. */
+  nameOf(node: string, instance: string): string;
 }
 
 export type EpisodeKind = 'election' | 'restart' | 'member' | 'check' | 'service' | 'restore' | 'error';
@@ -129,6 +133,17 @@ export const spanOfRun = ({ first, last }: OwnRun, now: number): Span => ({
   last: last ?? Math.min(now, first + UNFINISHED_MS),
 });
 
+/** Agents settle within this time after a run. */
+export const AFTER_RUN_MS = 10_000;
+
+/** Returns whether something began during no run, and is more than the settling after one. A run ends only when its agents work. */
+export const isApartFrom = (runs: readonly Span[], one: Span & { readonly ongoing: boolean }): boolean =>
+  (one.ongoing || one.last - one.first > AFTER_RUN_MS) &&
+  !runs.some((run) => isWithin(one.first, run, 1000, 0));
+
+/** The IDs that Consul and the registrar derive from that of the instance. */
+export const INSTANCE_CHECK = /^(?:service|docker-health):(.+?)(:\d)?$/;
+
 export function pastsOf(c: Case, history: HistoryEvidence): Past[] {
   const agents = new Map(c.agents.map((agent) => [agent.node, agent]));
   return [...groupBy(history.agents, ({ datacenter }) => datacenter)].map(([datacenter, logs]): Past => {
@@ -169,9 +184,14 @@ export function pastsOf(c: Case, history: HistoryEvidence): Past[] {
           words.has(node) || (settings?.advertise && words.has(settings.advertise)) ? node : [],
         );
       },
-      serviceOf: (node, check) =>
-        checks.find((one) => one.node === node && one.id === check)?.service ||
-        /^service:(.+?)(:\d)?$/.exec(check)?.[1],
+      instanceOf: (node, check) =>
+        checks.find((one) => one.node === node && one.id === check)?.serviceId ||
+        INSTANCE_CHECK.exec(check)?.[1],
+      nameOf(node, instance) {
+        const own = instanceLabel({ node, id: instance });
+        const service = checks.find((one) => one.node === node && one.serviceId === instance)?.service ?? own;
+        return service === own || own === instance ? service : `${service} (${own})`;
+      },
     };
   });
 }

@@ -16,6 +16,12 @@ const processEvent = z.object({
   code: number.exactOptional(),
 });
 
+/** The containers that Raftyard runs beside an agent. */
+export const COMPANIONS = ['resolver', 'registrar'] as const;
+
+/** A time in which no such container ran on a host. `last` is absent if none runs yet. */
+const companionOutage = z.object({ of: z.enum(COMPANIONS), first: time, last: time.exactOptional() });
+
 const agentHistory = z.object({
   node: name,
   datacenter: name,
@@ -33,6 +39,7 @@ const agentHistory = z.object({
   /** Oldest first, and without routine lines. */
   lines: list(foldedLine, MAX_FOLDED),
   events: list(processEvent, MAX_EVENTS),
+  companions: list(companionOutage, MAX_EVENTS).exactOptional(),
 });
 
 /** A run from Raftyard's history. `last` is absent if it has no result. */
@@ -56,3 +63,4 @@ export type AgentHistory = z.output<typeof agentHistory>;
 export type FoldedLine = z.output<typeof foldedLine>;
 export type ProcessEvent = z.output<typeof processEvent>;
 export type OwnRun = z.output<typeof ownRun>;
+export type CompanionOutage = z.output<typeof companionOutage>;

@@ -6,6 +6,7 @@ import { isError } from './equal-lines.js';
 import {
   type Draft,
   type Event,
+  isApartFrom,
   isWithin,
   joined,
   lengthOf,
@@ -173,7 +174,7 @@ function ofAbsences(
     ongoing: absences.some(({ ongoing }) => ongoing) || elections.some(({ leader }) => leader === undefined),
     weight: weightOf(absences, elections),
     signature: `${cause} ${node}`,
-    isAccident: ACCIDENTS.has(cause),
+    isAccident: ACCIDENTS.has(cause) || absences.some((one) => isApartFrom(past.runs, one)),
     message: joined([
       withReason(textOf(origin), reason, earlier),
       absences.some((one) => one.node === node && one.lostData)

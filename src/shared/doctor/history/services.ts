@@ -5,6 +5,7 @@ import { type Message, msg } from '../../text/index.js';
 import {
   type Draft,
   type Event,
+  INSTANCE_CHECK,
   isWithin,
   lengthOf,
   overlap,
@@ -44,11 +45,19 @@ function isStarting(own: readonly Event[], { subject, first, last }: Event): boo
   return isNew && last - first <= STARTING_MS;
 }
 
+function checkText(past: Past, node: string, id: string): Message {
+  const instance = past.instanceOf(node, id);
+  if (instance === undefined) return msg`the check ${id} on ${node}`;
+  const name = past.nameOf(node, instance);
+  return INSTANCE_CHECK.test(id)
+    ? msg`the check of ${name} on ${node}`
+    : msg`the check ${id} of ${name} on ${node}`;
+}
+
 function ofCheck(past: Past, failures: readonly [Event, ...Event[]], next: number): Draft {
   const [{ node, subject: id, text }] = failures;
   const own = past.at(node);
   const failed = spanOf(failures);
-  const service = past.serviceOf(node, id);
   const isTtl = /missed TTL/.test(text);
   const syncs = own.filter(
     (one) =>
@@ -71,8 +80,7 @@ function ofCheck(past: Past, failures: readonly [Event, ...Event[]], next: numbe
     changes >= 4 && changes > (span.last - span.first) / OUTPUT_MS + 2
       ? Math.ceil(changes / 2)
       : failures.length;
-  const check =
-    service === undefined ? msg`the check ${id} on ${node}` : msg`the check ${id} of ${service} on ${node}`;
+  const check = checkText(past, node, id);
   const time = lengthOf(span);
   const isFlapping = times > 1 && changes >= 4;
   const what = isFlapping
@@ -86,12 +94,8 @@ function ofCheck(past: Past, failures: readonly [Event, ...Event[]], next: numbe
     .filter((one) => one.kind === 'check-error' && one.subject === id && overlap(one, failed, 1000))
     .slice(0, 1);
   // The output of a check that still fails is in a finding. Its next result replaces that output.
-  const isUnexplained = !ongoing && quotes.length === 0;
-  const why = isTtl
-    ? msg`${what}, because its TTL was not renewed in time`
-    : isUnexplained
-      ? msg`${what}; the reason is unknown, because Consul does not log a check’s output`
-      : what;
+  const isUnexplained = !ongoing && !isTtl && quotes.length === 0;
+  const why = isTtl ? msg`${what}, because its TTL was not renewed in time` : what;
   return {
     kind: 'check',
     node,
@@ -100,9 +104,9 @@ function ofCheck(past: Past, failures: readonly [Event, ...Event[]], next: numbe
     ongoing,
     weight: WEIGHT.check + (reaped ? 20 : 0),
     message: reaped
-      ? msg`${why}; Consul then deregistered ${reaped.subject} (deregister_critical_service_after)`
+      ? msg`${why}; Consul then deregistered ${past.nameOf(node, reaped.subject)} (deregister_critical_service_after)`
       : why,
-    details: [],
+    details: isUnexplained ? [msg`the reason is unknown, because Consul does not log a check’s output`] : [],
     quotes,
   };
 }
@@ -171,7 +175,7 @@ export function serviceEpisodesIn(past: Past): Draft[] {
     'service-removed',
     'service-synced',
     ({ subject, node }, time) =>
-      msg`the service ${subject} on ${node} was deregistered, and registered again after ${time}`,
+      msg`the service ${past.nameOf(node, subject)} on ${node} was deregistered, and registered again after ${time}`,
   );
   return [
     ...checksIn(past),
@@ -181,7 +185,7 @@ export function serviceEpisodesIn(past: Past): Draft[] {
     ...between(past, 'maintenance', 'maintained', ({ subject, node }, time) =>
       subject === ''
         ? msg`${node} was in maintenance mode for ${time}`
-        : msg`the service ${subject} on ${node} was in maintenance mode for ${time}`,
+        : msg`the service ${past.nameOf(node, subject)} on ${node} was in maintenance mode for ${time}`,
     ),
   ];
 }

@@ -88,7 +88,7 @@ const MEANINGS: readonly (readonly [RegExp, Message])[] = [
     /is reserved by node|[Nn]ame conflict|Conflicting address for|conflicting node ID/,
     msg`two agents had the same name or ID`,
   ],
-  [/rate limit/i, msg`a rate limit was reached`],
+  [/rate limit (was )?(exceeded|reached)|exceeded .*rate limit|rate.limited/i, msg`a rate limit was reached`],
   [/too many (concurrent )?connections/i, msg`a limit of connections was reached`],
   [/sendto: operation not permitted/, msg`the host’s firewall dropped its packets`],
   [/network may be misconfigured/, msg`gossip over UDP did not get through`],
@@ -114,8 +114,16 @@ const SYMPTOM = new RegExp(
 /** The words of a line without a level that make it an error, such as those of a start script. */
 const PLAIN_ERROR =
   /^(?!\[|.*\.service\b|Failed to start ).*\b(error|fatal|killed|denied|segmentation fault)\b/i;
-/** Consul cannot reach HashiCorp, or waits for a threshold before it changes a check's status. */
-const ROUTINE = /Failed to check for updates|Check (passed|failed) but has not reached/;
+const ROUTINE = new RegExp(
+  [
+    // Consul cannot reach HashiCorp, or waits for a threshold before it changes a check's status.
+    'Failed to check for updates|Check (passed|failed) but has not reached',
+    // At each reload, an agent repeats its remarks on its configuration, mostly through the logger auto_config.
+    String.raw`^\[WARN\] +agent\.auto_config: (?!agent's client certificate|IP resolution failed|error )`,
+    'configuration has not changed|bootstrap_expect [>=] \\d: |bootstrap = true: |BootstrapExpect is set to 1',
+    'will not be discoverable via DNS|check has interval below minimum',
+  ].join('|'),
+);
 
 /** Returns undefined for a routine line, and for one that Raftyard caused. */
 export function signOf(text: string): Sign | undefined {

@@ -19,7 +19,7 @@ export function quietText({ logs }: HistorySummary): Message {
 type TimeOf = (at: string) => string;
 
 /** Returns how far back some logs reach that end alike. */
-export function reachText(alike: readonly [LogReach, ...LogReach[]], timeOf: TimeOf): Message {
+function reachText(alike: readonly [LogReach, ...LogReach[]], timeOf: TimeOf): Message {
   const [{ endedBy }] = alike;
   const nodes = namesOr(
     alike.map(({ node }) => node),

@@ -4,7 +4,7 @@ import { SAMPLE_MS } from '../../live/metrics.js';
 import { visibleIn } from '../../reading.js';
 import type { Agent, Case } from '../rules/case.js';
 import type { AgentLoad, Caller, Heard, Requests } from './evidence.js';
-import { latestOf, perSecond } from './signs.js';
+import { confirmedUsage, isThrottled, latestOf, perSecond, SLOW_WRITE_MS } from './signs.js';
 
 export interface Loaded extends Agent {
   readonly load: AgentLoad;
@@ -39,14 +39,17 @@ const NOTABLE: Readonly<Record<Kind, number>> = {
 };
 /** Metrics add up all callers of an endpoint, including Raftyard. */
 const NOTABLE_IN_METRICS = { ...NOTABLE, read: 20, write: 8, create: 8, dns: 30 };
-/** Reads have a weight of 1 if the agent spends this share of its time on them, and writes if they add so many bytes per second. */
-const NOTABLE_COST = { time: 0.2, bytes: 50_000 };
+/** The weight is 1 for reads that take this share of an agent's time, and for so many written bytes or returns of a large watch per second. */
+const NOTABLE_COST = { time: 0.2, bytes: 50_000, watches: 0.5 };
+/** From this rate on, large watches account for the delay of other reads. */
+const MANY_WATCHES_PER_S = 2;
 
 const CREATES =
   /^\/v1\/(session\/create|acl\/(token|login|create)|(agent\/(service|check)|catalog)\/(de)?register)/;
 /** These change nothing in Raft by themselves. */
 const WITHOUT_WRITE = /^\/v1\/(agent\/(check\/(pass|warn|fail|update)|connect)|session\/renew|internal\/)/;
 const WHOLE_CATALOG = /^\/v1\/(health\/state|catalog\/(nodes|services)|internal\/ui)/;
+const ALWAYS_SMALL = /^\/v1\/(kv|status|session\/info|acl\/token)\//;
 
 function kindOf(method: string, path: string): Kind {
   if (method === 'DNS') return 'dns';
@@ -54,12 +57,37 @@ function kindOf(method: string, path: string): Kind {
   return CREATES.test(path) ? 'create' : 'write';
 }
 
+const isLarge = ({ text, traits }: Requests): boolean =>
+  traits.includes('recursive') || WHOLE_CATALOG.test(text);
+
+/** Each time that such a query returns, the whole prefix or catalog is read and sent again. */
+const isLargeWatch = (one: Requests): boolean =>
+  one.traits.includes('blocking') && isLarge(one) && one.count >= 3;
+
+/** Returns how often large watches return per second, or 0 if the agents cope. The log has neither their size nor their working time. */
+function costlyWatchRate(agents: readonly Loaded[]): number {
+  const heard = agents.flatMap((agent) => heardOf(agent) ?? []);
+  const isDelayed = (one: Requests): boolean =>
+    one.method !== 'DNS' && !one.traits.includes('blocking') && one.count >= 3 && one.meanMs >= SLOW_WRITE_MS;
+  const isStrained =
+    agents.flatMap(({ load }) => confirmedUsage(load) ?? []).some(isThrottled) ||
+    heard.some(({ requests }) => requests.some(isDelayed));
+  const rates = heard.flatMap(({ requests, ms }) =>
+    requests.filter(isLargeWatch).map(({ count }) => perSecond(count, ms)),
+  );
+  return isStrained ? rates.reduce((sum, rate) => sum + rate, 0) : 0;
+}
+
 /** Some reads matter by their cost: those of a large prefix or catalog, and snapshots of the whole state. */
-function weightOfCost({ method, text, count, meanMs, traits }: Requests, perS: number): number {
-  if (method !== 'GET' || count < 3 || traits.includes('blocking')) return 0;
+function weightOfCost(group: Requests, perS: number, watchesPerS: number): number {
+  const { method, text, count, meanMs, traits } = group;
+  if (method !== 'GET' || count < 3) return 0;
+  if (traits.includes('blocking'))
+    return watchesPerS > 0 && isLargeWatch(group) ? perS / NOTABLE_COST.watches : 0;
   if (text === '/v1/snapshot') return count;
-  // On a slow cluster, an occasional small read is slow too, but is not the cause.
-  const mayBeLarge = perS >= 1 || traits.includes('recursive') || WHOLE_CATALOG.test(text);
+  // On a slow cluster, a small read spends its time waiting for the work of others.
+  const mayBeLarge =
+    isLarge(group) || (perS >= 1 && !ALWAYS_SMALL.test(text) && watchesPerS < MANY_WATCHES_PER_S);
   return mayBeLarge ? (perS * meanMs) / 1000 / NOTABLE_COST.time : 0;
 }
 
@@ -86,7 +114,7 @@ function syncedInLog(agent: Agent): Pick<Heard['synced'][number], 'id' | 'count'
   return [...groupBy(ids, (id) => id)].map(([id, { length }]) => ({ id, count: length }));
 }
 
-function demandsOf(agent: Loaded): Demand[] {
+function demandsOf(agent: Loaded, watchesPerS: number): Demand[] {
   const [heard, latest] = [heardOf(agent), latestOf(agent.load)];
   const notable = heard === undefined ? NOTABLE_IN_METRICS : NOTABLE;
   const demand = (kind: Kind, what: string, count: number): Demand => {
@@ -96,7 +124,7 @@ function demandsOf(agent: Loaded): Demand[] {
   const requests = heard?.requests.map((group): Demand => {
     const { method, text, count, ...more } = group;
     const one = demand(kindOf(method, text), `${method} ${text}`, count);
-    return { ...one, ...more, weight: Math.max(one.weight, weightOfCost(group, one.perS)) };
+    return { ...one, ...more, weight: Math.max(one.weight, weightOfCost(group, one.perS, watchesPerS)) };
   }) ?? [
     ...(latest?.routes ?? []).map(({ method, text, count }) =>
       demand(kindOf(method, text), `${method} ${text}`, count),
@@ -153,14 +181,17 @@ const isEcho = ({ traits }: Demand): boolean => traits.includes('blocking') && !
 /** Returns the demands on the agents of a datacenter, the heaviest first. */
 export function demandsIn(c: Case, datacenter: string): Demand[] {
   const agents = loadedAgents(c).filter((agent) => agent.datacenter === datacenter);
-  const all = agents.flatMap(demandsOf);
-  const bytesPerWrite = logGrowth(agents) / totalOf(all.filter(isWrite));
+  const watchesPerS = costlyWatchRate(agents);
+  const all = agents.flatMap((agent) => demandsOf(agent, watchesPerS));
+  const writesPerS = totalOf(all.filter(isWrite));
+  const bytesPerWrite = logGrowth(agents) / writesPerS;
   const weighed = all.map((one) =>
     isWrite(one) && one.perS >= 0.5
       ? { ...one, weight: Math.max(one.weight, (one.perS * bytesPerWrite) / NOTABLE_COST.bytes) }
       : one,
   );
-  const hasWriter = weighed.some((one) => isWrite(one) && one.weight >= 1);
+  // Watches that multiply each write are more than its echo.
+  const hasWriter = watchesPerS <= 2 * writesPerS && weighed.some((one) => isWrite(one) && one.weight >= 1);
   const rank = (one: Demand): number => (hasWriter && isEcho(one) ? Math.min(one.weight, 0.99) : one.weight);
   return weighed.sort((a, b) => rank(b) - rank(a));
 }

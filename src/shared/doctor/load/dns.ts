@@ -1,7 +1,9 @@
 /** Finds the agents that answer DNS queries late or not at all. */
+
 import { groupBy } from '../../group-by.js';
-import { durationText, msg } from '../../text/index.js';
+import { durationText, ifManaged, msg } from '../../text/index.js';
 import { addressOf, isLoopback, parseEndpoint, sameAddress } from '../../values/index.js';
+import { CHANGE_UPSTREAM } from '../managed-advice.js';
 import { atAgent, type Case, type Cause, isOnHost, placeOfAgent, quoted, saw } from '../rules/case.js';
 import { demandsIn, heardOf, type Loaded, lastLines } from './demands.js';
 import type { Caller, Heard } from './evidence.js';
@@ -32,7 +34,7 @@ function worstRecursor(agent: Loaded, leastFailed = MANY_FAILED): Heard['unanswe
 const queriesAt = (c: Case, { datacenter, node }: Loaded) =>
   demandsIn(c, datacenter).filter(({ kind, agent }) => kind === 'dns' && agent.node === node);
 
-/** Returns the cause if an agent's recursor is the agent itself, or sends the queries back. */
+/** Returns the cause if an agent's queries are going round now: its recursor is the agent itself, or sends them back. */
 export function dnsLoop(c: Case, agent: Loaded): Cause | undefined {
   // Of all the queries that go round, only the last one may fail.
   const { recursor, count = 0 } = worstRecursor(agent, 1) ?? {};
@@ -73,7 +75,10 @@ export function dnsTimeouts(c: Case, agent: Loaded): Cause | undefined {
         saw(agent, msg`${failing.count} forwarded queries got no answer`),
         ...quoted(agent, /all resolvers failed/),
       ],
-      next: msg`Check that the recursor answers, and that it does not forward these names back to Consul. Otherwise change recursors in the agent’s configuration.`,
+      next: ifManaged(
+        CHANGE_UPSTREAM,
+        msg`Check that the recursor answers, and that it does not forward these names back to Consul. Otherwise change recursors in the agent’s configuration.`,
+      ),
     });
   if (usage !== undefined && dropsQueries(usage))
     return found(msg`${node} gets more DNS queries than it can answer`, {

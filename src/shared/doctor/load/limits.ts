@@ -1,5 +1,7 @@
 /** Finds the agents that are at one of their limits, and the callers that use it up. */
+
 import { durationText, msg, sizeText } from '../../text/index.js';
+import { underConfig } from '../managed-advice.js';
 import {
   type Agent,
   atAgent,
@@ -84,7 +86,9 @@ function rateLimit(c: Case, agent: Agent, evidence: Cause['evidence'], demands: 
     code: 'connection-limit',
     message: msg`${agent.node} rejects requests: they exceed its rate limit`,
     targets: ['rpc_rate'],
-    next: msg`Find the program that sends the requests, or raise limits.rpc_rate on a client and limits.request_limits on a server.`,
+    next: underConfig(
+      msg`Find the program that sends the requests, or raise limits.rpc_rate on a client and limits.request_limits on a server.`,
+    ),
     evidence,
     explains: ofRejections(c, agent),
   };

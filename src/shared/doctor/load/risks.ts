@@ -1,7 +1,9 @@
 /** Finds the load that a cluster still copes with, but that no well-behaved application causes. */
+
 import { visibleIn } from '../../reading.js';
 import { type Message, msg, sizeText } from '../../text/index.js';
 import { LOAD_FAULTS } from '../codes/load.js';
+import { underConfig } from '../managed-advice.js';
 import { type Case, type Cause, type CauseRule, isBlamed, placeOfAgent, saw } from '../rules/case.js';
 import {
   type Demand,
@@ -24,14 +26,18 @@ const MANY_RPCS_PER_S = 100;
 
 function adviceFor({ kind, what, traits, caller }: Demand): Message {
   if (kind === 'sync')
-    return msg`Find out why the status or output of the check keeps changing. Raise check_update_interval, or set discard_check_output, to write output less often.`;
+    return underConfig(
+      msg`Find out why the status or output of the check keeps changing. Raise check_update_interval, or set discard_check_output, to write output less often.`,
+    );
   if (kind === 'check')
     return msg`Lengthen the intervals of the checks, or remove those that are not needed.`;
   if (caller === undefined) return msg`Run doctor with --load to find the program and its requests.`;
   if (what === 'GET /v1/snapshot')
     return msg`Take snapshots less often, and with stale, so that a follower can serve them.`;
   if (kind === 'dns')
-    return msg`Let the program or a resolver cache the answers, and give them a lifetime with dns_config.service_ttl.`;
+    return underConfig(
+      msg`Let the program or a resolver cache the answers, and give them a lifetime with dns_config.service_ttl.`,
+    );
   if (kind === 'create')
     return msg`Let the program register once, and reuse its session or token, instead of creating them again.`;
   if (kind === 'write')

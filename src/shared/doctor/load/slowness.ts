@@ -1,4 +1,5 @@
 /** Finds the servers that write or replicate too slowly, and the agents that answer too slowly. */
+
 import { groupBy } from '../../group-by.js';
 import { visibleIn } from '../../reading.js';
 import { durationText, msg } from '../../text/index.js';
@@ -15,6 +16,7 @@ import {
 } from '../rules/case.js';
 import { demandsIn, heardOf, isWrite, type Loaded, loadedAgents } from './demands.js';
 import { dnsLoop, dnsTimeouts } from './dns.js';
+import { recursorLoop } from './recursor-loop.js';
 import {
   CONFIRMING_MS,
   entriesBehind,
@@ -141,7 +143,8 @@ export const SLOWNESS_RULES: readonly CauseRule[] = [
   (c) =>
     loadedAgents(c).map(
       (agent) =>
-        !c.causes.some(({ code, node }) => code === 'dns-loop' && node === agent.node) && dnsLoop(c, agent),
+        !c.causes.some(({ code, node }) => code === 'dns-loop' && node === agent.node) &&
+        (dnsLoop(c, agent) ?? recursorLoop(c, agent)),
     ),
   (c) => unexplained(c).map((agent) => dnsTimeouts(c, agent) ?? slowReads(c, agent)),
 ];

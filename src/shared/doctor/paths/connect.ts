@@ -1,5 +1,6 @@
 /** Connects to an instance, and finds out why that fails. */
 
+import { instanceLabel } from '../../live/instance-label.js';
 import type { PathHop } from '../../live/lookup-path.js';
 import { withRestartWarning } from '../../text/docker-restart.js';
 import { type Message, msg } from '../../text/index.js';
@@ -185,10 +186,10 @@ export function connectTo(
   instance: Instance,
   resolved: readonly string[],
 ): PathHop {
-  const { id, node, port } = instance;
+  const { node, port } = instance;
   const hop = (own: Pick<PathHop, 'state' | 'message'>): PathHop => ({
     kind: 'instance',
-    subject: `${id} (${placeText(instance)})`,
+    subject: `${instanceLabel(instance)} (${placeText(instance)})`,
     node,
     ...own,
   });
@@ -235,7 +236,7 @@ export function connectTo(
         ? problemAt(
             home,
             'instance-unverified',
-            msg`${id} is registered on ${node} as ${placeText(to)}, which is not an address of that host, and no check tests it`,
+            msg`${instanceLabel(instance)} is registered on ${node} as ${placeText(to)}, which is not an address of that host, and no check tests it`,
           )
         : { state: 'unknown', message: OUTSIDE },
     );

@@ -2,8 +2,10 @@
 
 import { AGENT_DNS_PORT } from '../../consul/ports.js';
 import { withRestartWarning } from '../../text/docker-restart.js';
-import { type Message, msg } from '../../text/index.js';
+import { ifManaged, type Message, msg } from '../../text/index.js';
 import { insideOf, isLoopback, isUnspecified } from '../../values/index.js';
+import { CODES } from '../codes.js';
+import { DNS_FOR_HOSTS, RESTORE_RESOLVER, SET_UP_DNS } from '../managed-advice.js';
 import type { ContainerSetup, DnsAgent, Forwarder, HostSetup, Outcome } from './evidence.js';
 import {
   containerOf,
@@ -55,6 +57,12 @@ const ROUTE_SETTINGS: Readonly<Record<Forwarder['program'], (domain: string, to:
   CoreDNS: (domain, to) => `${domain} { forward . ${placeText(to)} }`,
 };
 
+/** Returns advice on a forwarder's routes. Raftyard writes those of its resolver, and with `dns.hosts` those of systemd-resolved. */
+export function reconfiguring({ isOwn, program }: Forwarder, byHand: Message): Message {
+  if (isOwn) return RESTORE_RESOLVER;
+  return program === 'systemd-resolved' ? ifManaged(DNS_FOR_HOSTS, byHand) : byHand;
+}
+
 /** Returns how to send a domain to the agent on a forwarder's host, if the forwarder can reach it. */
 export function routeRepair(
   net: Network,
@@ -65,7 +73,10 @@ export function routeRepair(
   if (place === undefined || forwarder === undefined || space !== undefined) return undefined;
   const to = isUnspecified(place.address) ? { ...place, address: '127.0.0.1' } : place;
   const { program } = forwarder;
-  return msg`Configure ${program} on ${host.name} with \`${ROUTE_SETTINGS[program](domain, to)}\`, and restart it.`;
+  return reconfiguring(
+    forwarder,
+    msg`Configure ${program} on ${host.name} with \`${ROUTE_SETTINGS[program](domain, to)}\`, and restart it.`,
+  );
 }
 
 const LISTEN_SETTINGS: Readonly<Record<Forwarder['program'], (address: string) => string>> = {
@@ -94,7 +105,10 @@ export function nobodyListens(
       sender ? 'dns-forward-wrong' : 'dns-not-listening',
       msg`${at} is the loopback of the container ${from.space}, not that of its host, and nothing listens there`,
       {
-        next: msg`Use an address of the host, such as that of Docker’s bridge, and make the DNS server listen on it.`,
+        next: ifManaged(
+          SET_UP_DNS,
+          msg`Use an address of the host, such as that of Docker’s bridge, and make the DNS server listen on it.`,
+        ),
       },
     );
   const forwarders = host.forwarders.filter(
@@ -109,7 +123,10 @@ export function nobodyListens(
       'dns-not-listening',
       msg`${beside.program} on ${host.name} listens only on ${beside.listens.map(placeText)}, not on ${at}`,
       {
-        next: msg`Add \`${LISTEN_SETTINGS[beside.program](to.address)}\` to the configuration of ${beside.program}, and restart it.`,
+        next: ifManaged(
+          SET_UP_DNS,
+          msg`Add \`${LISTEN_SETTINGS[beside.program](to.address)}\` to the configuration of ${beside.program}, and restart it.`,
+        ),
       },
     );
   const stopped = forwarders.find(({ isRunning }) => !isRunning);
@@ -143,7 +160,10 @@ export function nobodyListens(
       'dns-not-listening',
       msg`nothing listens on ${at}, because the container of ${agent.node} does not publish its DNS port for UDP`,
       {
-        next: msg`Recreate the container with \`-p ${String(to.port)}:${String(agent.port)}/udp\`, and the same for TCP.`,
+        next: ifManaged(
+          SET_UP_DNS,
+          msg`Recreate the container with \`-p ${String(to.port)}:${String(agent.port)}/udp\`, and the same for TCP.`,
+        ),
       },
     );
   const inside = agents.find(({ space }) => space !== undefined && space === server.space);
@@ -156,7 +176,10 @@ export function nobodyListens(
       : msg`nothing listens on ${at}, and ${agent.node} serves DNS on ${real}`;
   const next =
     inside?.port === server.port || places.some(({ port }) => port === to.port)
-      ? msg`Ask the agent at the address on which it listens, or add this address to its addresses.dns or client_addr.`
+      ? ifManaged(
+          SET_UP_DNS,
+          msg`Ask the agent at the address on which it listens, or add this address to its addresses.dns or client_addr.`,
+        )
       : undefined;
   return sender === undefined
     ? problemAt(host, 'dns-not-listening', missing, { next })
@@ -215,13 +238,15 @@ export function answeredFromBridge(
 }
 
 /** Returns the problem of a forwarder that answers its own host, but refuses this sender. */
-export const refused = (from: Space, { host }: Server, subject: string): Problem =>
+export const refused = (from: Space, { host, forwarder }: Server, subject: string): Problem =>
   problemAt(
     host,
     'dns-blocked',
     msg`${subject} answers on ${host.name} itself, but its access list refuses the queries of ${from.space ?? from.host.name}`,
     {
-      next: msg`Allow that network in the forwarder’s configuration: access-control in Unbound, allow-query and allow-recursion in BIND, acl in CoreDNS.`,
+      next: forwarder?.isOwn
+        ? RESTORE_RESOLVER
+        : msg`Allow that network in the forwarder’s configuration: access-control in Unbound, allow-query and allow-recursion in BIND, acl in CoreDNS.`,
     },
   );
 
@@ -298,6 +323,7 @@ export function forwarderFails(
   const { program, filters } = forwarder;
   const { status, addresses = [] } = outcome.reply ?? {};
   const who = msg`${program} on ${host.name}`;
+  const next = forwarder.isOwn ? RESTORE_RESOLVER : undefined;
   const because = (message: Message, setting: string | undefined): Problem =>
     problemAt(host, 'forwarder-failing', message, {
       likely: true,
@@ -311,6 +337,7 @@ export function forwarderFails(
       host,
       'dns-outdated',
       msg`${who} answers ${query.name} with ${addresses}, which the agent does not return`,
+      { next },
     );
   const isToLoopback = routesFor(forwarder, query.name).every(({ address }) => isLoopback(address));
   if (status !== 'NXDOMAIN' && filters.includes('no-loopback') && isToLoopback)
@@ -332,6 +359,7 @@ export function forwarderFails(
     host,
     'forwarder-failing',
     msg`${who} ${outcomeText(outcome)}, although the server to which it should forward ${query.name} resolves it`,
+    { next },
   );
 }
 
@@ -349,10 +377,13 @@ export function bypassed(
   const plain = msg`its name servers (${servers}) do not lead to Consul`;
   if (container === undefined)
     return unused === undefined
-      ? at(plain)
+      ? at(plain, ifManaged(DNS_FOR_HOSTS, CODES['dns-bypassed'].next))
       : at(
           msg`its /etc/resolv.conf names ${servers}, and bypasses ${unused.program}, which forwards to Consul`,
-          msg`Make ${unused.program} the only name server in /etc/resolv.conf, and keep DHCP or NetworkManager from overwriting the file.`,
+          ifManaged(
+            DNS_FOR_HOSTS,
+            msg`Make ${unused.program} the only name server in /etc/resolv.conf, and keep DHCP or NetworkManager from overwriting the file.`,
+          ),
         );
   if (container.ownDns.length > 0)
     return at(
@@ -370,6 +401,9 @@ export function bypassed(
   if (unused === undefined || bridge === undefined || from.space === undefined) return at(plain);
   return at(
     msg`Docker gave it the name servers ${servers}, which bypass ${unused.program} on its host`,
-    msg`Containers cannot use a name server on the host’s loopback. Make ${unused.program} listen on Docker’s bridge (\`${LISTEN_SETTINGS[unused.program](bridge)}\`), set "dns": ["${bridge}"] in /etc/docker/daemon.json, restart both, and recreate the container.`,
+    ifManaged(
+      SET_UP_DNS,
+      msg`Containers cannot use a name server on the host’s loopback. Make ${unused.program} listen on Docker’s bridge (\`${LISTEN_SETTINGS[unused.program](bridge)}\`), set "dns": ["${bridge}"] in /etc/docker/daemon.json, restart both, and recreate the container.`,
+    ),
   );
 }

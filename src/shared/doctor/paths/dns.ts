@@ -17,6 +17,7 @@ import {
   nobodyListens,
   outcomeText,
   type Query,
+  reconfiguring,
   refused,
   routeRepair,
   routesFor,
@@ -35,7 +36,7 @@ import {
   type Server,
   type Space,
 } from './network.js';
-import { cutOff, notOptedIn, optInAddress } from './own-resolver.js';
+import { cutOff, notOptedIn, optInAddress, resolverStopped } from './own-resolver.js';
 
 /** Resolvers ignore any further name servers. */
 const MAX_SERVERS = 3;
@@ -129,7 +130,10 @@ function throughForwarder(walk: Walk, server: Server, outcome: Outcome, own: Ret
       code,
       msg`${program} on ${host.name} sends ${query.name} to ${placeText(other.to)} as well as to Consul, and uses either answer`,
       {
-        next: msg`Send Consul’s domain only to agents, and give the other servers only the other names.`,
+        next: reconfiguring(
+          forwarder,
+          msg`Send Consul’s domain only to agents, and give the other servers only the other names.`,
+        ),
         likely: other.verdict === 'outside',
       },
     );
@@ -208,7 +212,7 @@ function follow(walk: Walk, from: Space, to: Place, sender?: Parameters<typeof n
   if (outcome.reply === undefined && !server.isListening)
     return to.address === EMBEDDED_DNS
       ? own.foreign()
-      : own.broken(nobodyListens(net, from, to, server, sender));
+      : own.broken(resolverStopped(net, server, to) ?? nobodyListens(net, from, to, server, sender));
   const isolated = outcome.reply === undefined ? cutOff(from, to) : undefined;
   if (isolated !== undefined) return own.broken(isolated);
   const isRefused = outcome.reply?.status === 'REFUSED' && forwarder !== undefined;

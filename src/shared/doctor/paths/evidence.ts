@@ -184,6 +184,8 @@ export const pathsEvidence = z.object({
   dialsOutside: flag,
   /** The document gives every container Consul's DNS, so none has to opt in. */
   forAllContainers: flag.exactOptional(),
+  /** The document runs a resolver on each node's host. */
+  hasResolver: flag.exactOptional(),
   hosts: list(z.object({ name, setup: reading(host) }), MANY),
   agents: list(agent, MANY),
   /** The number of services that each datacenter has. */

@@ -1,9 +1,20 @@
 /** Explains why an application does not use Raftyard's resolver on its host, or cannot reach it. */
+
 import { cutOffAdvice, dnsOptions } from '../../live/container-dns.js';
-import { type Message, msg } from '../../text/index.js';
-import { isLoopback } from '../../values/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
+import { insideOf, isLoopback } from '../../values/index.js';
+import { DNS_FOR_HOSTS } from '../managed-advice.js';
 import type { ContainerSetup, Forwarder, HostSetup } from './evidence.js';
-import { containerOf, type Network, type Place, type Problem, problemAt, type Space } from './network.js';
+import {
+  containerOf,
+  DNS_PORT,
+  type Network,
+  type Place,
+  type Problem,
+  problemAt,
+  type Server,
+  type Space,
+} from './network.js';
 
 const resolverAddress = ({ forwarders }: HostSetup): string | undefined =>
   forwarders.find(({ isOwn }) => isOwn)?.listens.find(({ address }) => !isLoopback(address))?.address;
@@ -22,10 +33,7 @@ export function notOptedIn(
 ): Problem | undefined {
   const unused = msg`it does not use the resolver on ${host.name}`;
   if (resolverAddress(host) === undefined) return undefined;
-  if (container === undefined)
-    return problemAt(host, 'dns-bypassed', unused, {
-      next: msg`Programs on a host resolve Consul’s names through systemd-resolved. Make sure that the host uses it, set dns.hosts: true in the document, and apply it.`,
-    });
+  if (container === undefined) return problemAt(host, 'dns-bypassed', unused, { next: DNS_FOR_HOSTS });
   if (containerOf({ host, space: container.space })?.isCutOff)
     return problemAt(host, 'dns-bypassed', unused, {
       next: msg`A macvlan or ipvlan network cannot reach the resolver. To use Consul’s names, move the container to a bridge network.`,
@@ -62,4 +70,14 @@ export function cutOff(from: Space, to: Place): Problem | undefined {
     .map(upstreamOf)
     .filter((servers) => servers.length > 0);
   return problemAt(host, 'dns-blocked', why, { next: cutOffAdvice(upstream) });
+}
+
+/** Returns the problem of a place where nothing listens, if the host's resolver should. */
+export function resolverStopped(net: Network, { host, space }: Server, to: Place): Problem | undefined {
+  const isExpected = net.evidence.hasResolver && net.agentsOn(host).length > 0;
+  const isItsPlace = space === undefined && to.port === DNS_PORT && insideOf(host.bridges)(to.address);
+  if (!isExpected || !isItsPlace || host.forwarders.some(({ isOwn }) => isOwn)) return undefined;
+  return problemAt(host, 'dns-not-listening', msg`the resolver on ${host.name} is not running`, {
+    next: msg`Apply the document to start the resolver${suggest('apply')}.`,
+  });
 }

@@ -2,10 +2,12 @@
  * Follows one path through the evidence, for `lookup --from` and for `doctor`. A probe that the evidence lacks is noted in
  * `Network.asked`, so the reader walks the paths again and again until it has sent all that they need.
  */
+
 import type { PathHop } from '../../live/lookup-path.js';
 import { gapOf, visibleIn } from '../../reading.js';
 import { msg } from '../../text/index.js';
 import { ipFamily, isIpAddress, sameAddress } from '../../values/index.js';
+import { underConfig } from '../managed-advice.js';
 import { connectTo, homeOf } from './connect.js';
 import { type Application, followDns, NOT_TRIED } from './dns.js';
 import type { Query } from './dns-causes.js';
@@ -96,7 +98,7 @@ function catalogHop(net: Network, host: HostSetup, { name }: Trip, target: Targe
         'name-unanswered',
         msg`the instances of ${name} have a check with a warning, and only_passing on ${host.name} leaves them out of DNS`,
         {
-          next: msg`Correct what the check warns of, or turn off dns_config.only_passing.`,
+          next: underConfig(msg`Correct what the check warns of, or turn off dns_config.only_passing.`),
         },
       ),
     );

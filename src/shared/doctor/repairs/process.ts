@@ -75,9 +75,11 @@ export const raiseFileLimit: Repairer = (site) => {
   const control = controlOf(agent);
   if (unit === undefined || container !== undefined || control === undefined)
     return byCommands(title, atOnce.length === 0 ? [] : [{ host, purpose: title, commands: atOnce }], [
-      container === undefined
-        ? msg`To keep the limit after a restart, start ${node} with ${`ulimit -n ${limit}`}.`
-        : msg`To keep the limit after a restart, recreate the container ${container} with ${`--ulimit nofile=${limit}`}.`,
+      runtime.managed
+        ? msg`To keep the limit after a restart, set the host’s runtime.openFiles in the document.`
+        : container === undefined
+          ? msg`To keep the limit after a restart, start ${node} with ${`ulimit -n ${limit}`}.`
+          : msg`To keep the limit after a restart, recreate the container ${container} with ${`--ulimit nofile=${limit}`}.`,
     ]);
   const commands = [
     ...overrideUnit(unit, 'nofile', `LimitNOFILE=${limit}`),

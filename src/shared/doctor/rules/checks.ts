@@ -1,4 +1,5 @@
 /** Why health checks fail. */
+
 import { groupBy } from '../../group-by.js';
 import { type ObservedCheck, type ObservedInstance, SERF } from '../../live/index.js';
 import { isMaintenanceCheck } from '../../live/maintenance.js';
@@ -10,6 +11,7 @@ import { listeningElsewhere } from '../paths/connect.js';
 import { Network } from '../paths/network.js';
 import { type Case, type Cause, type CauseRule, observed } from './case.js';
 import { whyIdle } from './idle.js';
+import { proxiedCheck } from './proxied-check.js';
 
 const SHOWN = 3;
 /** A UUID, or another random part. */
@@ -208,13 +210,14 @@ function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[],
         ? undefined
         : whyIdle(check, instance, around);
       if (idle) return { check, instance, verdict: asIdle(idle) };
-      const verdict = twins.some(({ port }) => port === instance?.port)
+      const proxied = proxiedCheck(c, check);
+      const verdict: Verdict = twins.some(({ port }) => port === instance?.port)
         ? ZOMBIE
-        : asksLoopback(c, check, instance)
+        : proxied === undefined && asksLoopback(c, check, instance)
           ? AT_LOOPBACK
           : twins.length > 0 && GENERATED_ID.test(check.serviceId)
             ? { ...ZOMBIE, likely: true as const }
-            : (BY_OUTPUT.find(([pattern]) => pattern.test(check.output))?.[1] ?? UNHEALTHY);
+            : (proxied ?? BY_OUTPUT.find(([pattern]) => pattern.test(check.output))?.[1] ?? UNHEALTHY);
       return { check, instance, verdict };
     });
   return [

@@ -255,6 +255,22 @@ function quorumCause(
   };
 }
 
+/** Gossip lists a lost server as alive for a while, above all on a lone survivor. Raft's requests to it fail at once. */
+function isJustLost({ causes, agents }: Case, { node, place }: Server): boolean {
+  const isUnanswered = (text: string): boolean =>
+    /failed to (make requestVote RPC|heartbeat to|appendEntries to)/.test(text) &&
+    text.split(/[\s="{}]+/).some((word) => /:\d+$/.test(word) && serverAt(word) === place);
+  return (
+    causes.some((one) => one.code === 'host-unreachable' && one.node === node) &&
+    agents.some(
+      ({ recent }) =>
+        recent.some(({ text }) => isUnanswered(text)) &&
+        // If gossip suspects nobody, only the RPC port may be blocked.
+        recent.some(({ text }) => /memberlist: Suspect /.test(text)),
+    )
+  );
+}
+
 function leaderless(c: Case, { name }: LiveDatacenter): Cause | undefined {
   const agents = c.agents.filter(({ datacenter, responds }) => datacenter === name && responds);
   const [first] = agents;
@@ -262,7 +278,7 @@ function leaderless(c: Case, { name }: LiveDatacenter): Cause | undefined {
   const isMisplaced = ({ node }: Agent): boolean =>
     c.causes.some((one) => one.code === 'datacenter-mismatch' && one.node === node);
   if (agents.every(isMisplaced)) return undefined;
-  const servers = serversOf(c, name);
+  const servers = serversOf(c, name).map((one) => (isJustLost(c, one) ? { ...one, isUp: false } : one));
   if (!servers.some(({ isUp }) => isUp)) {
     const down = servers.flatMap(({ node }) => (isBlamed(c, node) ? [] : node));
     if (!openProblems(c).some(ofServers(c, name)) && servers.length > 0) return undefined;

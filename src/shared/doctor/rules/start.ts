@@ -7,6 +7,7 @@ import { isDiskFull, lacksInodes } from '../../probes/disk.js';
 import { visibleIn } from '../../reading.js';
 import { type Message, msg } from '../../text/index.js';
 import { addressOf, parseEndpoint } from '../../values/index.js';
+import type { Observation } from '../types.js';
 import {
   type Agent,
   atAgent,
@@ -148,6 +149,9 @@ function stateText({ runtime, node }: Agent): Message {
     : msg`${name} exited with code ${runtime.exit.code}`;
 }
 
+const stateSeen = (agent: Agent): Observation =>
+  observed(agent.host, agent.runtime?.exit?.at ?? agent.seen.leader.at, stateText(agent));
+
 function whyDown(c: Case, agent: Agent): Cause | undefined {
   const { node, runtime, responds } = agent;
   if (runtime === undefined || (runtime.state === 'running' && responds)) return undefined;
@@ -162,7 +166,7 @@ function whyDown(c: Case, agent: Agent): Cause | undefined {
     return atAgent(c, agent, {
       code: 'work-unfinished',
       message: listed.message,
-      evidence: [saw(agent, stateText(agent))],
+      evidence: [stateSeen(agent)],
       next: listed.hint,
     });
   const lines = fatalLines(agent);
@@ -171,7 +175,7 @@ function whyDown(c: Case, agent: Agent): Cause | undefined {
   const words = lines
     .slice(0, 1)
     .map(({ at }) => observed(agent.host, at, lines.map(({ text }) => text).join(' ')));
-  const evidence = [saw(agent, stateText(agent)), ...words];
+  const evidence = [stateSeen(agent), ...words];
   const text = lines[0]?.text ?? '';
   if (runtime.exit?.outOfMemory || /out of memory/.test(text))
     return atAgent(c, agent, {

@@ -53,7 +53,7 @@ export function historyLines({ history }: DoctorResult, style: Style, verbose: b
     const end = ongoing ? say(msg`now`) : timeOf(last);
     const when = end === timeOf(first) ? end : `${timeOf(first)}–${end}`;
     const text = cut(labelled(episode));
-    const heading = `${style('dim', `${when}  ${count}×`)}  ${index === 0 ? style('bold', text) : text}`;
+    const heading = `${style('dim', count > 1 ? `${when}  ${count}×` : when)}  ${index === 0 ? style('bold', text) : text}`;
     if (index > 0 && !verbose) return [heading];
     const quotes = (verbose ? evidence : evidence.slice(0, SHOWN.quotes)).map(
       ({ host, at, text: line }) => `${style('dim', `${oneLine(host)} ${timeOf(at)}`)}  ${cut(line)}`,

@@ -30,28 +30,28 @@ const digits = z
 
 /** https://docs.docker.com/reference/cli/docker/system/events/: Docker keeps its last 256 events, and only in memory. */
 const dockerEvent = z.object({
-  Action: z.enum(Object.keys(KINDS) as (keyof typeof KINDS)[]),
+  Action: z.enum(['start', ...(Object.keys(KINDS) as (keyof typeof KINDS)[])]),
   timeNano: z.number(),
-  Actor: z.object({ Attributes: z.object({ exitCode: digits, signal: digits }) }),
+  Actor: z.object({ ID: z.string(), Attributes: z.object({ exitCode: digits, signal: digits }) }),
 });
 
-/** @throws Docker's errors */
-export async function containerEvents(
+/** Returns the events that match Docker's filters, with their time on this computer's clock. @throws Docker's errors */
+export async function dockerEvents(
   { connection, facts: { clockOffsetMs } }: Machine,
-  { id }: AgentContainer,
+  filters: { container?: string[]; label?: string[]; event: string[] },
   since: number,
   signal: AbortSignal,
-): Promise<ProcessEvent[]> {
+) {
   const onHost = (at: number): number => Math.max(1, Math.floor((at + clockOffsetMs) / 1000));
   const stream = await (await connection.docker()).getEvents({
     since: onHost(since),
     // Docker would wait for a time that has not come yet.
     until: onHost(Date.now() - 250),
-    filters: { container: [id], event: Object.keys(KINDS) },
+    filters,
     abortSignal: signal,
   });
   const splitter = new LineSplitter(65_536);
-  const events: ProcessEvent[] = [];
+  const events: (z.output<typeof dockerEvent> & { readonly at: number })[] = [];
   for await (const chunk of chunksOf(stream as Readable, {
     signal,
     maxBytes: 4 * 1024 * 1024,
@@ -59,12 +59,25 @@ export async function containerEvents(
   }))
     for (const line of splitter.take(chunk)) {
       const event = jsonAs(dockerEvent, line);
-      if (event === undefined) continue;
-      const { exitCode, signal: sent } = event.Actor.Attributes;
-      const at = Math.round(event.timeNano / 1e6 - clockOffsetMs);
-      events.push({ at, kind: KINDS[event.Action], ...defined({ code: exitCode ?? sent }) });
+      if (event !== undefined)
+        events.push({ ...event, at: Math.round(event.timeNano / 1e6 - clockOffsetMs) });
     }
   return events;
+}
+
+/** @throws Docker's errors */
+export async function containerEvents(
+  machine: Machine,
+  { id }: AgentContainer,
+  since: number,
+  signal: AbortSignal,
+): Promise<ProcessEvent[]> {
+  const events = await dockerEvents(machine, { container: [id], event: Object.keys(KINDS) }, since, signal);
+  return events.flatMap(({ at, Action, Actor: { Attributes } }) =>
+    Action === 'start'
+      ? []
+      : { at, kind: KINDS[Action], ...defined({ code: Attributes.exitCode ?? Attributes.signal }) },
+  );
 }
 
 /**

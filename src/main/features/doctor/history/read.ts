@@ -1,4 +1,5 @@
 /** Reads the evidence about the last hours. It stores nothing on the hosts. */
+
 import {
   type AgentHistory,
   type FoldedLine,
@@ -18,6 +19,7 @@ import { stopIfAborted } from '../../../lib/wait.js';
 import { appendLine, logPlaceOf, tailOf } from '../inspect/log.js';
 import type { FoundAgent, Machine } from '../inspect/machine.js';
 import type { ReachedAgent, Round } from '../round.js';
+import { readCompanions } from './companions.js';
 import {
   type CountedLine,
   type EarlierRequest,
@@ -135,21 +137,24 @@ async function readAgent(agent: ReachedAgent, period: Period): Promise<AgentHist
   if (machine === undefined || found === undefined)
     return { ...who, from: Date.now(), endedBy: 'failure', gap: NOT_FOUND, lines: [], events: [] };
   const place = logPlaceOf(found, connection);
-  const [log, ofHost, ofDocker] = await Promise.all([
+  const [log, ofHost, ofDocker, ofCompanions] = await Promise.all([
     readLogSince(machine, found, place, period),
     attempt(hostEvents(machine, asked ? since : undefined, place.logFile && place.unit, signal)),
     found.container && attempt(containerEvents(machine, found.container, since, signal)),
+    found.cluster === undefined ? undefined : attempt(readCompanions(machine, found.cluster, since, signal)),
   ]);
   const known = (ofDocker && visibleIn(ofDocker)) ?? [];
   const events = [...known, ...lastExit(found, machine, known), ...(visibleIn(ofHost)?.events ?? [])];
   const ofUnit = (visibleIn(ofHost)?.entries ?? []).map((entry) => single(entry));
   const { lines, cutAt } = withinLimit([...log.lines, ...ofUnit]);
-  const gap = log.gap ?? gapOf(ofHost) ?? (ofDocker && gapOf(ofDocker));
+  const gap =
+    log.gap ?? gapOf(ofHost) ?? (ofDocker && gapOf(ofDocker)) ?? (ofCompanions && gapOf(ofCompanions));
   return {
     ...who,
     ...log,
     ...(cutAt !== undefined && { from: cutAt, endedBy: 'limit' }),
     ...(gap && { gap }),
+    ...defined({ companions: ofCompanions && visibleIn(ofCompanions) }),
     lines,
     events: events
       .filter(({ at }) => at >= since)

@@ -85,12 +85,21 @@ function stateOf({ container, unit, pid }: FoundAgent, letter: string | undefine
   return pid > 0 ? 'running' : 'stopped';
 }
 
+/** Returns a time that Docker recorded, or else one since the boot, on this computer's clock. */
+function timeOn(machine: Machine, ofDocker: string | undefined, sinceBootMs: number): number | undefined {
+  const at = Date.parse(ofDocker ?? '');
+  if (at > 0) return at - machine.facts.clockOffsetMs;
+  return sinceBootMs > 0 ? Math.round(machine.bootedAt + sinceBootMs) : undefined;
+}
+
 /** systemd reports an exit with the code 1, and a signal with 2 or 3. */
-function exitOf({ container, unit }: FoundAgent): AgentRuntime['exit'] {
-  if (container) return { code: container.info.State.ExitCode, outOfMemory: container.info.State.OOMKilled };
+function exitOf({ container, unit }: FoundAgent, machine: Machine): AgentRuntime['exit'] {
+  const state = container?.info.State;
+  const at = timeOn(machine, state?.FinishedAt, Number(unit?.['ExecMainExitTimestampMonotonic']) / 1000);
+  if (state) return { code: state.ExitCode, outOfMemory: state.OOMKilled, at };
   const how = Number(unit?.['ExecMainCode'] ?? 0);
   const code = Number(unit?.['ExecMainStatus']) + (how > 1 ? 128 : 0);
-  return how === 0 ? undefined : { code, outOfMemory: unit?.['Result'] === 'oom-kill' };
+  return how === 0 ? undefined : { code, outOfMemory: unit?.['Result'] === 'oom-kill', at };
 }
 
 const awaitsSystemdNotify = ({ unit = {} }: FoundAgent): boolean =>
@@ -103,10 +112,19 @@ function startOf(
   machine: Machine,
   stat: string | undefined,
 ): number | undefined {
-  const ofDocker = Date.parse(container?.info.State.StartedAt ?? '');
-  if (ofDocker > 0) return ofDocker - machine.facts.clockOffsetMs;
   const sinceBoot = startMs(stat) || Number(unit?.['ExecMainStartTimestampMonotonic']) / 1000;
-  return sinceBoot > 0 ? Math.round(machine.bootedAt + sinceBoot) : undefined;
+  return timeOn(machine, container?.info.State.StartedAt, sinceBoot);
+}
+
+/** The process also has the variables that a container's entrypoint has set. */
+function proxyOf(found: FoundAgent): AgentRuntime['proxy'] {
+  const env = { ...found.env, ...found.process?.env };
+  const variables = ['HTTP_PROXY', 'HTTPS_PROXY', 'http_proxy', 'https_proxy'].filter((name) => env[name]);
+  // Anything but a name, an address or a network matches nothing, and may be a misplaced login.
+  const exempt = (env['NO_PROXY'] || env['no_proxy'] || '')
+    .split(/[\s,]+/)
+    .filter((one) => /^[\w.*:/[\]-]{1,253}$/.test(one));
+  return variables.length === 0 ? undefined : { variables, exempt };
 }
 
 /** @throws errors of the connection */
@@ -165,7 +183,7 @@ export async function readFiles(
       state,
       pid: pid || undefined,
       startedAt: startOf(found, machine, first('stat')),
-      exit: state === 'stopped' || state === 'restarting' ? exitOf(found) : undefined,
+      exit: state === 'stopped' || state === 'restarting' ? exitOf(found, machine) : undefined,
       isAwaited: awaitsSystemdNotify(found) || undefined,
       isDisabled: /^(disabled|masked)/.test(unit?.['UnitFileState'] ?? '') || undefined,
       changedAt: changed > 0 ? changed * 1000 - machine.facts.clockOffsetMs : undefined,
@@ -185,6 +203,7 @@ export async function readFiles(
       flags: [...new Set(found.options.map(({ name }) => name))],
       configDir: lastFolder(found),
       temporary: container?.temporary,
+      proxy: proxyOf(found),
     },
     ...(all.has('data') && {
       data: {

@@ -39,6 +39,7 @@ export function beginEvidence(
       at: Date.now(),
       dialsOutside: false,
       ...(isForAllContainers(topology) && { forAllContainers: true }),
+      ...(topology.dns?.resolver === true && { hasResolver: true }),
       hosts: hosts.map(({ connection, survey }) => ({
         name: connection.host.name,
         setup: mapReading(survey, ({ setup }) => setup(domains)),

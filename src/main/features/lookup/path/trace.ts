@@ -1,5 +1,8 @@
 /** Follows a name from one host or container, for `lookup --from` and the window. Changes nothing. */
 
+import { offersOf } from '../../../../shared/availability.js';
+import type { PathCode } from '../../../../shared/doctor/codes/paths.js';
+import { adviceFor } from '../../../../shared/doctor/managed-advice.js';
 import type { HostSetup, Target } from '../../../../shared/doctor/paths/evidence.js';
 import { Network } from '../../../../shared/doctor/paths/network.js';
 import { domainOf, walk } from '../../../../shared/doctor/paths/walk.js';
@@ -128,7 +131,12 @@ async function trace(
     );
     const net = new Network(tried);
     const sender = { host: from.host, container: net.origin(from)?.space };
-    return tracedPath(from, await withFirewallRules(walk(net, trip), connection, sender, tried.targets));
+    const hops = walk(net, trip).map((hop) =>
+      hop.code === undefined
+        ? hop
+        : { ...hop, next: adviceFor(hop.code as PathCode, hop.next, offersOf(topology)) },
+    );
+    return tracedPath(from, await withFirewallRules(hops, connection, sender, tried.targets));
   });
 }
 
