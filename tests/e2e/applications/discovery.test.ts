@@ -44,4 +44,21 @@ more.describe('a cluster without service discovery', () => {
     await canvas.status('node2').getByText('Resolver failed').waitFor({ timeout: 15_000 });
     await page.getByTestId('events').getByText('The resolver of node2 stopped working').waitFor();
   });
+
+  it('offers the plan in a lookup from a container on that host', async ({ page, main, services }) => {
+    const topology = await rangeDocument();
+    await rootScript(
+      topology,
+      'docker02',
+      `docker run -d --name shop --stop-signal SIGKILL --entrypoint sleep ${topology.image} 600`,
+    );
+    await main.show('Services');
+    await services.tab('Look up');
+    await services.choose('From host', 'docker02');
+    await services.lookUp('consul.service.consul');
+    await page
+      .getByRole('region', { name: 'Path from docker02/shop' })
+      .getByTestId('hint-apply')
+      .waitFor({ timeout: 90_000 });
+  });
 });

@@ -18,7 +18,6 @@ export function AddService({ topology, onClose }: { readonly topology: Topology;
   const [isContainer, setContainer] = useState(topology.registerContainers !== undefined);
   if (!isContainer) return <ServiceDialog topology={topology} name={name} onClose={onClose} />;
   const allowed = topology.registerContainers?.services;
-  const example = allowed?.[0] ?? 'web';
   const isValid = isResolvableLabel(name);
   return (
     <FormDialog title={msg`Add a service`} onClose={onClose}>
@@ -28,12 +27,11 @@ export function AddService({ topology, onClose }: { readonly topology: Topology;
           data-autofocus
           label={say(msg`Name`)}
           description={allowed && say(msg`The document allows only these names: ${nameList(allowed)}.`)}
-          placeholder={example}
           value={name}
           error={name !== '' && !isValid && say(msg`The service’s name is not valid in DNS.`)}
           onChange={(event) => setName(event.currentTarget.value.trim())}
         />
-        <Labels labels={containerExample(isValid ? name : example).labels} />
+        <Labels labels={containerExample(isValid ? name : undefined).labels} />
       </div>
       <div className="dialog-buttons">
         <ActionButton

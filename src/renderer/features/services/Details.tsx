@@ -123,7 +123,7 @@ function Metadata({ row: { key, name: instance } }: { readonly row: InstanceRow 
   return (
     <div data-testid="instance-meta">
       <h3>
-        {say(msg`Metadata`)} <span className="mono">{instance.id}</span>
+        {say(msg`Metadata`)} · ID <span className="mono">{instance.id}</span>
       </h3>
       {error !== null ? (
         <p className="bad">{say(error.message)}</p>
