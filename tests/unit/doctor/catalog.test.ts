@@ -207,6 +207,8 @@ describe.each<[string, [string, Change[], ...string[]][]]>([
         'an old maintenance of the node',
         [check('critical', { id: '_node_maintenance', serviceId: '', service: '' }), logged(ENTERED, 3600)],
         'fault service-unavailable',
+        // The other instance of web has only just entered its maintenance.
+        'risk service-withheld',
       ],
       [
         'a program that is stopped for its maintenance',

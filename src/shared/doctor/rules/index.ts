@@ -35,7 +35,7 @@ const reading = (rules: readonly CauseRule[], ...reads: ReadingName[]): Declared
 
 /** Rules that compare state come before those that read logs. */
 export const RULES: readonly DeclaredRules[] = [
-  reading(LEFT_RULES, 'log'),
+  reading(LEFT_RULES, 'log', 'history'),
   reading(START_RULES, 'settings', 'log', 'data'),
   reading(LIMIT_RULES, 'settings', 'log', 'load'),
   reading(HOST_RULES),
@@ -58,9 +58,9 @@ export const RULES: readonly DeclaredRules[] = [
   reading(SLOWNESS_RULES, 'settings', 'log', 'load'),
   reading(CHECK_RULES, 'catalog', 'paths'),
   reading(FAILING_RULES),
-  reading(CATALOG_RULES, 'settings', 'log', 'catalog'),
+  reading(CATALOG_RULES, 'settings', 'log', 'catalog', 'paths', 'history'),
   reading(PATH_RULES, 'settings', 'paths'),
-  reading(MISSING_RULES, 'settings', 'log'),
+  reading(MISSING_RULES, 'settings', 'log', 'history'),
   reading(RISK_RULES, 'settings', 'data', 'certificates', 'ports', 'locks'),
   reading(RPC_ISSUE_RULES, 'log'),
   reading(LOAD_RISK_RULES, 'settings', 'log', 'load'),
