@@ -15,6 +15,14 @@ it('names the cause, marks its node, and repairs it only as the user confirms', 
   const client = await plainConsul({ join: server, config: { ...QUICK, server: false, node_name: 'web1' } });
   await server.http('PUT', 'kv/password', 'not-for-a-report');
   await client.stop();
+  // A failed client is a fault because a service has lost its last instance.
+  const instance = {
+    Node: 'web1',
+    Address: '127.0.0.1',
+    SkipNodeUpdate: true,
+    Service: { Service: 'web', Port: client.ports.http },
+  };
+  await server.http('PUT', 'catalog/register', JSON.stringify(instance));
   const app = await RunningApp.launch({ stranger: true });
   onTestFinished(() => app.close());
   const { page } = app;
@@ -71,7 +79,7 @@ it('names the cause, marks its node, and repairs it only as the user confirms', 
   await doctor.part('repair-changes').click();
   await run.click();
   expect(await doctor.outcome()).toBe('repaired');
-  expect(await doctor.verdict.textContent()).toContain('No fault found');
+  expect(await doctor.verdict.textContent()).toContain('No fault is visible through the API');
   expect(await server.http('GET', 'agent/members')).not.toContain('"Status":4');
   await doctor.close();
   expect(await part('cause-web1').count()).toBe(0);

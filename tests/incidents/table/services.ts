@@ -83,6 +83,7 @@ export const SERVICES: readonly Incident[] = [
     gone: true,
     async produce(scene, server, client) {
       await scene.up();
+      await client.api.put('agent/service/register', { Name: 'web', Port: WEB_PORT });
       await client.vanish();
       await server.sees(1, 'failed');
       return { otherwise: () => server.api.put('agent/force-leave/node2', {}) };

@@ -218,6 +218,7 @@ describe('agents under systemd', LONG, () => {
     await follow(finding.repair?.steps);
     await isHealthy(...both);
 
+    await second.run('consul services register -name web -port 80');
     await second.run('systemctl kill -s KILL consul; systemctl stop consul');
     const target = importArguments([first]);
     await findingOf('member-failed', ...target);

@@ -4,9 +4,8 @@ import { isResolvableLabel } from '../../live/lookup-name.js';
 import { isMaintenanceCheck, maintenanceOf } from '../../live/maintenance.js';
 import { visibleIn } from '../../reading.js';
 import { because, firstOf, msg } from '../../text/index.js';
-import { END_MAINTENANCE } from '../codes/services.js';
 import { type Case, type Cause, type CauseRule, observed, running, SLACK_MS } from '../rules/case.js';
-import { isMissed } from './callers.js';
+import { isMissed, usesOnlyDns } from './callers.js';
 import {
   type Catalog,
   catalogsOf,
@@ -54,14 +53,15 @@ function withheld(c: Case, instance: Instance, siblings: readonly Instance[]): F
         isOfNode ? msg`${node} is in maintenance` : msg`${id} on ${node} is in maintenance`,
         maintenanceOf(checks) ?? '',
       ),
-      next: END_MAINTENANCE,
+      next: msg`If the maintenance is over, end it on that host with consul maint -disable, and add -service=ID for a single instance.`,
     };
   }
   const warning = warningOf(instance);
   if (warning === undefined || isCritical(instance)) return undefined;
   const isStrict = running(c).some(({ settings }) => settings.dns?.onlyPassing);
   return {
-    code: 'service-unavailable',
+    // By default, DNS still returns an instance with a warning.
+    code: !isStrict && usesOnlyDns(c) ? 'service-withheld' : 'service-unavailable',
     message: (service, nodes) =>
       isStrict
         ? msg`DNS finds no instance of ${service}: the check “${warning.name}” warns on ${nodes}, and dns_config.only_passing is on`

@@ -60,15 +60,15 @@ export const PATH_FAULTS = {
     msg`A name that is in use has no healthy instance`,
     msg`Check the service, tag and datacenter in the name, and that the service is registered and passes its checks.`,
   ),
-  'instance-bound-elsewhere': entry(
+  'instance-bound-elsewhere': faultOrRisk(
     msg`A service does not listen on its registered address`,
     msg`Make the application listen on the registered address or on 0.0.0.0, or register the address on which it listens.`,
   ),
-  'instance-not-published': entry(
+  'instance-not-published': faultOrRisk(
     msg`A container does not publish its registered port`,
     msg`Publish the port on the registered address, or register the port that Docker publishes.`,
   ),
-  'instance-not-listening': entry(
+  'instance-not-listening': faultOrRisk(
     msg`Consul returns an instance on whose port nothing listens`,
     msg`Start the application, correct the registered address and port, or deregister the instance. Give it a TCP or HTTP check on that address and port.`,
   ),

@@ -4,7 +4,7 @@ import { msg } from '../../text/index.js';
 import { APPLY, entry, faultOrRisk } from './entry.js';
 
 const REGISTER_PORT = msg`Register the port that callers connect to. An application that chooses a free port must register after it has begun to listen.`;
-export const END_MAINTENANCE = msg`If the maintenance is over, end it on that host with consul maint -disable, and add -service=ID for a single instance.`;
+const END_EXCLUSION = msg`End the maintenance, or correct what the check warns of.`;
 
 /** Why a cluster with a leader fails its applications. */
 const READ_CONTAINER_LOG = msg`Read the container’s log, then start or remove the container.`;
@@ -55,7 +55,7 @@ export const SERVICE_CODES = {
     msg`Remove the old name with consul force-leave. Set node_name, so that it does not follow the host’s name or a container’s ID.`,
     'Agent not live or unreachable',
   ),
-  'member-failed': entry(
+  'member-failed': faultOrRisk(
     msg`A member has failed`,
     msg`Diagnose its host. If it is permanently gone, remove it with consul force-leave.`,
     'Agent not live or unreachable',
@@ -126,7 +126,7 @@ export const SERVICE_CODES = {
   'instance-port-missing': faultOrRisk(msg`An instance has no port`, REGISTER_PORT),
   'service-unavailable': faultOrRisk(
     msg`Maintenance or warnings leave a service without instances`,
-    msg`End the maintenance, or correct what the check warns of.`,
+    END_EXCLUSION,
     'No instances available',
   ),
   /** Targets of this and the codes of checks: service IDs. */
@@ -157,7 +157,7 @@ export const SERVICE_CODES = {
     msg`Install the program where the agent runs, and make it executable.`,
     'executable file not found in $PATH',
   ),
-  'check-ttl-expired': entry(
+  'check-ttl-expired': faultOrRisk(
     msg`An application sends no heartbeats`,
     msg`Start the application, or check its token and its agent’s address. If it is gone, deregister it.`,
     'TTL expired',
@@ -175,7 +175,7 @@ export const SERVICE_CODES = {
     msg`A container has crashed, and its service has no healthy instance`,
     READ_CONTAINER_LOG,
   ),
-  'service-down': entry(
+  'service-down': faultOrRisk(
     msg`A service is down or unhealthy`,
     msg`Check the application, and that the agent reaches its port. If it is gone, deregister it.`,
     'connect: connection refused',
@@ -206,7 +206,10 @@ export const SERVICE_RISKS = {
     'Deregistered check',
   ),
   /** Targets of this and the next four: service IDs. */
-  'service-withheld': entry(msg`Maintenance keeps a service out of lookups for now`, END_MAINTENANCE),
+  'service-withheld': entry(
+    msg`Maintenance or warnings keep a service out of lookups for now`,
+    END_EXCLUSION,
+  ),
   'service-name-invalid': entry(
     msg`DNS cannot look up the name of a service`,
     msg`If applications use DNS, register the service under a name of letters, digits and hyphens.`,

@@ -6,6 +6,7 @@ import type { Skipped } from '../../live/rules/rule.js';
 import { oncePer } from '../../memo.js';
 import { type Gap, gapOf, visibleIn } from '../../reading.js';
 import { english, type Message, msg } from '../../text/index.js';
+import { isIncidental } from '../catalog/callers.js';
 import { JOIN_CODES, START_CODES } from '../codes/agents.js';
 import { LOAD_FAULTS } from '../codes/load.js';
 import type { PathCode } from '../codes/paths.js';
@@ -106,7 +107,7 @@ function mayBeClosed(c: Case, { trip, service, hasIgnoredLine }: Walked, { code 
       (one) =>
         one.trip.dns && one.trip.host === trip.host && one.service !== 'consul' && !firstBroken(one.hops),
     );
-  return true;
+  return code === 'instance-blocked' || code === 'instance-unroutable' || isIncidental(service ?? '');
 }
 
 const pathCauses: CauseRule = (c) => {

@@ -6,11 +6,12 @@ import { isMaintenanceCheck } from '../../live/maintenance.js';
 import { visibleIn } from '../../reading.js';
 import { firstOf, type Message, msg } from '../../text/index.js';
 import { addressOf, endpoint, isLoopback, parseEndpoint, sameAddress } from '../../values/index.js';
+import { isMissed } from '../catalog/callers.js';
 import type { FindingCode } from '../codes.js';
 import { listeningElsewhere } from '../paths/connect.js';
 import { Network } from '../paths/network.js';
 import { type Case, type Cause, type CauseRule, observed } from './case.js';
-import { whyIdle } from './idle.js';
+import { isDispensable, whyIdle } from './idle.js';
 import { proxiedCheck } from './proxied-check.js';
 
 const SHOWN = 3;
@@ -22,7 +23,6 @@ const UNANSWERED = /^$|^TTL expired|dial tcp|deadline exceeded/;
 
 interface Verdict {
   readonly code: FindingCode;
-  readonly mayBeIntended?: true;
   readonly likely?: true;
   readonly message: (what: string, nodes: readonly string[]) => Message;
   /** Replaces `message` for a check of the whole node, which has a name but no service. */
@@ -100,10 +100,14 @@ const UNHEALTHY: Verdict = {
 };
 const ZOMBIE: Verdict = {
   code: 'zombie-instance',
-  // Lookups of healthy instances leave them out, and find their successor.
-  mayBeIntended: true,
   message: (what, nodes) =>
     msg`old registrations of ${what} remain on ${nodes}, beside a healthy one with the same address`,
+};
+const RECREATED: Verdict = {
+  code: 'zombie-instance',
+  likely: true,
+  message: (what, nodes) =>
+    msg`old registrations of ${what} remain on ${nodes}, with addresses that no longer answer`,
 };
 const NOT_RUN: Verdict = {
   code: 'check-not-run',
@@ -190,7 +194,7 @@ function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[],
     !failing.has(`${node} ${id}`) && !failing.has(`${node} `);
   const down = new Set(critical.flatMap(({ id, node }) => (id === SERF ? node : [])));
   const withAgent = new Set(checks.flatMap(({ id, node }) => (id === SERF ? node : [])));
-  const around = { checks: critical, healthy: [...instances.values()].flat().filter(isHealthy) };
+  const around = { checks, healthy: [...instances.values()].flat().filter(isHealthy) };
   const judged = critical
     .filter(({ id, node }) => !down.has(node) && !isMaintenanceCheck(id))
     .map((check) => withLatestOutput(c, datacenter, check))
@@ -205,10 +209,24 @@ function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[],
             all.filter((one) => one.address === instance.address && isHealthy(one)),
           )
         : [];
+      // A recreated container has a new name or address, but registers with the same agent.
+      const isRecreated =
+        instance !== undefined &&
+        twins.length === 0 &&
+        GENERATED_ID.test(instance.id) &&
+        /no such host|no route to host/.test(check.output) &&
+        successorsOf(
+          c,
+          check,
+          instance,
+          all.filter((one) => one.node === check.node && isHealthy(one)),
+        ).length > 0;
+      if (isRecreated) return { check, instance, verdict: RECREATED };
       if (check.output === '' && !withAgent.has(check.node)) return { check, instance, verdict: NOT_RUN };
-      const idle = twins.some(({ port }) => port === instance?.port)
-        ? undefined
-        : whyIdle(check, instance, around);
+      const idle =
+        twins.some(({ port }) => port === instance?.port) || isMissed(c, [check.service])
+          ? undefined
+          : whyIdle(check, instance, around);
       if (idle) return { check, instance, verdict: asIdle(idle) };
       const proxied = proxiedCheck(c, check);
       const verdict: Verdict = twins.some(({ port }) => port === instance?.port)
@@ -236,6 +254,8 @@ function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[],
     const affected = service === '' ? servicesOn(c, datacenter, nodes) : [];
     return {
       ...verdict,
+      mayBeIntended:
+        group.every(({ instance }) => instance && isDispensable(instance, around)) && !isMissed(c, [service]),
       datacenter,
       ...(nodes.length === 1 ? { node } : { nodes }),
       ...(service !== '' && { service, targets: [...new Set(group.map(({ check }) => check.serviceId))] }),

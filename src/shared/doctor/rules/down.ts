@@ -2,6 +2,8 @@
 import { isStopped } from '../../live/deployed.js';
 import type { LiveNode, LiveProblem, LiveProblemCode } from '../../live/types.js';
 import { type Message, msg, namesOr, plural } from '../../text/index.js';
+import { isIncidental } from '../catalog/callers.js';
+import { catalogsOf, isCritical } from '../catalog/view.js';
 import type { FaultCode } from '../codes.js';
 import { hasOutage, type LiveCase, openProblems } from './case.js';
 
@@ -62,6 +64,20 @@ export function downAgents(c: LiveCase): Down[] {
         : [{ datacenter, node, code, shownBy: own }];
     });
   });
+}
+
+/** Returns whether these are clients that nobody has named, and whose services all have a healthy instance elsewhere. */
+export function areDispensable({ evidence, ...c }: LiveCase, down: readonly [Down, ...Down[]]): boolean {
+  const catalog = evidence && catalogsOf({ ...c, evidence }).find(({ name }) => name === down[0].datacenter);
+  if (!catalog?.isWhole || down.some(({ node }) => node.role === 'server' || c.hostOf.has(node.name)))
+    return false;
+  const names = new Set(down.map(({ node }) => node.name));
+  const served = new Set(
+    catalog.instances.flatMap((one) => (names.has(one.node) || isCritical(one) ? [] : one.service)),
+  );
+  return catalog.instances.every(
+    ({ node, service }) => !names.has(node) || served.has(service) || isIncidental(service),
+  );
 }
 
 /** Returns a sentence about agents that are down. */

@@ -1,7 +1,8 @@
-/** Recognizes the checks that are critical by design. */
+/** Recognizes the checks that are critical by design, or whose instance nobody misses. */
 import type { ObservedCheck, ObservedInstance } from '../../live/index.js';
 import { isMaintenanceCheck } from '../../live/maintenance.js';
 import { type Message, msg } from '../../text/index.js';
+import { isIncidental } from '../catalog/callers.js';
 
 /** The roles that only one instance has at a time. */
 const LEADING = /(?<![a-z])(primary|master|leader|active|write|rw|vip)(?![a-z])/i;
@@ -15,7 +16,7 @@ const BROKEN =
   /^TTL expired|dial tcp|deadline exceeded|timed out|refused|x509:|tls:|not found|^HTTP \S+ \S+ 40[0-5]\b/i;
 
 interface Surroundings {
-  /** The critical checks of the datacenter. */
+  /** The checks of the datacenter. */
   readonly checks: readonly ObservedCheck[];
   /** The healthy instances of the services that have a critical check. */
   readonly healthy: readonly ObservedInstance[];
@@ -44,6 +45,20 @@ function isStandby(
     (hasOtherRole &&
       (FOLLOWING.test(label) || healthy.some((one) => isSameProgram(one) && one.service === own.service)))
   );
+}
+
+const isProxy = (service: string): boolean => service.endsWith('-sidecar-proxy');
+
+/** Returns whether callers can do without a failing instance: others take its place, or its service is not one that applications call. */
+export function isDispensable(own: ObservedInstance, { checks, healthy }: Surroundings): boolean {
+  const others = healthy.filter(({ service }) => service === own.service);
+  if (others.length > 0) return !LEADING.test(own.id) || others.some(({ id }) => LEADING.test(id));
+  // Only a proxy calls another proxy.
+  if (isProxy(own.service))
+    return !checks.some(
+      ({ service, name, status }) => isProxy(service) && status === 'passing' && !name.includes('Alias'),
+    );
+  return isIncidental(own.service);
 }
 
 /** Returns the sentence that says why a critical check does no harm; undefined if nothing suggests that. */

@@ -51,7 +51,7 @@ export const RULES: readonly DeclaredRules[] = [
   reading(RAFT_RULES, 'settings', 'log', 'data'),
   reading(WAN_RULES, 'settings', 'log', 'ports'),
   reading(MEMBER_RULES, 'settings', 'log'),
-  reading(DOWN_RULES),
+  reading(DOWN_RULES, 'catalog'),
   reading(GIVEN_TOKEN_RULES),
   reading(ACL_RULES, 'settings', 'log', 'catalog'),
   reading(SYNC_RULES),

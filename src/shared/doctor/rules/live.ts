@@ -14,7 +14,7 @@ import {
   ofServers,
   openProblems,
 } from './case.js';
-import { type Down, downAgents, downText, isCutOff } from './down.js';
+import { areDispensable, type Down, downAgents, downText, isCutOff } from './down.js';
 
 const MAX_EVIDENCE = 3;
 
@@ -94,7 +94,7 @@ const failures: CauseRule<LiveCase> = (c) =>
       ...(others.length === 0 && shownBy.host !== undefined && { host: shownBy.host }),
       code,
       message: hasOwnWords ? shownBy.message : downText(down),
-      ...(code === 'member-failed' && { targets: namesOf(down) }),
+      ...(code === 'member-failed' && { targets: namesOf(down), mayBeIntended: areDispensable(c, down) }),
       next: shownBy.hint,
       explains: ofDown(c, datacenter, down),
     };

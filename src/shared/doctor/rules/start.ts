@@ -25,7 +25,7 @@ import {
 
 /** The lines with which Consul, its image's entrypoint, Docker and systemd give up. */
 export const FATAL =
-  /^==> (?!Starting|Consul agent|Log data|Joining|Newer|Caught|Gracefully|WARNING|Failed to check)|Error starting agent|startup error|^panic:|^fatal error:|^SIG(SEGV|BUS|ILL|FPE|ABRT|QUIT):|^flag provided but|^invalid value "|^(chown|su-exec|exec|docker):|Failed (at step|to locate executable)|Max retry attempts|Retry join failed/;
+  /^==> (?!Starting|Found address|Consul agent|Log data|Joining|Newer|Caught|Gracefully|WARNING|Failed to check)|Error starting agent|startup error|^panic:|^fatal error:|^SIG(SEGV|BUS|ILL|FPE|ABRT|QUIT):|^flag provided but|^invalid value "|^(chown|su-exec|exec|docker):|Failed (at step|to locate executable)|Max retry attempts|Retry join failed/;
 const NOT_EXECUTED = /Failed (at step EXEC|to locate executable)|exec format error/;
 const STOPPED_ON_PURPOSE = /Caught(:| ) ?signal[:=] ?(terminated|interrupt)/;
 /** An error lists its reasons on further lines. */

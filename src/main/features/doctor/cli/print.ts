@@ -76,6 +76,9 @@ function findingLines(finding: Finding | Note, asOf: string, style: Style, optio
   ];
 }
 
+/** Returns whether a risk is something that does not work now, although that may be intended. */
+const isInDoubt = ({ code }: Finding | Note): boolean => code in FAULT_CODES || code === 'service-withheld';
+
 /** Returns a line for each code of the risks and notes, and the next steps for which there is room. The last line names the codes that do not fit. */
 function riskLines(risks: readonly (Finding | Note)[], room: number, style: Style): string[] {
   const sorted = risks.toSorted(
@@ -86,8 +89,8 @@ function riskLines(risks: readonly (Finding | Note)[], room: number, style: Styl
       ? first
       : { ...first, message: msg`${first.message} (${moreSimilar(others.length)})` },
   );
-  // What would be a fault unless it is intended may be the reason for the diagnosis, so it keeps its next step.
-  const steps = Math.max(room - kinds.length, room > 2 && (kinds[0]?.code ?? '') in FAULT_CODES ? 1 : 0);
+  // A risk that is in doubt may be the reason for the diagnosis, so it keeps its next step.
+  const steps = Math.max(room - kinds.length, room > 2 && kinds.slice(0, 1).some(isInDoubt) ? 1 : 0);
   const shown = kinds.length + steps > room ? kinds.slice(0, room - steps - 1) : kinds;
   const rest = kinds.slice(shown.length).map(({ code }) => code);
   return [
@@ -108,6 +111,11 @@ export function resultLines(result: DoctorResult, style: Style, options: PrintOp
     apiOnly && health === 'healthy'
       ? style('green', msg`no fault is visible through the API`)
       : healthText(health === 'healthy', health === 'unknown', style);
+  const doubts = health === 'healthy' ? findings.filter(isInDoubt).length : 0;
+  const reserve =
+    doubts === 0
+      ? ''
+      : ` ${style('yellow', plural(doubts, msg`(1 risk to review)`, msg`(${doubts} risks to review)`))}`;
   const history = historyLines(result, style, verbose);
   const closing = [
     ...(muted === 0
@@ -125,7 +133,7 @@ export function resultLines(result: DoctorResult, style: Style, options: PrintOp
         style,
       );
   const paragraphs = [
-    [`${oneLine(cluster)}: ${verdict}  ${style('dim', exactTimeText(asOf, style.language))}`],
+    [`${oneLine(cluster)}: ${verdict}${reserve}  ${style('dim', exactTimeText(asOf, style.language))}`],
     ...inFull.map((finding) => findingLines(finding, asOf, style, options)),
     history,
     loadLines(result, style, verbose),

@@ -1,0 +1,38 @@
+/** Replays the healthy but untidy set-ups. The rules were corrected on them, so this guards against regressions and is no measurement. */
+import { expect, it } from 'vitest';
+import { styleIn } from '../../../src/main/cli/print/style.js';
+import { resultLines } from '../../../src/main/features/doctor/cli/print.js';
+import { evaluate } from '../../../src/shared/doctor/index.js';
+import { parseReport } from '../../../src/shared/doctor/report.js';
+import { untidyReports } from '../../incidents/untidy/recordings.js';
+import { faultsOf } from '../../incidents/verdict.js';
+
+const REPORTS = untidyReports();
+
+it.each(Object.keys(REPORTS))('finds no fault in %s, and names all its risks in five lines', (name) => {
+  const { evidence } = parseReport(JSON.stringify(REPORTS[name]), name);
+  const result = evaluate(evidence);
+  expect(faultsOf(result)).toEqual([]);
+  const [headline, ...notes] = resultLines(result, styleIn('en', false), { verbose: false }).filter(Boolean);
+  expect(headline).toContain(
+    name.endsWith('/address') ? ': no fault is visible through the API' : ': healthy',
+  );
+  expect(notes.join()).not.toContain('could not start');
+  expect(notes.length).toBeLessThanOrEqual(5);
+  for (const { code } of result.findings) expect(notes.join()).toContain(code);
+  expect(evaluate(evidence, result.findings).findings).toEqual([]);
+});
+
+it.each([
+  ['u03-prometheus-inventory', /mysqld_exporter/g, 'orders', 'service-down'],
+  ['u04-traefik-and-registrator', /wiki-443/g, 'wiki', 'instance-not-listening'],
+  [
+    'u08-nomad-home-lab',
+    /("node":"node3","id":"consul-ui","service":)"consul-ui"/g,
+    '$1"orders"',
+    'member-failed',
+  ],
+])('finds a fault in %s if an application has lost its last instance', (name, old, by, code) => {
+  const { evidence } = parseReport(JSON.stringify(REPORTS[`${name}/host`]).replaceAll(old, by), name);
+  expect(faultsOf(evaluate(evidence, [{ code }]))).toMatchObject([{ code }]);
+});
