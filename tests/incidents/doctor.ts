@@ -14,7 +14,7 @@ import type { Access } from './types.js';
 
 export type PrintedFinding = Rendered<Finding & { readonly repair?: Repair }>;
 
-export interface Diagnosis extends Pick<DoctorResult, 'health'> {
+export interface Diagnosis extends Pick<DoctorResult, 'health' | 'apiOnly'> {
   readonly findings: readonly PrintedFinding[];
   /** The text of its `--report`. */
   readonly report: string;
