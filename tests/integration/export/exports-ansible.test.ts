@@ -1,9 +1,13 @@
 /** The exported playbook produces the same result as apply, and is idempotent. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { exportLogins } from '../../../src/main/features/export/logins.js';
 import { SshConfiguration } from '../../../src/main/host/ssh/route.js';
+import { desiredNodes } from '../../../src/shared/desired/index.js';
+import { exportedScript } from '../../../src/shared/desired/script.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
 import { withFirewalld } from '../../shortcuts.js';
 import { document, folder, sameAsApply, using, written } from '../exported.js';
 import { containerIds } from '../inspect.js';
@@ -17,12 +21,18 @@ more.describe('ansible', () => {
   let directory: string;
 
   const play = (...argv: string[]): ReturnType<typeof playbook> => playbook(directory, argv);
-  // The later tests replace servers one at a time, which takes three.
-  const servers = more.MORE ? 3 : 2;
-  const nothing = nothingChanged(servers);
+  const nothing = nothingChanged(3);
+  /** Where Consul could ignore its WAL, the playbook replaces the start script of apply with one that checks for that. */
+  const afterApply = (topology: Topology, started?: string) =>
+    Object.fromEntries(
+      desiredNodes(topology).map((node) => [
+        node.host,
+        { changed: Number(exportedScript(node) !== undefined) + Number(node.host === started), failed: 0 },
+      ]),
+    );
 
   it('creates the same cluster as apply, with sudo and firewalld; a second run changes nothing', async () => {
-    const topology = firstNodes(await using(await document({}, 'op')), servers);
+    const topology = await using(await document({}, 'op'));
     directory = written(topology, 'ansible');
     const first = await play();
     expect(first, first.output).toMatchObject({ code: 0 });
@@ -38,8 +48,7 @@ more.describe('ansible', () => {
     expect(second.recap, second.output).toEqual(nothing);
 
     await sameAsApply(topology);
-    // Conversely, the playbook changes nothing after an apply. exports-secure covers the same for scripts.
-    if (more.MORE) expect((await play()).recap).toEqual(nothing);
+    expect((await play()).recap).toEqual(afterApply(topology));
   }, 400_000);
 
   more.it(
@@ -76,7 +85,7 @@ more.describe('ansible', () => {
       const before = await containerIds(topology);
       await rootScript(topology, 'docker02', 'docker stop consul02');
       const ran = await play();
-      expect(ran.recap, ran.output).toEqual({ ...nothing, docker02: { changed: 1, failed: 0 } });
+      expect(ran.recap, ran.output).toEqual(afterApply(topology, 'docker02'));
       expect(await containerIds(topology)).toEqual(before);
     },
     400_000,
