@@ -165,6 +165,7 @@ describe('a lookup', () => {
       for (const [name, reason] of Object.entries(reasons)) {
         const { code, stdout } = await raftyard('lookup', file, name, '--from', host);
         expect([code, stdout]).toEqual([1, expect.stringContaining(reason)]);
+        expect(stdout).toContain('raftyard doctor');
       }
     } finally {
       await rootScript(topology, host, `${agent}/deregister/shop.io`);

@@ -263,7 +263,7 @@ describe('a restore', () => {
     expect((await settled()).found).toEqual({ keys: 7, services: expect.arrayContaining(['web']) });
     hosts.failing = /catalog\/services/;
     const { found, notes } = await settled();
-    expect([found, english(notes.at(-1))]).toEqual([
+    expect([found, english(notes.at(-1) ?? '')]).toEqual([
       null,
       expect.stringMatching(/^Could not read the services/),
     ]);

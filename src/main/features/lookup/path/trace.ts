@@ -131,11 +131,17 @@ async function trace(
     );
     const net = new Network(tried);
     const sender = { host: from.host, container: net.origin(from)?.space };
-    const hops = walk(net, trip).map((hop) =>
-      hop.code === undefined
-        ? hop
-        : { ...hop, next: adviceFor(hop.code as PathCode, hop.next, offersOf(topology)) },
-    );
+    const hops = walk(net, trip).map((hop) => {
+      if (hop.code === undefined) return hop;
+      const next = adviceFor(hop.code as PathCode, hop.next, offersOf(topology));
+      return {
+        ...hop,
+        next:
+          hop.code === 'name-unanswered'
+            ? msg`${next} If it should be registered already, \`raftyard doctor\` looks for the cause in the agents’ logs and files.`
+            : next,
+      };
+    });
     return tracedPath(from, await withFirewallRules(hops, connection, sender, tried.targets));
   });
 }
