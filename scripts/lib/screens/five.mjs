@@ -108,7 +108,7 @@ async function watch(ui, shoot, hosts) {
   await ui.part('preview').waitFor();
   await shoot('export');
   await ui.menu('view-consul-ui');
-  await (await consulUi(ui.app)).getByText('consul', { exact: true }).first().waitFor();
+  await (await consulUi(ui.app)).getByText('consul', { exact: true }).first().waitFor({ timeout: 120_000 });
   await shoot('consul-ui');
   await ui.menu('view-history');
   await ui.part('history').waitFor();
@@ -131,7 +131,11 @@ async function watch(ui, shoot, hosts) {
 async function keep(ui, shoot, topology) {
   const reveal = async (part) => {
     await ui.showInspector();
-    await ui.part(part).evaluate((element) => element.scrollIntoView({ block: 'center' }));
+    await ui
+      .part(part)
+      .locator('summary')
+      .first()
+      .evaluate((element) => element.scrollIntoView({ block: 'center' }));
   };
   await connect(ui, { ...topology, clientsAtOnce: 2 });
   await ui.menu('back-up');
