@@ -135,7 +135,7 @@ describe('firewall: open', () => {
   });
 });
 
-describe('rules that are no longer needed', () => {
+more.describe('rules that are no longer needed', () => {
   it('are removed from the firewall and the record once the cluster is healthy without them', async () => {
     const [datacenter] = topology.datacenters;
     const [server, client] = datacenter?.nodes ?? [];

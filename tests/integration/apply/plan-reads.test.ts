@@ -15,7 +15,7 @@ import { createQuickVault } from '../../quick-vault.js';
 import { temporaryFolder } from '../../temporary.js';
 import { failEachRead, withFaults } from '../read-failures.js';
 import { ALL } from '../secured.js';
-import { afterEarlierSteps } from '../steps.js';
+import { afterEarlierSteps, more } from '../steps.js';
 import {
   bareHosts,
   consulVersion,
@@ -158,7 +158,8 @@ it('a short rate limit is waited for', async () => {
   expect(refused.size).toBeGreaterThan(3);
 });
 
-it('an apply repairs an outage, and names the changes that its plan could not show', async () => {
+// In CI, leaderless.test.ts covers the changes that wait for the end of an outage.
+more.it('an apply repairs an outage, and names the changes that its plan could not show', async () => {
   const ask = await connectBilling();
   await onHost('docker kill $(docker ps -q)');
   await output(2, 'drift');

@@ -157,14 +157,19 @@ describe('two fully secured datacenters', () => {
     500_000,
   );
 
-  it('destroys both cleanly, and deploys both in one apply', async () => {
-    expect((await destroyAll(both)).result).toBe('done');
-    expect(await traces(both, 'docker03')).toBe(before);
-    const secrets = await secretsFor(both, store);
-    const { summary } = await applyTo(both, { secrets });
-    expect(summary.failed).toEqual([]);
-    await secured(secrets);
-  }, 300_000);
+  // In CI, replace-all.test.ts deploys two datacenters at once, and the next test deletes one.
+  more.it(
+    'destroys both cleanly, and deploys both in one apply',
+    async () => {
+      expect((await destroyAll(both)).result).toBe('done');
+      expect(await traces(both, 'docker03')).toBe(before);
+      const secrets = await secretsFor(both, store);
+      const { summary } = await applyTo(both, { secrets });
+      expect(summary.failed).toEqual([]);
+      await secured(secrets);
+    },
+    300_000,
+  );
 
   /** Applies a document with the keys of the cluster; nothing is left to do afterwards. */
   async function applySecured(topology: Topology): Promise<void> {

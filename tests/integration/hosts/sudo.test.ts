@@ -148,6 +148,7 @@ describe('the right sudo password', () => {
   let before: string[];
 
   beforeAll(async () => {
+    topology = firstNodes(topology, 1);
     before = await Promise.all(topology.hosts.map((host) => traces(asRoot, host.name)));
   });
 

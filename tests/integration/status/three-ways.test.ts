@@ -163,31 +163,30 @@ describe('a secured server and client', LONG, () => {
   it('have unknown health without the tokens', () =>
     agreeOn([wayTo(topology)], 'unknown', 'token-needed dc1'));
 
-  it.each([
-    ['managed', 0],
-    ['imported', 1],
-    ['by address', 2],
-  ] as const)('get no wrong verdict from a failed read, %s', async (_, index) => {
-    await agreeOn(ways, 'healthy');
-    const { reads } = await failEachRead({
-      run: async () => {
-        const { health, text, names } = await ways[index]();
-        return { code: Number(health !== 'healthy'), stdout: text, stderr: '', health, names };
-      },
-      judge: ({ read, result, same, namesGap }) => {
-        if (
-          /status\/leader|raft\/conf|agent\/members|health\/state/.test(read) &&
-          result.health === 'healthy'
-        )
-          return 'healthy without this read';
-        // A client that fails this request is unhealthy indeed.
-        if (result.health === 'unhealthy' && !read.includes('status/leader'))
-          return `invented ${result.names}`;
-        return same || namesGap;
-      },
-    });
-    expect(reads).toContain('GET /v1/agent/checks');
-  });
+  it.each([['managed', 0], ...(more.MORE ? ([['imported', 1]] as const) : []), ['by address', 2]] as const)(
+    'get no wrong verdict from a failed read, %s',
+    async (_, index) => {
+      await agreeOn(ways, 'healthy');
+      const { reads } = await failEachRead({
+        run: async () => {
+          const { health, text, names } = await ways[index]();
+          return { code: Number(health !== 'healthy'), stdout: text, stderr: '', health, names };
+        },
+        judge: ({ read, result, same, namesGap }) => {
+          if (
+            /status\/leader|raft\/conf|agent\/members|health\/state/.test(read) &&
+            result.health === 'healthy'
+          )
+            return 'healthy without this read';
+          // A client that fails this request is unhealthy indeed.
+          if (result.health === 'unhealthy' && !read.includes('status/leader'))
+            return `invented ${result.names}`;
+          return same || namesGap;
+        },
+      });
+      expect(reads).toContain('GET /v1/agent/checks');
+    },
+  );
 
   it('have a client whose checks no longer reach the catalog, also in the live view', async () => {
     const { SecretID, AccessorID } = await tokenWith('service "web" { policy = "write" }');
