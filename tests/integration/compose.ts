@@ -92,8 +92,8 @@ export async function prepareForCompose(topology: Topology): Promise<void> {
   for (const { name } of topology.hosts) {
     await upload(topology, 'compose', name, '/root/exported');
     const [start = '', ...others] = commandsOf(topology, 'compose', name);
-    if (!/\ndocker compose up -d .*\n$/.test(start)) throw new Error(`the README of ${name} does not end so`);
-    const prepare = start.replace(/docker compose up -d .*\n$/, '');
+    const prepare = start.replace(/^ *docker compose up -d .*\n/m, '');
+    if (prepare === start) throw new Error(`the README of ${name} does not start Compose`);
     await rootScript(topology, name, `set -e\ncd /root/exported\n${prepare}`);
     await rootScript(topology, name, `${others[0] ?? ''}rm -rf /root/exported`);
   }
