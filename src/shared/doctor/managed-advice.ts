@@ -17,7 +17,7 @@ export const SET_UP_DNS = thenApply(
   msg`Set up DNS in the document, and not by hand: dns.resolver or dns.containers serves containers, dns.hosts serves the hosts, and dns.upstream resolves other names.`,
 );
 export const DNS_FOR_HOSTS = thenApply(
-  msg`Programs on a host resolve Consul’s names through systemd-resolved. Make sure that the host uses it, and set dns.hosts: true.`,
+  msg`Programs on a host resolve Consul’s names through systemd-resolved. If they need them, set dns.hosts: true, which requires that service on every host.`,
 );
 export const CHANGE_UPSTREAM = thenApply(
   msg`Set dns.upstream to DNS servers that answer, and that do not forward to Consul.`,

@@ -82,12 +82,19 @@ export function parseLookup(text: string, domain = 'consul'): ParsedName {
   }
 }
 
-const IN_URL = /^[a-z][a-z\d+.:-]*:\/\/(?:[^/?#]*@)?([^/?#:]+)(?::\d*)?(?:[/?#].*)?$/i;
-const BEFORE_PORT = /^([^/?#:]+):\d+(?:[/?#].*)?$/;
+const IN_URL = /^[a-z][a-z\d+.:-]*:\/\/(?:[^/?#]*@)?([^/?#:]+)(?::(\d*))?(?:[/?#].*)?$/i;
+const BEFORE_PORT = /^([^/?#:]+):(\d+)(?:[/?#].*)?$/;
+
+const partsOf = (text: string) => IN_URL.exec(text.trim()) ?? BEFORE_PORT.exec(text.trim());
 
 /** Returns the host name of a URL or of `NAME:PORT`; any other text as it is. */
-export const hostNameIn = (text: string): string =>
-  (IN_URL.exec(text.trim()) ?? BEFORE_PORT.exec(text.trim()))?.[1] ?? text;
+export const hostNameIn = (text: string): string => partsOf(text)?.[1] ?? text;
+
+/** Returns the port that a URL or `NAME:PORT` leads to; undefined if it has none, and its scheme is not HTTP's. */
+export function portIn(text: string): number | undefined {
+  const scheme = /^\s*http(s?):\/\//i.exec(text);
+  return Number(partsOf(text)?.[2]) || (scheme === null ? undefined : scheme[1] === '' ? 80 : 443);
+}
 
 /** Returns whether resolvers accept a service's name as one label. They tolerate underscores, which host names do not allow. */
 export const isResolvableLabel = (name: string): boolean => /^[\w-]{1,63}$/.test(name);

@@ -154,6 +154,8 @@ export function noteText(note: LookupNote): Message {
       return note.hint === undefined ? msg`${note.reason}` : msg`${note.reason}. ${note.hint}`;
     case 'full-name-needed':
       return msg`containers resolve only the full name, ${note.name}`;
+    case 'port-differs':
+      return msg`port ${String(note.port)} may not reach this service, whose instances are registered with ${note.registered.map(String)}`;
     case 'container-missing':
       return containerText(note);
     case 'more-containers':

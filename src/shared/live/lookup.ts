@@ -125,6 +125,8 @@ export type LookupNote =
   | { readonly code: 'resolver-down'; readonly host: string; readonly reason: Text; readonly hint?: Text }
   /** Containers resolve `name`, but not the short form that was entered. */
   | { readonly code: 'full-name-needed'; readonly name: string }
+  /** Some instances have other ports than the one in the URL that was entered. */
+  | { readonly code: 'port-differs'; readonly port: number; readonly registered: readonly number[] }
   /** A container that seems meant to provide the service. `registeredAs` has its other service names, and is empty if it was skipped. */
   | {
       readonly code: 'container-missing';

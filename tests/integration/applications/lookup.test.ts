@@ -151,6 +151,17 @@ describe('a lookup', () => {
     await expect(lookUp(openCluster(topology, context), 'a..b', {})).rejects.toMatchObject({ code: 'usage' });
   });
 
+  it('says that no instance has the port of a URL', async () => {
+    const { stdout } = await raftyard(
+      'lookup',
+      file,
+      'http://web.service.consul:19999/',
+      '--from',
+      'docker01',
+    );
+    expect(stdout).toContain('19999 may not reach this service');
+  });
+
   it('with --from says what the catalog has in place of a name without instances', async () => {
     const host = topology.hosts[0]?.name ?? '';
     const agent = `curl -fsS -X PUT http://127.0.0.1:8500/v1/agent/service`;

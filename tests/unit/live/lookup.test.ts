@@ -22,6 +22,7 @@ import {
   reasonText,
   requestPath,
 } from '../../../src/shared/live/index.js';
+import { portIn } from '../../../src/shared/live/lookup-name.js';
 import { english, format } from '../../../src/shared/text/index.js';
 
 const question = (text: string, domain?: string) => parseLookup(text, domain).question;
@@ -56,6 +57,11 @@ describe('a name', () => {
     expect(question('v1.web')).toEqual(service('web', { tag: 'v1' }));
     expect(question('web.service')).toEqual(service('web'));
     expect(question('service')).toEqual(service('service'));
+  });
+
+  it('has the port of its URL', () => {
+    const texts = ['web:8080', 'redis://u:1@db:6380/0', 'http://web/a:1', 'HTTPS://web', 'redis://db', 'web'];
+    expect(texts.map(portIn)).toEqual([8080, 6380, 80, 443, undefined, undefined]);
   });
 
   it('is taken from a URL, or from before a port', () => {

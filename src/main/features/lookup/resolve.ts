@@ -24,6 +24,7 @@ import {
   requestPath,
   SERF,
 } from '../../../shared/live/index.js';
+import { hostNameIn, portIn } from '../../../shared/live/lookup-name.js';
 import { gapOf, visibleIn } from '../../../shared/reading.js';
 import { quote } from '../../../shared/shell/quote.js';
 import { msg, suggest, type Text } from '../../../shared/text/index.js';
@@ -270,9 +271,18 @@ export async function resolveName(
   });
 }
 
-/** Like {@link resolveName}, and also says what keeps containers from resolving the name, or from being registered under it. */
-export const lookUp = async (
+/**
+ * Like {@link resolveName}, and also says what keeps containers from resolving the name, or from being registered under it.
+ * @param written a name, `NAME:PORT` or a URL
+ */
+export async function lookUp(
   access: ClusterAccess,
-  name: string,
+  written: string,
   options: LookupOptions,
-): Promise<LookupResult> => await withFindings(access, await resolveName(access, name, options), name);
+): Promise<LookupResult> {
+  const [name, port] = [hostNameIn(written), portIn(written)];
+  const found = await withFindings(access, await resolveName(access, name, options), name);
+  const registered = [...new Set(found.instances.flatMap((instance) => instance.port || []))];
+  if (port === undefined || registered.every((one) => one === port)) return found;
+  return { ...found, notes: [{ code: 'port-differs', port, registered }, ...found.notes] };
+}

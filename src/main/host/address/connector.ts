@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import { digestOf } from '../../../shared/digest.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { isNeverProxied, parseProxy, proxyVariable } from '../../../shared/features/connect/proxy.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import {
   type Connection,
@@ -10,6 +9,7 @@ import {
   isPlainHttp,
   SECRET_KEYS,
 } from '../../../shared/topology/connection.js';
+import { isNeverProxied, parseProxy, proxyVariable } from '../../../shared/topology/proxy.js';
 import { addLines, textOf } from '../../store/lines.js';
 import { raftyardHome } from '../../store/paths.js';
 import { expandHome, readsThisComputer, sourceOf } from '../ssh/references.js';

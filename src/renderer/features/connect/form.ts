@@ -1,6 +1,5 @@
 /** The fields of the connection dialog. Pure. */
 import { pastedVariables } from '../../../shared/features/connect/pasted.js';
-import { parseProxy, proxyVariable } from '../../../shared/features/connect/proxy.js';
 import { addressFrom, connectionFrom } from '../../../shared/features/connect/settings.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import {
@@ -11,6 +10,7 @@ import {
   type SecretKey,
   TLS_KEYS,
 } from '../../../shared/topology/connection.js';
+import { parseProxy, proxyVariable } from '../../../shared/topology/proxy.js';
 
 type Fields = Readonly<Record<Exclude<keyof Connection, 'serverIds'>, string>>;
 

@@ -59,7 +59,7 @@ export function LookupPanel({ liveState }: { readonly liveState: LiveState }) {
     const found = await run((task) =>
       call('live:look-up', {
         task,
-        name,
+        name: written,
         ...(from === undefined ? { node: asked ?? undefined, about } : { from }),
       }),
     );

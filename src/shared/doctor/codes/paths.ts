@@ -78,7 +78,7 @@ export const PATH_FAULTS = {
   ),
   'instance-blocked': faultOrRisk(
     msg`Connections to a healthy instance are blocked`,
-    msg`If applications on that host should reach the instance, allow the port in the firewalls of both hosts and between them, and check the route to the address.`,
+    msg`If applications on the calling host should reach the instance, allow the port in the firewalls of both hosts and between them, and check the route to the address.`,
   ),
 } as const;
 

@@ -1,7 +1,8 @@
 /** Recognizes a failing HTTP check that its agent sends through a proxy. */
-import { proxyVariable } from '../../features/connect/proxy.js';
+
 import type { ObservedCheck } from '../../live/index.js';
 import { ifManaged, msg, suggest } from '../../text/index.js';
+import { proxyVariable } from '../../topology/proxy.js';
 import type { Case } from './case.js';
 
 /** The scheme and host in Consul's summary of a response, or in Go's error. */

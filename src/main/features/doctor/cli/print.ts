@@ -115,7 +115,7 @@ export function resultLines(result: DoctorResult, style: Style, options: PrintOp
   const reserve =
     doubts === 0
       ? ''
-      : ` ${style('yellow', plural(doubts, msg`(1 risk to review)`, msg`(${doubts} risks to review)`))}`;
+      : ` ${style('yellow', plural(doubts, msg`(1 risk is a fault unless intended)`, msg`(${doubts} risks are faults unless intended)`))}`;
   const history = historyLines(result, style, verbose);
   const closing = [
     ...(muted === 0

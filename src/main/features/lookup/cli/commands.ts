@@ -65,7 +65,7 @@ export async function lookup(
   const found = await cluster.open(
     topology,
     (access) => {
-      if (goal === undefined) return lookUpFrom(access, name, where, from);
+      if (goal === undefined) return lookUpFrom(access, written, where, from);
       app.notify(msg`Waiting for healthy instances of ${name}…`);
       return waitForHealthy(access, name, where, goal);
     },

@@ -8,6 +8,7 @@ import { Network } from '../../../../shared/doctor/paths/network.js';
 import { domainOf, walk } from '../../../../shared/doctor/paths/walk.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { LookupResult } from '../../../../shared/live/index.js';
+import { hostNameIn } from '../../../../shared/live/lookup-name.js';
 import { type PathOrigin, type TracedPath, tracedPath } from '../../../../shared/live/lookup-path.js';
 import { complete, visibleIn } from '../../../../shared/reading.js';
 import { msg } from '../../../../shared/text/index.js';
@@ -108,7 +109,7 @@ async function trace(
       [...own, ...others.flatMap(([, agents]) => agents)],
     );
     const domains = [...evidence.agents.flatMap((agent) => agent.domains), found.settings.domain];
-    const asked = written.trim().toLowerCase();
+    const asked = hostNameIn(written).trim().toLowerCase();
     const absolute = asked.replace(/\.$/, '');
     const name =
       domainOf(domains, absolute) !== undefined && absolute.includes('.')

@@ -1,6 +1,7 @@
 /** Selects the HTTP proxy for an address by the rules of Consul's CLI: https://pkg.go.dev/golang.org/x/net/http/httpproxy */
-import { isOnThisComputer } from '../../topology/connection.js';
-import { insideOf, isIpAddress } from '../../values/index.js';
+
+import { insideOf, isIpAddress } from '../values/index.js';
+import { isOnThisComputer } from './connection.js';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
