@@ -1,5 +1,5 @@
 /** HTTP requests from this computer to buckets and registries. */
-import { parseProxy, proxyVariable } from '../../shared/topology/proxy.js';
+import { parseProxy, proxyVariable } from '../../shared/values/proxy.js';
 import type { WebRequest } from './web-messages.js';
 
 /** Sends a request without cookies or a cache. A redirect is returned, not followed: it must not receive credentials. */

@@ -1,7 +1,7 @@
 /** `connection`: a cluster that is reached at the address of its HTTP API, without hosts. */
 import { z } from 'zod';
 import { msg } from '../text/message.js';
-import { isLoopback } from '../values/index.js';
+import { isOnThisComputer } from '../values/index.js';
 import { type Rule, SECRET_VALUE, uuid } from './fields.js';
 import { refuse, secret, text } from './text-shape.js';
 
@@ -98,12 +98,6 @@ export type Connection = Readonly<z.infer<typeof connectionSchema>>;
 
 /** Returns a valid address as it is requested, shown and consented to: with an ASCII host name, and without a trailing slash. */
 export const baseUrl = (written: string): string => new URL(written).href.replace(/\/+$/, '');
-
-/** Returns whether a valid address is on this computer's loopback. */
-export function isOnThisComputer(written: string): boolean {
-  const { hostname } = new URL(written);
-  return hostname === 'localhost' || isLoopback(hostname.replace(/^\[|\]$/g, ''));
-}
 
 /** Returns whether requests to a valid address leave this computer unencrypted. */
 export const isPlainHttp = (written: string): boolean =>

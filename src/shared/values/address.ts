@@ -133,3 +133,9 @@ export function insideOf(networks: readonly string[]): (text: string) => boolean
     );
   };
 }
+
+/** Returns whether a valid URL is on this computer's loopback. */
+export function isOnThisComputer(written: string): boolean {
+  const { hostname } = new URL(written);
+  return hostname === 'localhost' || isLoopback(hostname.replace(/^\[|\]$/g, ''));
+}

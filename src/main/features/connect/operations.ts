@@ -1,13 +1,15 @@
 /** Creates the document of a cluster that is connected by address. */
+
 import { randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { NewClusterQuestion } from '../../../shared/live/identity.js';
 import { msg, type Text } from '../../../shared/text/index.js';
-import { baseUrl, type Connection, isOnThisComputer } from '../../../shared/topology/connection.js';
+import { baseUrl, type Connection } from '../../../shared/topology/connection.js';
 import { readTopology, setField } from '../../../shared/topology/index.js';
 import { addressDocument } from '../../../shared/topology/serialise.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { isOnThisComputer } from '../../../shared/values/index.js';
 import type { ConsulApi } from '../../consul/client.js';
 import { type AddressDocument, acceptCluster, findCluster, idsOf } from '../../engine/access/identity.js';
 import { type AccessContext, openCluster } from '../../engine/access/index.js';

@@ -9,7 +9,7 @@ import {
   isPlainHttp,
   SECRET_KEYS,
 } from '../../../shared/topology/connection.js';
-import { isNeverProxied, parseProxy, proxyVariable } from '../../../shared/topology/proxy.js';
+import { isNeverProxied, parseProxy, proxyVariable } from '../../../shared/values/proxy.js';
 import { addLines, textOf } from '../../store/lines.js';
 import { raftyardHome } from '../../store/paths.js';
 import { expandHome, readsThisComputer, sourceOf } from '../ssh/references.js';

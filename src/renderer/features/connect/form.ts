@@ -10,7 +10,7 @@ import {
   type SecretKey,
   TLS_KEYS,
 } from '../../../shared/topology/connection.js';
-import { parseProxy, proxyVariable } from '../../../shared/topology/proxy.js';
+import { parseProxy, proxyVariable } from '../../../shared/values/proxy.js';
 
 type Fields = Readonly<Record<Exclude<keyof Connection, 'serverIds'>, string>>;
 

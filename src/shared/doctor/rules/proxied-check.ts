@@ -2,7 +2,7 @@
 
 import type { ObservedCheck } from '../../live/index.js';
 import { ifManaged, msg, suggest } from '../../text/index.js';
-import { proxyVariable } from '../../topology/proxy.js';
+import { proxyVariable } from '../../values/proxy.js';
 import type { Case } from './case.js';
 
 /** The scheme and host in Consul's summary of a response, or in Go's error. */

@@ -1,5 +1,5 @@
 /** Reads the variables of a connection from pasted lines of sh, fish, csh, cmd, PowerShell, env files or YAML. Nothing is run. */
-import type { Variables } from '../../topology/proxy.js';
+import type { Variables } from '../../values/proxy.js';
 
 const NAME = 'CONSUL_[A-Z_]+|(?:HTTPS?|NO)_PROXY|(?:https?|no)_proxy';
 const MENTION = new RegExp(String.raw`(?<![\w$%{/.]|env:)(?:${NAME})\b`, 'g');

@@ -4,7 +4,7 @@
  */
 import { type Message, msg } from '../../text/index.js';
 import { type Connection, ENVIRONMENT, TLS_KEYS } from '../../topology/connection.js';
-import { proxyVariable, type Variables } from '../../topology/proxy.js';
+import { proxyVariable, type Variables } from '../../values/proxy.js';
 
 const DEFAULT_ADDRESS = '127.0.0.1:8500';
 

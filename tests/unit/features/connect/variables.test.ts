@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { pastedVariables } from '../../../../src/shared/features/connect/pasted.js';
-import { parseProxy, proxyVariable } from '../../../../src/shared/topology/proxy.js';
+import { parseProxy, proxyVariable } from '../../../../src/shared/values/proxy.js';
 
 const read = (text: string) => pastedVariables(text.replaceAll('NAME', 'CONSUL_HTTP_TOKEN'));
 

@@ -1,7 +1,6 @@
 /** Selects the HTTP proxy for an address by the rules of Consul's CLI: https://pkg.go.dev/golang.org/x/net/http/httpproxy */
 
-import { insideOf, isIpAddress } from '../values/index.js';
-import { isOnThisComputer } from './connection.js';
+import { insideOf, isIpAddress, isOnThisComputer } from './address.js';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
