@@ -91,6 +91,7 @@ export class Continuity {
       isLockHeld,
       emptyAnswers: resolver.empty,
       isRestore: operation.startsWith('restore'),
+      isEarlyReturn: operation === 'recover-early-return',
       output: operator.transcript.slice(logged),
     });
     const places = instances.map((machine) => `${machine.name} (${fateOf(machine)})`).join(', ');

@@ -11,6 +11,8 @@ export interface Observed {
   readonly emptyAnswers: readonly string[];
   /** The step restored a snapshot, which replaces sessions and the catalog. */
   readonly isRestore: boolean;
+  /** The lost servers returned during a killed recovery, and may have declared the stopped survivor failed. */
+  readonly isEarlyReturn?: boolean;
   /** What the step's commands printed. */
   readonly output: string;
 }
@@ -32,8 +34,11 @@ export function unexcusedLosses(observed: Observed): string[] {
     losses.push(`the lock ${LOCK} was lost with its node, which no plan announced`);
   if (emptyAnswers.length === 0 || instances.every((fate) => fate === 'damaged')) return losses;
   const empty = `${emptyAnswers.length} DNS answers for ${RESOLVED} were empty (${emptyAnswers.slice(0, 5).join(', ')})`;
+  const isAnnounced =
+    announces(output, 'single-instance', RESOLVED) ||
+    (observed.isEarlyReturn && announces(output, 'recover', 'can drop out of discovery'));
   if (instances.filter((fate) => fate === 'kept').length > 1)
     losses.push(`${empty}, although both instances stayed`);
-  else if (!announces(output, 'single-instance', RESOLVED)) losses.push(`${empty}, which no plan announced`);
+  else if (!isAnnounced) losses.push(`${empty}, which no plan announced`);
   return losses;
 }

@@ -7,6 +7,11 @@ const RESTORE = 'It replaces all keys, services, sessions, ACLs and settings in 
 
 const lost = { isLockHeld: false };
 const empty = { emptyAnswers: ['12:00 on docker01'] };
+const recovery: Partial<Observed> = {
+  ...empty,
+  instances: ['kept', 'damaged'],
+  output: 'confirm recover: Services can drop out of discovery',
+};
 
 const judge = (change: Partial<Observed>): string[] =>
   unexcusedLosses({
@@ -26,6 +31,10 @@ describe('the judge of locks and DNS answers', () => {
     ['an announced gap of the last instance', { ...empty, instances: ['kept', 'removed'], output: SINGLE }],
     ['what a power cut causes', { ...lost, ...empty, holder: 'damaged', instances: ['damaged', 'damaged'] }],
     ['what a recovery announces', { ...lost, output: 'confirm recover: applications may lose their locks' }],
+    [
+      'the announced gap of a survivor that a killed recovery left stopped',
+      { ...recovery, isEarlyReturn: true },
+    ],
     ['what a restore announces', { ...lost, ...empty, isRestore: true, output: RESTORE }],
   ])('accepts %s', (_, change) => {
     expect(judge(change)).toEqual([]);
@@ -44,6 +53,7 @@ describe('the judge of locks and DNS answers', () => {
       { ...empty, instances: ['kept', 'damaged'] },
       'no plan announced',
     ],
+    ['a gap during any other recovery', recovery, 'no plan announced'],
     ['a restore that announces nothing', { ...lost, isRestore: true }, 'was lost'],
   ])('rejects %s', (_, change, reason) => {
     expect(judge(change)).toEqual([expect.stringContaining(reason)]);

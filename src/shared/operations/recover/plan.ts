@@ -161,7 +161,7 @@ function addIssues(builder: PlanBuilder, { datacenter, missing, survivors }: Out
   builder.issue({
     severity: 'confirm',
     code: 'recover',
-    message: msg`${datacenter} continues with ${names}, without ${missing.map(({ name }) => name)}. Data that only the missing servers had is lost, and applications may lose their locks. If they start again with their old data, they can elect their own leader: never start them until they are wiped`,
+    message: msg`${datacenter} continues with ${names}, without ${missing.map(({ name }) => name)}. Data that only the missing servers had is lost, and applications may lose their locks. If they start again with their old data, they can elect their own leader: never start them until they are wiped. Services on the remaining servers can drop out of discovery while their agents are stopped`,
   });
   if (best?.lastIndex !== undefined)
     builder.issue({
