@@ -264,8 +264,8 @@ describe('a restore', () => {
     hosts.failing = /catalog\/services/;
     const { found, notes } = await settled();
     expect([found, english(notes.at(-1) ?? '')]).toEqual([
-      null,
-      expect.stringMatching(/^Could not read the services/),
+      early.found,
+      expect.stringMatching(/^The list of services may be incomplete/),
     ]);
   });
 

@@ -52,6 +52,12 @@ export async function withSettledServices(
     return { ...restored, found: { ...found, services: await readServices(cluster, datacenter) } };
   } catch (error) {
     const reason = signal.aborted ? msg`the cluster did not respond in time` : errorText(error);
-    return { ...restored, found: null, notes: [...notes, msg`Could not read the services: ${reason}`] };
+    return {
+      ...restored,
+      notes: [
+        ...notes,
+        msg`The list of services may be incomplete, because it could not be read again after the wait: ${reason}`,
+      ],
+    };
   }
 }
