@@ -118,10 +118,12 @@ function startOf(
 
 /** The process also has the variables that a container's entrypoint has set. */
 function proxyOf(found: FoundAgent): AgentRuntime['proxy'] {
-  const env = { ...found.env, ...found.process?.env };
-  const variables = ['HTTP_PROXY', 'HTTPS_PROXY', 'http_proxy', 'https_proxy'].filter((name) => env[name]);
+  const ofAgent = { ...found.env, ...found.process?.env };
+  const variables = ['HTTP_PROXY', 'HTTPS_PROXY', 'http_proxy', 'https_proxy'].filter(
+    (name) => ofAgent[name],
+  );
   // Anything but a name, an address or a network matches nothing, and may be a misplaced login.
-  const exempt = (env['NO_PROXY'] || env['no_proxy'] || '')
+  const exempt = (ofAgent['NO_PROXY'] || ofAgent['no_proxy'] || '')
     .split(/[\s,]+/)
     .filter((one) => /^[\w.*:/[\]-]{1,253}$/.test(one));
   return variables.length === 0 ? undefined : { variables, exempt };
