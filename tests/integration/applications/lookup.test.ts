@@ -176,8 +176,10 @@ describe('a lookup', () => {
       for (const [name, reason] of Object.entries(reasons)) {
         const { code, stdout } = await raftyard('lookup', file, name, '--from', host);
         expect([code, stdout]).toEqual([1, expect.stringContaining(reason)]);
-        expect(stdout).toContain('raftyard doctor');
       }
+      // The text has advice only for the first broken hop, which here is the host's resolv.conf.
+      const { stdout } = await raftyard('lookup', file, 'billing.service.consul', '--from', host, '--json');
+      expect(stdout).toContain('raftyard doctor');
     } finally {
       await rootScript(topology, host, `${agent}/deregister/shop.io`);
     }
