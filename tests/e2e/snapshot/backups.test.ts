@@ -122,10 +122,12 @@ describe('a secured cluster', { timeout: 300_000 }, () => {
     await page.getByTestId('restore-snapshot').click();
     await page.getByTestId('restored').waitFor(LONG);
     await page.keyboard.press('Enter');
-    // One is from before the restore. The other is the copy of a host's snapshot that the dialog offered first.
-    await expect.poll(() => backups.rows.filter({ hasText: 'this computer' }).count()).toBe(2);
+    // One is from before the restore. The dialog has also copied a host's snapshot, unless the file was chosen first.
+    const local = () => backups.rows.filter({ hasText: 'this computer' }).count();
+    await expect.poll(local, LONG).toBeGreaterThan(0);
     await backups.backUp((dialog) => dialog.getByLabel('Snapshots to keep').fill('1'));
-    await page.getByText('2 older snapshots were deleted.').waitFor();
+    await page.getByText(/(1 older snapshot was|2 older snapshots were) deleted/).waitFor();
+    await expect.poll(local, LONG).toBe(1);
   });
 
   it('reports lost quorum and can still save a stale snapshot', async ({ app, page, main }) => {
