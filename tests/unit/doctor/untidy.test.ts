@@ -25,14 +25,22 @@ it.each(Object.keys(REPORTS))('finds no fault in %s, and names all its risks in 
 
 it.each([
   ['u03-prometheus-inventory', /mysqld_exporter/g, 'orders', 'service-down'],
+  ['u03-prometheus-inventory', /mysqld_exporter/g, 'metrics-api', 'service-down'],
+  ['u03-prometheus-inventory', /mysqld_exporter/g, 'api-8080', 'service-down'],
+  ['u03-prometheus-inventory', /(?<=:)9104\b/g, '8080', 'service-down'],
   ['u04-traefik-and-registrator', /wiki-443/g, 'wiki', 'instance-not-listening'],
+  ['u04-traefik-and-registrator', /wiki-443/g, 'api-443', 'instance-not-listening'],
+  ['u04-traefik-and-registrator', /wiki-443/g, 'blog-443', 'instance-not-listening'],
   [
     'u08-nomad-home-lab',
     /("node":"node3","id":"consul-ui","service":)"consul-ui"/g,
-    '$1"orders"',
+    '$1"orders-8080"',
     'member-failed',
   ],
-])('finds a fault in %s if an application has lost its last instance', (name, old, by, code) => {
-  const { evidence } = parseReport(JSON.stringify(REPORTS[`${name}/host`]).replaceAll(old, by), name);
-  expect(faultsOf(evaluate(evidence, [{ code }]))).toMatchObject([{ code }]);
-});
+])(
+  'finds the application that has lost its last instance in %s, with %s replaced by %s',
+  (name, old, by, code) => {
+    const { evidence } = parseReport(JSON.stringify(REPORTS[`${name}/host`]).replaceAll(old, by), name);
+    expect(faultsOf(evaluate(evidence, [{ code }]))).toMatchObject([{ code }]);
+  },
+);

@@ -7,7 +7,16 @@ import type { LiveProblem } from '../../live/types.js';
 import { visibleIn } from '../../reading.js';
 import { firstOf, ifManaged, msg } from '../../text/index.js';
 import { RESTORE_TOKEN } from '../managed-advice.js';
-import { type Agent, type Case, type Cause, observed, placeOfAgent, quoted, saw } from '../rules/case.js';
+import {
+  type Agent,
+  type Case,
+  type Cause,
+  linesIn,
+  observed,
+  placeOfAgent,
+  quoted,
+  saw,
+} from '../rules/case.js';
 import { isIdOf, isMissed } from './callers.js';
 import type { CatalogAgent } from './evidence.js';
 import type { Catalog } from './view.js';
@@ -55,14 +64,14 @@ function about({ agent }: Registry, ids: readonly string[], cause: Omit<Cause, '
 }
 
 /** Returns whether a snapshot was restored shortly before a time. It brings back old instances, which their agents then remove. */
-function followsRestore({ evidence: { history }, agents }: Case, at: number): boolean {
-  const lines = [
-    ...agents.flatMap(({ seen }) => visibleIn(seen.log) ?? []),
-    ...(history?.agents ?? []).flatMap((log) => log.lines.map(({ first, text }) => ({ at: first, text }))),
-  ];
+function followsRestore(c: Case, { datacenter }: Agent, at: number): boolean {
   return [
-    ...lines.flatMap((line) => (line.text.includes('restored user snapshot') ? line.at : [])),
-    ...(history?.runs ?? []).flatMap(({ operation, first }) => (operation.includes('restore') ? first : [])),
+    ...linesIn(c, datacenter).flatMap((line) =>
+      line.text.includes('restored user snapshot') ? line.at : [],
+    ),
+    ...(c.evidence.history?.runs ?? []).flatMap(({ operation, first }) =>
+      operation.includes('restore') ? first : [],
+    ),
   ].some((restored) => restored <= at + REACTION_MS && restored > at - REMOVAL_MS);
 }
 
@@ -87,7 +96,7 @@ const onlyInCatalog: Rule = (c, registry) => {
         }
       : {
           code: 'catalog-registration-removed',
-          mayBeIntended: followsRestore(c, c.at),
+          mayBeIntended: followsRestore(c, agent, c.at),
           explains: ofUnsynced(agent),
           // Without its log, an agent that may not deregister the service looks the same.
           ...(agent.seen.log.state === 'unavailable' &&
@@ -176,7 +185,7 @@ const removedBySync: Rule = (c, registry) => {
     // Without a data directory, an agent forgets the services of its API.
     if (isAtStart(at))
       return at >= startedAt && agent.runtime?.container !== undefined && dataDir === undefined;
-    if (followsRestore(c, at)) return false;
+    if (followsRestore(c, agent, at)) return false;
     if (known.has(id) || refusals.some((line) => Math.abs(line.at - at) < REACTION_MS)) return false;
     const isAfterReload = changedAt > startedAt && changedAt > at - RELOAD_MS;
     return count > 1 || (storedAt !== undefined && storedAt < at - REACTION_MS && !isAfterReload);

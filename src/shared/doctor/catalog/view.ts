@@ -44,6 +44,9 @@ export function catalogsOf(c: Case): Catalog[] {
   });
 }
 
+export const instancesIn = (c: Case, datacenter: string): readonly Instance[] =>
+  catalogsOf(c).find(({ name }) => name === datacenter)?.instances ?? [];
+
 export const isCritical = ({ checks }: Instance): boolean =>
   checks.some(({ status }) => status === 'critical');
 

@@ -7,6 +7,7 @@ import { oncePer } from '../../memo.js';
 import { type Gap, gapOf, visibleIn } from '../../reading.js';
 import { english, type Message, msg } from '../../text/index.js';
 import { isIncidental } from '../catalog/callers.js';
+import { instancesIn, isCritical } from '../catalog/view.js';
 import { JOIN_CODES, START_CODES } from '../codes/agents.js';
 import { LOAD_FAULTS } from '../codes/load.js';
 import type { PathCode } from '../codes/paths.js';
@@ -107,7 +108,17 @@ function mayBeClosed(c: Case, { trip, service, hasIgnoredLine }: Walked, { code 
       (one) =>
         one.trip.dns && one.trip.host === trip.host && one.service !== 'consul' && !firstBroken(one.hops),
     );
-  return code === 'instance-blocked' || code === 'instance-unroutable' || isIncidental(service ?? '');
+  if (code === 'instance-blocked' || code === 'instance-unroutable') return true;
+  // Only a sample of the services is tried.
+  const failed = new Set(
+    walked(c).flatMap((one) =>
+      one.hops.some(({ kind, state }) => kind === 'instance' && state === 'broken') ? one.service : [],
+    ),
+  );
+  const all = instancesIn(c, trip.datacenter);
+  const own = all.filter((one) => one.service === service);
+  const working = all.filter((one) => !isCritical(one) && !failed.has(one.service));
+  return own.length > 0 && own.every((one) => isIncidental(one, working));
 }
 
 const pathCauses: CauseRule = (c) => {

@@ -132,6 +132,19 @@ export const eachPool = (c: Case): Configured[][] => [
 export const isOnHost = ({ machine }: Agent, address: string): boolean =>
   machine?.addresses.some((one) => sameAddress(one, address)) ?? false;
 
+/** Returns the recent and the earlier log lines of a datacenter's agents, oldest first. */
+export function linesIn(c: Case, datacenter: string) {
+  const isHere = (one: { readonly datacenter: string }): boolean => one.datacenter === datacenter;
+  return [
+    ...(c.evidence.history?.agents ?? [])
+      .filter(isHere)
+      .flatMap((log) => log.lines.map(({ first, text }) => ({ host: log.host, at: first, text }))),
+    ...c.agents
+      .filter(isHere)
+      .flatMap(({ host, seen }) => (visibleIn(seen.log) ?? []).map((line) => ({ host, ...line }))),
+  ].sort((a, b) => a.at - b.at);
+}
+
 export const placeOfAgent = ({ datacenter, node, host }: Agent): FindingPlace => ({ datacenter, node, host });
 
 export const observed = (host: string, at: number, text: Text): Observation => ({

@@ -7,6 +7,7 @@ import { visibleIn } from '../../reading.js';
 import { firstOf, type Message, msg } from '../../text/index.js';
 import { addressOf, endpoint, isLoopback, parseEndpoint, sameAddress } from '../../values/index.js';
 import { isMissed } from '../catalog/callers.js';
+import { answersCheck, instancesIn } from '../catalog/view.js';
 import type { FindingCode } from '../codes.js';
 import { listeningElsewhere } from '../paths/connect.js';
 import { Network } from '../paths/network.js';
@@ -162,9 +163,8 @@ function withLatestOutput({ agents }: Case, datacenter: string, check: ObservedC
   return output ? { ...check, output } : check;
 }
 
-function servicesOn({ evidence }: Case, datacenter: string, nodes: readonly string[]): string[] {
-  const read = evidence.catalog?.datacenters.find(({ name }) => name === datacenter);
-  const instances = (read && visibleIn(read.instances)) ?? [];
+function servicesOn(c: Case, datacenter: string, nodes: readonly string[]): string[] {
+  const instances = instancesIn(c, datacenter);
   return [...new Set(instances.flatMap(({ node, service }) => (nodes.includes(node) ? service : [])))];
 }
 
@@ -194,7 +194,11 @@ function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[],
     !failing.has(`${node} ${id}`) && !failing.has(`${node} `);
   const down = new Set(critical.flatMap(({ id, node }) => (id === SERF ? node : [])));
   const withAgent = new Set(checks.flatMap(({ id, node }) => (id === SERF ? node : [])));
-  const around = { checks, healthy: [...instances.values()].flat().filter(isHealthy) };
+  const around = {
+    checks,
+    healthy: [...instances.values()].flat().filter(isHealthy),
+    answering: instancesIn(c, datacenter).filter(answersCheck),
+  };
   const judged = critical
     .filter(({ id, node }) => !down.has(node) && !isMaintenanceCheck(id))
     .map((check) => withLatestOutput(c, datacenter, check))
@@ -223,13 +227,11 @@ function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[],
         ).length > 0;
       if (isRecreated) return { check, instance, verdict: RECREATED };
       if (check.output === '' && !withAgent.has(check.node)) return { check, instance, verdict: NOT_RUN };
-      const idle =
-        twins.some(({ port }) => port === instance?.port) || isMissed(c, [check.service])
-          ? undefined
-          : whyIdle(check, instance, around);
+      const isReplaced = twins.some(({ port }) => port === instance?.port);
+      const idle = isReplaced || isMissed(c, [check.service]) ? undefined : whyIdle(check, instance, around);
       if (idle) return { check, instance, verdict: asIdle(idle) };
       const proxied = proxiedCheck(c, check);
-      const verdict: Verdict = twins.some(({ port }) => port === instance?.port)
+      const verdict: Verdict = isReplaced
         ? ZOMBIE
         : proxied === undefined && asksLoopback(c, check, instance)
           ? AT_LOOPBACK

@@ -1,7 +1,6 @@
 /** Reads from the agents' logs how members have gone from a gossip pool. */
-import { visibleIn } from '../../reading.js';
 import type { Observation } from '../types.js';
-import { type Case, observed } from './case.js';
+import { type Case, linesIn, observed } from './case.js';
 
 export interface Departure {
   /**
@@ -17,17 +16,8 @@ const FORCED = /Force leaving node: node="?([^\s"]+)/;
 
 /** Returns the members that have not joined again, by name. */
 export function departuresIn(c: Case, datacenter: string, pool: 'lan' | 'wan'): Map<string, Departure> {
-  const isHere = (one: { readonly datacenter: string }): boolean => one.datacenter === datacenter;
-  const lines = [
-    ...(c.evidence.history?.agents ?? [])
-      .filter(isHere)
-      .flatMap((log) => log.lines.map(({ first, text }) => ({ host: log.host, at: first, text }))),
-    ...c.agents
-      .filter(isHere)
-      .flatMap(({ host, seen }) => (visibleIn(seen.log) ?? []).map((line) => ({ host, ...line }))),
-  ].sort((a, b) => a.at - b.at);
   const gone = new Map<string, Departure>();
-  for (const { host, at, text } of lines) {
+  for (const { host, at, text } of linesIn(c, datacenter)) {
     const [, own, event, forced, name = FORCED.exec(text)?.[1]] = EVENT.exec(text) ?? [];
     if (name === undefined || (own ?? pool) !== pool) continue;
     const [before, seen] = [gone.get(name), observed(host, at, text)];

@@ -76,7 +76,7 @@ export function areDispensable({ evidence, ...c }: LiveCase, down: readonly [Dow
     catalog.instances.flatMap((one) => (names.has(one.node) || isCritical(one) ? [] : one.service)),
   );
   return catalog.instances.every(
-    ({ node, service }) => !names.has(node) || served.has(service) || isIncidental(service),
+    (one) => !names.has(one.node) || served.has(one.service) || isIncidental(one),
   );
 }
 

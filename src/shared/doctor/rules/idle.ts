@@ -3,6 +3,7 @@ import type { ObservedCheck, ObservedInstance } from '../../live/index.js';
 import { isMaintenanceCheck } from '../../live/maintenance.js';
 import { type Message, msg } from '../../text/index.js';
 import { isIncidental } from '../catalog/callers.js';
+import type { CatalogInstance } from '../catalog/evidence.js';
 
 /** The roles that only one instance has at a time. */
 const LEADING = /(?<![a-z])(primary|master|leader|active|write|rw|vip)(?![a-z])/i;
@@ -20,6 +21,8 @@ interface Surroundings {
   readonly checks: readonly ObservedCheck[];
   /** The healthy instances of the services that have a critical check. */
   readonly healthy: readonly ObservedInstance[];
+  /** The instances of any service that have just answered a check. */
+  readonly answering: readonly CatalogInstance[];
 }
 
 function isStandby(
@@ -50,7 +53,7 @@ function isStandby(
 const isProxy = (service: string): boolean => service.endsWith('-sidecar-proxy');
 
 /** Returns whether callers can do without a failing instance: others take its place, or its service is not one that applications call. */
-export function isDispensable(own: ObservedInstance, { checks, healthy }: Surroundings): boolean {
+export function isDispensable(own: ObservedInstance, { checks, healthy, answering }: Surroundings): boolean {
   const others = healthy.filter(({ service }) => service === own.service);
   if (others.length > 0) return !LEADING.test(own.id) || others.some(({ id }) => LEADING.test(id));
   // Only a proxy calls another proxy.
@@ -58,7 +61,7 @@ export function isDispensable(own: ObservedInstance, { checks, healthy }: Surrou
     return !checks.some(
       ({ service, name, status }) => isProxy(service) && status === 'passing' && !name.includes('Alias'),
     );
-  return isIncidental(own.service);
+  return isIncidental(own, answering);
 }
 
 /** Returns the sentence that says why a critical check does no harm; undefined if nothing suggests that. */
