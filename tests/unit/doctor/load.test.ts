@@ -146,6 +146,12 @@ describe('two healthy servers with other measurements', () => {
     expect(needsConfirming(busy, [])).toBe(false);
   });
 
+  it('are measured again under a small CPU quota, even if the brief reading was quiet', () => {
+    const quiet = (cores: number) =>
+      agent('node1', [{}], { ms: 650, cpuMs: 10, quota: { cores, throttled: 0 } });
+    expect([0.2, 2].map((cores) => needsConfirming(quiet(cores), []))).toEqual([true, false]);
+  });
+
   it('have a note if the requests come from agents that were not read', () => {
     const { health, notes } = evaluate(withLoad(agent('node1', [{ received: 9000 }])));
     expect([health, ...notes.map(({ code }) => code)]).toEqual(['healthy', 'load-elsewhere']);

@@ -48,7 +48,7 @@ export function confirmedUsage(load: AgentLoad | undefined): Usage | undefined {
   return usage !== undefined && usage.ms >= 0.9 * CONFIRMING_MS ? usage : undefined;
 }
 
-/** Returns whether a brief reading shows trouble, or a load that began after the agent's last interval. */
+/** Returns whether a brief reading shows trouble or may have missed it, as with a load that began after the agent's last interval. */
 export function needsConfirming(load: AgentLoad, peers: readonly AgentLoad[]): boolean {
   const [latest, usage, { applied }] = [latestOf(load), visibleIn(load.usage), load];
   const writes = applied === undefined ? 0 : perSecond(applied.to - applied.from, applied.ms);
@@ -62,6 +62,8 @@ export function needsConfirming(load: AgentLoad, peers: readonly AgentLoad[]): b
         isSlow(latest.dns, SLOW_READ_MS) ||
         (isBusy && perSecond(requests) < 3 * QUIET.writesPerS))) ||
     (usage !== undefined && (isThrottled(usage) || lacksMemory(usage) || dropsQueries(usage))) ||
+    // A brief reading can fall between two bursts, each of which uses up a small quota.
+    (usage?.quota?.cores ?? 1) < 1 ||
     entriesBehind(load, peers) > 0
   );
 }
