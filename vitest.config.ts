@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { basename } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { hasDisplay } from './scripts/lib/display.mjs';
@@ -14,7 +15,10 @@ const WINDOW_LANES = hasDisplay() ? 1 : LANES;
 
 /** Vitest starts with the largest files. These are small but take over a minute, and would leave one lane running alone at the end. */
 const LONG =
-  /\/(a11y|adoption|adoption-container|busy-host|drill|exports-ansible|whole-cluster|firewall|install|interrupted|keyring|lab|leaderless|leaving|lifecycle|lying-host|migration|plan-reads|plan-safety|production-cluster|replace-all|resolver|secure-wan|split-servers|team|three-ways|tokens|try|twin|upgrade)\.test\.ts$/;
+  /\/(a11y|adoption|adoption-container|busy-host|drill|exports-ansible|whole-cluster|firewall|install|keyring|lab|leaderless|leaving|lost-laptop|lying-host|migration|plan-reads|plan-safety|production-cluster|recover|recreate-interrupted|replace-all|secure-wan|split-servers|team|three-ways|tokens|try|twin|upgrade)\.test\.ts$/;
+
+/** These files start further hosts, and keep them under constant lookups. Side by side they would slow each other down. */
+const APART: Readonly<Record<string, number>> = { 'lifecycle.test.ts': -1, 'resolver.test.ts': 2.5 };
 
 /** Some files need firewalld only for the tests that CI leaves out, and call this under a condition. */
 const WITH_FIREWALLD =
@@ -41,6 +45,8 @@ const WITH_SHORTCUTS = {
  */
 function rankOf({ moduleId, project }: TestSpecification): number {
   if (project.name === 'integration' && !usesRange([moduleId])) return 4;
+  const own = APART[basename(moduleId)];
+  if (own !== undefined) return own;
   return (WITH_FIREWALLD.test(readFileSync(moduleId, 'utf8')) ? 0 : 2) + (LONG.test(moduleId) ? 0 : 1);
 }
 

@@ -20,7 +20,7 @@ import type {
 import { status } from '../../src/main/features/status/read.js';
 import { createConnector } from '../../src/main/host/index.js';
 import type { ConnectorPrompts, HostConnection, HostConnector } from '../../src/main/host/types.js';
-import type { Change } from '../../src/main/operations/cluster.js';
+import type { Change, PlannedChange } from '../../src/main/operations/cluster.js';
 import { ClusterOperations } from '../../src/main/operations/cluster.js';
 import { execInHost } from '../../src/main/range/exec.js';
 import { rangeTopology } from '../../src/main/range/index.js';
@@ -39,6 +39,7 @@ import { ownOf } from '../lane.js';
 import { shortcuts } from '../shortcuts.js';
 import { temporaryFolder } from '../temporary.js';
 import { sourceOf } from './secrets.js';
+import { more } from './steps.js';
 import { REMOVE_CONTAINERS, wipeScript, ZONE_RULES } from './wipe.js';
 
 export { until } from '../until.js';
@@ -236,7 +237,7 @@ interface RunOptions extends Pick<ApplyOptions, 'secrets' | 'imageArchive'> {
   onStep?(event: ProgressEvent): void;
 }
 
-/** Makes a change as a user does: plans it, then applies the plan, which the product makes again under the hosts' locks. */
+/** Makes a change as `--yes` does. `test:more` confirms a plan instead, which the product then makes again under the hosts' locks. */
 export async function runChange(topology: Topology, change: Change, options: RunOptions): Promise<Applied> {
   const { secrets, imageArchive, breakLock = false, signal = new AbortController().signal } = options;
   const events: Rendered<ProgressEvent>[] = [];
@@ -246,8 +247,18 @@ export async function runChange(topology: Topology, change: Change, options: Run
   };
   const operations = operationsOn(topology, secrets);
   try {
-    const planned = await operations.plan(topology, change, { signal, imageArchive, apply: true });
-    const summary = await operations.apply(planned, { signal, onEvent, breakLock });
+    const run = { signal, onEvent, breakLock };
+    let planned = more.MORE
+      ? await operations.plan(topology, change, { signal, imageArchive, apply: true })
+      : undefined;
+    const review = async (shown: PlannedChange): Promise<boolean> => {
+      planned = shown;
+      return true;
+    };
+    const summary = await (planned
+      ? operations.apply(planned, run)
+      : operations.planAndApply(topology, change, { ...run, imageArchive, review }));
+    if (planned === undefined || summary === null) throw new Error('the change ran without a plan');
     return { plan: planned.plan, summary: renderMessages(summary), events };
   } finally {
     if (secrets !== undefined) await sourceOf(secrets).reload();

@@ -452,14 +452,21 @@ describe('a registrar', () => {
     300_000,
   );
 
-  it('moves with a migration of the only server', async () => {
-    topology = { ...topology, datacenters: placed('docker03', 'docker02') };
-    await apply();
-    expect(await remains('docker01')).toBe('');
-    await run('docker03', 'web', '-p 8080:80 -l SERVICE_NAME=web');
-    await resolvesTo('web', await published('docker02', 'docker03'), 'docker03');
-    expect(await changesLeft(topology, secrets)).toBe(0);
-  }, 400_000);
+  const SERVER = more.MORE ? 'docker03' : 'docker01';
+
+  // In CI, lifecycle.test.ts migrates servers with registrars.
+  more.it(
+    'moves with a migration of the only server',
+    async () => {
+      topology = { ...topology, datacenters: placed('docker03', 'docker02') };
+      await apply();
+      expect(await remains('docker01')).toBe('');
+      await run('docker03', 'web', '-p 8080:80 -l SERVICE_NAME=web');
+      await resolvesTo('web', await published('docker02', 'docker03'), 'docker03');
+      expect(await changesLeft(topology, secrets)).toBe(0);
+    },
+    400_000,
+  );
 
   it('is removed with its services and its token when it is turned off', async () => {
     const token = secrets.value(registrarToken('node2'));
@@ -468,10 +475,10 @@ describe('a registrar', () => {
     const plan = await apply();
     expect(kinds(plan.steps, 'registrar-remove')).toHaveLength(2);
     expect(said(plan, 'registrations-end').join()).toMatch(/docker02: .*web/);
-    expect(await resolved('web', 'docker03')).toEqual([]);
+    expect(await resolved('web', SERVER)).toEqual([]);
     expect(await curl('docker02', secrets.value(MANAGEMENT_TOKEN), '/v1/agent/services')).toBe('{}');
-    expect(await curl('docker03', token, '/v1/acl/token/self')).toContain('not found');
-    expect([await remains('docker02'), await remains('docker03')]).toEqual(['', '']);
+    expect(await curl(SERVER, token, '/v1/acl/token/self')).toContain('not found');
+    expect([await remains('docker02'), await remains(SERVER)]).toEqual(['', '']);
     expect(await changesLeft(topology, secrets)).toBe(0);
   }, 300_000);
 
@@ -479,9 +486,9 @@ describe('a registrar', () => {
     const off = topology;
     topology = { ...off, registerContainers: {} };
     await apply();
-    await resolvesTo('web', await published('docker02', 'docker03'), 'docker03');
+    await resolvesTo('web', await published('docker02', SERVER), SERVER);
     expect((await destroyAll(topology, true)).failed).toEqual([]);
-    for (const host of ['docker02', 'docker03']) {
+    for (const host of ['docker02', SERVER]) {
       expect(await on(host, 'docker ps -aq -f label=raftyard.registrar; ls -A /opt')).not.toMatch(
         /consul|\w{12}/,
       );

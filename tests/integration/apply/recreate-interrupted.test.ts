@@ -1,13 +1,17 @@
-/** The next apply resumes a re-creation that was interrupted by cancelling or by quitting the app. */
+/** The next apply resumes a re-creation that was interrupted by cancelling, by quitting the app or by a fault. */
 
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { english } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { interruptedApply } from '../../soak/moments.js';
+import { expectSurvived } from '../../soak/survived.js';
+import { more } from '../steps.js';
 import {
   applyTo,
   bareHosts,
   cancelledAt,
   changesLeft,
+  ensureHealthyCluster,
   onHost,
   planFor,
   rangeDocument,
@@ -191,5 +195,24 @@ describe('an interrupted re-creation', () => {
     ]);
     expect(plan.issues.some((issue) => issue.code === 'orphan')).toBe(false);
     await expectMended(changed);
+  });
+});
+
+describe('an apply with a failing host or a concurrent run', () => {
+  // Another document's cluster may be left.
+  beforeEach(() => ensureHealthyCluster(first));
+
+  // With these seeds the fault comes in the middle of the run.
+  it.each([
+    ['connection-cut', 13],
+    ...(more.MORE
+      ? ([
+          ['engine-killed', 11],
+          ['second-computer', 15],
+          ['other-document', 20],
+        ] as const)
+      : []),
+  ] as const)('resumes without losing written data: %s', async (kind, seed) => {
+    await expectSurvived(first, seed, (nth, scene) => interruptedApply(kind, nth, scene));
   });
 });

@@ -104,7 +104,7 @@ async function survivesPowerCut(): Promise<void> {
 }
 
 it('deploys the default cluster with the scripts alone', async () => {
-  await withDiscovery(3);
+  await (more.MORE ? withDiscovery(3) : withDiscovery(2, '--servers', '1'));
   await operator.export('scripts');
   expect(operator.steps).toHaveLength(4);
   await refused(1, SECOND, 'There are no secrets');
@@ -116,9 +116,11 @@ it('deploys the default cluster with the scripts alone', async () => {
   expect(await operator.follow([2, 3, 4])).toContain('A container resolves consul.service.consul');
   await startWeb();
   await reachesWeb();
-  await everywhere(
-    'ls /opt/consul/snapshots/*.snap /var/lib/docker/volumes/*/_data/raft/snapshots/*/state.bin',
-  );
+  for (const server of more.MORE ? operator.hosts : [FIRST])
+    await on(
+      server,
+      'ls /opt/consul/snapshots/*.snap /var/lib/docker/volumes/*/_data/raft/snapshots/*/state.bin',
+    );
   await expectSecretsKept();
 
   const before = await on(FIRST, FINGERPRINT);

@@ -11,12 +11,15 @@ import { givenConsul, givenSuite } from '../given.js';
 import { more } from '../steps.js';
 import { range } from '../support.js';
 
-withFirewalld();
+// In CI, secure-wan.test.ts adds and removes hosts behind firewalld.
+if (more.MORE) withFirewalld();
 
 /** Gives new names in the migration, another computer for the restore, and lost servers that return after their replacement. */
 const SEED = 9;
-/** In CI, the tests of the resolver, `apply` and `restart` already judge a rolling change by its lookups, locks and writes. */
-const SEQUENCE = `migrate,restore-wiped,recover,replace-host${more.MORE ? ',reconfigure,restart-all' : ''}`;
+/** In CI, tokens.test.ts restores onto wiped hosts, and the tests of the resolver, `apply` and `restart` judge rolling changes. */
+const SEQUENCE = more.MORE
+  ? 'migrate,restore-wiped,recover,replace-host,reconfigure,restart-all'
+  : 'migrate,recover';
 
 const name = `${range.name}-life`;
 afterAll(() => rangeDown(name));
