@@ -18,6 +18,7 @@ import { addNodeRegistration } from './cluster/node-ids.js';
 import { addBackupContainerRemovals } from './cluster/old-containers.js';
 import { noteOldHosts } from './cluster/old-hosts.js';
 import { addInOrder, type MakeTokens } from './cluster/order.js';
+import { hostsWithList } from './cluster/peer-lists.js';
 import { reportReturned } from './cluster/returned.js';
 import { atOnceBy, writesStop } from './cluster/rolling.js';
 import { addSoleServerRenames } from './cluster/sole-server.js';
@@ -281,6 +282,8 @@ const reportConsequences = phase((builder, draft) => {
 const reportLeaderless = phase((builder, draft) => {
   // Without their token the agents do not name their leader, and the plan is blocked anyway.
   if (draft.issues.some(({ code }) => code === 'secrets-missing' || code === 'secrets-needed')) return;
+  // An unfinished recovery blocks it too, and --without-leader would not help.
+  if (hostsWithList(draft.topology, draft.observed).length > 0) return;
   const alone = !draft.steps.some(changesHost);
   const restarts = draft.rollOut.change !== 'none';
   for (const datacenter of leaderlessDatacenters(draft))

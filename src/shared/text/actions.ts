@@ -68,6 +68,9 @@ const COMMANDS = {
   'wipe-returned': 'raftyard recover',
 } as const;
 
+/** These commands never choose a document by themselves. */
+const NEEDS_DOCUMENT = /^raftyard (acl-reset|recover)$/;
+
 export type HintAction = keyof typeof COMMANDS;
 
 interface Action extends Message {
@@ -87,7 +90,7 @@ export const commandOf = (name: HintAction, argument = 'ARCHIVE'): string =>
  * ``msg`Rotate the gossip key${suggest('rotate')}.` `` renders as `Rotate the gossip key (raftyard rotate).`
  */
 export const suggest = (name: HintAction, argument?: string): Action =>
-  suggestCommand(name, commandOf(name, argument));
+  suggestCommand(name, commandOf(name, argument).replace(NEEDS_DOCUMENT, '$& FILE'));
 
 /** Like {@link suggest}, with a whole command line in place of the action's own. */
 export function suggestCommand(name: HintAction, command: string, words?: readonly string[]): Action {

@@ -5,6 +5,8 @@ import { repairOf } from '../../../src/shared/doctor/repairs/index.js';
 import { parseReport, reportText } from '../../../src/shared/doctor/report.js';
 import type { InspectedEvidence } from '../../../src/shared/doctor/types.js';
 import type { AgentData, InspectedAgent } from '../../../src/shared/live/inspection.js';
+import { mergedMembers } from '../../../src/shared/live/merge.js';
+import { buildLiveState } from '../../../src/shared/live/state.js';
 import { complete, type Gap, mapReading, unavailable, visibleIn } from '../../../src/shared/reading.js';
 import { english } from '../../../src/shared/text/index.js';
 import { RPC_ISSUE } from '../../../src/shared/versions/rpc-issue.js';
@@ -155,6 +157,41 @@ it('blames an unread peer list, and not the servers that it leaves out, and offe
   expect(findings.map(({ code }) => code)).toContain('work-unfinished');
   expect(findings.map(({ code }) => code)).not.toContain('returned');
   expect(findings.map((one) => repairOf(one, interrupted)?.operation?.kind)).not.toContain('start');
+});
+
+describe('the status of a server that was declared lost', () => {
+  const evidence = recorded('healthy-after-rolling-restart', 'document');
+  const members = evidence.datacenters.flatMap((seen) => mergedMembers(seen) ?? []);
+  const problemsOf = (
+    changed: InspectedEvidence,
+    node: string,
+    id = members.find(({ name }) => name === node)?.id,
+  ) => {
+    const gone = JSON.stringify([{ node, id, since: '2026-01-01T00:00:00Z' }]);
+    return buildLiveState(replaced(changed, '"gone":[]', `"gone":${gone}`), null, evidence.startedAt)
+      .problems;
+  };
+  const failed = unavailable({ cause: 'failed', reason: 'no answer' });
+
+  it('names its return while it does not report on itself', () => {
+    const datacenters = evidence.datacenters.map((seen) => ({
+      ...seen,
+      servers: seen.servers.map((view) => ({ ...view, self: failed })),
+    }));
+    const hasReturned = (node: string, id?: string) =>
+      problemsOf({ ...evidence, datacenters }, node, id).some(({ code }) => code === 'returned');
+    expect([hasReturned('node2'), hasReturned('node2', 'older')]).toEqual([true, false]);
+  });
+
+  it('warns against starting its host, unless the server was replaced', () => {
+    const hosts = evidence.hosts.map((host, index) => (index === 1 ? { ...host, login: failed } : host));
+    const hint = (id?: string) =>
+      english(
+        problemsOf({ ...evidence, hosts }, 'node2', id).find(({ code }) => code === 'host-unreachable')
+          ?.hint ?? '',
+      );
+    expect([hint(), hint('older')]).toEqual([expect.stringContaining('must not start'), '']);
+  });
 });
 
 it('blames a server that was declared lost, and not its token, and offers no apply', () => {

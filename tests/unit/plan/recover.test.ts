@@ -1,10 +1,11 @@
 /** Recovery after a permanent loss of quorum: required confirmations, refusals, and the order of steps. */
 import { describe, expect, it } from 'vitest';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
-import { missingServers, planRecover } from '../../../src/shared/operations/recover/plan.js';
+import { afterRecovery, missingServers, planRecover } from '../../../src/shared/operations/recover/plan.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
+import { english } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 import { afterLoss as after, idOf, type Seat } from './outage.js';
@@ -173,6 +174,7 @@ describe('a server removed by a recovery', () => {
       ['docker02', 'volume-remove'],
     ]);
     expect(wipe.steps[1]?.action).toMatchObject({ source: { diverged: true, stale: true } });
+    expect(english(afterRecovery(wipe.steps) ?? '')).toMatch(/are wiped.*raftyard apply/);
     expect(codes(planDestroy(three, facts))).toEqual([]);
   });
 

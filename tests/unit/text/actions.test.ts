@@ -16,9 +16,9 @@ describe('a hint with actions', () => {
   it('shows each as a command, in both languages', async () => {
     await loadLanguage('zh');
     expect(english(hint)).toBe(
-      'Restore the recovery kit of this cluster (raftyard secrets restore KIT), or create new tokens (raftyard acl-reset).',
+      'Restore the recovery kit of this cluster (raftyard secrets restore KIT), or create new tokens (raftyard acl-reset FILE).',
     );
-    expect(format(hint, 'zh')).toMatch(/（raftyard secrets restore KIT），.*（raftyard acl-reset）。$/);
+    expect(format(hint, 'zh')).toMatch(/（raftyard secrets restore KIT），.*（raftyard acl-reset FILE）。$/);
   });
 
   it('puts the argument into the command unchanged', () => {

@@ -14,6 +14,7 @@ import type { Disk } from '../survey.js';
 import type { ContainerState, LiveProblem } from '../types.js';
 import { adoptingHosts } from './adopted.js';
 import { type Cluster, eachHost, nodesByHost, rule, wholeCluster } from './rule.js';
+import { lostServerHint } from './split.js';
 
 const STOPPED: Readonly<Record<Exclude<ContainerState, 'running'>, (node: string) => Message>> = {
   exited: (node) => msg`the container of ${node} has stopped`,
@@ -98,12 +99,17 @@ export const HOST_RULES = [
     codes: ['host-unreachable', 'docker-unavailable'],
     over: hostsWithNodes,
     needs: () => ({}),
-    check: (_, { name, login, container, node, place }) => {
+    check: (_, { name, login, container, node, place }, cluster) => {
       const [ofLogin, ofDocker] = [failureOf(login), failureOf(container)];
       if (ofLogin === undefined && ofDocker?.code === 'docker-not-running')
         return [problem('docker-unavailable', place, msg`${name}: ${ofDocker.reason}`, ofDocker.hint)];
       const found = ofLogin
-        ? problem('host-unreachable', place, msg`${name} is unreachable: ${ofLogin.reason}`, ofLogin.hint)
+        ? problem(
+            'host-unreachable',
+            place,
+            msg`${name} is unreachable: ${ofLogin.reason}`,
+            lostServerHint(cluster, place.datacenter, node.name) ?? ofLogin.hint,
+          )
         : ofDocker &&
           problem('docker-unavailable', place, msg`Docker on ${name} does not respond: ${ofDocker.reason}`);
       // Nothing shows that its agent is affected, so this is only a gap.

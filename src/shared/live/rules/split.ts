@@ -3,9 +3,9 @@ import { oncePer } from '../../memo.js';
 import { hasReturned, WIPE_HINT } from '../../plan/cluster/gone.js';
 import { pendingGone } from '../../plan/cluster/peer-lists.js';
 import { visibleIn } from '../../reading.js';
-import { msg, suggest } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import { answers, type Evidence } from '../evidence.js';
-import { bestReading } from '../merge.js';
+import { bestReading, mergedMembers } from '../merge.js';
 import { problem } from '../problems.js';
 import { elsewhereProblem, splitProblem } from '../server-sets.js';
 import { type Cluster, eachDatacenter, eachHost, rule, wholeCluster } from './rule.js';
@@ -22,6 +22,15 @@ export const goneServers = oncePer(({ hosts, survey }: Evidence) => {
   for (const { id } of pendingGone(traces)) servers.delete(id);
   return servers;
 });
+
+/** Returns the advice for a server that was declared lost, unless a newer agent is known under its name. */
+export function lostServerHint({ evidence }: Cluster, datacenter: string, name: string): Message | undefined {
+  const seen = evidence.datacenters.find((one) => one.name === datacenter);
+  const gone = [...goneServers(evidence).values()].findLast(({ node }) => node === name);
+  const members = gone && seen && mergedMembers(seen);
+  if (!members || members.some((one) => one.name === name && one.id !== gone.id)) return undefined;
+  return msg`${name} was declared permanently lost in the recovery of ${gone.since}, and must not start with the data from before it. Move it to another host in the document.`;
+}
 
 const setsIn = ({ evidence }: Cluster) => visibleIn(evidence.survey.serverSets) ?? [];
 
@@ -46,8 +55,14 @@ export const SPLIT_RULES = [
     needs: ({ seen }) => ({ leader: bestReading(seen, ({ leader }) => leader) }),
     check: (_, { seen, live, place }, cluster) => {
       const leaders = live.nodes.flatMap(({ leader, name }) => (leader ? name : []));
-      const returned = seen.servers.filter(answers).flatMap(({ node, self }) => {
-        const gone = goneServers(cluster.evidence).get(visibleIn(self)?.id ?? '');
+      const members = mergedMembers(seen) ?? [];
+      const returned = seen.servers.flatMap((view) => {
+        const { node, self } = view;
+        // A returned server may reject every token, but it gossips its ID.
+        const id =
+          (answers(view) ? visibleIn(self)?.id : undefined) ??
+          members.find(({ name, status }) => name === node && status === 'alive')?.id;
+        const gone = goneServers(cluster.evidence).get(id ?? '');
         return gone === undefined
           ? []
           : problem('returned', { ...place, node }, hasReturned(gone), WIPE_HINT);

@@ -22,7 +22,7 @@ import { type SnapshotOptions, withSafetySnapshots } from '../../plan/safety-sna
 import { dataVolumeOf } from '../../plan/server-data.js';
 import type { Plan, PlanIssue } from '../../plan/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { actionsOf, because, msg, suggest } from '../../text/index.js';
+import { actionsOf, because, type Message, msg, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { firstWith, has } from '../../versions/index.js';
 import { abandonRecoveries } from './abandon.js';
@@ -315,3 +315,12 @@ export function valuesToFinish(topology: Topology, facts: Facts, options: Recove
 
 /** What is left to do once a datacenter has quorum again. */
 export const AFTER_RECOVERY = msg`The datacenter now has fewer servers, and tolerates fewer failures or none. In the document, move the lost servers to new hosts, and then apply it${suggest('apply')}.`;
+
+/** Returns what is left to do after the steps of a recovery. */
+export function afterRecovery(steps: Plan['steps']): Message | undefined {
+  const kinds = steps.map(({ action }) => action.kind);
+  if (kinds.includes('quorum')) return AFTER_RECOVERY;
+  return kinds.includes('container-remove') || kinds.includes('volume-remove')
+    ? msg`The returned servers are wiped. Apply the document to deploy any that it still lists${suggest('apply')}.`
+    : undefined;
+}

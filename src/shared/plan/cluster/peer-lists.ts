@@ -48,6 +48,12 @@ export const FINISH_OR_ABANDON = msg`Finish the recovery${suggest('recover')}. I
 
 export const ABANDON_HINT = msg`Abandon the recovery to keep the current data and start the stopped servers${suggest('abandon-recovery')}.`;
 
+/** Returns the hosts of nodes that have an unread list. */
+export const hostsWithList = (topology: Topology, facts: Facts): ReachableFacts[] =>
+  tracesIn(topology.id, facts).flatMap(({ found, hasList }) =>
+    hasList && placedHosts(topology).has(found.host) ? found : [],
+  );
+
 /** Blocks a plan while a server has an unread list. @param affects whether the plan may start the server on a host */
 export function reportPeerLists(
   builder: PlanBuilder,
@@ -60,8 +66,8 @@ export function reportPeerLists(
     const own = topology.datacenters.find(({ nodes }) => nodes.some((node) => node.host === host));
     return traces.some(({ found: { agent } }) => agent?.leader && agent.datacenter === own?.name);
   };
-  for (const { host, workdir } of traces.flatMap(({ found, hasList }) => (hasList ? found : [])))
-    if (affects(host) && placedHosts(topology).has(host))
+  for (const { host, workdir } of hostsWithList(topology, facts))
+    if (affects(host))
       builder.issue({
         severity: 'blocker',
         code: 'recovery-unfinished',

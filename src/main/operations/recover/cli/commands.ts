@@ -1,4 +1,4 @@
-import { AFTER_RECOVERY, missingServers } from '../../../../shared/operations/recover/plan.js';
+import { afterRecovery, missingServers } from '../../../../shared/operations/recover/plan.js';
 import type { Plan } from '../../../../shared/plan/types.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
@@ -68,6 +68,7 @@ export async function recover(app: App, file: string, options: RecoverCommandOpt
         ? msg`Data copies, which you can delete after verifying the cluster: ${copies}`
         : msg`Nothing was deleted. Data copies made so far: ${copies}`,
     );
-  if (code === EXIT.good && steps.some(({ action }) => action.kind === 'quorum')) app.notify(AFTER_RECOVERY);
+  const next = afterRecovery(steps);
+  if (code === EXIT.good && next !== undefined) app.notify(next);
   return code;
 }
