@@ -220,7 +220,7 @@ async function recover(scene: Scene): Promise<void> {
   await operator.change('recover').catch(async (error: unknown) => {
     // The returned servers can lose their own leader after the plan. The command must then delete nothing, and a new plan must succeed.
     if (
-      !/failed: 0 changes.*no snapshot of dc1 could be saved.*(No cluster|have no) leader/s.test(
+      !/failed: 0 changes.*no snapshot of dc1 could be saved.*(No cluster|have no|not the) leader/s.test(
         String(error),
       )
     )

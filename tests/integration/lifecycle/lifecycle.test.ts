@@ -11,8 +11,7 @@ import { givenConsul, givenSuite } from '../given.js';
 import { more } from '../steps.js';
 import { range } from '../support.js';
 
-// In CI, secure-wan.test.ts adds and removes hosts behind firewalld.
-if (more.MORE) withFirewalld();
+withFirewalld();
 
 /** Gives new names in the migration, another computer for the restore, and lost servers that return after their replacement. */
 const SEED = 9;

@@ -139,6 +139,13 @@ describe('lists without a record', () => {
     expectVoters(killed(facts, AGAIN), 2);
   });
 
+  it('do not make an apply offer --without-leader', () => {
+    const changed = { ...five, agentOptions: ['-log-level=debug'] };
+    const offers = (seen: Facts) =>
+      JSON.stringify(planApply(changed, seen).issues).includes('--without-leader');
+    expect([offers(lost), offers(facts)]).toEqual([true, false]);
+  });
+
   it('are abandoned if the majority leads', () => {
     const led = withMajority(facts);
     expect(advice(planApply(five, led))).toEqual(['abandon-recovery']);
