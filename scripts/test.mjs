@@ -1,7 +1,8 @@
 #!/usr/bin/env node
 /**
- * npm test: set-up, lint and types, the quick unit tests, and one story each on real hosts and in the window. npm run test:all (`--all`): also all
- * unit tests, and those on hosts, in the window and of packages. npm run test:more (`--more`): also the repetitions and combinations that CI omits.
+ * npm test: set-up, Biome, the quick unit tests, and one story each on real hosts and in the window. npm run test:all (`--all`): also types,
+ * the other lint checks, all unit tests, and those on hosts, in the window and of packages.
+ * npm run test:more (`--more`): also the repetitions and combinations that CI omits.
  *
  *   --part NAME[,NAME…]  runs only these parts, and sets up only what they need
  *   --area NAME          runs only the host and app tests in the folders of this name; npm run test:area adds `--more`
@@ -51,7 +52,8 @@ async function rangesDown() {
 
 async function runPart(report, part, run) {
   if (part.project === undefined) {
-    await npm('npm run lint', ['run', '--silent', 'lint'], {
+    const script = run.quick ? 'lint:style' : 'lint';
+    await npm(`npm run ${script}`, ['run', '--silent', script], {
       priority: constants.priority.PRIORITY_BELOW_NORMAL,
       // The type checker is a Go program. With fewer garbage collections it needs a quarter less processor time.
       env: { GOGC: '400', ...process.env },

@@ -18,7 +18,7 @@ const SLOW_UNIT_FILES = JSON.parse(
  * @type {import('./test-parts.mjs').Part[]}
  */
 const PARTS = [
-  { name: 'lint', title: 'Lint and types', suite: 'quick' },
+  { name: 'lint', title: 'Lint', suite: 'quick' },
   {
     name: 'story',
     title: 'Stories',
