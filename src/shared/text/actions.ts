@@ -6,7 +6,7 @@ const COMMANDS = {
   'abandon-recovery': 'raftyard recover FILE --abandon',
   'accept-host-keys': '--accept-new-host-keys',
   'accept-new-cluster': '--accept-new-cluster',
-  'acl-reset': 'raftyard acl-reset',
+  'acl-reset': 'raftyard acl-reset FILE',
   'allow-plain-http': '--allow-plain-http',
   adoption: 'raftyard adopt FILE',
   'adoption-undo': 'raftyard adopt FILE --undo',
@@ -45,7 +45,7 @@ const COMMANDS = {
   'pull-from-host': 'raftyard pull FILE --host USER@ADDRESS',
   'range-up': 'raftyard range up',
   reclaim: 'raftyard secrets reclaim FILE',
-  recover: 'raftyard recover',
+  recover: 'raftyard recover FILE',
   'rehearsal-consul': '--consul FILE FILE',
   'replace-kit': 'raftyard secrets restore --force KIT',
   restart: 'raftyard restart FILE --all',
@@ -65,11 +65,8 @@ const COMMANDS = {
   'supply-certificate': 'raftyard secrets supply FILE * --cert cert.pem --key key.pem',
   upgrade: 'raftyard upgrade',
   vault: '--vault, --vault-passphrase-file',
-  'wipe-returned': 'raftyard recover',
+  'wipe-returned': 'raftyard recover FILE',
 } as const;
-
-/** These commands never choose a document by themselves. */
-const NEEDS_DOCUMENT = /^raftyard (acl-reset|recover)$/;
 
 export type HintAction = keyof typeof COMMANDS;
 
@@ -90,7 +87,7 @@ export const commandOf = (name: HintAction, argument = 'ARCHIVE'): string =>
  * ``msg`Rotate the gossip key${suggest('rotate')}.` `` renders as `Rotate the gossip key (raftyard rotate).`
  */
 export const suggest = (name: HintAction, argument?: string): Action =>
-  suggestCommand(name, commandOf(name, argument).replace(NEEDS_DOCUMENT, '$& FILE'));
+  suggestCommand(name, commandOf(name, argument));
 
 /** Like {@link suggest}, with a whole command line in place of the action's own. */
 export function suggestCommand(name: HintAction, command: string, words?: readonly string[]): Action {

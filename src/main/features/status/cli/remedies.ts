@@ -54,7 +54,7 @@ export function adviser(
         if (remedy.words) return commandLine(remedy.words.with(remedy.words.indexOf('FILE'), file));
         if (remedy.action === 'upgrade') return command('upgrade', '--to', RECOMMENDED, '--dry-run');
         // Other actions need arguments, which their hint explains.
-        const name = /^raftyard (\S+)$/.exec(commandOf(remedy.action))?.[1];
+        const name = /^raftyard (\S+)( FILE)?$/.exec(commandOf(remedy.action))?.[1];
         return name === undefined ? [] : command(name);
       }
       default:
@@ -69,7 +69,7 @@ export function adviser(
 export function adviceLines(problem: LiveProblem, { say }: Style): string[] {
   const { hint, remedies = [] } = say(problem);
   const named = suggestedBy(problem).map(
-    ({ action, words }) => words?.slice(0, 2).join(' ') ?? commandOf(action),
+    ({ action, words }) => words?.slice(0, 2).join(' ') ?? commandOf(action).replace(/ FILE$/, ''),
   );
   const commands = remedies.filter((one) => !named.some((start) => one.startsWith(start)));
   return [...(hint === undefined ? [] : [hint]), ...commands.map((one) => say(msg`Try: ${one}`))].map(
