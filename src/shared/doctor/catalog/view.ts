@@ -1,7 +1,9 @@
 /** What the rules on the catalog share. */
+
 import { groupBy } from '../../group-by.js';
 import type { ObservedCheck } from '../../live/observations.js';
 import { checksOf } from '../../live/sight.js';
+import { oncePer } from '../../memo.js';
 import { visibleIn } from '../../reading.js';
 import { firstOf, type Message, moreSimilar, msg, type Text } from '../../text/index.js';
 import { severityOf } from '../codes.js';
@@ -25,8 +27,8 @@ export interface Catalog extends Omit<CatalogDatacenter, 'instances'> {
   readonly at: number;
 }
 
-export function catalogsOf(c: Case): Catalog[] {
-  return (c.evidence.catalog?.datacenters ?? []).flatMap((read) => {
+export const catalogsOf = oncePer((c: Case): readonly Catalog[] =>
+  (c.evidence.catalog?.datacenters ?? []).flatMap((read) => {
     const seen = c.evidence.datacenters.find(({ name }) => name === read.name);
     const instances = visibleIn(read.instances);
     if (seen === undefined || instances === undefined || hasOutage(c, read.name)) return [];
@@ -41,8 +43,8 @@ export function catalogsOf(c: Case): Catalog[] {
         checks: [one.id, ''].flatMap((id) => byOwner.get(`${one.node} ${id}`) ?? []),
       })),
     };
-  });
-}
+  }),
+);
 
 export const instancesIn = (c: Case, datacenter: string): readonly Instance[] =>
   catalogsOf(c).find(({ name }) => name === datacenter)?.instances ?? [];
