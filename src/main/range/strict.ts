@@ -34,6 +34,8 @@ export const strictCommands = (host: RangeStateHost): string[] => [
   ...HOST_KEYS,
   LINGER,
   onOneProcessor(host.container),
+  // Docker rewrites the file at each start, and programs can run before the host's own unit does.
+  `echo nameserver ${strictNameServer(host)} >/etc/resolv.conf`,
   // Queries then fail at once, instead of waiting for an answer to ARP.
   `ip route add throw ${strictNameServer(host)}`,
 ];
