@@ -1,6 +1,8 @@
 /** Each operation with the edits and commands that the guide gives for it, and nothing more. */
+
 import { join } from 'node:path';
 import { OTHER_CONTAINERS } from '../busy-host.js';
+import { shortcuts } from '../shortcuts.js';
 import { until } from '../until.js';
 import type { Application } from './application.js';
 import type { Continuity } from './continuity.js';
@@ -202,6 +204,26 @@ export async function bringBack({ application }: Actors, machines: readonly Mach
   );
 }
 
+/** Waits until a returned majority has a leader, which sends the cluster the daily snapshot that its hosts have missed. */
+async function disrupt(
+  { application, operator, continuity }: Scene,
+  machines: readonly Machine[],
+): Promise<void> {
+  await until('the returned servers elect a leader', NOTICE_MS, async () => {
+    const leaders = await Promise.all(
+      machines.map((one) => application.on(one).get<string>('status/leader')),
+    );
+    return machines.some(({ address }) => leaders.includes(`${address}:8300`));
+  });
+  continuity.noteDamage(operator.withRole('server').map(({ machine }) => machine));
+  // That leader cannot take one while it waits to commit a change of its voters.
+  const saved = await machines[0]?.run('timeout 40 sh /opt/consul/consul-snapshot.sh 2 || echo none');
+  const expected = saved === 'none' ? 'Copy the data directory' : 'returned-mixed';
+  await until('the snapshot reaches the cluster', NOTICE_MS, async () =>
+    (await operator.expect(0, 'recover', operator.file, '--dry-run')).includes(expected),
+  );
+}
+
 /** The lost servers return after they were replaced on other hosts, or while the document still has them where they were. */
 async function recover(scene: Scene): Promise<void> {
   const { operator, dice } = scene;
@@ -211,13 +233,21 @@ async function recover(scene: Scene): Promise<void> {
   scene.continuity.noteDamage(machines);
   await loseQuorum(scene, lost);
   await mainChange(scene, 'recover', '--gone', ...lost.map(({ name }) => name));
-  if (dice.coin() && operator.idle.length >= lost.length) {
+  const replaced = dice.coin() && operator.idle.length >= lost.length;
+  if (replaced) {
     move(scene, lost);
     await applyAfterwards(scene);
   }
   await bringBack(scene, machines);
+  if (replaced && shortcuts.stopFirewalld && lost.length > servers.length / 2) await disrupt(scene, machines);
   await operator.expect(1, 'status', operator.file);
-  await operator.change('recover').catch(async (error: unknown) => {
+  const wipe = async (): Promise<void> => {
+    const words = ['recover', operator.file, '--yes'];
+    const ended = await operator.attempt(...words);
+    if (ended.code !== 0) throw new Error(`recover failed: ${ended.stdout}${ended.stderr}`);
+    if (ended.stderr.includes('Run the recovery again')) await operator.expect(0, ...words);
+  };
+  await wipe().catch(async (error: unknown) => {
     // The returned servers can lose their own leader after the plan. The command must then delete nothing, and a new plan must succeed.
     if (
       !/failed: 0 changes.*no snapshot of dc1 could be saved.*(No cluster|have no|not the) leader/s.test(
@@ -225,7 +255,7 @@ async function recover(scene: Scene): Promise<void> {
       )
     )
       throw error;
-    await operator.change('recover');
+    await wipe();
   });
   await applyAfterwards(scene);
 }

@@ -1,4 +1,5 @@
 /** Simulates the cluster's operator, who edits the document and runs commands. */
+
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { stringify } from 'yaml';
 import { clusterPrefix } from '../../src/main/engine/secrets/index.js';
 import { Vault } from '../../src/main/store/secrets/vault.js';
 import { createQuickVault } from '../quick-vault.js';
+import { shortcuts } from '../shortcuts.js';
 import { GRANTS } from './application.js';
 import { Computer, type Ended } from './computer.js';
 import type { Machine } from './machine.js';
@@ -174,6 +176,8 @@ export class Operator {
       autopilot: { serverStabilizationTime: '1s' },
       config: {
         performance: { leave_drain_time: '1s' },
+        // As in an old cluster, a returned leader then sends its snapshot to the servers that it can reach.
+        ...(shortcuts.stopFirewalld && { raft_trailing_logs: 16 }),
         // On shared cores, the start of a new container can outlast gossip's default patience.
         gossip_lan: { suspicion_mult: 20 },
         // A server that has just started answers stale queries before it has applied its log, whoever started it.

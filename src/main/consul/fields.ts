@@ -93,6 +93,8 @@ export const SELF = {
   lastContact: field(text, stats('raft.last_contact')),
   term: field(index, stats('raft.term')),
   lastIndex: field(index, stats('raft.last_log_index')),
+  lastLogTerm: field(index, stats('raft.last_log_term')),
+  snapshotTerm: field(index, stats('raft.last_snapshot_term')),
   snapshotIndex: field(index, stats('raft.last_snapshot_index')),
   appliedIndex: field(index, stats('raft.applied_index')),
 

@@ -24,6 +24,9 @@ export function parseRaftInfo(text: string): Self['raft'] {
     lastIndex,
     appliedIndex,
     term: index('term'),
+    lastLogTerm: index('last_log_term'),
+    snapshotIndex: index('last_snapshot_index'),
+    snapshotTerm: index('last_snapshot_term'),
   };
 }
 

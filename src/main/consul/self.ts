@@ -36,6 +36,9 @@ function raftOf(read: ReadField, optional: ReadField) {
     lastIndex,
     appliedIndex,
     term: optional(SELF.term),
+    lastLogTerm: optional(SELF.lastLogTerm),
+    snapshotIndex: optional(SELF.snapshotIndex),
+    snapshotTerm: optional(SELF.snapshotTerm),
   };
 }
 

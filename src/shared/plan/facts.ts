@@ -314,8 +314,12 @@ export interface AgentFacts {
   readonly peers: readonly string[];
   /** Its ID in gossip and Raft; absent if this Consul does not report it. */
   readonly nodeId?: string;
-  /** Collected only from servers without a leader. */
+  /** Collected only from servers without a leader, and from stalled ones. */
   readonly raft?: {
+    /** It names a leader, but its log has no entry of that leader's term. */
+    readonly stalled?: true;
+    /** Its snapshot has a later term than its log, but no later index, so it comes from another Raft cluster. */
+    readonly mixed?: true;
     /** Last index of its own Raft log; absent if this Consul does not report it. */
     readonly lastIndex?: number;
     /** Voters of its Raft configuration; empty if access is denied. */

@@ -171,6 +171,7 @@ export type IssueCode =
   | 'restart-due'
   | 'restarts-wait'
   | 'returned'
+  | 'returned-mixed'
   | 'returned-removed'
   | 'revision-older'
   | 'revision-unknown'

@@ -8,6 +8,7 @@ import type { Topology } from '../topology/types.js';
 import { addressOf, quorumOf, sameAddress } from '../values/index.js';
 import { has } from '../versions/index.js';
 import { PlanBuilder, stepWith, type Written } from './builder.js';
+import { disruptionsOf } from './cluster/disruption.js';
 import { temporaryName } from './cluster/taken-back.js';
 import { addBackup, backupOf } from './data-backups.js';
 import type { AgentFacts, ContainerFacts, Facts } from './facts.js';
@@ -98,10 +99,11 @@ function candidatesOf({ servers }: State): readonly Answering[] {
   return answering.toSorted((a, b) => (b.agent.raft?.lastIndex ?? 0) - (a.agent.raft?.lastIndex ?? 0));
 }
 
-type Obstacle = SnapshotRefusal | 'silent' | 'no-token' | 'too-old' | 'no-primary';
+type Obstacle = SnapshotRefusal | 'silent' | 'no-token' | 'too-old' | 'no-primary' | 'disrupted';
 
 const OBSTACLES: Readonly<Record<Obstacle, { readonly why: Message; readonly hint?: Message }>> = {
   silent: { why: msg`no server with that data responds` },
+  disrupted: { why: msg`lost servers have returned, and the datacenter has no working leader` },
   'no-token': {
     why: msg`this computer has no management token, or its vault is locked`,
     hint: msg`To save one, unlock the vault with the cluster’s secrets${suggest('vault')}.`,
@@ -286,12 +288,27 @@ export function withSafetySnapshots(
   const datacenters = new Set(
     losing.flatMap(({ datacenter }) => datacenter ?? topology.datacenters.map(({ name }) => name)),
   );
-  const states = [...datacenters]
-    .flatMap((name) => statesOf(name, all))
-    .filter(({ servers }) => servers.some((server) => losing.some((one) => one === server)));
   const builder = new PlanBuilder(written);
   const issues: PlanIssue[] = [];
   const ids: string[] = [];
+  // A request can reach either set of servers, and a returned leader would send its new snapshot to the current ones.
+  for (const { datacenter, reverted } of disruptionsOf(topology, facts)) {
+    const servers = all.filter((one) => (one.datacenter ?? datacenter) === datacenter);
+    // It is not certain which server has the newest writes, so all are copied before a reverted one changes.
+    const copiesAll = reverted.some(({ host }) =>
+      builder
+        .stepsOn(host)
+        .some(({ action }) => ['container-restart', 'container-remove'].includes(action.kind)),
+    );
+    const copied = servers.filter((one) => copiesAll || losing.includes(one));
+    if (copied.length === 0) continue;
+    datacenters.delete(datacenter);
+    const state = { datacenter, diverged: true, servers };
+    issues.push(...addBackups(builder, state, 'disrupted', { losing: copied, facts, ids }));
+  }
+  const states = [...datacenters]
+    .flatMap((name) => statesOf(name, all))
+    .filter(({ servers }) => servers.some((server) => losing.some((one) => one === server)));
   const covered = new Set<string>();
   for (const state of states) {
     const saving = savingOf(topology, state, all, snapshotAccess);

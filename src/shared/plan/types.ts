@@ -104,6 +104,8 @@ export type StepAction =
       readonly name: string;
       /** Skipped if the agent recovers by itself. */
       readonly unlessBack?: true;
+      /** The server takes part in no quorum, so the restart does not wait for one. */
+      readonly leaderless?: true;
     }
   | ValidateAction
   /** Makes the agent reload its configuration and the files that it names. */
@@ -245,6 +247,8 @@ export type StepAction =
       readonly mountedAt: string;
       /** Text of `peers.json`, as the plan shows it. */
       readonly list: string;
+      /** Names of the lost servers, which the server does not try to rejoin. */
+      readonly lost?: readonly string[];
       /** Name of the copy that an earlier step has made, beside `raft`. */
       readonly copy: string;
     }

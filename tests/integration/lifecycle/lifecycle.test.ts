@@ -1,11 +1,11 @@
 /** One fixed sequence of `npm run lifecycle`: the operations that can lose data, judged by applications. */
-import { afterAll, it } from 'vitest';
+import { afterAll, it, type TestContext } from 'vitest';
 import { rangeDown, rangeUp } from '../../../src/main/range/index.js';
 import { ClusterLifecycle } from '../../lifecycle/life.js';
 import { traffic } from '../../lifecycle/repeat.js';
 import { HOSTS } from '../../lifecycle/shape.js';
 import { readSequence } from '../../lifecycle/steps.js';
-import { withFirewalld } from '../../shortcuts.js';
+import { shortcuts, withFirewalld } from '../../shortcuts.js';
 import { temporaryFolder } from '../../temporary.js';
 import { givenConsul, givenSuite } from '../given.js';
 import { more } from '../steps.js';
@@ -23,18 +23,15 @@ const SEQUENCE = more.MORE
 const name = `${range.name}-life`;
 afterAll(() => rangeDown(name));
 
-// One test, so that its retry begins with wiped hosts.
-it(`serves an application after each operation (npm run lifecycle -- --seed ${SEED} --sequence ${SEQUENCE})`, {
-  timeout: 2_400_000,
-}, async ({ onTestFinished }) => {
-  const steps = readSequence(SEQUENCE);
+async function live(seed: number, sequence: string, { onTestFinished }: TestContext): Promise<void> {
+  const steps = readSequence(sequence);
   const { everyMs } = traffic;
   if (!more.MORE) traffic.everyMs = 500;
   const commands = new AbortController();
   const life = new ClusterLifecycle({
     range: await rangeUp({ name, hosts: HOSTS, consul: givenConsul(), pull: false, ...givenSuite() }),
     folder: temporaryFolder('raftyard-lifecycle-'),
-    seed: SEED,
+    seed,
     operations: steps.map(({ operation }) => operation),
     signal: commands.signal,
   });
@@ -48,4 +45,20 @@ it(`serves an application after each operation (npm run lifecycle -- --seed ${SE
     await life.perform(step).catch((cause: unknown) => {
       throw new Error(`${step.operation}: ${String(cause)}`, { cause });
     });
-});
+}
+
+// One test, so that its retry begins with wiped hosts.
+it(
+  `serves an application after each operation (npm run lifecycle -- --seed ${SEED} --sequence ${SEQUENCE})`,
+  (context) => live(SEED, SEQUENCE, context),
+  2_400_000,
+);
+
+more.it(
+  'keeps its data if replaced servers return, and no firewall keeps them out',
+  async (context) => {
+    shortcuts.stopFirewalld = true;
+    await live(20, 'recover', context);
+  },
+  1_200_000,
+);

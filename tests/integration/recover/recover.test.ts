@@ -137,6 +137,12 @@ describe('three servers, of which two are gone', () => {
       true,
     );
     expect(await kept()).toBe('yes');
+    // Waiting for them would make the new leader deregister its clients.
+    const sinceStart =
+      'docker logs --since "$(docker inspect -f {{.State.StartedAt}} consul01)" consul01 2>&1';
+    expect(await rootScript(topology, 'docker01', sinceStart)).not.toMatch(
+      /re-join to previously known node: node[23]:/,
+    );
     const copy = /consul01:(\S+raft-before-\S+)/.exec(stderr)?.[1] ?? '';
     const log = has(imageFamily(CONSUL).version, 'data', 'raft/wal') ? 'wal' : 'raft.db';
     expect(await rootScript(topology, 'docker01', `docker exec consul01 ls ${copy}`)).toContain(log);
@@ -144,7 +150,20 @@ describe('three servers, of which two are gone', () => {
   });
 
   it('reject the lost servers when they return together', async () => {
-    await Promise.all(LOST.map((name) => machineOf(name).start()));
+    // If their term is ahead when the survivor hears from them, it follows their leader instead of adding them again.
+    const raft = (n: number, field: string) =>
+      rootScript(
+        topology,
+        `docker0${n}`,
+        `docker exec consul0${n} consul info | sed -n 's/^\\s*${field} = //p'`,
+      );
+    const term = Number(await raft(1, 'term'));
+    await rootScript(topology, 'docker01', 'docker pause consul01');
+    await machineOf('docker02').start();
+    await until('their term is ahead', 120_000, async () => Number(await raft(2, 'term')) > term);
+    await machineOf('docker03').start();
+    await until('they have a leader', 90_000, async () => Number(await raft(2, 'last_log_term')) > term);
+    await rootScript(topology, 'docker01', 'docker unpause consul01');
     await until('they are back', 60_000, async () => (await returned()).length === 2);
     expect(await returned()).toEqual(LOST);
     await until('the status names them', 30_000, async () => {
@@ -155,10 +174,15 @@ describe('three servers, of which two are gone', () => {
     });
   });
 
-  more.it('readmit the lost servers once they are wiped', async () => {
+  it('get their leader and their data back when the lost servers are wiped', async () => {
     const wiped = await raftyard('recover', file, '--yes');
     expect(wiped.code, wiped.stderr).toBe(0);
-    expect(wiped.stdout).toContain('/diverged/');
+    expect(wiped.stdout).toContain('Restarts node1');
+    expect(wiped.stdout.match(/(?<=is saved in )\S+\.tar\.gz/g)?.map(existsSync)).toEqual([true, true, true]);
+    expect(await rootScript(topology, 'docker01', 'docker exec consul01 consul kv get after')).toBe('yes');
+  });
+
+  more.it('readmit the lost servers once they are wiped', async () => {
     expect(await returned()).toEqual([]);
     expect((await applyTo(topology)).summary).toMatchObject({ result: 'done', failed: [] });
     expect((await statusOf(topology)).problems).toEqual([]);

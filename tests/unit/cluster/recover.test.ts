@@ -74,6 +74,7 @@ const stepWith = (copy: string) =>
     container: 'c1',
     mountedAt: '/consul/data',
     list,
+    lost: ['node2'],
     copy,
   }) as const;
 
@@ -115,6 +116,8 @@ describe('the new list of servers', () => {
     writeFileSync(join(data, 'raft/peers.info'), 'read me');
     for (const name of ['peers.json', 'peers.json.part', 'raft.db'])
       symlinkSync(victim, join(data, 'raft', name));
+    mkdirSync(join(data, 'serf'));
+    symlinkSync(victim, join(data, 'serf/local.snapshot'));
     expect(await write(data, 'raft-before-1')).toBe('done');
     expect(lstatSync(join(data, 'raft/peers.json')).isFile()).toBe(true);
     expect(lstatSync(join(data, 'raft-before-1/raft.db')).isSymbolicLink()).toBe(true);

@@ -52,7 +52,7 @@ function afterStep(found: ReachableFacts, { action }: Step): ReachableFacts {
     case 'container-start':
       return answering(
         container({ running: true, hasPeerList: false }),
-        hasPeerList ? { peers: ['192.0.2.1:8300', '192.0.2.2:8300'] } : {},
+        hasPeerList ? { peers: ['192.0.2.1:8300', '192.0.2.2:8300'], raft: { voters: [] } } : {},
       );
     case 'quorum':
       return answering(found, { ...found.agent, leader: '192.0.2.1:8300' });

@@ -174,7 +174,7 @@ describe('a server removed by a recovery', () => {
       ['docker02', 'volume-remove'],
     ]);
     expect(wipe.steps[1]?.action).toMatchObject({ source: { diverged: true, stale: true } });
-    expect(english(afterRecovery(wipe.steps) ?? '')).toMatch(/are wiped.*raftyard apply/);
+    expect(english(afterRecovery(wipe) ?? '')).toMatch(/are wiped.*raftyard apply/);
     expect(codes(planDestroy(three, facts))).toEqual([]);
   });
 

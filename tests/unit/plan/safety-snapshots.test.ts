@@ -1,7 +1,7 @@
 /** A plan that deletes a server's data begins with a snapshot, or says first that none can be saved. */
 import { describe, expect, it } from 'vitest';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
-import { planRecover } from '../../../src/shared/operations/recover/plan.js';
+import { afterRecovery, planRecover } from '../../../src/shared/operations/recover/plan.js';
 import type { AgentFacts, Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { blockingIssues, driftOf, outlineOf, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
@@ -176,6 +176,60 @@ describe('servers that return after being abandoned and replaced', () => {
       'Cleans up docker02, the old host of node2, and deletes the data there: this cannot be undone.',
       'Cleans up docker03, the old host of node3, and deletes the data there: this cannot be undone.',
     ]);
+  });
+
+  describe('without a firewall', () => {
+    const voters = [1, 2, 3].map((n) => ({ id: idOf(n), address: `192.0.2.${n}:8300` }));
+    const stalled = { leader: '192.0.2.2:8300', raft: { stalled: true, voters: [] } } as const;
+    const mixed = { ...stalled, raft: { stalled: true, mixed: true, voters } } as const;
+    const reverted = { leader: '', raft: { voters } };
+    const intact = { leader: '', raft: { voters: [] } };
+    const withAgents = (from: Facts, ...agents: Partial<AgentFacts>[]): Facts =>
+      [1, 4, 5].reduce((all, n, at) => saying(all, `docker0${n}`, agents[at] ?? {}), from);
+    const recover = (found: Facts): Plan => planRecover(replaced, found, { gone: [], at: AT });
+    const hostsOf = (plan: Plan, kind: Parameters<typeof stepsOfKind>[1]): string =>
+      stepsOfKind(plan, kind)
+        .map(({ host }) => host.at(-1))
+        .join('');
+
+    it.each([
+      ['none follows them', back, [intact, intact, intact], '23', '23', '', true],
+      ['two follow them', back, [stalled, stalled, intact], '12345', '23', '14', true],
+      ['one has mixed data', back, [mixed, intact, intact], '12345', '123', '', true],
+      ['a second one is about to get it', back, [mixed, stalled, intact], '12345', '1423', '', false],
+      ['one follows two leaders', back, [{}, { leader: stalled.leader }, {}], '12345', '423', '', true],
+      ['all have mixed data', back, [mixed, mixed, mixed], '12345', '23', '145', true],
+      ['they have gone again', recorded, [reverted, reverted, intact], '145', '', '14', true],
+    ])('repairs the current servers if %s', (_, from, agents, copied, wiped, restarted, elects) => {
+      const plan = recover(withAgents(from, ...agents));
+      expect(blockingIssues(plan)).toEqual([]);
+      const kinds = ['snapshot', 'leave', 'data-backup', 'volume-remove', 'container-restart'] as const;
+      expect(kinds.map((kind) => hostsOf(plan, kind))).toEqual(['', '', copied, wiped, restarted]);
+      expect(stepsOfKind(plan, 'quorum')).toHaveLength(Number(elects));
+      expect(english(afterRecovery(plan) ?? '').includes('Run the recovery again')).toBe(!elects);
+    });
+
+    it('wipes them before it recovers the server that an interrupted repair has left', () => {
+      const found = ['docker01', 'docker04'].reduce(
+        (all, host) =>
+          on(all, host, ({ agent: _, volume: _volume, ...rest }) => ({ ...rest, containers: [] })),
+        withAgents(back, {}, {}, { ...intact, nodeId: idOf(5) }),
+      );
+      const kinds = ['volume-remove', 'raft-peers', 'quorum'] as const;
+      expect(kinds.map((kind) => hostsOf(recover(found), kind))).toEqual(['23', '', '']);
+    });
+
+    it('leaves the current servers alone while they have a leader', () => {
+      const plan = recover(withAgents(back, {}, {}, stalled));
+      expect([hostsOf(plan, 'volume-remove'), hostsOf(plan, 'container-restart')]).toEqual(['23', '']);
+    });
+
+    it('blocks an apply, and makes destroy copy every server', () => {
+      const found = withAgents(back, stalled, stalled, intact);
+      expect(blockingIssues(planApply(replaced, found)).map(({ code }) => code)).toContain('returned');
+      const plan = planDestroy(replaced, found);
+      expect([hostsOf(plan, 'snapshot'), hostsOf(plan, 'data-backup')]).toEqual(['', '12345']);
+    });
   });
 
   it('are named by drift', () => {

@@ -72,7 +72,7 @@ async function membersOf(
   };
 }
 
-/** Returns a server's own Raft state if it knows no leader, for `recover`; else undefined. */
+/** Returns a server's own Raft state if it replicates from no leader, for `recover`; else undefined. */
 async function raftOf(
   api: ConsulApi,
   self: Promise<Self>,
@@ -80,10 +80,16 @@ async function raftOf(
   unread: Unread,
 ): Promise<AgentFacts['raft']> {
   const [{ server, raft }, address] = await Promise.all([self, leader]);
-  if (!server || address !== '') return undefined;
+  const endsBefore = (term: number | null = null): boolean => (raft?.lastLogTerm ?? Infinity) < (term ?? 0);
+  const stalled = address !== '' && endsBefore(raft?.term);
+  const mixed =
+    raft?.snapshotIndex != null && raft.snapshotIndex <= raft.lastIndex && endsBefore(raft.snapshotTerm);
+  if (!server || (address !== '' && !stalled)) return undefined;
   const raftConfig = await orUnread(unread, 'raft', readConfiguration(api));
   const voters = (raftConfig?.servers ?? []).filter(({ voter }) => voter);
   return {
+    ...(stalled && { stalled }),
+    ...(mixed && { mixed }),
     ...(raft === null ? {} : { lastIndex: raft.lastIndex }),
     voters: voters.map(({ id, address: at }) => ({ id, address: at })),
   };

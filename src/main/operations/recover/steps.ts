@@ -57,8 +57,8 @@ mv -T -- raft "$data/$2" 2>/dev/null || { [ ! -e "$data/$2" ] && mv -- raft "$da
 `;
 
 /**
- * Arguments: data directory, `peers.json`. Consul only reads and deletes the file, so it can stay owned by root. With -C, the shell does
- * not write through a link.
+ * Arguments: data directory, `peers.json`, the lost servers' names. Consul only reads and deletes the file, so it can stay owned by root.
+ * With -C, the shell does not write through a link. The recovery also works without the lines for gossip, which need GNU's dd.
  */
 const WRITE_PEERS = `${ENTER_RAFT}
 rm -f -- peers.json
@@ -66,6 +66,11 @@ umask 022
 set -C
 printf '%s\\n' "$2" > peers.json || { rm -f -- peers.json; exit 1; }
 sync peers.json . 2>/dev/null || :
+shift 2
+[ $# -eq 0 ] || (
+  enter serf
+  printf 'not-alive: %s\\n' "$@" | dd of=local.snapshot oflag=append,nofollow,nonblock conv=notrunc,nocreat
+) 2>/dev/null || :
 `;
 
 /** The list must not reappear after a power cut, when the restart policy is on again. */
@@ -154,7 +159,9 @@ export async function copyRaft(action: Action<'raft-copy'>, context: StepContext
 export async function writePeers(action: Action<'raft-peers'>, context: StepContext): Promise<StepResult> {
   await refuseRunning(action, context);
   stopIfCancelled(context);
-  return await inData(action, context, [WRITE_PEERS, action.list], { signal: context.cutOff });
+  return await inData(action, context, [WRITE_PEERS, action.list, ...(action.lost ?? [])], {
+    signal: context.cutOff,
+  });
 }
 
 export const removePeers = (action: Action<'raft-peers-remove'>, context: StepContext): Promise<StepResult> =>

@@ -1,7 +1,7 @@
 import { Button } from '@mantine/core';
 import type { ReactNode } from 'react';
 import type { PlanView } from '../../../shared/ipc/index.js';
-import { AFTER_RECOVERY } from '../../../shared/operations/recover/plan.js';
+import { afterRecovery } from '../../../shared/operations/recover/plan.js';
 import { isNewCluster } from '../../../shared/plan/request/notes.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { isSecured } from '../../../shared/topology/index.js';
@@ -51,7 +51,7 @@ interface NextStepsProps {
 }
 
 /** Says what is left to do after a run. The first task has the main button. */
-export function NextSteps({ view: { request, plan }, done, children }: NextStepsProps) {
+export function NextSteps({ view: { request, plan, operation }, done, children }: NextStepsProps) {
   const say = useSay();
   const { show } = useUi.getState();
   const { kit, file } = useSecretsState() ?? {};
@@ -62,6 +62,7 @@ export function NextSteps({ view: { request, plan }, done, children }: NextSteps
   const hasNewKeys =
     (isNewCluster(request) && topology !== undefined && isSecured(topology.secure)) ||
     plan.issues.some(({ code }) => code === 'kits-outdated');
+  const next = done && operation === 'recovery' ? afterRecovery(plan) : undefined;
   const steps = [
     ...(done ? request.connected.slice(0, MAX_APPLICATIONS).map(startApplication) : []),
     ...(done && hasNewKeys && kit?.state === 'missing' && file === null
@@ -76,7 +77,7 @@ export function NextSteps({ view: { request, plan }, done, children }: NextSteps
       {file != null && changed && (
         <p data-testid="commit-secrets">{say(msg`${file.path} has changed. Commit it with the document.`)}</p>
       )}
-      {done && plan.steps.some(({ action }) => action.kind === 'raft-peers') && <p>{say(AFTER_RECOVERY)}</p>}
+      {next !== undefined && <p>{say(next)}</p>}
       {steps.map(({ id, why, label, run }, index) => (
         <div key={id} className={styles.next} data-testid={id}>
           <p>{say(why)}</p>

@@ -4,6 +4,7 @@
  */
 
 import { lastSteps, PlanBuilder } from '../../plan/builder.js';
+import { type Disruption, disruptionsOf } from '../../plan/cluster/disruption.js';
 import { formerHosts } from '../../plan/cluster/former-hosts.js';
 import { leadershipOf } from '../../plan/cluster/leadership.js';
 import { noteOldHosts } from '../../plan/cluster/old-hosts.js';
@@ -36,6 +37,7 @@ import {
   recoveryOf,
   withRecorded,
 } from './begun.js';
+import { addMixedWipes, addReelection } from './disrupted.js';
 import { addCompletion, addLists } from './steps.js';
 
 export interface RecoverOptions extends SnapshotOptions {
@@ -220,6 +222,16 @@ const offerToAbandon = ({ datacenter }: Recovery, outage: Outage | undefined): P
   hint: ABANDON_HINT,
 });
 
+/** Returns whether a disruption needs a repair of its own. If too few servers are left, a recovery restarts them anyway. */
+function needsRepair(
+  { datacenter, returned, current, mixed }: Disruption,
+  outages: readonly Outage[],
+): boolean {
+  const needed = outages.find((one) => one.datacenter === datacenter)?.needed ?? Infinity;
+  const responding = current.filter(({ agent }) => agent !== undefined).length;
+  return returned.length > 0 || responding >= needed || (mixed.length > 0 && mixed.length < responding);
+}
+
 /** Adds the steps of all recoveries, new or begun, and returns the recoveries. */
 function addRecoveries(
   builder: PlanBuilder,
@@ -241,12 +253,19 @@ function addRecoveries(
   // A returned server blocks the apply that such an outage needs. It is kept if it may have the last data.
   const waits = (outage: Outage): boolean =>
     outage.survivors.length > 0 && obstacles(topology, outage).length > 0;
+  const disruptions =
+    begun.length > 0 ? [] : disruptionsOf(topology, facts).filter((one) => needsRepair(one, outages));
+  const isUrgent = disruptions.some(({ mixed, returned }) =>
+    [...mixed, ...returned].some(({ container }) => container?.running),
+  );
+  const wipesFirst = outages.every((one) => waits(one) || (isUrgent && one.survivors.length > 0));
+  const repaired = wipesFirst ? disruptions : [];
+  for (const one of repaired) addMixedWipes(builder, topology, facts, one);
   // Returned servers are also saved and wiped before a further list is read, since the new leader would overwrite their logs.
   const wipes =
-    (begun.length === 0 || isHalfRead) &&
-    outages.every(waits) &&
-    addWipes(builder, topology, facts, !isHalfRead);
-  if (open !== undefined && outages.every(waits)) addLeftVolumes(builder, topology, facts, open);
+    (begun.length === 0 || isHalfRead) && wipesFirst && addWipes(builder, topology, facts, !isHalfRead);
+  if (open !== undefined && wipesFirst) addLeftVolumes(builder, topology, facts, open);
+  for (const one of repaired) addReelection(builder, topology, facts, one);
   const wiped = lastSteps(builder);
   if (outages.length === 0 && begun.length === 0 && !wipes && open === undefined)
     builder.issue({
@@ -314,12 +333,14 @@ export function valuesToFinish(topology: Topology, facts: Facts, options: Recove
 }
 
 /** What is left to do once a datacenter has quorum again. */
-export const AFTER_RECOVERY = msg`The datacenter now has fewer servers, and tolerates fewer failures or none. In the document, move the lost servers to new hosts, and then apply it${suggest('apply')}.`;
+const AFTER_RECOVERY = msg`The datacenter now has fewer servers, and tolerates fewer failures or none. In the document, move the lost servers to new hosts, and then apply it${suggest('apply')}.`;
 
 /** Returns what is left to do after the steps of a recovery. */
-export function afterRecovery(steps: Plan['steps']): Message | undefined {
+export function afterRecovery({ steps, issues }: Pick<Plan, 'steps' | 'issues'>): Message | undefined {
   const kinds = steps.map(({ action }) => action.kind);
-  if (kinds.includes('quorum')) return AFTER_RECOVERY;
+  if (kinds.includes('quorum') && kinds.includes('restart-policy')) return AFTER_RECOVERY;
+  if (!kinds.includes('quorum') && issues.some(({ code }) => code === 'returned-mixed'))
+    return msg`Too few intact servers are left to elect a leader. Run the recovery again to continue with them${suggest('recover')}.`;
   return kinds.includes('container-remove') || kinds.includes('volume-remove')
     ? msg`The returned servers are wiped. Apply the document to deploy any that it still lists${suggest('apply')}.`
     : undefined;

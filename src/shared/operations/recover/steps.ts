@@ -76,7 +76,7 @@ function addPolicy(builder: PlanBuilder, server: Survivor, recovery: Recovery, n
  * Stops all remaining servers, copies the data of all, and only then writes the same list on each.
  * @returns the steps that every start must wait for
  */
-export function addLists(builder: PlanBuilder, { survivors, voters }: Outage, at: string): Ids {
+export function addLists(builder: PlanBuilder, { survivors, voters, missing }: Outage, at: string): Ids {
   const stopped = survivors.map(({ node, container: { name, id, running } }) =>
     builder.lane(node).add(
       { kind: 'container-stop', name, id },
@@ -107,9 +107,10 @@ export function addLists(builder: PlanBuilder, { survivors, voters }: Outage, at
     ),
   );
   const list = peersText(survivors);
+  const lost = missing.map(({ name }) => name);
   return survivors.map((one) =>
     builder.lane(one.node).add(
-      { kind: 'raft-peers', ...dataOf(one), list, copy },
+      { kind: 'raft-peers', ...dataOf(one), list, lost, copy },
       {
         title: msg`Write the new peer list on ${one.container.name}`,
         before: msg`its Raft configuration has ${voters} servers`,
@@ -122,6 +123,7 @@ export function addLists(builder: PlanBuilder, { survivors, voters }: Outage, at
           enterData(one),
           `${commandLine(['echo', list])} > raft/peers.json`,
           'chmod 644 raft/peers.json',
+          ...lost.map((name) => `${commandLine(['echo', `not-alive: ${name}`])} >> serf/local.snapshot`),
         ],
         undo: msg`stop all servers, and replace the raft directories with the copies`,
       },

@@ -7,11 +7,12 @@ import { msg, suggest } from '../../text/index.js';
 import { placedHosts } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import { addressOf, sameAddress } from '../../values/index.js';
-import type { PlanBuilder } from '../builder.js';
+import { lastSteps, type PlanBuilder } from '../builder.js';
 import type { AgentFacts, Facts } from '../facts.js';
 import { changeableBlockers } from '../host/issues.js';
 import { addVolumeRemoval } from '../host/removal.js';
 import { dataVolumeOf } from '../server-data.js';
+import { disruptionsOf } from './disruption.js';
 import { formerHosts } from './former-hosts.js';
 import { hasReturned, type Returned, returnedServers, WIPE_HINT } from './gone.js';
 import { addLeave } from './leaving.js';
@@ -19,12 +20,17 @@ import { reportPeerLists } from './peer-lists.js';
 import { reportSplits, splitsOf } from './split.js';
 import { addRemoval } from './steps.js';
 
+/** Returns the hosts of the returned servers whose datacenter has no working leader. */
+const disruptingHosts = (topology: Topology, facts: Facts): ReadonlySet<string> =>
+  new Set(disruptionsOf(topology, facts).flatMap(({ returned }) => returned.map(({ host }) => host)));
+
 /**
  * Reports the returned servers, and any second set of servers, in an apply. One on a host without a node is removed like any former node;
- * a returned server on a node's host blocks the plan, which would mistake it for that node.
+ * a returned server on a node's host blocks the plan, which would mistake it for that node. So does one that disrupts its datacenter.
  */
 export function reportReturned(builder: PlanBuilder, topology: Topology, facts: Facts): void {
   const placed = placedHosts(topology);
+  const disrupting = disruptingHosts(topology, facts);
   reportPeerLists(builder, topology, facts);
   reportSplits(builder, splitsOf(topology.id, facts, placed));
   for (const { gone, facts: found, container } of returnedServers(topology.id, facts)) {
@@ -34,7 +40,8 @@ export function reportReturned(builder: PlanBuilder, topology: Topology, facts: 
         step.host === host && step.action.kind === 'container-remove' && step.action.id === container.id,
     );
     const issue = { host, message: hasReturned(gone) };
-    if (removed && !placed.has(host))
+    const blocks = placed.has(host) || disrupting.has(host);
+    if (removed && !blocks)
       builder.issue({
         ...issue,
         severity: 'confirm',
@@ -44,7 +51,7 @@ export function reportReturned(builder: PlanBuilder, topology: Topology, facts: 
     else
       builder.issue({
         ...issue,
-        severity: placed.has(host) ? 'blocker' : 'warning',
+        severity: blocks ? 'blocker' : 'warning',
         code: 'returned',
         hint: WIPE_HINT,
       });
@@ -52,7 +59,10 @@ export function reportReturned(builder: PlanBuilder, topology: Topology, facts: 
 }
 
 /** Returns the named volume that Raftyard created for a returned server; undefined if it has none. */
-function volumeOf({ facts: { volume }, container }: Returned, clusterId: string): string | undefined {
+function volumeOf(
+  { facts: { volume }, container }: Omit<Returned, 'gone'>,
+  clusterId: string,
+): string | undefined {
   const mounted = dataVolumeOf(container);
   if (volume !== undefined && volume.name === mounted)
     return volume.labels[CLUSTER_LABEL] === clusterId ? mounted : undefined;
@@ -63,15 +73,15 @@ function volumeOf({ facts: { volume }, container }: Returned, clusterId: string)
 }
 
 /**
- * Adds the steps that delete the container and the data of a returned server.
- * @param node the server, on the host where it has returned
+ * Adds the steps that delete the container and the data of a server.
+ * @param node the server, on the host where it is
  * @param leavesFrom datacenter that may have re-added it; undefined: it is only stopped, because its name may belong to another agent now
  * @returns the last step's ID
  */
-function addWipe(
+export function addWipe(
   builder: PlanBuilder,
   node: DesiredNode,
-  returned: Returned,
+  returned: Omit<Returned, 'gone'>,
   leavesFrom: string | undefined,
   needs: readonly string[],
 ): readonly string[] {
@@ -83,7 +93,11 @@ function addWipe(
     const member = { name, address, datacenter: leavesFrom, server: true, alive: true, moved: false, at };
     addLeave(builder, member, [], needs);
   }
-  addRemoval(lane, container, { risk: 'high', note: msg`Its anonymous volumes are deleted with it.` });
+  addRemoval(lane, container, {
+    risk: 'high',
+    note: msg`Its anonymous volumes are deleted with it.`,
+    needs: leavesFrom === undefined ? needs : [],
+  });
   const volume = volumeOf(returned, node.clusterId);
   if (volume !== undefined) addVolumeRemoval(lane, volume, 'server');
   return lane.last === undefined ? [] : [lane.last];
@@ -94,7 +108,8 @@ const counts = ({ peers, members = [] }: AgentFacts, address: string): boolean =
   members.some((member) => member.alive && sameAddress(member.address, address));
 
 /**
- * Adds the steps that wipe all returned servers, on any host of the document. Those that the cluster may have re-added leave one at a time.
+ * Adds the steps that wipe all returned servers, on any host of the document, after the plan's earlier steps.
+ * Those that the cluster may have re-added leave one at a time.
  * @param mayHaveRejoined false if the recovered servers have not formed their cluster yet
  * @returns whether there are any
  */
@@ -114,7 +129,9 @@ export function addWipes(
       ? []
       : [agent];
   });
-  let turn: readonly string[] = [];
+  const disrupting = disruptingHosts(topology, facts);
+  const earlier = lastSteps(builder);
+  let turn = earlier;
   for (const one of returned) {
     const { gone, container } = one;
     const { host } = one.facts;
@@ -136,7 +153,9 @@ export function addWipes(
     const expected = placed?.node === node.node ? placed.datacenter : undefined;
     const cluster = led.find((agent) => agent.datacenter === expected || counts(agent, node.advertise));
     for (const issue of changeableBlockers(node, one.facts)) builder.issue(issue);
-    turn = addWipe(builder, node, one, mayHaveRejoined ? cluster?.datacenter : undefined, turn);
+    const leavesFrom = mayHaveRejoined && !disrupting.has(host) ? cluster?.datacenter : undefined;
+    if (leavesFrom === undefined) addWipe(builder, node, one, undefined, earlier);
+    else turn = addWipe(builder, node, one, leavesFrom, turn);
   }
   return returned.length > 0;
 }

@@ -23,6 +23,10 @@ export async function restartContainer(
     )
       return 'skipped';
     const container = (await context.connection.docker()).getContainer(action.name);
+    if (action.leaderless === true) {
+      await restartWithoutLeaving(context.connection, container, false);
+      return 'done';
+    }
     await rollingRestart(
       context,
       node,

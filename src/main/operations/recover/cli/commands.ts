@@ -50,12 +50,14 @@ export async function recover(app: App, file: string, options: RecoverCommandOpt
     ...(app.io.interactive && !app.dryRun && !abandon ? await askWhoIsGone(app, topology, given) : []),
   ];
   let steps: Plan['steps'] = [];
+  let next: ReturnType<typeof afterRecovery>;
   const done = new Set<string>();
   const code = await changeCluster(app, topology, options, {
     change: { kind: 'recover', options: { gone, at: new Date().toISOString(), abandon, snapshot } },
     question: abandon ? msg`Abandon the recovery with this plan?` : msg`Recover the cluster with this plan?`,
     shown: (plan) => {
       steps = plan.steps;
+      next = afterRecovery(plan);
     },
     onEvent: (event) => {
       if (event.type === 'step' && event.state === 'done') done.add(event.step);
@@ -68,7 +70,6 @@ export async function recover(app: App, file: string, options: RecoverCommandOpt
         ? msg`Data copies, which you can delete after verifying the cluster: ${copies}`
         : msg`Nothing was deleted. Data copies made so far: ${copies}`,
     );
-  const next = afterRecovery(steps);
   if (code === EXIT.good && next !== undefined) app.notify(next);
   return code;
 }

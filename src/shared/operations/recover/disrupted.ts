@@ -1,0 +1,99 @@
+/** Repairs the servers that returned ones have disrupted. */
+import { CLUSTER_LABEL } from '../../desired/labels.js';
+import { lastSteps, type PlanBuilder } from '../../plan/builder.js';
+import type { Disruption } from '../../plan/cluster/disruption.js';
+import { addWipe } from '../../plan/cluster/returned.js';
+import { addQuorum } from '../../plan/cluster/steps.js';
+import { desiredOn } from '../../plan/discovered.js';
+import type { Facts } from '../../plan/facts.js';
+import { isInspected } from '../../plan/host/containers.js';
+import { changeableBlockers } from '../../plan/host/issues.js';
+import type { FoundServer } from '../../plan/server-data.js';
+import { commandLine } from '../../shell/quote.js';
+import { msg } from '../../text/index.js';
+import type { Topology } from '../../topology/types.js';
+import { quorumOf } from '../../values/index.js';
+
+function placesOf(topology: Topology, all: Facts, servers: readonly FoundServer[]) {
+  return desiredOn(topology, all).flatMap((node) => {
+    const container = servers.find(({ host }) => host === node.host)?.container;
+    const facts = all[node.host];
+    return container !== undefined && isInspected(facts) ? { node, container, facts } : [];
+  });
+}
+
+/** Returns the servers with mixed data that can get intact data from another one. */
+const replaceable = ({ current, mixed }: Disruption): readonly FoundServer[] =>
+  current.some((one) => one.agent !== undefined && !mixed.includes(one)) ? mixed : [];
+
+/** Wipes the servers with mixed data. That comes first, because under a new leader they look intact. */
+export function addMixedWipes(
+  builder: PlanBuilder,
+  topology: Topology,
+  facts: Facts,
+  disruption: Disruption,
+): void {
+  const wipes = replaceable(disruption).length > 0;
+  for (const { node, ...found } of placesOf(topology, facts, disruption.mixed)) {
+    const issue = {
+      code: 'returned-mixed',
+      host: node.host,
+      message: msg`A lost server may have overwritten part of the data of ${node.node}`,
+    } as const;
+    if (!wipes)
+      builder.issue({
+        ...issue,
+        severity: 'confirm',
+        hint: msg`No responding server has intact data. Afterwards, restore a snapshot from before the lost servers returned.`,
+      });
+    else if (found.container.labels[CLUSTER_LABEL] !== topology.id)
+      builder.issue({
+        ...issue,
+        severity: 'blocker',
+        hint: msg`Raftyard did not create ${found.container.name}: stop it, and delete raft, serf and node-id in its data directory yourself.`,
+      });
+    else {
+      builder.issue({
+        ...issue,
+        severity: 'confirm',
+        hint: msg`Its container and its data are deleted, and an apply creates it again. Services that applications registered through its agent must be registered again.`,
+      });
+      for (const blocker of changeableBlockers(node, found.facts)) builder.issue(blocker);
+      addWipe(builder, node, found, undefined, []);
+    }
+  }
+}
+
+/** Restarts the reverted servers that remain, after the plan's earlier steps, and waits for a leader if enough servers run. */
+export function addReelection(
+  builder: PlanBuilder,
+  topology: Topology,
+  facts: Facts,
+  disruption: Disruption,
+): void {
+  const { current, reverted } = disruption;
+  const remaining = (servers: readonly FoundServer[]) =>
+    placesOf(
+      topology,
+      facts,
+      servers.filter((one) => !replaceable(disruption).includes(one)),
+    );
+  const needs = lastSteps(builder);
+  for (const { node, container } of remaining(reverted))
+    builder.lane(node).add(
+      { kind: 'container-restart', name: container.name, leaderless: true },
+      {
+        title: msg`Restart ${container.name}`,
+        before: msg`may have loaded the old data of a lost server`,
+        after: msg`reads its data from its own disk`,
+        risk: 'medium',
+        commands: [commandLine(['docker', 'restart', container.name])],
+        needs,
+      },
+    );
+  const running = remaining(current).filter(({ container }) => container.running);
+  // The voters can include servers that an interrupted run has already wiped.
+  const voters = current.find((one) => one.agent && !reverted.includes(one))?.agent?.peers ?? current;
+  if (running.length > 0 && running.length >= quorumOf(voters.length).needed)
+    addQuorum(builder, running, lastSteps(builder));
+}
