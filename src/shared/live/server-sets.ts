@@ -61,6 +61,9 @@ export const elsewhereProblem = (datacenter: string, servers: ServerSet['servers
 export const isSplit = (problems: readonly LiveProblem[]): boolean =>
   problems.some(({ code }) => code === 'split-servers');
 
+/** Returns whether a problem is that a server which was declared lost has returned. */
+export const needsWipe = ({ hint }: LiveProblem): boolean => actionsOf(hint ?? '').includes('wipe-returned');
+
 /** Actions that run a plan, which may remove a set of servers. */
 const REMOVES_SERVERS: ReadonlySet<HintAction> = new Set<HintAction>([
   'apply',
@@ -70,11 +73,13 @@ const REMOVES_SERVERS: ReadonlySet<HintAction> = new Set<HintAction>([
   'wipe-returned',
 ]);
 
-/** Returns the actions that could remove one of several sets of servers, or that must wait for an unfinished change. */
+/** Returns the actions that could remove one of several sets of servers, or that must wait for a wipe or an unfinished change. */
 export function unsafeActions(problems: readonly LiveProblem[]): ReadonlySet<HintAction> {
   if (isSplit(problems)) return REMOVES_SERVERS;
   const newest = problems.find(({ code }) => code === 'work-unfinished');
-  return new Set(newest === undefined || actionsOf(newest.hint ?? '').includes('apply') ? [] : ['apply']);
+  const waits =
+    newest === undefined ? problems.some(needsWipe) : !actionsOf(newest.hint ?? '').includes('apply');
+  return new Set(waits ? ['apply'] : []);
 }
 
 /** Returns the problems without the hints that suggest {@link unsafeActions}. */

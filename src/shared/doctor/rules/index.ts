@@ -14,10 +14,11 @@ import { flappingChecks } from './flapping.js';
 import { HOST_RULES } from './hosts.js';
 import { IDENTITY_RULES } from './identity.js';
 import { DOWN_RULES, FAILING_RULES, SYNC_RULES } from './live.js';
-import { LEFT_RULES, MEMBER_RULES, RENAME_RULES, RETURNED_RULES } from './members.js';
+import { LEFT_RULES, MEMBER_RULES, RENAME_RULES } from './members.js';
 import { MISSING_RULES } from './missing.js';
 import { JOIN_RULES, PORT_RULES, WAN_RULES } from './network.js';
 import { RAFT_RULES, SPLIT_RULES } from './raft.js';
+import { RETURNED_RULES, unlessDisrupted } from './returned.js';
 import { RISK_RULES } from './risks.js';
 import { RPC_ISSUE_RULES } from './rpc-issue.js';
 import { SIGN_RULES } from './signs.js';
@@ -48,9 +49,9 @@ export const RULES: readonly DeclaredRules[] = [
   reading(RENAME_RULES),
   reading(SIGN_RULES, 'settings', 'log', 'ports'),
   reading(JOIN_RULES, 'settings', 'log'),
-  reading(RAFT_RULES, 'settings', 'log', 'data'),
+  reading(RAFT_RULES.map(unlessDisrupted), 'settings', 'log', 'data'),
   reading(WAN_RULES, 'settings', 'log', 'ports'),
-  reading(MEMBER_RULES, 'settings', 'log'),
+  reading(MEMBER_RULES.map(unlessDisrupted), 'settings', 'log'),
   reading(DOWN_RULES, 'catalog'),
   reading(GIVEN_TOKEN_RULES),
   reading(ACL_RULES, 'settings', 'log', 'catalog'),

@@ -1,9 +1,7 @@
 import { PENDING } from '../../live/evidence.js';
 import { mergedMembers } from '../../live/merge.js';
 import type { ObservedCheck } from '../../live/observations.js';
-import { goneServers } from '../../live/rules/split.js';
 import { placeOf, serverAt } from '../../live/server-place.js';
-import { hasReturned, WIPE_HINT } from '../../plan/cluster/gone.js';
 import { visibleIn } from '../../reading.js';
 import { msg } from '../../text/index.js';
 import {
@@ -14,11 +12,9 @@ import {
   hasOutage,
   isBlamed,
   observed,
-  ofAgents,
   ofNodes,
   openProblems,
   quoted,
-  running,
   saw,
   sees,
 } from './case.js';
@@ -200,25 +196,6 @@ const renamed: CauseRule = (c) =>
     });
   });
 
-/** The data directory names the node ID also while the agent rejects every token. Its other faults are only consequences. */
-const returned: CauseRule = (c) =>
-  running(c).map((agent) => {
-    const gone = goneServers(c.evidence).get(agent.data?.nodeId ?? '');
-    const ofAgent = ofAgents(c, [agent]);
-    return (
-      gone !== undefined &&
-      agent.isServer &&
-      atAgent(c, agent, {
-        code: 'returned',
-        message: hasReturned(gone),
-        evidence: [saw(agent, `node-id: ${gone.id}`)],
-        next: WIPE_HINT,
-        explains: (problem) => problem.node === agent.node || ofAgent(problem),
-      })
-    );
-  });
-
 export const LEFT_RULES = [leftOnPurpose];
-export const RETURNED_RULES = [returned];
 export const RENAME_RULES = [renamed];
 export const MEMBER_RULES = [oldAddresses, leftOut, stalePeers];

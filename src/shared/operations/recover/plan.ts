@@ -342,6 +342,6 @@ export function afterRecovery({ steps, issues }: Pick<Plan, 'steps' | 'issues'>)
   if (!kinds.includes('quorum') && issues.some(({ code }) => code === 'returned-mixed'))
     return msg`Too few intact servers are left to elect a leader. Run the recovery again to continue with them${suggest('recover')}.`;
   return kinds.includes('container-remove') || kinds.includes('volume-remove')
-    ? msg`The returned servers are wiped. Apply the document to deploy any that it still lists${suggest('apply')}.`
+    ? msg`The returned servers are wiped. Apply the document to deploy any that it still lists${suggest('apply')}, and check your recent writes.`
     : undefined;
 }

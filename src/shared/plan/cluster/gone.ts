@@ -65,4 +65,4 @@ export const hasReturned = ({ node, since }: Pick<GoneServer, 'node' | 'since'>)
   msg`${node} was declared permanently lost in the recovery of ${since}, but is back with its old data: with other such servers, it can elect a second leader`;
 
 /** Hint for a returned server. */
-export const WIPE_HINT = msg`Run a recovery to delete its old data${suggest('wipe-returned')}. Then apply again.`;
+export const WIPE_HINT = msg`Run a recovery to delete its old data${suggest('wipe-returned')}, and restart no server before that. Then apply again.`;
