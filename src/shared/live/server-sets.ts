@@ -64,6 +64,10 @@ export const isSplit = (problems: readonly LiveProblem[]): boolean =>
 /** Returns whether a problem is that a server which was declared lost has returned. */
 export const needsWipe = ({ hint }: LiveProblem): boolean => actionsOf(hint ?? '').includes('wipe-returned');
 
+/** Returns whether a problem is a returned server, or an unfinished recovery. */
+export const needsRecovery = (one: LiveProblem): boolean =>
+  needsWipe(one) || (one.code === 'work-unfinished' && actionsOf(one.hint ?? '').includes('recover'));
+
 /** Actions that run a plan, which may remove a set of servers. */
 const REMOVES_SERVERS: ReadonlySet<HintAction> = new Set<HintAction>([
   'apply',
@@ -86,7 +90,10 @@ export function unsafeActions(problems: readonly LiveProblem[]): ReadonlySet<Hin
 export function withSafeHints(problems: readonly LiveProblem[]): readonly LiveProblem[] {
   const unsafe = unsafeActions(problems);
   if (unsafe.size === 0) return problems;
-  return problems.map(({ hint, ...rest }) =>
-    hint === undefined || actionsOf(hint).some((action) => unsafe.has(action)) ? rest : { ...rest, hint },
-  );
+  // Other unfinished changes need a leader, so the advice on a lost quorum stays.
+  const kept = isSplit(problems) || problems.some(needsRecovery) ? undefined : 'quorum-lost';
+  return problems.map((one) => {
+    const { hint = '', ...rest } = one;
+    return one.code !== kept && actionsOf(hint).some((action) => unsafe.has(action)) ? rest : one;
+  });
 }

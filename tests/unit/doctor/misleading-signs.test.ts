@@ -8,7 +8,7 @@ import type { FoundAgent, Machine } from '../../../src/main/features/doctor/insp
 import { settingsOf } from '../../../src/main/probes/agent/settings.js';
 import { downtimes } from '../../../src/shared/doctor/history/companions.js';
 import { meaningOf, signOf } from '../../../src/shared/doctor/history/signs.js';
-import { evaluate } from '../../../src/shared/doctor/index.js';
+import { caseOf, evaluate } from '../../../src/shared/doctor/index.js';
 import { Network } from '../../../src/shared/doctor/paths/network.js';
 import { walk } from '../../../src/shared/doctor/paths/walk.js';
 import { repairOf } from '../../../src/shared/doctor/repairs/index.js';
@@ -16,7 +16,7 @@ import { parseReport } from '../../../src/shared/doctor/report.js';
 import type { InspectedEvidence } from '../../../src/shared/doctor/types.js';
 import { firstBroken } from '../../../src/shared/live/lookup-path.js';
 import { visibleIn } from '../../../src/shared/reading.js';
-import { english } from '../../../src/shared/text/index.js';
+import { actionsOf, english } from '../../../src/shared/text/index.js';
 
 const textOf = (name: string): string =>
   brotliDecompressSync(readFileSync(`tests/fixtures/doctor-reports/${name}.json.br`)).toString();
@@ -44,6 +44,30 @@ it('dates an exit by when it happened', () => {
   const { asOf, findings } = evaluate(recorded('stopped-unit'));
   const exit = findings[0]?.evidence.find(({ text }) => english(text).includes('exited'));
   expect(Date.parse(asOf) - Date.parse(exit?.at ?? '')).toBeGreaterThan(5000);
+});
+
+describe('a recovered cluster whose lost servers have returned', () => {
+  it.each([
+    ['returned-majority', ['returned', 'returned']],
+    ['returned-wipe-killed', ['work-unfinished']],
+  ])('is advised only to recover, by doctor and by status: %s', (name, codes) => {
+    const faults = evaluate(recorded(name)).findings.filter(({ severity }) => severity !== 'risk');
+    expect(faults.map(({ code }) => code)).toEqual(codes);
+    for (const { next } of faults) expect(english(next)).toContain('(raftyard recover FILE)');
+    const { problems } = caseOf(recorded(name)).start;
+    expect(english(problems[0]?.hint ?? '')).toContain('(raftyard recover FILE)');
+    expect(
+      problems.flatMap(({ message, hint = '' }) => [message, hint].flatMap((text) => actionsOf(text))),
+    ).not.toContain('apply');
+  });
+
+  it('does not blame its outage on the later pauses for the copies of its data', () => {
+    const episodes = evaluate(recorded('returned-wipe-killed')).history?.episodes ?? [];
+    expect(english(episodes[0]?.message ?? '')).toBe(
+      'the leader node1 lost its leadership; dc1 has had no leader for 66 s',
+    );
+    expect(episodes.map(({ operation }) => operation?.name)).toEqual([undefined, 'apply', 'recovery']);
+  });
 });
 
 describe('an agent with HTTP_PROXY, and with itself as its recursor', () => {

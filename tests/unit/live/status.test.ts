@@ -7,8 +7,10 @@ import {
   updateServer,
 } from '../../../src/shared/live/evidence.js';
 import { type ClusterStatus, type ObservedCheck, statusOf } from '../../../src/shared/live/index.js';
+import { problem } from '../../../src/shared/live/problems.js';
+import { withSafeHints } from '../../../src/shared/live/server-sets.js';
 import { complete } from '../../../src/shared/reading.js';
-import { english, msg } from '../../../src/shared/text/index.js';
+import { actionsOf, english, msg, suggest } from '../../../src/shared/text/index.js';
 import {
   failed,
   healthy,
@@ -72,12 +74,22 @@ describe('the status', () => {
     seen = updateServer(seen, 'dc1', 'node2', (view) => withNoAnswer(view, 'no route'));
     seen = updateServer(seen, 'dc1', 'node1', (view) => withLeader(view, '', 1500));
     const loss =
-      /^dc1 has lost quorum: 1 of 3 voters are alive, and Consul needs 2 for a leader\. Missing: node2, node3\./;
+      /^dc1 has lost quorum: 1 of 3 voters are alive, and Consul needs 2 for a leader\. Missing: node2, node3$/;
     expect(output(statusAfter(seen))).toEqual([
       expect.stringMatching(loss),
       'node2 does not respond: no route',
       'node3 does not respond: no route',
     ]);
+    expect(actionsOf(statusAfter(seen).problems[0]?.hint ?? '')).toEqual(['apply', 'recover']);
+    // An unfinished reset cannot continue without a leader, so it must not hide that advice.
+    const reset = problem(
+      'work-unfinished',
+      { datacenter: '' },
+      msg`unfinished`,
+      msg`${suggest('acl-reset')}`,
+    );
+    const { problems } = statusAfter(seen);
+    expect(withSafeHints([reset, ...problems])[1]).toEqual(problems[0]);
     // An election: the voters are there.
     const voting = NAMES.reduce(
       (before, name) => updateServer(before, 'dc1', name, (view) => withLeader(view, '', 1500)),

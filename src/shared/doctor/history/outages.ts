@@ -41,7 +41,11 @@ const EXPLAINED: ReadonlySet<AbsenceCause> = new Set([
   'out-of-memory',
   'silent',
 ]);
-const ACCIDENTS: ReadonlySet<AbsenceCause> = new Set(['out-of-memory', 'crash', 'reboot', 'paused']);
+const ACCIDENTS: ReadonlySet<AbsenceCause> = new Set(['out-of-memory', 'crash', 'reboot']);
+
+/** Raftyard itself pauses a server for a moment, to copy its data directory. */
+const isNeverIntended = (one: Absence): boolean =>
+  ACCIDENTS.has(one.cause) || (one.cause === 'paused' && (one.ongoing || isSerious(one)));
 
 const SIGNALS: Readonly<Record<string, string>> = {
   1: 'SIGHUP',
@@ -174,7 +178,7 @@ function ofAbsences(
     ongoing: absences.some(({ ongoing }) => ongoing) || elections.some(({ leader }) => leader === undefined),
     weight: weightOf(absences, elections),
     signature: `${cause} ${node}`,
-    isAccident: ACCIDENTS.has(cause) || absences.some((one) => isApartFrom(past.runs, one)),
+    isAccident: isNeverIntended(origin) || absences.some((one) => isApartFrom(past.runs, one)),
     message: joined([
       withReason(textOf(origin), reason, earlier),
       absences.some((one) => one.node === node && one.lostData)
@@ -232,8 +236,11 @@ export function outagesIn(past: Past): Draft[] {
   }));
   const unexplained: Election[] = [];
   for (const election of electionsIn(past, absences)) {
+    // A moment's absence long after the leader was lost is an episode of its own.
+    const mattered = (one: Absence): boolean =>
+      past.isServer(one.node) && (isSerious(one) || one.ongoing || one.first <= election.first + TOGETHER_MS);
     const isCause = (one: Absence): boolean =>
-      past.isServer(one.node) &&
+      mattered(one) &&
       (isWithin(one.first, election, BEFORE_MS, 0) ||
         isWithin(election.first, { first: one.last, last: one.last }, 1000, AFTER_MS));
     const involved = groups.filter((group) => group.absences.some(isCause));
@@ -252,8 +259,7 @@ export function outagesIn(past: Past): Draft[] {
     // The servers that were away during it cost the quorum together.
     for (const group of groups.filter(
       (one) =>
-        one !== origin &&
-        one.absences.some((away) => past.isServer(away.node) && isWithin(away.first, election)),
+        one !== origin && one.absences.some((away) => mattered(away) && isWithin(away.first, election)),
     )) {
       origin.absences.push(...group.absences);
       origin.elections.unshift(...group.elections);

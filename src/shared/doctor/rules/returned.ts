@@ -1,9 +1,8 @@
 /** Faults that a recovery must repair first: servers that were declared lost and have returned, and an unfinished recovery. */
 import { goneServers } from '../../live/rules/split.js';
-import { needsWipe } from '../../live/server-sets.js';
+import { needsRecovery, needsWipe } from '../../live/server-sets.js';
 import type { LiveProblem } from '../../live/types.js';
 import { hasReturned, WIPE_HINT } from '../../plan/cluster/gone.js';
-import { actionsOf } from '../../text/index.js';
 import type { FindingCode } from '../codes.js';
 import {
   atAgent,
@@ -16,6 +15,12 @@ import {
   running,
   saw,
 } from './case.js';
+
+/** Returns a test for the voters that a server lists after it has loaded a returned server's snapshot. */
+const ofOldVoters =
+  ({ hostOf }: Case, datacenter: string) =>
+  ({ code, datacenter: own, node = '' }: LiveProblem): boolean =>
+    code === 'node-missing' && own === datacenter && !hostOf.has(node);
 
 /** The data directory names the node ID also while the agent rejects every token. Its other faults are only consequences. */
 const returned: CauseRule = (c) =>
@@ -35,18 +40,15 @@ const returned: CauseRule = (c) =>
     );
   });
 
-const needsRecovery = (one: LiveProblem): boolean =>
-  needsWipe(one) || (one.code === 'work-unfinished' && actionsOf(one.hint ?? '').includes('recover'));
-
 const disruptedBy = (c: Case, { datacenter }: LiveProblem): string[] =>
-  c.datacenters.flatMap(({ name }) => ((datacenter ?? name) === name && hasOutage(c, name) ? name : []));
+  c.datacenters.flatMap(({ name }) => ((datacenter || name) === name && hasOutage(c, name) ? name : []));
 
 const disruption: CauseRule = (c) =>
   openProblems(c)
     .filter((one) => needsRecovery(one) && disruptedBy(c, one).length > 0)
     .map((problem) => {
       const { severity: _severity, hint, ...rest } = problem;
-      const symptoms = disruptedBy(c, problem).map((name) => ofServers(c, name));
+      const symptoms = disruptedBy(c, problem).flatMap((name) => [ofServers(c, name), ofOldVoters(c, name)]);
       return {
         ...rest,
         code: needsWipe(problem) ? 'returned' : 'work-unfinished',

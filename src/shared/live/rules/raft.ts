@@ -1,12 +1,12 @@
 /** Rules on the leader and the voters. */
 import type { Gap } from '../../reading.js';
-import { type Message, msg, suggest } from '../../text/index.js';
+import { msg, suggest } from '../../text/index.js';
 import { isWorking } from '../datacenter.js';
 import { answers, type Evidence, failureOf, PENDING } from '../evidence.js';
 import { bestReading, leaderIn } from '../merge.js';
 import { problem } from '../problems.js';
 import { membersOf } from '../sight.js';
-import type { LiveDatacenter } from '../types.js';
+import type { LiveProblem } from '../types.js';
 import { type DatacenterScope, eachDatacenter, rule, wholeCluster } from './rule.js';
 
 const unknownState = (datacenter: string, of: string, { reason, hint }: Gap) =>
@@ -18,17 +18,22 @@ export const confirmedLeader = ({ seen, live }: DatacenterScope): string | undef
 
 /** Returns the missing voters of a datacenter that has lost quorum, and the remedies, least invasive first. */
 function quorumLoss(
-  { name, leader, quorum, raft, nodes }: LiveDatacenter,
+  { live: { name, leader, quorum, raft, nodes }, place }: DatacenterScope,
   { offers }: Evidence,
-): Message | undefined {
+): LiveProblem | undefined {
   if (leader !== null || quorum === null || quorum.alive >= quorum.needed) return undefined;
   const { alive, voters, needed } = quorum;
   const missing = (raft ?? []).flatMap(({ voter, node }) =>
     voter && !isWorking(nodes.find((one) => one.name === node)) ? node : [],
   );
-  return offers.agents
-    ? msg`${name} has lost quorum: ${alive} of ${voters} voters are alive, and Consul needs ${needed} for a leader. Missing: ${missing}. Start their hosts, and apply the document to start stopped agents${suggest('apply')}. If you cannot reach them, first check on their hosts that they do not run: they may have a leader of their own. Only if they are permanently lost: recover the remaining servers with their data${suggest('recover')}, or restore a snapshot into a new cluster`
-    : msg`${name} has lost quorum: ${alive} of ${voters} voters are alive, and Consul needs ${needed} for a leader. Missing: ${missing}. Start these servers`;
+  return problem(
+    'quorum-lost',
+    place,
+    msg`${name} has lost quorum: ${alive} of ${voters} voters are alive, and Consul needs ${needed} for a leader. Missing: ${missing}`,
+    offers.agents
+      ? msg`Start their hosts, and apply the document to start stopped agents${suggest('apply')}. If you cannot reach them, first check on their hosts that they do not run: they may have a leader of their own. Only if they are permanently lost: recover the remaining servers with their data${suggest('recover')}, or restore a snapshot into a new cluster.`
+      : msg`Start these servers.`,
+  );
 }
 
 export const RAFT_RULES = [
@@ -57,8 +62,8 @@ export const RAFT_RULES = [
     needs: ({ seen }) => ({ leader: bestReading(seen, ({ leader }) => leader) }),
     check: (_, scope, { evidence }) => {
       const { seen, live, place } = scope;
-      const loss = quorumLoss(live, evidence);
-      if (loss !== undefined) return [problem('quorum-lost', place, loss)];
+      const loss = quorumLoss(scope, evidence);
+      if (loss !== undefined) return [loss];
       const reported = new Set(seen.servers.filter(answers).map(leaderIn));
       // A server that reports no leader does not dispute a confirmed one; it has a problem of its own.
       if (confirmedLeader(scope) !== undefined) reported.delete('');

@@ -333,7 +333,7 @@ export function valuesToFinish(topology: Topology, facts: Facts, options: Recove
 }
 
 /** What is left to do once a datacenter has quorum again. */
-const AFTER_RECOVERY = msg`The datacenter now has fewer servers, and tolerates fewer failures or none. In the document, move the lost servers to new hosts, and then apply it${suggest('apply')}.`;
+const AFTER_RECOVERY = msg`The datacenter now has fewer servers, and tolerates fewer failures or none. If a lost server’s host is gone, move that server to a new host in the document. Then apply the document${suggest('apply')}.`;
 
 /** Returns what is left to do after the steps of a recovery. */
 export function afterRecovery({ steps, issues }: Pick<Plan, 'steps' | 'issues'>): Message | undefined {
