@@ -34,14 +34,7 @@ import {
   servicesAnswer,
   wanCoordinatesAnswer,
 } from './schemas.js';
-import {
-  debugConfigAnswer,
-  type Self,
-  type Setup,
-  selfAnswer,
-  setupAnswer,
-  snapshotIndexAnswer,
-} from './self.js';
+import { debugConfigAnswer, type Self, type Setup, selfAnswer, setupAnswer } from './self.js';
 import type { ServiceInstance } from './service-instance.js';
 import { type SnapshotApi, snapshotMethods } from './snapshot.js';
 
@@ -82,8 +75,6 @@ export interface ConsulApi
   /** Returns `host:port` of the Raft peers; empty if there is no leader. */
   peers(): Promise<string[]>;
   self(): Promise<Self>;
-  /** Returns the Raft index of a server's last snapshot: 0 if it has none, and null if it is not reported. */
-  lastSnapshotIndex(): Promise<number | null>;
   /** Returns how the agent was set up: addresses, ports, expected servers. */
   setup(): Promise<Setup>;
   /** Returns the agent's effective configuration. Its fields differ between versions, and may contain secrets. */
@@ -166,7 +157,6 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
     leader: (from) => get(leaderAnswer, `/v1/status/leader${datacenterQuery(from)}`),
     peers: () => get(peersAnswer, '/v1/status/peers'),
     self: () => get(selfAnswer, '/v1/agent/self'),
-    lastSnapshotIndex: () => get(snapshotIndexAnswer, '/v1/agent/self'),
     debugConfig: () => get(debugConfigAnswer, '/v1/agent/self'),
     reportedConfig: () => get(reportedConfigAnswer, '/v1/agent/self'),
     setup: () => get(setupAnswer, '/v1/agent/self'),

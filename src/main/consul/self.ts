@@ -199,8 +199,6 @@ function dnsOf(answer: Answer): DnsSettings {
 
 export const dnsAnswer = selfBase.transform(dnsOf);
 
-export const snapshotIndexAnswer = selfBase.transform((answer) => optionalFields(answer)(SELF.snapshotIndex));
-
 export const debugConfigAnswer = z
   .object({ DebugConfig: z.looseObject({ NodeName: z.string(), ServerMode: z.boolean() }) })
   .transform(({ DebugConfig }) => DebugConfig);

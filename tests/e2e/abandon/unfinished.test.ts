@@ -59,7 +59,9 @@ more.describe('a plan without changes', () => {
         await plan.make();
         await button.getByText('Protect DNS').waitFor(SLOW);
         expect(await plan.apply()).toBe('done');
-        expect(await api.lastSnapshotIndex()).toBeGreaterThanOrEqual(await api.aclTokenIndex(ANONYMOUS));
+        expect((await api.self()).raft?.snapshotIndex).toBeGreaterThanOrEqual(
+          await api.aclTokenIndex(ANONYMOUS),
+        );
       });
       await plan.make();
       expect(await button.count()).toBe(0);

@@ -80,7 +80,9 @@ async function expectRaftSnapshots(all: Topology, secrets: ClusterSecrets): Prom
         .map(({ host }) => asking(all, host, secrets.token(MANAGEMENT_TOKEN), work)),
     );
   const areCurrent = () =>
-    onServers(async (api) => ((await api.lastSnapshotIndex()) ?? 0) >= (await api.aclTokenIndex(ANONYMOUS)));
+    onServers(
+      async (api) => ((await api.self()).raft?.snapshotIndex ?? 0) >= (await api.aclTokenIndex(ANONYMOUS)),
+    );
   const isAffected = reaches(consulVersion(), '1.15.0') === true;
   const persist = async () => {
     if (isAffected) {

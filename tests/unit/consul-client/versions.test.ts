@@ -53,7 +53,6 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
     setup: [(consul) => consul.setup(), '/v1/agent/self', ['DebugConfig', 'DataDir']],
     debugConfig: [(consul) => consul.debugConfig(), '/v1/agent/self', ['DebugConfig', 'NodeName']],
     dnsSettings: [(consul) => consul.dnsSettings(), '/v1/agent/self', ['Config', 'Version']],
-    lastSnapshotIndex: [(consul) => consul.lastSnapshotIndex(), '/v1/agent/self', ['Config', 'Version']],
     version: [(consul) => consul.version(), '/v1/agent/self', ['Config', 'Version']],
     members: [(consul) => consul.members(), '/v1/agent/members', [0, 'Status']],
     raftConfiguration: [

@@ -44,8 +44,8 @@ export async function keepAnonymousToken(
 
 /** Returns the index of the token's last change; undefined if the server's last snapshot has it. */
 async function unsavedChange(api: ConsulApi): Promise<number | undefined> {
-  const [changed, saved] = await Promise.all([api.aclTokenIndex(ANONYMOUS), api.lastSnapshotIndex()]);
-  return saved !== null && saved >= changed ? undefined : changed;
+  const [changed, { raft }] = await Promise.all([api.aclTokenIndex(ANONYMOUS), api.self()]);
+  return raft?.snapshotIndex != null && raft.snapshotIndex >= changed ? undefined : changed;
 }
 
 type Access = Pick<GateContext, 'connectionOf' | 'secrets' | 'signal' | 'topology'>;
