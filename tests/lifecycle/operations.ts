@@ -1,5 +1,6 @@
 /** Each operation with the edits and commands that the guide gives for it, and nothing more. */
 
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { OTHER_CONTAINERS } from '../busy-host.js';
 import { shortcuts } from '../shortcuts.js';
@@ -245,6 +246,12 @@ async function recover(scene: Scene): Promise<void> {
     const words = ['recover', operator.file, '--yes'];
     const ended = await operator.attempt(...words);
     if (ended.code !== 0) throw new Error(`recover failed: ${ended.stdout}${ended.stderr}`);
+    const saved = /(?:diverged data|data directory) of .*? is saved in (\S+)\. /.exec(
+      ended.stdout + ended.stderr,
+    )?.[1];
+    // Servers that have rejoined have no data of their own, but replaced ones cannot rejoin.
+    if (replaced && (saved === undefined || statSync(saved).size === 0))
+      throw new Error(`recover kept no copy of the returned servers: ${ended.stdout}${ended.stderr}`);
     if (ended.stderr.includes('Run the recovery again')) await operator.expect(0, ...words);
   };
   await wipe().catch(async (error: unknown) => {

@@ -1,13 +1,11 @@
 /** Repairs the servers that returned ones have disrupted. */
-import { CLUSTER_LABEL } from '../../desired/labels.js';
 import { lastSteps, type PlanBuilder } from '../../plan/builder.js';
 import type { Disruption } from '../../plan/cluster/disruption.js';
-import { addWipe } from '../../plan/cluster/returned.js';
+import { addWipe, confirmWipe } from '../../plan/cluster/returned.js';
 import { addQuorum } from '../../plan/cluster/steps.js';
 import { desiredOn } from '../../plan/discovered.js';
 import type { Facts } from '../../plan/facts.js';
 import { isInspected } from '../../plan/host/containers.js';
-import { changeableBlockers } from '../../plan/host/issues.js';
 import type { FoundServer } from '../../plan/server-data.js';
 import { commandLine } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
@@ -39,28 +37,12 @@ export function addMixedWipes(
       code: 'returned-mixed',
       host: node.host,
       message: msg`A lost server may have overwritten part of the data of ${node.node}`,
+      hint: wipes
+        ? msg`Its container and its data are deleted, and an apply creates it again. Services that applications registered through its agent must be registered again.`
+        : msg`No responding server has intact data. Afterwards, restore a snapshot from before the lost servers returned.`,
     } as const;
-    if (!wipes)
-      builder.issue({
-        ...issue,
-        severity: 'confirm',
-        hint: msg`No responding server has intact data. Afterwards, restore a snapshot from before the lost servers returned.`,
-      });
-    else if (found.container.labels[CLUSTER_LABEL] !== topology.id)
-      builder.issue({
-        ...issue,
-        severity: 'blocker',
-        hint: msg`Raftyard did not create ${found.container.name}: stop it, and delete raft, serf and node-id in its data directory yourself.`,
-      });
-    else {
-      builder.issue({
-        ...issue,
-        severity: 'confirm',
-        hint: msg`Its container and its data are deleted, and an apply creates it again. Services that applications registered through its agent must be registered again.`,
-      });
-      for (const blocker of changeableBlockers(node, found.facts)) builder.issue(blocker);
-      addWipe(builder, node, found, undefined, []);
-    }
+    if (!wipes) builder.issue({ ...issue, severity: 'confirm' });
+    else if (confirmWipe(builder, node, found, issue)) addWipe(builder, node, found, undefined, []);
   }
 }
 

@@ -12,6 +12,7 @@ import type { AgentFacts, Facts } from '../facts.js';
 import { changeableBlockers } from '../host/issues.js';
 import { addVolumeRemoval } from '../host/removal.js';
 import { dataVolumeOf } from '../server-data.js';
+import type { PlanIssue } from '../types.js';
 import { disruptionsOf } from './disruption.js';
 import { formerHosts } from './former-hosts.js';
 import { hasReturned, type Returned, returnedServers, WIPE_HINT } from './gone.js';
@@ -103,6 +104,28 @@ export function addWipe(
   return lane.last === undefined ? [] : [lane.last];
 }
 
+/**
+ * Asks to confirm a wipe, or blocks it if Raftyard did not create the container.
+ * @param node undefined if the cluster has never had a node on that host
+ * @returns whether the container is Raftyard's
+ */
+export function confirmWipe(
+  builder: PlanBuilder,
+  node: DesiredNode | undefined,
+  { facts, container }: Omit<Returned, 'gone'>,
+  issue: Pick<PlanIssue, 'code' | 'message' | 'hint'>,
+): node is DesiredNode {
+  const { host } = facts;
+  if (node === undefined || container.labels[CLUSTER_LABEL] !== node.clusterId) {
+    const hint = msg`Raftyard did not create ${container.name}: stop it, and delete raft, serf and node-id in its data directory yourself.`;
+    builder.issue({ ...issue, severity: 'blocker', host, hint });
+    return false;
+  }
+  builder.issue({ ...issue, severity: 'confirm', host });
+  for (const blocker of changeableBlockers(node, facts)) builder.issue(blocker);
+  return true;
+}
+
 const counts = ({ peers, members = [] }: AgentFacts, address: string): boolean =>
   peers.some((peer) => sameAddress(addressOf(peer), address)) ||
   members.some((member) => member.alive && sameAddress(member.address, address));
@@ -137,22 +160,12 @@ export function addWipes(
     const { host } = one.facts;
     const placed = nodes.find((node) => node.host === host);
     const there = placed ?? former.find((node) => node.host === host);
-    const ours = there !== undefined && container.labels[CLUSTER_LABEL] === topology.id;
-    builder.issue({
-      severity: ours ? 'confirm' : 'blocker',
-      code: 'returned',
-      host,
-      message: hasReturned(gone),
-      hint: ours
-        ? msg`Its container and its data are deleted.`
-        : msg`Raftyard did not create ${container.name}: stop it, and delete raft, serf and node-id in its data directory yourself.`,
-    });
-    if (!ours) continue;
-    const node = { ...there, node: container.labels[NODE_LABEL] ?? there.node };
+    const node = there && { ...there, node: container.labels[NODE_LABEL] ?? there.node };
+    const hint = msg`Its container and its data are deleted.`;
+    if (!confirmWipe(builder, node, one, { code: 'returned', message: hasReturned(gone), hint })) continue;
     // With its name and address still in the document, it can rejoin at any moment.
     const expected = placed?.node === node.node ? placed.datacenter : undefined;
     const cluster = led.find((agent) => agent.datacenter === expected || counts(agent, node.advertise));
-    for (const issue of changeableBlockers(node, one.facts)) builder.issue(issue);
     const leavesFrom = mayHaveRejoined && !disrupting.has(host) ? cluster?.datacenter : undefined;
     if (leavesFrom === undefined) addWipe(builder, node, one, undefined, earlier);
     else turn = addWipe(builder, node, one, leavesFrom, turn);
