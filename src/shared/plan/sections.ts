@@ -55,6 +55,7 @@ const BEGINS: Partial<Record<StepKind, Phase>> = {
   'image-load': 'prepare',
   'firewall-open': 'prepare',
   'docker-chains': 'prepare',
+  'volume-remove': 'remove',
   'raft-copy': 'recover',
   'raft-peers': 'recover',
   keyring: 'gossip',

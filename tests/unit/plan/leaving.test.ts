@@ -1,10 +1,10 @@
 /** Nodes that leave a running cluster, move to another host, or change their role. */
 import { describe, expect, it } from 'vitest';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
-import type { Facts, HostFacts } from '../../../src/shared/plan/facts.js';
+import type { Facts, HostFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, type PlanOptions, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
-import { english } from '../../../src/shared/text/index.js';
+import { actionsOf, english } from '../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts } from './fixture.js';
@@ -29,6 +29,20 @@ const shrink = (facts: Facts = deployed(five), options: PlanOptions = {}): Plan 
   planApply(three, facts, options);
 
 describe('servers removed from the document', () => {
+  it('can keep their data volumes, unless a wipe has already removed them', () => {
+    const offers = (facts?: Facts) =>
+      shrink(facts).issues.flatMap(({ code, hint = '' }) =>
+        code === 'node-leaves' ? [actionsOf(hint)] : [],
+      );
+    expect(offers()).toEqual([['keep-data']]);
+    const facts = deployed(five);
+    const wiped = (host: string): HostFacts => {
+      const { volume: _volume, agent: _agent, ...rest } = facts[host] as ReachableFacts;
+      return { ...rest, containers: [] };
+    };
+    expect(offers({ ...facts, docker04: wiped('docker04'), docker05: wiped('docker05') })).toEqual([[]]);
+  });
+
   it('leave one at a time; then their hosts are cleaned up and MinQuorum is updated', () => {
     const plan = shrink();
     expect(issuesToResolve(plan)).toEqual(['confirm node-leaves', 'confirm tolerance-falls']);

@@ -7,6 +7,7 @@ import {
 } from '../../../src/shared/operations/recover/plan.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { blockingIssues, planApply } from '../../../src/shared/plan/index.js';
+import { sectionsOf } from '../../../src/shared/plan/sections.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { actionsOf, english } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';
@@ -170,4 +171,5 @@ it('removes the volume of a returned server whose container an interrupted wipe 
   const plan = planRecover(five, killed(facts, AGAIN, count), AGAIN);
   expect(blockingIssues(plan)).toEqual([]);
   expect(plan.steps.map(({ id }) => id)).toContain('docker05/volume-remove/1');
+  expect(sectionsOf(plan).map(({ phase }) => phase)).not.toContain('prepare');
 });

@@ -5,6 +5,7 @@ import { quorumOf, sameAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
 import type { Facts } from '../facts.js';
+import { volumesOn } from '../host/removal.js';
 import { certificateValidity } from '../security/certificate-dates.js';
 import { isSkipped } from '../skipped.js';
 import type { FormerMember } from './former-nodes.js';
@@ -89,7 +90,7 @@ function removalIssues(builder: PlanBuilder, { topology, membership, options }: 
       severity: 'confirm',
       code: 'node-leaves',
       message: removalMessage(places, namesOf(members), options.keepData === true),
-      ...(options.keepData === true
+      ...(options.keepData === true || hosts.every(({ node, facts }) => volumesOn(node, facts).length === 0)
         ? {}
         : { hint: msg`You can keep the data volumes${suggest('keep-data')}.` }),
     });

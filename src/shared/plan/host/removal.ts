@@ -65,13 +65,14 @@ export function addVolumeRemoval(lane: Lane, name: string, role: Role | undefine
 
 const roleOf = (container: ContainerFacts): Role => (runsServer(container) ? 'server' : 'client');
 
+const ownContainers = ({ clusterId }: DesiredNode, { containers }: ReachableFacts): ContainerFacts[] =>
+  containers.filter(({ labels }) => labels[CLUSTER_LABEL] === clusterId);
+
 /** Returns the names of the cluster's data volumes on a host. Preflight reads only one, which the container may not be using. */
-function volumesOn(
-  { clusterId }: DesiredNode,
-  { volume }: ReachableFacts,
-  own: readonly ContainerFacts[],
-): string[] {
-  const mounted = own.flatMap((container) => {
+export function volumesOn(node: DesiredNode, facts: ReachableFacts): string[] {
+  const { clusterId } = node;
+  const { volume } = facts;
+  const mounted = ownContainers(node, facts).flatMap((container) => {
     const name = `raftyard-${clusterId.slice(0, 8)}-${container.labels[NODE_LABEL]}`;
     return dataVolumeOf(container) === name ? [name] : [];
   });
@@ -98,7 +99,7 @@ export function removeNode(
   };
   addRestartResume(lane, facts);
   for (const remove of hooks(PLAN_PARTS, 'removeContainers')) remove(lane, facts, removal);
-  const own = facts.containers.filter(({ labels }) => labels[CLUSTER_LABEL] === node.clusterId);
+  const own = ownContainers(node, facts);
   for (const container of own) {
     if (hasAnonymousData(container))
       builder.issue({
@@ -112,7 +113,7 @@ export function removeNode(
       needs: options.needs ?? [],
     });
   }
-  for (const volume of volumesOn(node, facts, own)) {
+  for (const volume of volumesOn(node, facts)) {
     if (options.keepData === true)
       builder.issue({
         severity: 'note',
