@@ -64,9 +64,26 @@ export const isSplit = (problems: readonly LiveProblem[]): boolean =>
 /** Returns whether a problem is that a server which was declared lost has returned. */
 export const needsWipe = ({ hint }: LiveProblem): boolean => actionsOf(hint ?? '').includes('wipe-returned');
 
+const isFinishedBy = ({ code, hint }: LiveProblem, ...actions: HintAction[]): boolean =>
+  code === 'work-unfinished' && actionsOf(hint ?? '').some((action) => actions.includes(action));
+
 /** Returns whether a problem is a returned server, or an unfinished recovery. */
 export const needsRecovery = (one: LiveProblem): boolean =>
-  needsWipe(one) || (one.code === 'work-unfinished' && actionsOf(one.hint ?? '').includes('recover'));
+  needsWipe(one) || isFinishedBy(one, 'recover', 'abandon-recovery');
+
+/** Sorts problems so that each can be solved before the next. Only a destroy and a recovery can be finished without a leader. */
+export function inOrderOfRepair(problems: readonly LiveProblem[]): LiveProblem[] {
+  const newest = problems.find(({ code }) => code === 'work-unfinished');
+  const rankOf = (one: LiveProblem): number =>
+    [
+      one === newest && isFinishedBy(one, 'destroy'),
+      needsRecovery(one),
+      one.code === 'quorum-lost',
+      one.code === 'work-unfinished',
+      true,
+    ].indexOf(true);
+  return problems.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
 
 /** Actions that run a plan, which may remove a set of servers. */
 const REMOVES_SERVERS: ReadonlySet<HintAction> = new Set<HintAction>([

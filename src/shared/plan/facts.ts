@@ -285,6 +285,8 @@ export interface ReachableFacts extends ObstacleFacts {
   readonly keyring?: KeyringFacts;
   /** Why the agent's response cannot be parsed, if `agent` is absent for that reason. */
   readonly agentProblem?: ErrorEnvelope;
+  /** Only for a server whose `agent` is absent because it denies the token. */
+  readonly raftStatus?: RaftStatus;
   /** Absent if every read succeeded. */
   readonly unread?: Readonly<Unread>;
   /** The cluster's ACLs; on the host of one server of the primary datacenter, and only while that has a leader. */
@@ -373,3 +375,11 @@ export type HostFacts = ReachableFacts | UnreachableFacts;
 
 /** Facts of all hosts of a topology, by host name. */
 export type Facts = Readonly<Record<string, HostFacts>>;
+
+/** What a server shows of Raft without a token. */
+export interface RaftStatus {
+  /** Empty if it knows none. */
+  readonly leader: string;
+  /** Its peers, with the IDs that its log names. */
+  readonly voters: readonly { readonly address: string; readonly id?: string }[];
+}

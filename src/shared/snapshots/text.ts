@@ -61,7 +61,9 @@ export function restoreText(
           ]),
       msg`It replaces all keys, services, sessions, ACLs and settings in ${datacenter} of ${cluster.name}. The current state is saved first.`,
       ...(cluster.secure.acl
-        ? [msg`Tokens that Raftyard manages stay valid. Other tokens revert to those in the snapshot.`]
+        ? [
+            msg`Tokens that Raftyard manages stay valid, except temporary ones. Other tokens revert to those in the snapshot.`,
+          ]
         : []),
       ...(cluster.secure.tls && clients
         ? [

@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -14,7 +14,7 @@ import type { StepKind } from '../../../src/shared/plan/types.js';
 import { readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { has } from '../../../src/shared/versions/index.js';
-import { ClusterLife, run } from '../../story/cluster-life.js';
+import { ClusterLife, run, summaryOf } from '../../story/cluster-life.js';
 import { temporaryFolder } from '../../temporary.js';
 import { givenConsul } from '../given.js';
 import { ALL } from '../secured.js';
@@ -261,6 +261,37 @@ it('recovers with a stopped server that joined later, and so has all data but ne
   await run(0, 'recover', file, '--yes', '--no-snapshot', '--gone', 'node1');
   expect(await onSurvivor('docker exec consul02 consul kv get kept')).toBe('yes');
 });
+
+it('recovers from a computer whose tokens were revoked, which then resets them without the lost server', async ({
+  onTestFinished,
+}) => {
+  const life = new ClusterLife(firstNodes(await rangeDocument(ALL), 2));
+  const command = (code: number, name: string, ...options: string[]) =>
+    run(code, name, life.file, ...options, ...life.unlock);
+  await bareHosts(life.plain);
+  await life.apply();
+  await life.putValue();
+  const colleague = join(life.folder, 'colleague.json');
+  copyFileSync(life.vault, colleague);
+  await run(0, 'acl-reset', life.file, '--yes', ...life.unlock.with(1, colleague));
+  expect(await command(1, 'recover', '--yes')).toContain('dc1 has a leader');
+  const id = await rootScript(life.plain, 'docker01', 'docker exec consul01 cat /consul/data/node-id');
+  await machineOf('docker01').kill();
+  onTestFinished(async () => {
+    await machineOf('docker01').start();
+    await until('the host is back', 60_000, () => bareHosts(life.plain).then(() => true));
+  }, 90_000);
+  await until('the quorum is lost', 60_000, async () =>
+    /lost quorum|no leader/.test(await command(1, 'status')),
+  );
+  await command(0, 'recover', '--yes', '--gone', 'node1');
+  expect(await preflight(life.plain, sharedContext(life.plain))).toMatchObject({
+    docker02: { workdir: { state: { gone: [{ node: 'node1', id }] } } },
+  });
+  const { stdout } = await raftyard('acl-reset', life.file, '--yes', '--json', ...life.unlock);
+  expect(summaryOf(stdout)).toMatchObject({ failed: [] });
+  await life.valueKept();
+}, 400_000);
 
 more.it(
   'a secured cluster recovers with one of three servers, and grows back',

@@ -4,6 +4,8 @@ import type { Abortable } from 'node:events';
 import { toEnvelope } from '../../../shared/errors.js';
 import type { AgentFacts, ContainerFacts, ReachableFacts, Unread } from '../../../shared/plan/facts.js';
 import { findAgentContainer } from '../../../shared/plan/host/containers.js';
+import { runsServer } from '../../../shared/plan/server-data.js';
+import { visibleIn } from '../../../shared/reading.js';
 import { defined } from '../../../shared/values/defined.js';
 import { addressOf, sameAddress } from '../../../shared/values/index.js';
 import { has } from '../../../shared/versions/index.js';
@@ -14,11 +16,12 @@ import {
   type Self,
   Unreadable,
 } from '../../consul/client.js';
-import { gapFrom } from '../../consul/reading.js';
+import { attempt, gapFrom } from '../../consul/reading.js';
 import { UnknownToken } from '../../consul/refusals.js';
 import type { HostConnection } from '../../host/types.js';
 import { pollUntil, stopIfAborted } from '../../lib/wait.js';
 import { readConfiguration, readLeader } from '../../probes/raft.js';
+import { readRaftStatus } from './raft-status.js';
 import { orUnread, rejectFiltered, retryingRateLimits } from './reads.js';
 
 const TIMEOUT_MS = 5_000;
@@ -141,7 +144,7 @@ export async function agentFacts(
   };
 }
 
-type Inspected = Pick<ReachableFacts, 'agent' | 'agentProblem' | 'unread'>;
+type Inspected = Pick<ReachableFacts, 'agent' | 'agentProblem' | 'raftStatus' | 'unread'>;
 
 /** Returns the facts of a host's agent, and why any are absent. @throws RaftyardError cancelled */
 export async function readAgent(connection: HostConnection, options: ConsulApiOptions): Promise<Inspected> {
@@ -171,17 +174,22 @@ export async function agentOn(
 ): Promise<Inspected> {
   const running = findAgentContainer(containers);
   if (running === undefined) return {};
+  const options = { container: running.id, timeoutMs: TIMEOUT_MS, ...signal };
+  const election = { everyMs: PAUSE_MS, withinMs: ELECTION_MS, ...signal };
   let latest: Inspected | undefined;
   // An agent without a leader is read dozens of times, and one failure among them must not discard its answers.
   const read = async (): Promise<Inspected> => {
-    const now = await readAgent(connection, { container: running.id, timeoutMs: TIMEOUT_MS, ...signal });
+    const now = await readAgent(connection, options);
     if (latest === undefined || now.agent !== undefined) latest = now;
     return latest;
   };
-  return await pollUntil(
-    { everyMs: PAUSE_MS, withinMs: ELECTION_MS, ...signal },
+  const found = await pollUntil(
+    election,
     read,
     ({ agent, unread }) =>
       agent?.leader !== '' || agent.peers.length === 0 || (!agent.server && unread?.raft !== undefined),
   );
+  if (found.unread?.agent?.cause !== 'denied' || !runsServer(running)) return found;
+  const status = await attempt(readRaftStatus(connection, options, election));
+  return { ...found, ...defined({ raftStatus: visibleIn(status) }) };
 }

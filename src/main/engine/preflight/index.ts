@@ -59,6 +59,7 @@ import * as parse from './parse.js';
 import { withPreviousWorkdir } from './previous-workdir.js';
 import { orUnread, withUnread } from './reads.js';
 import { DISK_SCRIPT, FIREWALL, PREFLIGHT_SCRIPT } from './script.js';
+import { withSecondLeaders } from './second-leader.js';
 
 /** Long, because firewalld's commands are slow on small machines where D-Bus is not available. */
 const PREFLIGHT_MS = 90_000;
@@ -407,6 +408,7 @@ export async function preflight(
   if (topology.secure.acl && secrets !== undefined)
     facts = await withAclFacts(topology, facts, context, secrets);
   await inspectAgain(awaitingReplication, REPLICATION);
+  facts = await withSecondLeaders(topology, facts, context);
   end();
   return withLeaderGaps(topology, facts);
 }

@@ -1,6 +1,7 @@
 /** Steps that give the remaining servers of a datacenter a new list of voters. */
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg, suggest } from '../../../shared/text/index.js';
+import { isDenied } from '../../consul/reading.js';
 import { agentApi } from '../../engine/agents/servers.js';
 import { type Action, pollInStep, type StepContext, stopIfCancelled } from '../../engine/apply/context.js';
 import type { StepResult } from '../../engine/apply/scheduler.js';
@@ -198,8 +199,15 @@ export async function checkIndex(
       return (await api.self()).raft?.lastIndex ?? 0;
     },
     (found) => found >= index,
-  );
-  if (last >= index) return 'done';
+  ).catch((error: unknown) => {
+    if (!isDenied(error)) throw error;
+    // Repeating the recovery would not help, and its open record would refuse the apply that repairs the token.
+    context.apply.notes?.push(
+      msg`The Raft log of ${datacenter} was not checked, because Consul rejects this computer’s token. Check your data before you delete the copies.`,
+    );
+    return undefined;
+  });
+  if (last === undefined || last >= index) return 'done';
   throw new RaftyardError(
     'consul-api',
     msg`the leader of ${datacenter} has a Raft log up to index ${last}, but one server was at ${index} before`,

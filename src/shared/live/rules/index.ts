@@ -6,7 +6,7 @@ import type { Steps } from '../../steps.js';
 import type { HidingGap } from '../alerts.js';
 import type { Evidence } from '../evidence.js';
 import { bySeverity } from '../problems.js';
-import { needsWipe, withSafeHints } from '../server-sets.js';
+import { inOrderOfRepair, withSafeHints } from '../server-sets.js';
 import type { LiveDatacenter, LiveProblem } from '../types.js';
 import { ADOPTED_RULES } from './adopted.js';
 import { BACKUP_RULES } from './backups.js';
@@ -40,9 +40,6 @@ const RULES = [
   BACKUP_RULES,
 ].flat();
 
-/** These must be solved before the others. */
-const comesFirst = (one: LiveProblem): boolean => one.code === 'work-unfinished' || needsWipe(one);
-
 /** Returns all problems of a cluster, errors first, and notes on what was not checked. */
 export function* problemSteps(
   evidence: Evidence,
@@ -61,9 +58,7 @@ export function* problemSteps(
       cluster,
     ),
   ];
-  return withRunnableHints(withSafeHints(found), evidence.offers).toSorted(
-    (a, b) => bySeverity(a, b) || Number(comesFirst(b)) - Number(comesFirst(a)),
-  );
+  return withRunnableHints(withSafeHints(inOrderOfRepair(found)), evidence.offers).toSorted(bySeverity);
 }
 
 const EVERYTHING: HidingGap = { subject: '', cause: 'failed' };

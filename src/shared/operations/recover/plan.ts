@@ -20,6 +20,7 @@ import type { IssueCode } from '../../plan/issue-codes.js';
 import { whileUnmanaged } from '../../plan/not-managed.js';
 import { finishPlan } from '../../plan/plan.js';
 import { type SnapshotOptions, withSafetySnapshots } from '../../plan/safety-snapshots.js';
+import { OUTDATED_STORE } from '../../plan/security/token-state.js';
 import { dataVolumeOf } from '../../plan/server-data.js';
 import type { Plan, PlanIssue } from '../../plan/types.js';
 import { commandLine } from '../../shell/quote.js';
@@ -80,6 +81,11 @@ function obstacles(topology: Topology, outage: Outage): PlanIssue[] {
   const blocker = (code: IssueCode, words: Pick<PlanIssue, 'message' | 'hint' | 'host'>): PlanIssue[] => [
     { severity: 'blocker', code, ...words },
   ];
+  if (survivors.some(({ found }) => found.raftStatus?.leader))
+    return blocker('led', {
+      message: msg`${datacenter} has a leader, but rejects this computer’s tokens`,
+      hint: OUTDATED_STORE.hint,
+    });
   if (notOff.length > 0)
     return notOff.flatMap(({ node, container: { name } }) =>
       blocker('still-there', {

@@ -29,6 +29,17 @@ function reachable(
   });
 }
 
+/** A reset needs only a leader. Waiting for an unreachable server would leave the other hosts with revoked tokens. */
+const onlyResetsTokens = (
+  works: readonly NodeWork[],
+  { secrets, rollOut }: Pick<NodeOptions, 'secrets' | 'rollOut'>,
+): boolean =>
+  secrets?.asked === 'reset-acl' &&
+  rollOut.change !== 'roll-out' &&
+  rollOut.change !== 'rotation' &&
+  works.every(({ need }) => need !== 'replace') &&
+  works.some(({ facts }) => (facts.agent ?? facts.raftStatus)?.leader);
+
 /** Adds the steps that each host of a datacenter can run before its agent's turn. */
 export function prepareDatacenter(
   name: string,
@@ -61,7 +72,7 @@ export function prepareDatacenter(
     name,
     leadership,
     works: outage ? works.map(withRestart) : works,
-    away,
+    away: onlyResetsTokens(works, options) ? [] : away,
     large: isLarge(topology),
     checks: isSampled(topology) ? 'changed' : 'all',
   };

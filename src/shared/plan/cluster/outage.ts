@@ -75,10 +75,10 @@ interface Voter {
 function votersOf(survivors: readonly Survivor[]): readonly Voter[] {
   const reported = survivors
     .toSorted((a, b) => (b.lastIndex ?? 0) - (a.lastIndex ?? 0))
-    .map(({ found: { agent } }): readonly Voter[] =>
+    .map(({ found: { agent, raftStatus } }): readonly Voter[] =>
       (agent?.raft?.voters.length ?? 0) > 0
         ? (agent?.raft?.voters ?? [])
-        : (agent?.peers ?? []).map((address) => ({ address })),
+        : (agent?.peers.map((address) => ({ address })) ?? raftStatus?.voters ?? []),
     );
   return reported.find((voters) => voters.length > 0) ?? [];
 }

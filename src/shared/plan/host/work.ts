@@ -75,7 +75,7 @@ export interface Datacenter {
   readonly leadership: Leadership;
   /** Nodes that can be worked on. */
   readonly works: readonly NodeWork[];
-  /** Servers whose hosts are unreachable. */
+  /** Servers whose hosts are unreachable, if the check of the quorum must fail without them. */
   readonly away: readonly Pick<NodeWork, 'node'>[];
   /** See `isLarge`. */
   readonly large: boolean;

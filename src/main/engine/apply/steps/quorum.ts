@@ -98,6 +98,17 @@ export async function waitForQuorum(action: Action<'quorum'>, context: StepConte
     return await allAlone(views);
   };
   const noQuorum = async ({ reason, views }: Missing): Promise<RaftyardError> => {
+    const absent = servers.flatMap(({ name, host }) => (away.has(host) ? name : []));
+    if (gone && agreedLeader(views.filter(({ node }) => !away.has(node.host))) !== '')
+      return new RaftyardError(
+        'quorum-not-reached',
+        msg`${action.datacenter} has a leader, but not all of its servers: ${joinReasons(reason)}`,
+        {
+          host: context.connection.host.name,
+          hint: msg`Make the hosts of ${absent} reachable, or move these nodes to other hosts in the document. Then apply again.`,
+          retryable: true,
+        },
+      );
     const asked = views
       .filter(({ node, leader }) => leader === '' && !away.has(node.host))
       .map(({ node, problem }) => ({ node, answers: problem === undefined }));
