@@ -16,6 +16,7 @@ import { loadLanguage, msg } from '../../../src/shared/text/index.js';
 import { bareFacts, threeServers } from '../plan/fixture.js';
 import { fleet, fleetFacts, NETWORKS } from '../plan/fleet.js';
 import { applied } from '../plan/secured.js';
+import { withNodes, withUnreachable } from '../plan/six-hosts.js';
 
 const plain = styleIn('en', false);
 const topology = threeServers();
@@ -75,6 +76,14 @@ describe('a short plan', () => {
     expect(shown.split('\n')[1]).toMatch(/^blocker /);
     expect(shown).not.toMatch(/Start|Prepare hosts|^note/m);
     expect(text(plan, { verbose: true })).toContain('Start server node2');
+  });
+
+  it('does not call an unreachable host without a node a blocker', () => {
+    const spare = withNodes(topology, (nodes) => nodes.slice(0, 1));
+    const facts = withUnreachable(bareFacts(spare), 'docker03');
+    expect(text(planApply(spare, facts), { checks: checkHosts(spare, facts) })).toMatch(
+      /^warning reachable: docker03/m,
+    );
   });
 
   it('shows a warning that only a host check has', () => {

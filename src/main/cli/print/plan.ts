@@ -152,7 +152,8 @@ function furtherIssues(checks: readonly HostCheck[], plan: Plan, { say }: Style)
     if (issues.some((issue) => say(issue.message).includes(say(message)))) return [];
     return {
       ...found,
-      severity,
+      // An unreachable host that the plan does not mention has no node, and blocks nothing.
+      severity: check === 'reachable' ? 'warning' : severity,
       code: check,
       message: msg`${host}: ${message}`,
     };
