@@ -1,7 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { problem } from '../../../src/shared/live/index.js';
-import { byRaftCluster, splitProblem, withSafeHints } from '../../../src/shared/live/server-sets.js';
-import { english, msg, suggest } from '../../../src/shared/text/index.js';
+import {
+  byRaftCluster,
+  inOrderOfRepair,
+  splitProblem,
+  withSafeHints,
+} from '../../../src/shared/live/server-sets.js';
+import { english, type HintAction, msg, suggest } from '../../../src/shared/text/index.js';
+
+it('lists a repair before those that must wait for it', () => {
+  const place = { datacenter: 'dc1' };
+  const work = (action: HintAction) =>
+    problem('work-unfinished', place, msg`unfinished`, msg`${suggest(action)}`);
+  const [reset, recovery, destroy] = [work('acl-reset'), work('recover'), work('destroy')];
+  const lost = problem('quorum-lost', place, msg`lost`);
+  expect(inOrderOfRepair([reset, lost, recovery])).toEqual([recovery, lost, reset]);
+  expect(inOrderOfRepair([lost, destroy, recovery])).toEqual([destroy, recovery, lost]);
+});
 
 describe('sets of servers', () => {
   const split = splitProblem('dc1', [

@@ -27,7 +27,12 @@ export const define = (
   }),
   // A host that a recovery could not reach is left to an apply, which its open record would refuse.
   isFinished: ({ result, failed }) => result !== 'cancelled' && failed.length === 0,
-  settled: expectationAfter,
+  // If no agent accepts this computer's token, the wait could read nothing.
+  settled: (_, plan, facts) => {
+    const reached = Object.values(facts).filter((found) => found.reachable);
+    const isDenied = reached.some(({ raftStatus }) => raftStatus) && !reached.some(({ agent }) => agent);
+    return isDenied ? undefined : expectationAfter(topology, plan, facts);
+  },
   steps: {
     'container-stop': stopServer,
     'raft-copy': copyRaft,
