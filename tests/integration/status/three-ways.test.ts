@@ -285,7 +285,13 @@ more.describe('three secured servers', LONG, () => {
     );
     expect(managed?.text).not.toMatch(/vault|recovery kit|no ACL token/);
     expect((await ways[1]()).names).toContain('quorum-lost dc1');
-    expect((await ways[2]()).names).toContain('no-leader dc1');
+    // By address, only the members show who is missing. A restarted server lists them if its last snapshot has the token.
+    const members = await send('docker01', 'GET', 'agent/members', {}, secrets?.token(READ_TOKEN)).catch(
+      () => '',
+    );
+    expect((await ways[2]()).names).toContain(
+      members.includes('node1') ? 'quorum-lost dc1' : 'no-leader dc1',
+    );
   });
 });
 
