@@ -1,9 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, vi } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 import { KeyringSecrets } from '../../../src/main/app/secrets.js';
 import { temporaryFolder } from '../../temporary.js';
 
+// Later files must not get the modules that have imported a mock.
+afterAll(() => void vi.resetModules());
 vi.mock('../../../src/main/app/log.js', () => ({ write: () => undefined }));
 
 const keyring = {

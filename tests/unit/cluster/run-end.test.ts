@@ -1,6 +1,6 @@
 /** The end of a run: its result, and its record on a host whose disk is slow. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, it, vi } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { ADOPTED_STAYS } from '../../../src/shared/plan/host/issues.js';
 import { planApply } from '../../../src/shared/plan/index.js';
@@ -10,6 +10,8 @@ import { temporaryFolder } from '../../temporary.js';
 import { bareFacts, threeServers } from '../plan/fixture.js';
 import { runSteps } from './run-plan.js';
 
+// Later files must not get the modules that have imported a mock.
+afterAll(() => void vi.resetModules());
 // Five seconds pass in a tenth of one.
 vi.mock(import('../../../src/main/lib/wait.js'), async (original) => {
   const wait = await original();

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, describe, expect, expectTypeOf, it, vi } from 'vitest';
+import { afterAll, afterEach, describe, expect, expectTypeOf, it, vi } from 'vitest';
 import { toJson } from '../../../src/shared/json.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
@@ -15,6 +15,8 @@ const wording = vi.hoisted(() => {
   vi.resetModules();
   return { prefix: '' };
 });
+// Later files must not get the modules that have imported a mock.
+afterAll(() => void vi.resetModules());
 vi.mock('../../../src/shared/text/message.js', async (original) => {
   const real = await original<typeof import('../../../src/shared/text/message.js')>();
   // A getter, so that messages in constants are reworded too.

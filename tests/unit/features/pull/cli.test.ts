@@ -1,6 +1,6 @@
 import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { temporaryFolder } from '../../../temporary.js';
 import { fakeIo, raftyard } from '../../cli/fake-io.js';
 import { ID, SHOP, topologyOf } from './documents.js';
@@ -50,6 +50,9 @@ describe('raftyard pull', () => {
     [['a.raftyard', '--resolve', 'image=mine'], /KEY=ours or KEY=theirs/],
     [['a.raftyard', '--ours', '--theirs'], /--theirs/],
   ])('rejects the arguments %j', async (options, message) => {
+    // The demo leaves a document in the repository.
+    const cwd = vi.spyOn(process, 'cwd').mockReturnValue(temporaryFolder('raftyard-pull-'));
+    onTestFinished(() => cwd.mockRestore());
     const { code, stderr } = await raftyard(['pull', ...options]);
     expect(code).toBe(64);
     expect(stderr).toMatch(message);

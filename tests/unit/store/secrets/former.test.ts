@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { inspectHosts } from '../../../../src/main/engine/runner/planner.js';
 import { acceptedToken } from '../../../../src/main/engine/secrets/accepted.js';
 import { type Contents, withChanges } from '../../../../src/main/engine/secrets/history.js';
@@ -16,6 +16,8 @@ import {
 } from '../../../../src/shared/desired/index.js';
 import { computer, lineage, rotate } from './computer.js';
 
+// Later files must not get the modules that have imported a mock.
+afterAll(() => void vi.resetModules());
 vi.mock('../../../../src/main/engine/preflight/index.js', () => ({ preflight: async () => ({}) }));
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(() => vi.unstubAllEnvs());
